@@ -113,47 +113,45 @@ public final class Bench {
     if (arguments.length == 0 || !parse(arguments, options)) {
       exitWithUsage(arguments);
     }
-    BenchmarkSetup benchmarkSetup =
+    BenchmarkSetup setup =
         new BenchmarkSetup(
             Path.of(options.getOrDefault("dir", "target/bench")).toAbsolutePath(),
             Duration.ofSeconds(Integer.parseInt(options.getOrDefault("seconds", "8"))),
             options,
             System.out);
-    Map<String, Benchmark> all = all(benchmarkSetup);
+    Map<String, Benchmark> all = all(setup);
     List<String> selected =
         arguments[0].equals("all") ? List.of("engine", "client", "start") : List.of(arguments[0]);
     if (!all.keySet().containsAll(selected)) {
       exitWithUsage(arguments);
     }
-    benchmarkSetup.describeMachine();
+    setup.describeMachine();
     for (String name : selected) {
       Objects.requireNonNull(all.get(name)).run();
     }
   }
 
-  private static Map<String, Benchmark> all(BenchmarkSetup benchmarkSetup) {
+  private static Map<String, Benchmark> all(BenchmarkSetup setup) {
     Map<String, Benchmark> all = new HashMap<>();
-    all.put("engine", () -> engine(benchmarkSetup));
-    all.put("soak", () -> new JdbcSoakBenchmark(benchmarkSetup).run());
-    all.put("enqueue", () -> new EnqueueBenchmark(benchmarkSetup).run());
-    all.put("outbox", () -> new OutboxBenchmark(benchmarkSetup).run());
-    all.put("spring", () -> new SpringBenchmark(benchmarkSetup).run());
-    all.put("saga", () -> new SagaBenchmark(benchmarkSetup).run());
-    all.put("streams", () -> streams(benchmarkSetup));
-    all.put("client", () -> new ClientBenchmark(benchmarkSetup).run());
-    all.put("cluster", () -> new ClusterBenchmark(benchmarkSetup).run());
-    all.put("transactions", () -> new TransactionBenchmark(benchmarkSetup).run());
+    all.put("engine", () -> engine(setup));
+    all.put("soak", () -> new JdbcSoakBenchmark(setup).run());
+    all.put("enqueue", () -> new EnqueueBenchmark(setup).run());
+    all.put("outbox", () -> new OutboxBenchmark(setup).run());
+    all.put("spring", () -> new SpringBenchmark(setup).run());
+    all.put("saga", () -> new SagaBenchmark(setup).run());
+    all.put("streams", () -> streams(setup));
+    all.put("client", () -> new ClientBenchmark(setup).run());
+    all.put("cluster", () -> new ClusterBenchmark(setup).run());
+    all.put("transactions", () -> new TransactionBenchmark(setup).run());
     all.put(
-        "http",
-        () -> new ProtocolBenchmark(benchmarkSetup, ProtocolBenchmark.ComparedProtocol.HTTP).run());
+        "http", () -> new ProtocolBenchmark(setup, ProtocolBenchmark.ComparedProtocol.HTTP).run());
     all.put(
-        "mqtt",
-        () -> new ProtocolBenchmark(benchmarkSetup, ProtocolBenchmark.ComparedProtocol.MQTT).run());
-    all.put("devices", () -> new DeviceBenchmark(benchmarkSetup).run());
-    all.put("light", () -> new GrpcBenchmark(benchmarkSetup).run());
-    all.put("delay", () -> new DelayBenchmark(benchmarkSetup).run());
-    all.put("growth", () -> growth(benchmarkSetup));
-    all.put("start", () -> new StartBenchmark(benchmarkSetup).run());
+        "mqtt", () -> new ProtocolBenchmark(setup, ProtocolBenchmark.ComparedProtocol.MQTT).run());
+    all.put("devices", () -> new DeviceBenchmark(setup).run());
+    all.put("light", () -> new GrpcBenchmark(setup).run());
+    all.put("delay", () -> new DelayBenchmark(setup).run());
+    all.put("growth", () -> growth(setup));
+    all.put("start", () -> new StartBenchmark(setup).run());
     return all;
   }
 
@@ -163,8 +161,8 @@ public final class Bench {
     System.exit(arguments.length > 0 && arguments[0].contains("help") ? 0 : 2);
   }
 
-  private static void growth(BenchmarkSetup benchmarkSetup) throws Exception {
-    GrowthBenchmark benchmark = new GrowthBenchmark(benchmarkSetup);
+  private static void growth(BenchmarkSetup setup) throws Exception {
+    GrowthBenchmark benchmark = new GrowthBenchmark(setup);
     if (!benchmark.hasValidOptions()) {
       exitWithUsage(new String[0]);
     }
@@ -173,10 +171,10 @@ public final class Bench {
     }
   }
 
-  private static void streams(BenchmarkSetup benchmarkSetup) throws Exception {
+  private static void streams(BenchmarkSetup setup) throws Exception {
     StreamsBenchmark benchmark;
     try {
-      benchmark = new StreamsBenchmark(benchmarkSetup);
+      benchmark = new StreamsBenchmark(setup);
     } catch (IllegalArgumentException e) {
       System.err.println(e.getMessage() + "; try ./mq bench --help");
       System.exit(2);
@@ -185,11 +183,11 @@ public final class Bench {
     benchmark.run();
   }
 
-  private static void engine(BenchmarkSetup benchmarkSetup) throws Exception {
-    switch (benchmarkSetup.option("storage", "commitlog")) {
-      case "commitlog" -> new CommitLogBenchmark(benchmarkSetup).run();
-      case "rocksdb" -> new RocksDbBenchmark(benchmarkSetup).run();
-      case "jdbc" -> new JdbcBenchmark(benchmarkSetup).run();
+  private static void engine(BenchmarkSetup setup) throws Exception {
+    switch (setup.option("storage", "commitlog")) {
+      case "commitlog" -> new CommitLogBenchmark(setup).run();
+      case "rocksdb" -> new RocksDbBenchmark(setup).run();
+      case "jdbc" -> new JdbcBenchmark(setup).run();
       default -> exitWithUsage(new String[0]);
     }
   }

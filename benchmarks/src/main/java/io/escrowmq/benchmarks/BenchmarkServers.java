@@ -19,33 +19,33 @@ import java.util.Optional;
  * @param extraSettings additional EscrowMQ settings
  */
 record BenchmarkServers(
-    BenchmarkSetup benchmarkSetup,
+    BenchmarkSetup setup,
     RocketMqProcess.Kind kind,
     List<String> flags,
     List<String> extraSettings) {
 
   /** Uses the default JVM flags and settings. */
-  BenchmarkServers(BenchmarkSetup benchmarkSetup) {
-    this(benchmarkSetup, RocketMqProcess.Kind.BROKER, ServerFlags.broker(), List.of());
+  BenchmarkServers(BenchmarkSetup setup) {
+    this(setup, RocketMqProcess.Kind.BROKER, ServerFlags.broker(), List.of());
   }
 
   /** A measurement of one server. */
   @FunctionalInterface
   interface TargetMeasurement {
-    void on(BenchmarkTarget benchmarkTarget) throws Exception;
+    void on(BenchmarkTarget target) throws Exception;
   }
 
   /** Measures the server that is already running, or else EscrowMQ followed by RocketMQ. */
   void measure(TargetMeasurement targetMeasurement) throws Exception {
     measureWithoutRocketMq(targetMeasurement);
-    if (hasRocketMq() && !benchmarkSetup.options().containsKey("address")) {
+    if (hasRocketMq() && !setup.options().containsKey("address")) {
       withRocketMq(targetMeasurement);
     }
   }
 
   /** Like {@link #measure}, but without RocketMQ. */
   void measureWithoutRocketMq(TargetMeasurement targetMeasurement) throws Exception {
-    String address = benchmarkSetup.options().get("address");
+    String address = setup.options().get("address");
     if (address != null) {
       targetMeasurement.on(
           new BenchmarkTarget("the server at " + address, address, "", Optional.empty(), null));
@@ -57,7 +57,7 @@ record BenchmarkServers(
   /** A measurement of servers that run at the same time. EscrowMQ is the first target. */
   @FunctionalInterface
   interface TargetComparison {
-    void on(List<BenchmarkTarget> benchmarkTargets) throws Exception;
+    void on(List<BenchmarkTarget> targets) throws Exception;
   }
 
   /**
@@ -73,17 +73,17 @@ record BenchmarkServers(
   }
 
   private boolean hasRocketMq() {
-    return benchmarkSetup.options().containsKey("rocketmq");
+    return setup.options().containsKey("rocketmq");
   }
 
   private void withEscrowMq(TargetMeasurement targetMeasurement) throws Exception {
-    String durability = benchmarkSetup.option("durability", "durable");
-    boolean secured = benchmarkSetup.option("secured", "no").equals("yes");
+    String durability = setup.option("durability", "durable");
+    boolean secured = setup.option("secured", "no").equals("yes");
     List<String> settings = new ArrayList<>(extraSettings);
     settings.add("--escrowmq.storage.durability=" + durability);
-    settings.add("--escrowmq.storage.type=" + benchmarkSetup.option("storage", "commitlog"));
+    settings.add("--escrowmq.storage.type=" + setup.option("storage", "commitlog"));
     settings.addAll(secured ? ApplicationUser.SETTINGS : List.of());
-    Path home = benchmarkSetup.folder("client");
+    Path home = setup.folder("client");
     try (DeleteOnClose _ = new DeleteOnClose(home);
         ServerProcess server = BenchmarkSetup.server(home, flags, settings)) {
       targetMeasurement.on(
@@ -97,9 +97,9 @@ record BenchmarkServers(
   }
 
   private void withRocketMq(TargetMeasurement targetMeasurement) throws Exception {
-    Path jars = Path.of(benchmarkSetup.option("rocketmq", "")).toAbsolutePath();
-    boolean synced = benchmarkSetup.option("durability", "durable").equals("durable");
-    Path home = benchmarkSetup.folder("rocketmq");
+    Path jars = Path.of(setup.option("rocketmq", "")).toAbsolutePath();
+    boolean synced = setup.option("durability", "durable").equals("durable");
+    Path home = setup.folder("rocketmq");
     try (DeleteOnClose _ = new DeleteOnClose(home);
         RocketMqProcess server = new RocketMqProcess(jars, home, synced, kind, flags)) {
       String name = "RocketMQ, " + (synced ? "SYNC_FLUSH" : "ASYNC_FLUSH");

@@ -27,7 +27,7 @@ import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
  * Compares the official client with the light client in alternating rounds, in one JVM and against
  * one server.
  */
-record BothClientsBenchmark(BenchmarkSetup benchmarkSetup, BenchmarkTarget benchmarkTarget) {
+record BothClientsBenchmark(BenchmarkSetup setup, BenchmarkTarget target) {
 
   private static final int BACKLOG = 200_000;
   private static final int CONSUME_BATCH_SIZE = 256;
@@ -54,11 +54,11 @@ record BothClientsBenchmark(BenchmarkSetup benchmarkSetup, BenchmarkTarget bench
 
     void measure(int number) throws Exception {
       long clientBefore = SYSTEM.getProcessCpuTime();
-      Duration serverBefore = benchmarkTarget.cpu();
+      Duration serverBefore = target.cpu();
       roundResults.add(number, round.call());
       if (number >= 0) {
         client = client.plusNanos(SYSTEM.getProcessCpuTime() - clientBefore);
-        server = server.plus(benchmarkTarget.cpu().minus(serverBefore));
+        server = server.plus(target.cpu().minus(serverBefore));
       }
     }
 
@@ -71,16 +71,16 @@ record BothClientsBenchmark(BenchmarkSetup benchmarkSetup, BenchmarkTarget bench
   }
 
   void run() throws Exception {
-    benchmarkSetup.print(
+    setup.print(
         "%nboth clients in alternating rounds against %s; CPU time in us per message of 1"
             + " KiB%n",
-        benchmarkTarget.name());
-    benchmarkSetup.print("%-34s %-17s %10s %8s %8s%n", "", "", "a second", "client", "server");
+        target.name());
+    setup.print("%-34s %-17s %10s %8s %8s%n", "", "", "a second", "client", "server");
     String topic = "both-" + System.nanoTime();
-    EscrowClient.Builder settings = EscrowClient.at(benchmarkTarget.nameServer());
-    try (OfficialProducers official = new OfficialProducers(benchmarkTarget);
+    EscrowClient.Builder settings = EscrowClient.at(target.nameServer());
+    try (OfficialProducers official = new OfficialProducers(target);
         EscrowClient light =
-            (benchmarkTarget.signing() == null ? settings : ApplicationUser.of(settings)).start()) {
+            (target.signing() == null ? settings : ApplicationUser.of(settings)).start()) {
       official.create(topic);
       ClientLoad.Operation theirs = () -> official.send(topic);
       ClientLoad.Operation ours =
@@ -118,7 +118,7 @@ record BothClientsBenchmark(BenchmarkSetup benchmarkSetup, BenchmarkTarget bench
       ClientLoad.Operation official,
       ClientLoad.Operation light)
       throws Exception {
-    ClientLoad load = new ClientLoad(benchmarkSetup.length().dividedBy(2));
+    ClientLoad load = new ClientLoad(setup.length().dividedBy(2));
     compare(
         "sync send, " + threadsLabel,
         () -> load.measure(kind, threads, official),
@@ -128,7 +128,7 @@ record BothClientsBenchmark(BenchmarkSetup benchmarkSetup, BenchmarkTarget bench
   private void compare(String label, Callable<LoadResult> official, Callable<LoadResult> light)
       throws Exception {
     List<ClientSeries> sides = List.of(new ClientSeries(official), new ClientSeries(light));
-    for (int round = -WARM_UP_ROUNDS; round < benchmarkSetup.number("turns", 3); round++) {
+    for (int round = -WARM_UP_ROUNDS; round < setup.number("turns", 3); round++) {
       for (ClientSeries clientSeries : sides) {
         clientSeries.measure(round);
       }
@@ -136,9 +136,9 @@ record BothClientsBenchmark(BenchmarkSetup benchmarkSetup, BenchmarkTarget bench
     double[] theirs = sides.getFirst().figures();
     double[] ours = sides.getLast().figures();
     String row = "%-34s %-17s %,10.0f %8.1f %8.1f%n";
-    benchmarkSetup.print(row, label, "official", theirs[0], theirs[1], theirs[2]);
-    benchmarkSetup.print(row, "", "light", ours[0], ours[1], ours[2]);
-    benchmarkSetup.print(
+    setup.print(row, label, "official", theirs[0], theirs[1], theirs[2]);
+    setup.print(row, "", "light", ours[0], ours[1], ours[2]);
+    setup.print(
         "%-34s %-17s %10.2f %8.2f %8.2f%n",
         "", "light / official", ours[0] / theirs[0], ours[1] / theirs[1], ours[2] / theirs[2]);
   }
@@ -146,7 +146,7 @@ record BothClientsBenchmark(BenchmarkSetup benchmarkSetup, BenchmarkTarget bench
   private LoadResult push(String topic, long stored) throws Exception {
     Backlog backlog = new Backlog(stored);
     DefaultMQPushConsumer consumer =
-        benchmarkTarget.consumer(topic, messages -> backlog.onReceived(messages.size()));
+        target.consumer(topic, messages -> backlog.onReceived(messages.size()));
     try {
       return backlog.await();
     } finally {

@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
  * to a single server. All servers share the CPUs of this machine, so CPU time per message predicts
  * the behaviour on three machines better than throughput does.
  */
-record ClusterBenchmark(BenchmarkSetup benchmarkSetup, List<Integer> threads) {
+record ClusterBenchmark(BenchmarkSetup setup, List<Integer> threads) {
 
   private static final int WARM_UP_ROUNDS = 30;
 
@@ -38,8 +38,8 @@ record ClusterBenchmark(BenchmarkSetup benchmarkSetup, List<Integer> threads) {
 
   private static final Duration HEALTHY_TIMEOUT = Duration.ofMinutes(3);
 
-  ClusterBenchmark(BenchmarkSetup benchmarkSetup) {
-    this(benchmarkSetup, Bench.threads(benchmarkSetup.options(), "64,1024"));
+  ClusterBenchmark(BenchmarkSetup setup) {
+    this(setup, Bench.threads(setup.options(), "64,1024"));
   }
 
   /**
@@ -57,12 +57,12 @@ record ClusterBenchmark(BenchmarkSetup benchmarkSetup, List<Integer> threads) {
             "one server",
             List.of(List.of("--escrowmq.storage.durability=durable")),
             fixedRates(three));
-    benchmarkSetup.out().println();
+    setup.out().println();
     for (int i = 0; i < threads.size(); i++) {
       ClusterResult atMaxRate = three.get(2 * i);
       ClusterResult half = three.get(2 * i + 1);
       ClusterResult alone = one.get(2 * i + 1);
-      benchmarkSetup.print(
+      setup.print(
           "%d threads: %.2f times the rate of one server; at half that rate, %.1f times the"
               + " CPU time on the busiest server and %.1f times the p99%n",
           threads.get(i),
@@ -89,12 +89,12 @@ record ClusterBenchmark(BenchmarkSetup benchmarkSetup, List<Integer> threads) {
    */
   private List<ClusterResult> measure(
       String name, List<List<String>> settings, List<Double> fixedRates) throws Exception {
-    Path home = benchmarkSetup.folder("cluster");
+    Path home = setup.folder("cluster");
     List<ServerProcess> servers = start(home, settings);
     try (BenchmarkServers.DeleteOnClose _ = new BenchmarkServers.DeleteOnClose(home)) {
       try {
         awaitHealthy(servers);
-        benchmarkSetup.print("%nofficial client 5.5.0 against %s%n", name);
+        setup.print("%nofficial client 5.5.0 against %s%n", name);
         return measure(servers, fixedRates);
       } finally {
         servers.forEach(ServerProcess::close);
@@ -132,14 +132,14 @@ record ClusterBenchmark(BenchmarkSetup benchmarkSetup, List<Integer> threads) {
   private List<ClusterResult> measure(List<ServerProcess> servers, List<Double> fixedRates)
       throws Exception {
     ServerProcess first = servers.getFirst();
-    BenchmarkTarget benchmarkTarget =
+    BenchmarkTarget target =
         new BenchmarkTarget("", first.nameServer(), first.grpc(), Optional.of(first.pid()), null);
     String topic = "bench-" + System.nanoTime();
     List<ClusterResult> clusterResults = new ArrayList<>();
-    try (OfficialProducers producers = new OfficialProducers(benchmarkTarget)) {
+    try (OfficialProducers producers = new OfficialProducers(target)) {
       long _ = producers.create(topic);
-      ClientLoad load = new ClientLoad(benchmarkSetup.length());
-      ClientLoad longer = new ClientLoad(benchmarkSetup.length().multipliedBy(PACED_ROUNDS));
+      ClientLoad load = new ClientLoad(setup.length());
+      ClientLoad longer = new ClientLoad(setup.length().multipliedBy(PACED_ROUNDS));
       for (int round = 0; round < WARM_UP_ROUNDS; round++) {
         var _ = load.measure(threads.getFirst(), () -> producers.send(topic));
       }
@@ -172,7 +172,7 @@ record ClusterBenchmark(BenchmarkSetup benchmarkSetup, List<Integer> threads) {
         micros.stream()
             .map(it -> BenchmarkSetup.format(" %.0f", it))
             .collect(Collectors.joining(" +"));
-    benchmarkSetup.print(
+    setup.print(
         "%4d threads%-10s %s   server CPU%s us/message%n",
         count, load.isPaced() ? ", paced" : "", sends, each);
     return new ClusterResult(sends, micros);

@@ -23,7 +23,7 @@ import org.apache.rocketmq.common.message.MessageExt;
  * a steady rate, while many other messages are pending for hours. Due times and arrival times both
  * use this machine's clock.
  */
-record DelayBenchmark(BenchmarkSetup benchmarkSetup) {
+record DelayBenchmark(BenchmarkSetup setup) {
 
   private static final int BODY_BYTES = 256;
   private static final int MAX_IN_FLIGHT = 4096;
@@ -32,24 +32,23 @@ record DelayBenchmark(BenchmarkSetup benchmarkSetup) {
   private static final Duration ARRIVAL_TIMEOUT = Duration.ofSeconds(60);
 
   void run() throws Exception {
-    new BenchmarkServers(benchmarkSetup).measure(this::measure);
+    new BenchmarkServers(setup).measure(this::measure);
   }
 
-  private void measure(BenchmarkTarget benchmarkTarget) throws Exception {
-    benchmarkSetup.print("%nofficial client 5.5.0 against %s%n", benchmarkTarget.name());
+  private void measure(BenchmarkTarget target) throws Exception {
+    setup.print("%nofficial client 5.5.0 against %s%n", target.name());
     String topic = "bench-delay-" + System.nanoTime();
-    DefaultMQProducer producer =
-        new DefaultMQProducer("bench-delay-producer", benchmarkTarget.signing());
+    DefaultMQProducer producer = new DefaultMQProducer("bench-delay-producer", target.signing());
     producer.setDefaultTopicQueueNums(8);
     producer.setSendMsgTimeout(30_000);
-    OfficialProducers.started(producer, benchmarkTarget.nameServer());
+    OfficialProducers.started(producer, target.nameServer());
     producer.send(message(topic));
     Arrivals arrivals = new Arrivals();
     DefaultMQPushConsumer consumer =
-        benchmarkTarget.consumer(topic, messages -> messages.forEach(arrivals::record));
+        target.consumer(topic, messages -> messages.forEach(arrivals::record));
     try {
       fill(producer, topic);
-      measureLateness(producer, topic, arrivals, benchmarkTarget);
+      measureLateness(producer, topic, arrivals, target);
     } finally {
       consumer.shutdown();
       producer.shutdown();
@@ -58,7 +57,7 @@ record DelayBenchmark(BenchmarkSetup benchmarkSetup) {
 
   /** Sends the pending messages, which are due in one hour at the earliest. */
   private void fill(DefaultMQProducer producer, String topic) throws Exception {
-    int pending = benchmarkSetup.number("pending", 1_000_000);
+    int pending = setup.number("pending", 1_000_000);
     long begin = System.nanoTime();
     long firstMs = System.currentTimeMillis() + TimeUnit.HOURS.toMillis(1);
     long spreadMs = TimeUnit.HOURS.toMillis(24);
@@ -70,14 +69,14 @@ record DelayBenchmark(BenchmarkSetup benchmarkSetup) {
       }
     }
     double seconds = (System.nanoTime() - begin) / 1e9;
-    benchmarkSetup.print("%,d pending messages sent at %,.0f/s%n", pending, pending / seconds);
+    setup.print("%,d pending messages sent at %,.0f/s%n", pending, pending / seconds);
   }
 
   private void measureLateness(
-      DefaultMQProducer producer, String topic, Arrivals arrivals, BenchmarkTarget benchmarkTarget)
+      DefaultMQProducer producer, String topic, Arrivals arrivals, BenchmarkTarget target)
       throws Exception {
-    int rate = benchmarkSetup.number("rate", 10_000);
-    long messages = rate * (WARM_UP_SECONDS + benchmarkSetup.length().toSeconds());
+    int rate = setup.number("rate", 10_000);
+    long messages = rate * (WARM_UP_SECONDS + setup.length().toSeconds());
     // All messages are sent before the first is due, so that sending is not measured.
     long leadMs = 10_000 + messages / 10;
     long firstMs = System.currentTimeMillis() + leadMs;
@@ -97,26 +96,24 @@ record DelayBenchmark(BenchmarkSetup benchmarkSetup) {
           "sending took " + -earlyMs + " ms longer than planned; use a lower --rate");
     }
     TimeUnit.MILLISECONDS.sleep(earlyMs);
-    Duration cpu = benchmarkTarget.cpu();
-    long deadline = System.nanoTime() + benchmarkSetup.length().plus(ARRIVAL_TIMEOUT).toNanos();
+    Duration cpu = target.cpu();
+    long deadline = System.nanoTime() + setup.length().plus(ARRIVAL_TIMEOUT).toNanos();
     while (arrivals.received.get() < messages && System.nanoTime() < deadline) {
       TimeUnit.MILLISECONDS.sleep(20);
     }
-    cpu = benchmarkTarget.cpu().minus(cpu);
-    benchmarkSetup.print(
-        "%,d of %,d arrived, %,d/s due; ", arrivals.received.get(), messages, rate);
-    benchmarkSetup.print(
-        "early: %,d by up to %d ms", arrivals.early.get(), arrivals.earliestMs.get());
+    cpu = target.cpu().minus(cpu);
+    setup.print("%,d of %,d arrived, %,d/s due; ", arrivals.received.get(), messages, rate);
+    setup.print("early: %,d by up to %d ms", arrivals.early.get(), arrivals.earliestMs.get());
     if (!cpu.isZero()) {
-      benchmarkSetup.print("; server CPU %.0f us/message", cpu.toNanos() / 1e3 / messages);
+      setup.print("; server CPU %.0f us/message", cpu.toNanos() / 1e3 / messages);
     }
-    benchmarkSetup.out().println();
+    setup.out().println();
     print("the first " + WARM_UP_SECONDS + " s (warm-up)", arrivals.warmUp);
-    print("the " + benchmarkSetup.length().toSeconds() + " s after that", arrivals.lateness);
+    print("the " + setup.length().toSeconds() + " s after that", arrivals.lateness);
   }
 
   private void print(String when, Histogram lateness) {
-    benchmarkSetup.print(
+    setup.print(
         "  due in %-22s late by p50 %3d ms, p99 %3d ms, p99.9 %3d ms, at most %d ms%n",
         when,
         lateness.getValueAtPercentile(50),

@@ -40,24 +40,24 @@ final class DeviceBenchmark {
   private static final Pattern USED = Pattern.compile("used (\\d+)K");
   private static final Pattern RESIDENT = Pattern.compile("VmRSS:\\s+(\\d+) kB");
 
-  private final BenchmarkSetup benchmarkSetup;
+  private final BenchmarkSetup setup;
   private final int sessions;
   private final int messages;
 
-  DeviceBenchmark(BenchmarkSetup benchmarkSetup) {
-    this.benchmarkSetup = benchmarkSetup;
-    this.sessions = benchmarkSetup.number("sessions", 10_000);
-    this.messages = benchmarkSetup.number("messages", 1_000_000) / sessions * sessions;
+  DeviceBenchmark(BenchmarkSetup setup) {
+    this.setup = setup;
+    this.sessions = setup.number("sessions", 10_000);
+    this.messages = setup.number("messages", 1_000_000) / sessions * sessions;
   }
 
   void run() throws Exception {
-    for (String tls : benchmarkSetup.option("tls", "no,yes").split(",", -1)) {
+    for (String tls : setup.option("tls", "no,yes").split(",", -1)) {
       measure(tls.equals("yes"));
     }
   }
 
   private void measure(boolean tls) throws Exception {
-    Path home = benchmarkSetup.folder("devices");
+    Path home = setup.folder("devices");
     List<String> settings =
         new ArrayList<>(
             List.of(
@@ -122,8 +122,8 @@ final class DeviceBenchmark {
    * Runs the task for each number in the range, each on its own virtual thread, with the given
    * maximum concurrency.
    */
-  private static List<MqttTestClient> runForEach(
-      int from, int to, int concurrency, DeviceTask deviceTask) throws Exception {
+  private static List<MqttTestClient> runForEach(int from, int to, int concurrency, DeviceTask task)
+      throws Exception {
     Semaphore permits = new Semaphore(concurrency);
     List<Future<MqttTestClient>> all = new ArrayList<>();
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
@@ -133,7 +133,7 @@ final class DeviceBenchmark {
         all.add(
             threads.submit(() -> {
               try {
-                return deviceTask.of(number);
+                return task.of(number);
               } finally {
                 permits.release();
               }
@@ -167,7 +167,7 @@ final class DeviceBenchmark {
     mqttTestClients.addAll(runForEach(0, sessions, CONCURRENT_CONNECTS, subscribe));
     double inHeap = (heapKiB(server) - heap) / (double) sessions;
     double offHeap = (residentKiB(server) - resident) / (double) sessions;
-    benchmarkSetup.print(
+    setup.print(
         "%d idle sessions %s: %.1f KiB each, of which %.1f on the heap; target: 30%n",
         sessions, how, inHeap + offHeap, inHeap);
     mqttTestClients.forEach(MqttTestClient::disconnect);
@@ -199,7 +199,7 @@ final class DeviceBenchmark {
               IntStream.range(0, messages / sessions).forEach(_ -> mqttTestClient.take());
               return mqttTestClient;
             });
-    benchmarkSetup.print(
+    setup.print(
         "%d sessions that missed %d messages caught up in %.1f s, server CPU %d s; target:"
             + " 60%n",
         sessions,

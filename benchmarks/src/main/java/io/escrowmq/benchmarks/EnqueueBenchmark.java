@@ -23,15 +23,15 @@ import org.apache.rocketmq.client.consumer.listener.MessageListenerConcurrently;
  * the same transactions without a message, and the latency until the official client receives the
  * message.
  */
-record EnqueueBenchmark(BenchmarkSetup benchmarkSetup, int rounds) {
+record EnqueueBenchmark(BenchmarkSetup setup, int rounds) {
 
   private static final int CLIENTS = 16;
   private static final int BODY_BYTES = 1024;
   private static final int WARM_UP_ROUNDS = 3;
   private static final Duration ROUND_DURATION = Duration.ofSeconds(2);
 
-  EnqueueBenchmark(BenchmarkSetup benchmarkSetup) {
-    this(benchmarkSetup, Math.toIntExact(benchmarkSetup.length().toSeconds()));
+  EnqueueBenchmark(BenchmarkSetup setup) {
+    this(setup, Math.toIntExact(setup.length().toSeconds()));
   }
 
   void run() throws Exception {
@@ -57,7 +57,7 @@ record EnqueueBenchmark(BenchmarkSetup benchmarkSetup, int rounds) {
 
   private ServerProcess server(DevPostgres postgres) {
     return BenchmarkSetup.server(
-        benchmarkSetup.directory().resolve("enqueue"),
+        setup.directory().resolve("enqueue"),
         List.of("-Xmx768m"),
         List.of(
             "--escrowmq.storage.type=jdbc",
@@ -77,7 +77,7 @@ record EnqueueBenchmark(BenchmarkSetup benchmarkSetup, int rounds) {
             new TransferVariant(
                 "  and a NOTIFY in each commit", enqueue("calling"), new RoundResults()),
             new TransferVariant("with enqueue, server moves", enqueue("bank"), new RoundResults()));
-    benchmarkSetup.print(
+    setup.print(
         "%nenqueue on PostgreSQL: %d clients, bodies of %d bytes, rounds of %d s, load"
             + " average %.1f%n",
         CLIENTS,
@@ -96,11 +96,11 @@ record EnqueueBenchmark(BenchmarkSetup benchmarkSetup, int rounds) {
     }
     RoundResults plain = transferVariants.getFirst().results();
     for (TransferVariant transferVariant : transferVariants) {
-      benchmarkSetup.print(
+      setup.print(
           "%-32s %s%n",
           transferVariant.name(), transferVariant.results().formatAgainst(plain, "plain"));
     }
-    benchmarkSetup.print("  at most %d rows were pending at the end of a round%n", left);
+    setup.print("  at most %d rows were pending at the end of a round%n", left);
   }
 
   /** Empties the intake tables so that no round pays for rows left by another. */
@@ -148,7 +148,7 @@ record EnqueueBenchmark(BenchmarkSetup benchmarkSetup, int rounds) {
 
   /** Prints the recorded latencies and resets the histogram. */
   private void print(String rate, long sent, Histogram seen) {
-    benchmarkSetup.print(
+    setup.print(
         "transaction start to consumer's listener, %-26s %6d messages  p50 %7.2f  p99 %7.2f"
             + "  max %7.2f ms%n",
         rate,

@@ -15,8 +15,7 @@ import java.util.List;
  * connected, compared with the proxy of Apache RocketMQ. Both servers stay up and are measured in
  * alternating rounds; the server that is not being measured is suspended.
  */
-record GrpcBenchmark(
-    BenchmarkSetup benchmarkSetup, int rounds, int rate, int clients, boolean encrypted) {
+record GrpcBenchmark(BenchmarkSetup setup, int rounds, int rate, int clients, boolean encrypted) {
 
   private static final int WARM_UP_ROUNDS = 2;
 
@@ -38,34 +37,33 @@ record GrpcBenchmark(
    */
   private static final Duration RAMP_UP = Duration.ofSeconds(2);
 
-  GrpcBenchmark(BenchmarkSetup benchmarkSetup) {
+  GrpcBenchmark(BenchmarkSetup setup) {
     this(
-        benchmarkSetup,
-        benchmarkSetup.number("turns", 5),
-        benchmarkSetup.number("rate", 1000),
-        benchmarkSetup.number("clients", 2000),
-        benchmarkSetup.option("tls", "yes").equals("yes"));
+        setup,
+        setup.number("turns", 5),
+        setup.number("rate", 1000),
+        setup.number("clients", 2000),
+        setup.option("tls", "yes").equals("yes"));
   }
 
   void run() throws Exception {
     // Set before the first client class is loaded; otherwise the client writes its log to the
     // user's home directory.
-    System.setProperty(
-        "rocketmq.log.root", benchmarkSetup.directory().resolve("client-logs").toString());
+    System.setProperty("rocketmq.log.root", setup.directory().resolve("client-logs").toString());
     int connections = FIRST_CLIENTS + clients + OTHER_CONNECTIONS;
     BenchmarkServers benchmarkServers =
         new BenchmarkServers(
-            benchmarkSetup,
+            setup,
             RocketMqProcess.Kind.BROKER_WITH_PROXY,
             ServerFlags.brokerWithWholeHeap(),
             List.of("--escrowmq.grpc.max-connections-per-address=" + connections));
-    benchmarkServers.compare(benchmarkTargets -> {
-      benchmarkSetup.print(
+    benchmarkServers.compare(targets -> {
+      setup.print(
           "%n%,d connected consumers without messages, %s%n",
           clients, encrypted ? "encrypted" : "in plain text");
       List<Series> all = new ArrayList<>();
-      for (BenchmarkTarget benchmarkTarget : benchmarkTargets) {
-        all.add(new Series(benchmarkTarget));
+      for (BenchmarkTarget target : targets) {
+        all.add(new Series(target));
         all.getLast().pause();
       }
       measure(all);
@@ -73,10 +71,10 @@ record GrpcBenchmark(
   }
 
   private void measure(List<Series> all) throws Exception {
-    benchmarkSetup.print(
+    setup.print(
         "%nmeanwhile %,d messages of 1 KiB per second from a producer to a push consumer,"
             + " %d rounds of %d s%n",
-        rate, rounds, benchmarkSetup.length().toSeconds());
+        rate, rounds, setup.length().toSeconds());
     try {
       for (int round = -WARM_UP_ROUNDS; round < rounds; round++) {
         for (Series series : all) {
@@ -84,17 +82,17 @@ record GrpcBenchmark(
         }
       }
     } finally {
-      all.forEach(series -> series.benchmarkTarget.resume());
+      all.forEach(series -> series.target.resume());
     }
-    all.forEach(benchmarkSetup.out()::println);
+    all.forEach(setup.out()::println);
     if (all.size() > 1) {
       for (double percentile : new double[] {50, 99}) {
-        benchmarkSetup.print(
+        setup.print(
             "ratio %.2f: p%.0f of %s to that of %s%n",
             all.getFirst().arrived.medianRatio(all.getLast().arrived, percentile),
             percentile,
-            all.getFirst().benchmarkTarget.name(),
-            all.getLast().benchmarkTarget.name());
+            all.getFirst().target.name(),
+            all.getLast().target.name());
       }
     }
   }
@@ -102,52 +100,52 @@ record GrpcBenchmark(
   /** The rounds of one server. */
   private final class Series {
 
-    private final BenchmarkTarget benchmarkTarget;
+    private final BenchmarkTarget target;
     private final IdleGrpcConsumers idle;
     private final GrpcLatencyLoad load;
     private final RoundResults arrived = new RoundResults();
     private final List<String> each = new ArrayList<>();
     private Duration cpu = Duration.ZERO;
 
-    Series(BenchmarkTarget benchmarkTarget) throws Exception {
-      this.benchmarkTarget = benchmarkTarget;
-      this.idle = new IdleGrpcConsumers(benchmarkTarget, encrypted);
+    Series(BenchmarkTarget target) throws Exception {
+      this.target = target;
+      this.idle = new IdleGrpcConsumers(target, encrypted);
       if (clients > 0) {
         connect();
       }
-      this.load = new GrpcLatencyLoad(benchmarkTarget, encrypted, rate);
+      this.load = new GrpcLatencyLoad(target, encrypted, rate);
     }
 
     private void connect() throws Exception {
-      long pid = benchmarkTarget.pid().orElseThrow();
+      long pid = target.pid().orElseThrow();
       idle.connect(FIRST_CLIENTS);
       ProcessMemory before = ProcessMemory.of(pid);
       idle.connect(clients);
       ProcessMemory after = ProcessMemory.of(pid);
-      benchmarkSetup.print(
+      setup.print(
           "%-28s %.1f KiB on the heap and %.1f KiB off-heap per client%n",
-          benchmarkTarget.name(),
+          target.name(),
           (after.heapBytes() - before.heapBytes()) / 1024 / clients,
           (after.privateBytes() - before.privateBytes()) / 1024 / clients);
     }
 
     void pause() {
       idle.pause();
-      benchmarkTarget.pause();
+      target.pause();
     }
 
     private void resume() {
-      benchmarkTarget.resume();
+      target.resume();
       idle.resume();
     }
 
     void runRound(boolean isMeasured) throws Exception {
       resume();
       LoadResult _ = load.send(RAMP_UP);
-      Duration before = benchmarkTarget.cpu();
-      LoadResult measured = load.send(benchmarkSetup.length());
+      Duration before = target.cpu();
+      LoadResult measured = load.send(setup.length());
       if (isMeasured) {
-        cpu = cpu.plus(benchmarkTarget.cpu()).minus(before);
+        cpu = cpu.plus(target.cpu()).minus(before);
         arrived.add(measured);
       }
       each.add(
@@ -164,7 +162,7 @@ record GrpcBenchmark(
       return BenchmarkSetup.format(
           "%-28s p50 %.2f  p99 %.2f  max %.1f ms   server CPU %.0f us/message%n  p50/p99"
               + " per round: %s",
-          benchmarkTarget.name(),
+          target.name(),
           sum.millis(50),
           sum.millis(99),
           sum.millis(100),

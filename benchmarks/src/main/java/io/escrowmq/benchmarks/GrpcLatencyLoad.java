@@ -45,18 +45,15 @@ final class GrpcLatencyLoad implements AutoCloseable {
   private final Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
   private volatile Histogram latency = new ConcurrentHistogram(3);
 
-  GrpcLatencyLoad(BenchmarkTarget benchmarkTarget, boolean encrypted, int rate) throws Exception {
+  GrpcLatencyLoad(BenchmarkTarget target, boolean encrypted, int rate) throws Exception {
     this.topic = "bench-light-" + System.nanoTime();
     this.intervalNanos = TimeUnit.SECONDS.toNanos(1) / rate;
-    try (OfficialProducers creating = new OfficialProducers(benchmarkTarget)) {
+    try (OfficialProducers creating = new OfficialProducers(target)) {
       long _ = creating.create(topic);
       creating.createGroup(topic, topic);
     }
     ClientConfiguration configuration =
-        ClientConfiguration.newBuilder()
-            .setEndpoints(benchmarkTarget.grpc())
-            .enableSsl(encrypted)
-            .build();
+        ClientConfiguration.newBuilder().setEndpoints(target.grpc()).enableSsl(encrypted).build();
     this.producer =
         provider
             .newProducerBuilder()

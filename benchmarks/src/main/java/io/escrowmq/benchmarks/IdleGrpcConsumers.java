@@ -61,10 +61,10 @@ final class IdleGrpcConsumers {
           Thread.ofPlatform().daemon().name("light-clients").factory());
   private volatile boolean paused;
 
-  IdleGrpcConsumers(BenchmarkTarget benchmarkTarget, boolean encrypted) throws Exception {
-    this.channels = new GrpcChannels(benchmarkTarget.grpc(), encrypted);
+  IdleGrpcConsumers(BenchmarkTarget target, boolean encrypted) throws Exception {
+    this.channels = new GrpcChannels(target.grpc(), encrypted);
     this.topic = "bench-idle-" + System.nanoTime();
-    try (OfficialProducers creating = new OfficialProducers(benchmarkTarget)) {
+    try (OfficialProducers creating = new OfficialProducers(target)) {
       long _ = creating.create(topic);
       for (int group = 0; group < GROUPS; group++) {
         creating.createGroup(group(group), topic);

@@ -33,7 +33,7 @@ import org.springframework.transaction.support.TransactionTemplate;
  * Measures the cost of a message in a Spring application's PostgreSQL transactions. The variants
  * run in alternating rounds: no message, a message sent by the starter, and a hand-written outbox.
  */
-record OutboxBenchmark(BenchmarkSetup benchmarkSetup, int rounds) {
+record OutboxBenchmark(BenchmarkSetup setup, int rounds) {
 
   private static final int THREADS = 10;
   private static final int ACCOUNTS = 10_000;
@@ -42,8 +42,8 @@ record OutboxBenchmark(BenchmarkSetup benchmarkSetup, int rounds) {
   private static final String BY_HAND = "outbox by hand";
   private static final byte[] BODY = new byte[1024];
 
-  OutboxBenchmark(BenchmarkSetup benchmarkSetup) {
-    this(benchmarkSetup, Math.toIntExact(benchmarkSetup.length().toSeconds()));
+  OutboxBenchmark(BenchmarkSetup setup) {
+    this(setup, Math.toIntExact(setup.length().toSeconds()));
   }
 
   /**
@@ -82,7 +82,7 @@ record OutboxBenchmark(BenchmarkSetup benchmarkSetup, int rounds) {
               + " not null, cents bigint not null)");
       try (ServerProcess server =
           BenchmarkSetup.server(
-              benchmarkSetup.folder("outbox"),
+              setup.folder("outbox"),
               ServerFlags.broker(),
               List.of("--escrowmq.intake.bank.url=" + postgres.url("bank")))) {
         compare(source, database, server);
@@ -188,7 +188,7 @@ record OutboxBenchmark(BenchmarkSetup benchmarkSetup, int rounds) {
   }
 
   private void print(List<SendVariant> variants) {
-    benchmarkSetup.print(
+    setup.print(
         "%ntransactions on PostgreSQL: %d threads, a message of %d bytes in each, %d rounds"
             + " of %d s; a round ends when the server has all messages%n%39s %9s   %s%n",
         THREADS,
@@ -210,7 +210,7 @@ record OutboxBenchmark(BenchmarkSetup benchmarkSetup, int rounds) {
       double application = sum.cpuMicrosPerOperation(used.application());
       double database = sum.cpuMicrosPerOperation(used.database());
       double server = sum.cpuMicrosPerOperation(used.server());
-      benchmarkSetup.print(
+      setup.print(
           "%-18s %,8.0f/s %9.2f %9.2f   %4.0f + %4.0f + %4.0f = %4.0f   %.2f of the"
               + " outbox's rate, median round%n",
           sendVariant.name(),

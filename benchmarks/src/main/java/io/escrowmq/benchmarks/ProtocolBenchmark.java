@@ -48,14 +48,14 @@ final class ProtocolBenchmark {
     }
   }
 
-  ProtocolBenchmark(BenchmarkSetup benchmarkSetup, ComparedProtocol comparedProtocol) {
+  ProtocolBenchmark(BenchmarkSetup setup, ComparedProtocol comparedProtocol) {
     this.comparedProtocol = comparedProtocol;
-    this.directory = benchmarkSetup.directory();
-    this.load = new ClientLoad(benchmarkSetup.length());
-    this.rounds = benchmarkSetup.number("turns", 5);
-    this.connections = Bench.threads(benchmarkSetup.options(), "64");
-    this.durability = benchmarkSetup.option("durability", "durable");
-    this.out = benchmarkSetup.out();
+    this.directory = setup.directory();
+    this.load = new ClientLoad(setup.length());
+    this.rounds = setup.number("turns", 5);
+    this.connections = Bench.threads(setup.options(), "64");
+    this.durability = setup.option("durability", "durable");
+    this.out = setup.out();
   }
 
   void run() throws Exception {

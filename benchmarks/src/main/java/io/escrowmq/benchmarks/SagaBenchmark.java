@@ -31,7 +31,7 @@ import java.util.stream.IntStream;
  * is notified of the end. Both servers and the database sync to disk. CPU time is measured for the
  * whole machine.
  */
-record SagaBenchmark(BenchmarkSetup benchmarkSetup) {
+record SagaBenchmark(BenchmarkSetup setup) {
   static final int ACCOUNTS = 10_000;
 
   private static final Duration WARM_UP_DURATION = Duration.ofSeconds(30);
@@ -67,11 +67,11 @@ record SagaBenchmark(BenchmarkSetup benchmarkSetup) {
   }
 
   void run() throws Exception {
-    List<Integer> levels = Bench.threads(benchmarkSetup.options(), "1,64");
-    if (benchmarkSetup.number("turns", 3) > 0) {
+    List<Integer> levels = Bench.threads(setup.options(), "1,64");
+    if (setup.number("turns", 3) > 0) {
       compare(levels);
     }
-    restart(benchmarkSetup.number("pending", 1_000_000));
+    restart(setup.number("pending", 1_000_000));
   }
 
   private void compare(List<Integer> levels) throws Exception {
@@ -83,7 +83,7 @@ record SagaBenchmark(BenchmarkSetup benchmarkSetup) {
       try (ServerProcess server = server();
           SagaLoad withFence = new SagaLoad(server.nameServer(), fenced, true);
           SagaLoad without = new SagaLoad(server.nameServer(), bare, false);
-          SeataProcesses seata = new SeataProcesses(benchmarkSetup.folder("seata"), theirs)) {
+          SeataProcesses seata = new SeataProcesses(setup.folder("seata"), theirs)) {
         List<Entry> entries =
             List.of(
                 new Entry("Seata", seata, theirs),
@@ -104,15 +104,15 @@ record SagaBenchmark(BenchmarkSetup benchmarkSetup) {
 
   private void measureInRounds(List<Entry> entries, int threads) throws Exception {
     Map<Entry, List<Figures>> figures = new LinkedHashMap<>();
-    for (int round = 0; round < benchmarkSetup.number("turns", 3); round++) {
+    for (int round = 0; round < setup.number("turns", 3); round++) {
       for (Entry entry : entries) {
         figures.computeIfAbsent(entry, _ -> new ArrayList<>()).add(measure(entry, threads));
       }
     }
-    benchmarkSetup.print("%d concurrent sagas, medians over the rounds%n", threads);
+    setup.print("%d concurrent sagas, medians over the rounds%n", threads);
     double peer = median(figures.values().iterator().next(), Figures::perSecond);
     figures.forEach((entry, rounds) ->
-        benchmarkSetup.print(
+        setup.print(
             "%-25s %6.0f sagas/s (%.2fx), median %6.1f ms, CPU %5.2f ms per saga%n",
             entry.name(),
             median(rounds, Figures::perSecond),
@@ -127,15 +127,13 @@ record SagaBenchmark(BenchmarkSetup benchmarkSetup) {
 
   private ServerProcess server() {
     return BenchmarkSetup.server(
-        benchmarkSetup.folder("saga"),
-        ServerFlags.withClassCache(BenchmarkSetup.serverJar()),
-        List.of());
+        setup.folder("saga"), ServerFlags.withClassCache(BenchmarkSetup.serverJar()), List.of());
   }
 
   private Figures measure(Entry entry, int threads) throws Exception {
     long ticks = busyTicks();
     long beginNanos = System.nanoTime();
-    RunResult runResult = entry.run(threads, benchmarkSetup.length());
+    RunResult runResult = entry.run(threads, setup.length());
     double seconds = (System.nanoTime() - beginNanos) / 1e9;
     return new Figures(
         runResult.sagas() / seconds,
@@ -167,14 +165,13 @@ record SagaBenchmark(BenchmarkSetup benchmarkSetup) {
             .forEach(CompletableFuture::join);
       }
       awaitRunning(server, "open-" + (open - 1), open);
-      benchmarkSetup.print(
-          "%d sagas are open after %.0f s%n", open, (System.nanoTime() - beginNanos) / 1e9);
+      setup.print("%d sagas are open after %.0f s%n", open, (System.nanoTime() - beginNanos) / 1e9);
       server.kill();
       beginNanos = System.nanoTime();
       server.restart();
       client.send(SagaLoad.start("next"));
       awaitRunning(server, "next", open + 1);
-      benchmarkSetup.print(
+      setup.print(
           "after SIGKILL, the next saga is running within %.1f s%n",
           (System.nanoTime() - beginNanos) / 1e9);
     }

@@ -25,7 +25,7 @@ import org.springframework.transaction.support.TransactionTemplate;
  * the official client, the threads that the template starts, and the latency of an application's
  * first messages. Those messages are also the first that the newly started server receives.
  */
-record SpringBenchmark(BenchmarkSetup benchmarkSetup) {
+record SpringBenchmark(BenchmarkSetup setup) {
 
   private static final int SENDS = 5_000;
   private static final int ROUNDS = 7;
@@ -41,8 +41,7 @@ record SpringBenchmark(BenchmarkSetup benchmarkSetup) {
 
   void run() throws Exception {
     List<String> flags = ServerFlags.withClassCache(BenchmarkSetup.serverJar());
-    try (ServerProcess server =
-        BenchmarkSetup.server(benchmarkSetup.folder("spring"), flags, List.of())) {
+    try (ServerProcess server = BenchmarkSetup.server(setup.folder("spring"), flags, List.of())) {
       JdbcDataSource source = new JdbcDataSource();
       source.setUrl("jdbc:h2:mem:bench;DB_CLOSE_DELAY=-1");
       BusinessDatabase database = new BusinessDatabase(source);
@@ -55,10 +54,10 @@ record SpringBenchmark(BenchmarkSetup benchmarkSetup) {
             () -> transaction.executeWithoutResult(status -> template.send("spring", BODY));
         long begin = System.nanoTime();
         outbox.connect(); // as an application does when it is ready
-        benchmarkSetup.print("connected after %.0f ms%n", (System.nanoTime() - begin) / 1e6);
+        setup.print("connected after %.0f ms%n", (System.nanoTime() - begin) / 1e6);
         firstMessages("in a transaction", within);
         firstMessages("outside of one", () -> template.send("spring", BODY));
-        benchmarkSetup.print(
+        setup.print(
             "threads: %s%n",
             Thread.getAllStackTraces().keySet().stream()
                 .map(Thread::getName)
@@ -77,7 +76,7 @@ record SpringBenchmark(BenchmarkSetup benchmarkSetup) {
       sender.send();
       tookMs.add((System.nanoTime() - begin) / 1e6);
     }
-    benchmarkSetup.print(
+    setup.print(
         "%-18s first message %.0f ms, second %.1f ms, twentieth %.1f ms%n",
         where, tookMs.get(0), tookMs.get(1), tookMs.get(19));
   }
@@ -92,7 +91,7 @@ record SpringBenchmark(BenchmarkSetup benchmarkSetup) {
       spring.add(microseconds(template));
     }
     producer.shutdown();
-    benchmarkSetup.print(
+    setup.print(
         "CPU time per send, median of %d rounds: official client %.1f us, template %.1f us%n",
         ROUNDS, RoundResults.median(plain), RoundResults.median(spring));
   }

@@ -11,21 +11,20 @@ import org.apache.rocketmq.client.producer.SendStatus;
 import org.apache.rocketmq.common.message.Message;
 
 /** Measures the time from the start of a server to its first accepted message. */
-record StartBenchmark(BenchmarkSetup benchmarkSetup) {
+record StartBenchmark(BenchmarkSetup setup) {
 
   private static final int BODY_BYTES = 64 * 1024;
   private static final int BATCH = 32;
 
   void run() throws Exception {
     List<String> options = ServerFlags.withClassCache(BenchmarkSetup.serverJar());
-    benchmarkSetup.print(
+    setup.print(
         "%nserver start to first accepted message, %s class cache%n",
         options.equals(ServerFlags.broker()) ? "without" : "with");
     long begin = System.nanoTime();
-    try (ServerProcess server =
-        BenchmarkSetup.server(benchmarkSetup.folder("start"), options, List.of())) {
+    try (ServerProcess server = BenchmarkSetup.server(setup.folder("start"), options, List.of())) {
       report("empty directory", begin, server);
-      int gigabytes = benchmarkSetup.number("log-gb", 10);
+      int gigabytes = setup.number("log-gb", 10);
       fill(server, gigabytes);
       server.kill();
       begin = System.nanoTime();
@@ -42,7 +41,7 @@ record StartBenchmark(BenchmarkSetup benchmarkSetup) {
     }
     double accepted = (System.nanoTime() - begin) / 1e9;
     producer.shutdown();
-    benchmarkSetup.print(
+    setup.print(
         "%-36s ready after %.2f s, first message accepted after %.2f s (client start included)%n",
         name, ready, accepted);
   }

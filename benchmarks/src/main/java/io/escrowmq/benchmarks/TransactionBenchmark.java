@@ -19,7 +19,7 @@ import java.util.function.Function;
  * is not being measured is suspended, because transaction decisions are one-way requests that a
  * broker may keep processing for seconds.
  */
-record TransactionBenchmark(BenchmarkSetup benchmarkSetup, int rounds) {
+record TransactionBenchmark(BenchmarkSetup setup, int rounds) {
 
   private static final int WARM_UP_ROUNDS = 3;
 
@@ -29,19 +29,19 @@ record TransactionBenchmark(BenchmarkSetup benchmarkSetup, int rounds) {
   private static final Duration SAMPLE_INTERVAL = Duration.ofMillis(200);
   private static final Duration IDLE_WAIT_TIMEOUT = Duration.ofSeconds(20);
 
-  TransactionBenchmark(BenchmarkSetup benchmarkSetup) {
-    this(benchmarkSetup, benchmarkSetup.number("turns", 5));
+  TransactionBenchmark(BenchmarkSetup setup) {
+    this(setup, setup.number("turns", 5));
   }
 
   void run() throws Exception {
-    new BenchmarkServers(benchmarkSetup)
-        .compare(benchmarkTargets -> {
+    new BenchmarkServers(setup)
+        .compare(targets -> {
           List<OfficialProducers> all = new ArrayList<>();
           try {
-            for (BenchmarkTarget benchmarkTarget : benchmarkTargets) {
-              all.add(new OfficialProducers(benchmarkTarget));
+            for (BenchmarkTarget target : targets) {
+              all.add(new OfficialProducers(target));
             }
-            for (int threads : Bench.threads(benchmarkSetup.options(), "16,64")) {
+            for (int threads : Bench.threads(setup.options(), "16,64")) {
               measure(all, threads);
             }
           } finally {
@@ -54,9 +54,8 @@ record TransactionBenchmark(BenchmarkSetup benchmarkSetup, int rounds) {
   private record ServerSeries(Series plain, Series transactional) {}
 
   private void measure(List<OfficialProducers> producers, int threads) throws Exception {
-    ClientLoad load = new ClientLoad(benchmarkSetup.length());
-    benchmarkSetup.print(
-        "%n%d threads, %d rounds of %d s%n", threads, rounds, load.length().toSeconds());
+    ClientLoad load = new ClientLoad(setup.length());
+    setup.print("%n%d threads, %d rounds of %d s%n", threads, rounds, load.length().toSeconds());
     List<ServerSeries> all =
         producers.stream()
             .map(it -> new ServerSeries(new Series(it, false), new Series(it, true)))
@@ -64,38 +63,38 @@ record TransactionBenchmark(BenchmarkSetup benchmarkSetup, int rounds) {
     try {
       for (int round = -WARM_UP_ROUNDS; round < rounds; round++) {
         for (ServerSeries server : all) {
-          server.plain.benchmarkTarget.resume();
+          server.plain.target.resume();
           server.plain.runRound(load, threads, round >= 0);
           server.transactional.runRound(load, threads, round >= 0);
-          server.plain.benchmarkTarget.pause();
+          server.plain.target.pause();
         }
       }
     } finally {
-      all.forEach(server -> server.plain.benchmarkTarget.resume());
+      all.forEach(server -> server.plain.target.resume());
     }
-    all.forEach(server -> benchmarkSetup.print("%s%n%s%n", server.plain, server.transactional));
+    all.forEach(server -> setup.print("%s%n%s%n", server.plain, server.transactional));
     all.forEach(server -> ratio(server.transactional, server.plain, it -> it.sent));
     if (all.size() > 1) {
       ServerSeries ours = all.getFirst();
       ServerSeries theirs = all.getLast();
       ratio(ours.plain, theirs.plain, it -> it.sent);
       ratio(ours.transactional, theirs.transactional, it -> it.sent);
-      benchmarkSetup.print("counting only messages visible to consumers by the end of the round, ");
+      setup.print("counting only messages visible to consumers by the end of the round, ");
       ratio(ours.transactional, theirs.transactional, it -> it.visible);
     }
-    benchmarkSetup.print("targets: 0.55 of plain sends, 1.5 times RocketMQ's transactional ones%n");
+    setup.print("targets: 0.55 of plain sends, 1.5 times RocketMQ's transactional ones%n");
   }
 
   private void ratio(Series one, Series other, Function<Series, RoundResults> what) {
     double ratio = what.apply(one).medianRatio(what.apply(other));
-    benchmarkSetup.print("ratio %.2f: %s to %s%n", ratio, one.name, other.name);
+    setup.print("ratio %.2f: %s to %s%n", ratio, one.name, other.name);
   }
 
   /** The rounds of one kind of send on one server. */
   private static final class Series {
 
     private final String name;
-    private final BenchmarkTarget benchmarkTarget;
+    private final BenchmarkTarget target;
     private final OfficialProducers producers;
     private final boolean inTransaction;
     private final RoundResults sent = new RoundResults();
@@ -105,8 +104,8 @@ record TransactionBenchmark(BenchmarkSetup benchmarkSetup, int rounds) {
     private long neverVisible;
 
     Series(OfficialProducers producers, boolean inTransaction) {
-      this.benchmarkTarget = producers.benchmarkTarget();
-      this.name = (inTransaction ? "transactional, " : "plain, ") + benchmarkTarget.name();
+      this.target = producers.target();
+      this.name = (inTransaction ? "transactional, " : "plain, ") + target.name();
       this.producers = producers;
       this.inTransaction = inTransaction;
     }
@@ -117,7 +116,7 @@ record TransactionBenchmark(BenchmarkSetup benchmarkSetup, int rounds) {
     void runRound(ClientLoad load, int threads, boolean isMeasured) throws Exception {
       String topic = "bench-" + System.nanoTime();
       long visibleBefore = producers.create(topic);
-      Duration cpuBefore = benchmarkTarget.cpu();
+      Duration cpuBefore = target.cpu();
       LoadResult measured =
           load.measure(
               threads,
@@ -128,7 +127,7 @@ record TransactionBenchmark(BenchmarkSetup benchmarkSetup, int rounds) {
         rates.add(BenchmarkSetup.format("warm-up %,.0f", measured.perSecond()));
         return;
       }
-      cpu = cpu.plus(benchmarkTarget.cpu()).minus(cpuBefore);
+      cpu = cpu.plus(target.cpu()).minus(cpuBefore);
       sent.add(measured);
       visible.add(measured.withOperations(visibleAtEnd));
       neverVisible += measured.operations() - (producers.visible(topic) - visibleBefore);
@@ -141,11 +140,11 @@ record TransactionBenchmark(BenchmarkSetup benchmarkSetup, int rounds) {
      */
     private void awaitIdle() throws InterruptedException {
       long deadline = System.nanoTime() + IDLE_WAIT_TIMEOUT.toNanos();
-      Duration before = benchmarkTarget.cpu();
+      Duration before = target.cpu();
       Duration used = SAMPLE_INTERVAL;
       while (used.compareTo(MAX_IDLE_CPU_TIME) > 0 && System.nanoTime() < deadline) {
         TimeUnit.NANOSECONDS.sleep(SAMPLE_INTERVAL.toNanos());
-        Duration now = benchmarkTarget.cpu();
+        Duration now = target.cpu();
         used = now.minus(before);
         before = now;
       }

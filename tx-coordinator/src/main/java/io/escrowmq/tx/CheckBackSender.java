@@ -139,8 +139,8 @@ final class CheckBackSender {
   }
 
   /** Records that a producer answered UNKNOWN, so the same producer may get the next check-back. */
-  void answeredUnknown(TxHandle txHandle) {
-    answered.put(txHandle, true);
+  void answeredUnknown(TxHandle handle) {
+    answered.put(handle, true);
   }
 
   /**
@@ -170,10 +170,10 @@ final class CheckBackSender {
     return !limiter.present() || !context.groupCheckSchedule().isDue(group, nowMs);
   }
 
-  private void visitIfDue(String group, TxHandle txHandle, long nowMs) {
+  private void visitIfDue(String group, TxHandle handle, long nowMs) {
     Optional<HoldEntry> entry;
     try {
-      entry = storage.escrow().get(txHandle.holdId()).map(HeldMessage::entry);
+      entry = storage.escrow().get(handle.holdId()).map(HeldMessage::entry);
     } catch (StorageException.Corrupt e) {
       // The corruption is reported when the scan, which knows the hold's position, reaches this
       // hold.
@@ -183,7 +183,7 @@ final class CheckBackSender {
       return;
     }
     if (entry.get().wakeAtMs() > nowMs) {
-      context.groupCheckSchedule().add(group, txHandle, entry.get().wakeAtMs());
+      context.groupCheckSchedule().add(group, handle, entry.get().wakeAtMs());
     } else {
       visit(entry.get(), nowMs);
     }
@@ -248,27 +248,27 @@ final class CheckBackSender {
    * and the scan may reach the hold.
    */
   private VisitResult runExclusively(
-      TxHandle txHandle, HoldEntry entry, Ticket ticket, Action operation) {
-    if (begun.contains(txHandle) || inFlight.putIfAbsent(txHandle, ticket) != null) {
+      TxHandle handle, HoldEntry entry, Ticket ticket, Action operation) {
+    if (begun.contains(handle) || inFlight.putIfAbsent(handle, ticket) != null) {
       return VisitResult.HANDLED;
     }
     CompletionStage<Void> action;
     try {
       Optional<HeldMessage> held = storage.escrow().get(entry.id());
       if (held.isEmpty() || !held.get().entry().equals(entry)) {
-        inFlight.remove(txHandle, ticket);
+        inFlight.remove(handle, ticket);
         return VisitResult.HANDLED;
       }
-      begun.add(txHandle);
+      begun.add(handle);
       action = operation.begin(held.get(), ticket);
     } catch (RuntimeException e) {
-      inFlight.remove(txHandle, ticket);
+      inFlight.remove(handle, ticket);
       throw e;
     }
     track(
         action.whenComplete((_, _) -> {
-          inFlight.remove(txHandle, ticket);
-          inFlight.remove(txHandle, ticket.whileRecording());
+          inFlight.remove(handle, ticket);
+          inFlight.remove(handle, ticket.whileRecording());
         }));
     return VisitResult.HANDLED;
   }

@@ -156,8 +156,8 @@ final class CheckScheduler implements AutoCloseable {
     LockSupport.unpark(thread);
   }
 
-  void answeredUnknown(TxHandle txHandle) {
-    sender.answeredUnknown(txHandle);
+  void answeredUnknown(TxHandle handle) {
+    sender.answeredUnknown(handle);
   }
 
   /**

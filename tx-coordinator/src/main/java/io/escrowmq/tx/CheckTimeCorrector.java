@@ -112,11 +112,11 @@ final class CheckTimeCorrector {
   }
 
   private void written(HoldEntry entry, WriteBatch batch, WriteReceipt receipt) {
-    TxHandle txHandle = TxHandle.of(entry.id()).orElseThrow();
-    outdated.accept(txHandle);
+    TxHandle handle = TxHandle.of(entry.id()).orElseThrow();
+    outdated.accept(handle);
     if (receipt.applied()) {
       String group = HoldAttributes.decode(entry.attributes()).orElseThrow().producerGroup();
-      context.groupCheckSchedule().add(group, txHandle, TransactionStateMachine.wakeAtMs(batch));
+      context.groupCheckSchedule().add(group, handle, TransactionStateMachine.wakeAtMs(batch));
     }
   }
 }

@@ -32,8 +32,8 @@ final class GroupCheckSchedule {
 
   private static final Comparator<Entry> ORDER =
       Comparator.comparingLong(Entry::atMs)
-          .thenComparingLong(entry -> entry.txHandle().a())
-          .thenComparingLong(entry -> entry.txHandle().b());
+          .thenComparingLong(entry -> entry.handle().a())
+          .thenComparingLong(entry -> entry.handle().b());
 
   /**
    * The number of open transactions above which new ones are tracked here. Up to this number, the
@@ -59,29 +59,29 @@ final class GroupCheckSchedule {
     this.open = new AtomicLong(open);
   }
 
-  private record Entry(long atMs, TxHandle txHandle) {}
+  private record Entry(long atMs, TxHandle handle) {}
 
   /**
    * Records a new transaction. The transaction gets an entry only above {@link
    * #TRACKING_THRESHOLD}, because most transactions are decided before their first check-back.
    */
-  void opened(String group, TxHandle txHandle, long atMs) {
+  void opened(String group, TxHandle handle, long atMs) {
     if (open.incrementAndGet() > TRACKING_THRESHOLD) {
-      add(group, txHandle, atMs);
+      add(group, handle, atMs);
     }
   }
 
   /** Records a decision, and removes the transaction's entry for the given time if there is one. */
-  void decided(String group, TxHandle txHandle, long atMs) {
+  void decided(String group, TxHandle handle, long atMs) {
     open.updateAndGet(known -> Math.max(0, known - 1));
     if (size.get() > 0) {
-      remove(group, txHandle, atMs);
+      remove(group, handle, atMs);
     }
   }
 
   /** Adds an entry for a transaction that may be due at the given time. */
-  void add(String group, TxHandle txHandle, long atMs) {
-    Entry entry = new Entry(atMs, txHandle);
+  void add(String group, TxHandle handle, long atMs) {
+    Entry entry = new Entry(atMs, handle);
     groups.compute(
         group,
         (_, known) -> {
@@ -105,11 +105,11 @@ final class GroupCheckSchedule {
   }
 
   /** Removes the entry that was added with exactly these arguments. */
-  private void remove(String group, TxHandle txHandle, long atMs) {
+  private void remove(String group, TxHandle handle, long atMs) {
     groups.computeIfPresent(
         group,
         (_, entries) -> {
-          if (entries.remove(new Entry(atMs, txHandle))) {
+          if (entries.remove(new Entry(atMs, handle))) {
             size.decrementAndGet();
           }
           return entries.isEmpty() ? null : entries;
@@ -139,7 +139,7 @@ final class GroupCheckSchedule {
         group,
         (_, entries) -> {
           if (entries.first().atMs() <= nowMs) {
-            taken[0] = entries.pollFirst().txHandle();
+            taken[0] = entries.pollFirst().handle();
             size.decrementAndGet();
           }
           return entries.isEmpty() ? null : entries;

@@ -27,11 +27,11 @@ public final class HeldMessageReader {
   }
 
   /** See {@link io.escrowmq.spi.protocol.transactions.TransactionContents#of}. */
-  public List<Part> of(TxHandle txHandle, int from, int contents) {
+  public List<Part> of(TxHandle handle, int from, int contents) {
     Optional<HeldMessage> held =
         storage
             .escrow()
-            .get(txHandle.holdId())
+            .get(handle.holdId())
             .filter(
                 it -> TransactionStateReader.ofHeld(it.entry()) instanceof TransactionState.Open);
     if (held.isEmpty()) {
@@ -43,10 +43,10 @@ public final class HeldMessageReader {
     List<Part> parts = new ArrayList<>();
     int bytes = 0;
     for (Map.Entry<Integer, MultiMessageRows.Member> member :
-        members.read(txHandle).members().tailMap(from).entrySet()) {
+        members.read(handle).members().tailMap(from).entrySet()) {
       Optional<Message> message =
           parts.size() < contents && bytes < MAX_BYTES
-              ? read(handleGenerator.member(txHandle, member.getKey()))
+              ? read(handleGenerator.member(handle, member.getKey()))
               : Optional.empty();
       bytes += message.map(Message::size).orElse(0);
       parts.add(

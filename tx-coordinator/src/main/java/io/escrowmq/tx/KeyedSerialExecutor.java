@@ -15,22 +15,22 @@ final class KeyedSerialExecutor {
 
   private final ConcurrentHashMap<TxHandle, CompletableFuture<?>> last = new ConcurrentHashMap<>();
 
-  <T> CompletionStage<T> submit(TxHandle txHandle, Supplier<CompletionStage<T>> action) {
+  <T> CompletionStage<T> submit(TxHandle handle, Supplier<CompletionStage<T>> action) {
     CompletableFuture<T> result = new CompletableFuture<>();
-    CompletionStage<?> before = last.put(txHandle, result);
+    CompletionStage<?> before = last.put(handle, result);
     if (before == null) {
-      run(txHandle, action, result);
+      run(handle, action, result);
     } else {
-      before.whenComplete((_, _) -> run(txHandle, action, result));
+      before.whenComplete((_, _) -> run(handle, action, result));
     }
     return result;
   }
 
   private <T> void run(
-      TxHandle txHandle, Supplier<CompletionStage<T>> action, CompletableFuture<T> result) {
+      TxHandle handle, Supplier<CompletionStage<T>> action, CompletableFuture<T> result) {
     GuardedStages.guarded(action)
         .whenComplete((value, failure) -> {
-          last.remove(txHandle, result);
+          last.remove(handle, result);
           if (failure != null) {
             result.completeExceptionally(failure);
           } else {

@@ -91,7 +91,7 @@ public final class MultiMessageCoordinator {
   /** Opens a transaction, or returns the one that is already open under this key. */
   public CompletionStage<Opened> open(OpenRequest request) {
     checkKey(request.key());
-    TxHandle txHandle = handleGenerator.multiMessage(request.producerGroup(), request.key());
+    TxHandle handle = handleGenerator.multiMessage(request.producerGroup(), request.key());
     long nowMs = time.nowMs();
     HalfMessage half =
         new HalfMessage(
@@ -103,7 +103,7 @@ public final class MultiMessageCoordinator {
             request.immunity(),
             0,
             transaction -> MultiMessageBatches.anchor(request, transaction, nowMs));
-    TransactionStateMachine.Held held = transactionStateMachine.hold(half, txHandle, nowMs);
+    TransactionStateMachine.Held held = transactionStateMachine.hold(half, handle, nowMs);
     return storage
         .write(held.batch())
         .thenCompose(receipt -> opened(half, held, receipt.outcome(0)));
@@ -205,18 +205,18 @@ public final class MultiMessageCoordinator {
     };
   }
 
-  private Opened found(HalfMessage half, TxHandle txHandle) {
-    return switch (reader.read(txHandle)) {
+  private Opened found(HalfMessage half, TxHandle handle) {
+    return switch (reader.read(handle)) {
       case TransactionState.Open open when open.attributes().sameOrigin(half) ->
-          new Opened(txHandle.toString(), true);
+          new Opened(handle.toString(), true);
       case TransactionState.Open _ ->
           throw new IllegalStateException(
-              "two transactions share the handle " + txHandle + "; open this one with another key");
+              "two transactions share the handle " + handle + "; open this one with another key");
       case TransactionState.Decided it ->
           throw MultiMessageErrors.decided(half.uniqueKey().orElseThrow(), it.decision());
       case TransactionState.Nothing _ ->
           throw new IllegalStateException(
-              "the store reports " + txHandle + " as held but has no record of it");
+              "the store reports " + handle + " as held but has no record of it");
     };
   }
 

@@ -87,28 +87,28 @@ public final class OperatorDecisions {
    * @param operator the operator's name, 1 to {@link #MAX_OPERATOR_LENGTH} characters
    * @param reason the reason, 1 to {@link #MAX_REASON_LENGTH} characters and not blank
    */
-  public Verdict decide(TxHandle txHandle, Decision decision, String operator, String reason) {
+  public Verdict decide(TxHandle handle, Decision decision, String operator, String reason) {
     check(operator, reason);
     if (!fourEyes.required()) {
-      return end(txHandle, decision, operator, reason);
+      return end(handle, decision, operator, reason);
     }
     DecisionMaker voter = DecisionMaker.operator(operator, reason);
     Vote vote =
         GuardedStages.await(
             loop.run(
-                () -> readState(txHandle),
-                (voteState, _) -> vote(txHandle, decision, voter, voteState)));
+                () -> readState(handle),
+                (voteState, _) -> vote(handle, decision, voter, voteState)));
     return switch (vote) {
       case Vote.Waiting it -> it.verdict();
       // The transaction is decided or unknown. The coordinator reports that and records any
       // conflict, but cannot decide anything.
-      case Vote.Closed _ -> end(txHandle, decision, operator, reason);
+      case Vote.Closed _ -> end(handle, decision, operator, reason);
       case Vote.Agreed it -> {
         Proposal proposal = it.row().proposal();
         String both =
             reason + " (proposed by " + proposal.operator() + ": " + proposal.reason() + ")";
-        Verdict verdict = end(txHandle, decision, it.row().confirmedBy(), both);
-        discardOutdated(txHandle);
+        Verdict verdict = end(handle, decision, it.row().confirmedBy(), both);
+        discardOutdated(handle);
         yield verdict;
       }
     };
@@ -120,10 +120,9 @@ public final class OperatorDecisions {
    *
    * @return false if the transaction is not parked
    */
-  public boolean rearm(TxHandle txHandle, String operator, String reason) {
+  public boolean rearm(TxHandle handle, String operator, String reason) {
     check(operator, reason);
-    return GuardedStages.await(
-        coordinator.rearm(txHandle, DecisionMaker.operator(operator, reason)));
+    return GuardedStages.await(coordinator.rearm(handle, DecisionMaker.operator(operator, reason)));
   }
 
   /**
@@ -131,9 +130,9 @@ public final class OperatorDecisions {
    *
    * @return false if there is no proposal
    */
-  public boolean withdraw(TxHandle txHandle, String operator, String reason) {
+  public boolean withdraw(TxHandle handle, String operator, String reason) {
     check(operator, reason);
-    Optional<TableRow> row = storage.tables().get(PROPOSALS_TABLE, key(txHandle));
+    Optional<TableRow> row = storage.tables().get(PROPOSALS_TABLE, key(handle));
     if (row.isEmpty()) {
       return false;
     }
@@ -145,17 +144,17 @@ public final class OperatorDecisions {
                     new Mutation.Delete(PROPOSALS_TABLE, row.get().key()),
                     audit(
                         AuditTrail.Event.WITHDRAWN,
-                        subject(txHandle),
+                        subject(handle),
                         DecisionMaker.operator(operator, reason),
                         proposal))))
         .applied();
   }
 
   /** Returns the transaction's proposal, unless it has expired. */
-  public Optional<Proposal> proposal(TxHandle txHandle) {
+  public Optional<Proposal> proposal(TxHandle handle) {
     return storage
         .tables()
-        .get(PROPOSALS_TABLE, key(txHandle))
+        .get(PROPOSALS_TABLE, key(handle))
         .map(row -> ProposalRow.decode(row.value()))
         .filter(row -> !row.expired(time.nowMs()))
         .map(ProposalRow::proposal);
@@ -189,13 +188,13 @@ public final class OperatorDecisions {
 
   private record VoteState(TransactionState state, Optional<TableRow> row) {}
 
-  private VoteState readState(TxHandle txHandle) {
-    TransactionState state = reader.read(txHandle);
-    return new VoteState(state, storage.tables().get(PROPOSALS_TABLE, key(txHandle)));
+  private VoteState readState(TxHandle handle) {
+    TransactionState state = reader.read(handle);
+    return new VoteState(state, storage.tables().get(PROPOSALS_TABLE, key(handle)));
   }
 
   private Step<Vote> vote(
-      TxHandle txHandle, Decision decision, DecisionMaker voter, VoteState voteState) {
+      TxHandle handle, Decision decision, DecisionMaker voter, VoteState voteState) {
     if (!(voteState.state() instanceof TransactionState.Open open)) {
       return new Step.Complete<>(new Vote.Closed());
     }
@@ -205,7 +204,7 @@ public final class OperatorDecisions {
             .map(it -> ProposalRow.decode(it.value()))
             .filter(it -> !it.expired(time.nowMs()));
     if (pending.isEmpty()) {
-      Proposal proposal = proposed(txHandle, decision, voter);
+      Proposal proposal = proposed(handle, decision, voter);
       Vote vote = new Vote.Waiting(new Verdict.Proposed(proposal));
       return put(new ProposalRow(proposal, ""), voteState, open, voter, vote);
     }
@@ -225,11 +224,11 @@ public final class OperatorDecisions {
     return put(confirmed, voteState, open, voter, new Vote.Agreed(confirmed));
   }
 
-  private Proposal proposed(TxHandle txHandle, Decision decision, DecisionMaker voter) {
+  private Proposal proposed(TxHandle handle, Decision decision, DecisionMaker voter) {
     long nowMs = time.nowMs();
     long untilMs = nowMs + fourEyes.window().toMillis();
     return new Proposal(
-        txHandle.toString(), decision, voter.identity(), voter.reason(), nowMs, untilMs);
+        handle.toString(), decision, voter.identity(), voter.reason(), nowMs, untilMs);
   }
 
   /**
@@ -242,32 +241,32 @@ public final class OperatorDecisions {
       TransactionState.Open open,
       DecisionMaker voter,
       Vote vote) {
-    TxHandle txHandle = TxHandle.parse(row.proposal().handle());
+    TxHandle handle = TxHandle.parse(row.proposal().handle());
     long version = voteState.row().map(TableRow::version).orElse(Mutation.Require.ABSENT);
     AuditTrail.Event event =
         row.confirmedBy().isEmpty() ? AuditTrail.Event.PROPOSED : AuditTrail.Event.CONFIRMED;
     return new Step.Write<>(
         WriteBatch.of(
-            new Mutation.RequireHeld(txHandle.holdId()),
-            new Mutation.Require(PROPOSALS_TABLE, key(txHandle), version),
-            new Mutation.Put(PROPOSALS_TABLE, key(txHandle), row.encode()),
-            audit(event, TransactionStateMachine.subject(txHandle, open), voter, row.proposal())),
+            new Mutation.RequireHeld(handle.holdId()),
+            new Mutation.Require(PROPOSALS_TABLE, key(handle), version),
+            new Mutation.Put(PROPOSALS_TABLE, key(handle), row.encode()),
+            audit(event, TransactionStateMachine.subject(handle, open), voter, row.proposal())),
         receipt ->
             receipt.applied()
                 ? new Step.Complete<>(vote)
                 : new Step.Retry<>(
                     MAX_ATTEMPTS,
                     "other operators are deciding "
-                        + txHandle
+                        + handle
                         + " at the same time; check its state and retry"));
   }
 
-  private Verdict end(TxHandle txHandle, Decision decision, String operator, String reason) {
+  private Verdict end(TxHandle handle, Decision decision, String operator, String reason) {
     return verdict(
         GuardedStages.await(
             coordinator.end(
                 new DecisionRequest(
-                    txHandle, "", decision, DecisionMaker.operator(operator, reason)))));
+                    handle, "", decision, DecisionMaker.operator(operator, reason)))));
   }
 
   /** Converts the coordinator's result to the verdict that operators see. */
@@ -303,10 +302,10 @@ public final class OperatorDecisions {
     return storage.tables().scan(PROPOSALS_TABLE, Bytes.EMPTY, Optional.empty(), MAX_LISTED);
   }
 
-  private AuditTrail.Subject subject(TxHandle txHandle) {
-    return reader.read(txHandle) instanceof TransactionState.Open open
-        ? TransactionStateMachine.subject(txHandle, open)
-        : new AuditTrail.Subject(txHandle.toString(), "", "", "");
+  private AuditTrail.Subject subject(TxHandle handle) {
+    return reader.read(handle) instanceof TransactionState.Open open
+        ? TransactionStateMachine.subject(handle, open)
+        : new AuditTrail.Subject(handle.toString(), "", "", "");
   }
 
   private Mutation.Append audit(
@@ -329,8 +328,8 @@ public final class OperatorDecisions {
     return new Mutation.Require(PROPOSALS_TABLE, row.key(), row.version());
   }
 
-  private static Bytes key(TxHandle txHandle) {
-    return TransactionStateMachine.rowKey(txHandle.holdId());
+  private static Bytes key(TxHandle handle) {
+    return TransactionStateMachine.rowKey(handle.holdId());
   }
 
   /**

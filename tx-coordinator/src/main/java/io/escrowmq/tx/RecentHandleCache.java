@@ -24,23 +24,23 @@ final class RecentHandleCache<V> {
     this.halfLimit = halfLimit;
   }
 
-  Optional<V> find(TxHandle txHandle) {
-    V found = young.get(txHandle);
-    return Optional.ofNullable(found != null ? found : old.get(txHandle));
+  Optional<V> find(TxHandle handle) {
+    V found = young.get(handle);
+    return Optional.ofNullable(found != null ? found : old.get(handle));
   }
 
-  void put(TxHandle txHandle, V value) {
+  void put(TxHandle handle, V value) {
     if (youngCount.incrementAndGet() > halfLimit) {
       rotate();
     }
-    young.put(txHandle, value);
+    young.put(handle, value);
   }
 
-  void remove(TxHandle txHandle) {
-    if (young.remove(txHandle) != null) {
+  void remove(TxHandle handle) {
+    if (young.remove(handle) != null) {
       youngCount.decrementAndGet();
     }
-    old.remove(txHandle);
+    old.remove(handle);
   }
 
   private synchronized void rotate() {

@@ -148,19 +148,18 @@ public final class TransactionCoordinator implements AutoCloseable {
   /** Holds a half message. A repeated call for the same message returns the first hold. */
   public CompletionStage<HalfOutcome> prepare(HalfMessage half) {
     return GuardedStages.guarded(() -> {
-      TxHandle txHandle =
+      TxHandle handle =
           half.uniqueKey().isEmpty()
               ? handleGenerator.fresh()
               : handleGenerator.of(half, half.uniqueKey().get(), 0);
       // Nearly all half messages are new, so the hold is written without reading first.
-      TransactionStateMachine.Held held =
-          transactionStateMachine.hold(half, txHandle, time.nowMs());
+      TransactionStateMachine.Held held = transactionStateMachine.hold(half, handle, time.nowMs());
       return storage
           .write(held.batch())
           .thenCompose(receipt -> {
             Outcome outcome = receipt.outcome(0);
             return isTaken(outcome)
-                ? loop.run(() -> lookUp(half, txHandle), (lookup, _) -> hold(half, lookup))
+                ? loop.run(() -> lookUp(half, handle), (lookup, _) -> hold(half, lookup))
                 : CompletableFuture.completedFuture(prepared(held, outcome));
           });
     });
@@ -222,10 +221,10 @@ public final class TransactionCoordinator implements AutoCloseable {
    *
    * @return false if the transaction is not parked
    */
-  public CompletionStage<Boolean> rearm(TxHandle txHandle, DecisionMaker decider) {
+  public CompletionStage<Boolean> rearm(TxHandle handle, DecisionMaker decider) {
     return loop.run(
-        () -> decisionAuthorizer.reader().read(txHandle),
-        (known, _) -> rearm(txHandle, known, decider));
+        () -> decisionAuthorizer.reader().read(handle),
+        (known, _) -> rearm(handle, known, decider));
   }
 
   /**
@@ -320,26 +319,26 @@ public final class TransactionCoordinator implements AutoCloseable {
   private record HalfMessageLookup(TxHandle txHandle, Optional<HalfOutcome> outcome) {}
 
   private HalfMessageLookup lookUp(HalfMessage half, TxHandle first) {
-    TxHandle txHandle = first;
+    TxHandle handle = first;
     for (int incarnation = 1; incarnation <= MAX_INCARNATIONS; incarnation++) {
-      switch (decisionAuthorizer.reader().read(txHandle)) {
+      switch (decisionAuthorizer.reader().read(handle)) {
         case TransactionState.Open open -> {
           if (!open.attributes().sameOrigin(half)) {
             throw new IllegalStateException(
-                "two messages share the handle " + txHandle + "; send this one with another key");
+                "two messages share the handle " + handle + "; send this one with another key");
           }
           return new HalfMessageLookup(
-              txHandle, Optional.of(new HalfOutcome.AlreadyPrepared(txHandle, open.queue())));
+              handle, Optional.of(new HalfOutcome.AlreadyPrepared(handle, open.queue())));
         }
         case TransactionState.Nothing _ -> {
-          return new HalfMessageLookup(txHandle, Optional.empty());
+          return new HalfMessageLookup(handle, Optional.empty());
         }
         case TransactionState.Decided it -> {
           if (it.decision() == Decision.COMMIT) {
             return new HalfMessageLookup(
-                txHandle, Optional.of(new HalfOutcome.AlreadyCommitted(txHandle)));
+                handle, Optional.of(new HalfOutcome.AlreadyCommitted(handle)));
           }
-          txHandle = handleGenerator.of(half, half.uniqueKey().orElse(""), incarnation);
+          handle = handleGenerator.of(half, half.uniqueKey().orElse(""), incarnation);
         }
       }
     }
@@ -403,15 +402,15 @@ public final class TransactionCoordinator implements AutoCloseable {
     return request.decision().orElseThrow() == Decision.COMMIT ? COMMITTED : ROLLED_BACK;
   }
 
-  private Step<Boolean> rearm(TxHandle txHandle, TransactionState known, DecisionMaker decider) {
+  private Step<Boolean> rearm(TxHandle handle, TransactionState known, DecisionMaker decider) {
     if (!(known instanceof TransactionState.Open open) || open.attributes().parked().isEmpty()) {
       return new Step.Complete<>(false);
     }
     return new Step.Write<>(
-        transactionStateMachine.rearm(txHandle, open, decider, time.nowMs()),
+        transactionStateMachine.rearm(handle, open, decider, time.nowMs()),
         receipt -> {
           if (receipt.applied()) {
-            effects.rearmed(txHandle, open.attributes(), decider);
+            effects.rearmed(handle, open.attributes(), decider);
           }
           return new Step.Complete<>(receipt.applied());
         });

@@ -42,9 +42,9 @@ record TransactionEffects(
   }
 
   /** Resumes check-backs for a parked transaction. */
-  void rearmed(TxHandle txHandle, HoldAttributes attributes, DecisionMaker decider) {
-    groupCheckSchedule.add(attributes.producerGroup(), txHandle, time.nowMs());
-    events.rearmed(txHandle, decider);
+  void rearmed(TxHandle handle, HoldAttributes attributes, DecisionMaker decider) {
+    groupCheckSchedule.add(attributes.producerGroup(), handle, time.nowMs());
+    events.rearmed(handle, decider);
   }
 
   /**

@@ -119,8 +119,8 @@ final class TransactionEventReporter {
     }
   }
 
-  void rearmed(TxHandle txHandle, DecisionMaker decider) {
-    log.info("Check-backs for transaction {} were resumed by {}", txHandle, decider);
+  void rearmed(TxHandle handle, DecisionMaker decider) {
+    log.info("Check-backs for transaction {} were resumed by {}", handle, decider);
   }
 
   private boolean mayLog(AtomicLong nextNanos) {

@@ -117,8 +117,8 @@ public final class TransactionQueryService {
    * Returns a transaction with its events but without its proposal; empty if the store has no
    * record of it.
    */
-  public Optional<Details> find(TxHandle txHandle) {
-    String id = txHandle.toString();
+  public Optional<Details> find(TxHandle handle) {
+    String id = handle.toString();
     AuditReader.Found newest = audit.byKey(id, MAX_EVENTS, Optional.empty());
     List<AuditEvent> events =
         newest.records().stream().filter(record -> record.handle().equals(id)).toList();
@@ -130,19 +130,19 @@ public final class TransactionQueryService {
     Optional<TransactionEntry> open =
         storage
             .escrow()
-            .get(txHandle.holdId())
+            .get(handle.holdId())
             .flatMap(held -> TransactionEntryFactory.open(held.entry()));
     if (open.isPresent()) {
       return Optional.of(details(open.get(), events, complete));
     }
-    return findOlderDecision(txHandle, newest.continuation())
+    return findOlderDecision(handle, newest.continuation())
         .map(record ->
             details(
                 entries.decided(record),
                 Stream.concat(events.stream(), Stream.of(record)).toList(),
                 false))
         .or(() ->
-            entries.withoutAuditRecord(txHandle).map(entry -> details(entry, events, complete)));
+            entries.withoutAuditRecord(handle).map(entry -> details(entry, events, complete)));
   }
 
   private Details details(TransactionEntry entry, List<AuditEvent> records, boolean complete) {
@@ -164,12 +164,12 @@ public final class TransactionQueryService {
    * stored when the hold ended, unless the message was delayed; in that case all older records are
    * scanned.
    */
-  private Optional<AuditEvent> findOlderDecision(TxHandle txHandle, Optional<Bytes> continuation) {
+  private Optional<AuditEvent> findOlderDecision(TxHandle handle, Optional<Bytes> continuation) {
     if (continuation.isEmpty()) {
       return Optional.empty();
     }
-    String id = txHandle.toString();
-    long endedMs = storage.escrow().status(txHandle.holdId()).decidedAtMs();
+    String id = handle.toString();
+    long endedMs = storage.escrow().status(handle.holdId()).decidedAtMs();
     Optional<AuditEvent> found =
         endedMs < 0 ? Optional.empty() : decisionOf(id, audit.byKeyAt(id, endedMs, MAX_EVENTS));
     Optional<Bytes> next = continuation;

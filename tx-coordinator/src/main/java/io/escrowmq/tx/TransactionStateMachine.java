@@ -90,19 +90,19 @@ record TransactionStateMachine(CheckRuleRegistry rules, Optional<RetentionClock>
   }
 
   /** T1: holds the message. */
-  Held hold(HalfMessage half, TxHandle txHandle, long nowMs) {
-    Message message = half.encode().apply(txHandle);
+  Held hold(HalfMessage half, TxHandle handle, long nowMs) {
+    Message message = half.encode().apply(handle);
     HoldAttributes attributes = attributesFor(half, MessageCheckRules.of(message), nowMs);
     WriteBatch batch =
         WriteBatch.of(
             new Mutation.Hold(
-                txHandle.holdId(),
+                handle.holdId(),
                 half.queue(),
                 message,
                 HoldKind.TRANSACTION,
                 attributes.firstCheckAtMs(),
                 attributes.encode()));
-    return new Held(txHandle, new TransactionState.Open(half.queue(), attributes), batch);
+    return new Held(handle, new TransactionState.Open(half.queue(), attributes), batch);
   }
 
   private HoldAttributes attributesFor(
@@ -148,17 +148,17 @@ record TransactionStateMachine(CheckRuleRegistry rules, Optional<RetentionClock>
    */
   CheckStep check(HoldEntry entry, long nowMs) {
     HoldAttributes attributes = attributesOf(entry);
-    TxHandle txHandle =
+    TxHandle handle =
         TxHandle.of(entry.id())
             .orElseThrow(() -> new IllegalArgumentException(entry.id() + " is not a handle"));
     CheckRules resolved = rulesOf(entry, attributes);
     if (resolved.limit() > 0 && attributes.attempts() >= resolved.limit()) {
-      return giveUp(resolved, entry, attributes, txHandle, ParkReason.CHECKS_USED_UP, nowMs);
+      return giveUp(resolved, entry, attributes, handle, ParkReason.CHECKS_USED_UP, nowMs);
     }
     if (isOld(attributes.agesFromMs(), resolved.maxAge(), nowMs)) {
-      return giveUp(resolved, entry, attributes, txHandle, ParkReason.TOO_OLD, nowMs);
+      return giveUp(resolved, entry, attributes, handle, ParkReason.TOO_OLD, nowMs);
     }
-    return new CheckStep.SendCheckBack(attributes, txHandle, resolved);
+    return new CheckStep.SendCheckBack(attributes, handle, resolved);
   }
 
   private static HoldAttributes attributesOf(HoldEntry entry) {
@@ -180,12 +180,12 @@ record TransactionStateMachine(CheckRuleRegistry rules, Optional<RetentionClock>
       CheckRules resolved,
       HoldEntry entry,
       HoldAttributes attributes,
-      TxHandle txHandle,
+      TxHandle handle,
       ParkReason reason,
       long nowMs) {
     return switch (resolved.onGiveUp()) {
-      case PARK -> park(entry, attributes, txHandle, reason, nowMs);
-      case ROLLBACK -> new CheckStep.GiveUp(attributes, txHandle, reason);
+      case PARK -> park(entry, attributes, handle, reason, nowMs);
+      case ROLLBACK -> new CheckStep.GiveUp(attributes, handle, reason);
     };
   }
 
@@ -265,13 +265,12 @@ record TransactionStateMachine(CheckRuleRegistry rules, Optional<RetentionClock>
   }
 
   /** T14: resumes check-backs for a parked transaction immediately, and restarts its age. */
-  WriteBatch rearm(
-      TxHandle txHandle, TransactionState.Open open, DecisionMaker decider, long nowMs) {
+  WriteBatch rearm(TxHandle handle, TransactionState.Open open, DecisionMaker decider, long nowMs) {
     return rescheduled(
-            txHandle.holdId(), open.attributes().rearmed(nowMs), HoldKind.TRANSACTION, nowMs)
+            handle.holdId(), open.attributes().rearmed(nowMs), HoldKind.TRANSACTION, nowMs)
         .add(
             AuditTrail.append(
-                AuditTrail.Event.REARMED, subject(txHandle, open), decider, nowMs, Map.of()))
+                AuditTrail.Event.REARMED, subject(handle, open), decider, nowMs, Map.of()))
         .build();
   }
 
@@ -359,7 +358,7 @@ record TransactionStateMachine(CheckRuleRegistry rules, Optional<RetentionClock>
   }
 
   private CheckStep.Park park(
-      HoldEntry entry, HoldAttributes before, TxHandle txHandle, ParkReason reason, long nowMs) {
+      HoldEntry entry, HoldAttributes before, TxHandle handle, ParkReason reason, long nowMs) {
     HoldAttributes attributes = before.with(Optional.empty(), Optional.of(reason));
     TransactionState.Open open = new TransactionState.Open(entry.queue(), attributes);
     WriteBatch batch =
@@ -367,12 +366,12 @@ record TransactionStateMachine(CheckRuleRegistry rules, Optional<RetentionClock>
             .add(
                 AuditTrail.append(
                     AuditTrail.Event.PARKED,
-                    subject(txHandle, open),
+                    subject(handle, open),
                     new DecisionMaker(DecisionMaker.Kind.POLICY, "check-policy", reason.name()),
                     nowMs,
                     Map.of("heldAt", attributes.heldAtMs(), "attempts", attributes.attempts())))
             .build();
-    return new CheckStep.Park(batch, attributes, txHandle, reason);
+    return new CheckStep.Park(batch, attributes, handle, reason);
   }
 
   private static WriteBatch.Builder rescheduled(
@@ -387,9 +386,9 @@ record TransactionStateMachine(CheckRuleRegistry rules, Optional<RetentionClock>
     return attributes.deliverAtMs() > 0 ? batch.add(absentRow(id)) : batch;
   }
 
-  static AuditTrail.Subject subject(TxHandle txHandle, TransactionState.Open open) {
+  static AuditTrail.Subject subject(TxHandle handle, TransactionState.Open open) {
     return new AuditTrail.Subject(
-        txHandle.toString(),
+        handle.toString(),
         open.attributes().producerGroup(),
         open.attributes().uniqueKey(),
         open.queue().toString());

@@ -56,8 +56,8 @@ final class CheckRulesTest {
         .isEqualTo(book.of(Scene.GROUP, Scene.QUEUE.topic()));
     assertThat(again.all()).isEqualTo(book.all()).hasSize(2);
 
-    TxHandle txHandle = scene.prepared("k");
-    assertThat(scene.hold(txHandle).wakeAtMs()).isEqualTo(scene.time.nowMs() + 40_000);
+    TxHandle handle = scene.prepared("k");
+    assertThat(scene.hold(handle).wakeAtMs()).isEqualTo(scene.time.nowMs() + 40_000);
     assertThat(again.remove(Scope.TOPIC, Scene.QUEUE.topic(), "ann", ALONE)).isTrue();
     assertThat(again.remove(Scope.TOPIC, Scene.QUEUE.topic(), "ann", ALONE)).isFalse();
     assertThat(scene.hold(scene.prepared("l")).wakeAtMs()).isEqualTo(scene.time.nowMs() + 20_000);
@@ -105,7 +105,7 @@ final class CheckRulesTest {
 
   @Test
   void aMessageHasTheLastWordAndKeepsItOverARestart() {
-    TxHandle txHandle =
+    TxHandle handle =
         ((HalfOutcome.Prepared)
                 scene.prepare(
                     scene.half(
@@ -118,20 +118,19 @@ final class CheckRulesTest {
     scene.restart();
     scene.producers.join(Scene.GROUP, "sender");
 
-    assertThat(times(txHandle, 60)).containsExactly(6, 13);
-    assertThat(scene.attributes(txHandle).parked()).contains(ParkReason.CHECKS_USED_UP);
-    assertThat(scene.attributes(txHandle).messageRules())
-        .isEqualTo(new MessageCheckRules(7, 2, -1));
+    assertThat(times(handle, 60)).containsExactly(6, 13);
+    assertThat(scene.attributes(handle).parked()).contains(ParkReason.CHECKS_USED_UP);
+    assertThat(scene.attributes(handle).messageRules()).isEqualTo(new MessageCheckRules(7, 2, -1));
   }
 
   @Test
   void aMessagesAgeEndsEvenIfNobodyIsThere() {
-    TxHandle txHandle =
+    TxHandle handle =
         ((HalfOutcome.Prepared)
                 scene.prepare(scene.half("k", Map.of(MessageCheckRules.MAX_AGE, "60"))))
             .handle();
-    times(txHandle, 120);
-    assertThat(scene.attributes(txHandle).parked()).contains(ParkReason.TOO_OLD);
+    times(handle, 120);
+    assertThat(scene.attributes(handle).parked()).contains(ParkReason.TOO_OLD);
   }
 
   @Test
@@ -145,10 +144,10 @@ final class CheckRulesTest {
             changes().first(1).interval(10).backoff(200).maxInterval(60).limit(0).build(),
             "ann",
             ALONE);
-    TxHandle txHandle = scene.prepared("k");
+    TxHandle handle = scene.prepared("k");
     scene.producers.join(Scene.GROUP, "sender");
 
-    assertThat(times(txHandle, 260)).containsExactly(1, 11, 31, 71, 131, 191, 251);
+    assertThat(times(handle, 260)).containsExactly(1, 11, 31, 71, 131, 191, 251);
   }
 
   @Test
@@ -213,13 +212,13 @@ final class CheckRulesTest {
 
   @Test
   void membersThatHadTheirShareAreAskedSoonAndNothingIsCounted() {
-    TxHandle txHandle = scene.prepared("k");
+    TxHandle handle = scene.prepared("k");
     scene.producers.join(Scene.GROUP, "sender");
     scene.producers.makeBusy(Scene.GROUP);
-    assertThat(times(txHandle, 20)).isEmpty();
-    assertThat(scene.attributes(txHandle).attempts()).isZero();
+    assertThat(times(handle, 20)).isEmpty();
+    assertThat(scene.attributes(handle).attempts()).isZero();
     scene.producers.makeHear(Scene.GROUP);
-    assertThat(times(txHandle, 2)).hasSize(1);
+    assertThat(times(handle, 2)).hasSize(1);
   }
 
   @Test
@@ -240,12 +239,12 @@ final class CheckRulesTest {
   }
 
   /** Seconds from now at which the transaction is asked about. */
-  private List<Integer> times(TxHandle txHandle, int seconds) {
+  private List<Integer> times(TxHandle handle, int seconds) {
     List<Integer> times = new ArrayList<>();
-    long before = scene.producers.deliveredFor(txHandle);
+    long before = scene.producers.deliveredFor(handle);
     for (int second = 1; second <= seconds; second++) {
       scene.pass(Duration.ofMillis(STEP_MS));
-      long now = scene.producers.deliveredFor(txHandle);
+      long now = scene.producers.deliveredFor(handle);
       for (long i = before; i < now; i++) {
         times.add(second);
       }

@@ -174,7 +174,7 @@ final class CheckSchedulerTest {
 
   @Test
   void aRestartResumesChecksWithTheirCount() {
-    TxHandle txHandle = prepare(Scene.GROUP, 1).getFirst();
+    TxHandle handle = prepare(Scene.GROUP, 1).getFirst();
     scene.producers.join(Scene.GROUP, "sender");
     scene.pass(Duration.ofSeconds(6));
     scene.restart();
@@ -185,7 +185,7 @@ final class CheckSchedulerTest {
 
     assertThat(scene.producers.delivered()).hasSize(2);
     assertThat(scene.producers.delivered().getLast().question().attempt()).isEqualTo(2);
-    assertThat(scene.attributes(txHandle).attempts()).isEqualTo(2);
+    assertThat(scene.attributes(handle).attempts()).isEqualTo(2);
   }
 
   @Test
@@ -208,18 +208,18 @@ final class CheckSchedulerTest {
 
   @Test
   void aFailingChannelCountsAsNotWritten() {
-    TxHandle txHandle = prepare(Scene.GROUP, 1).getFirst();
+    TxHandle handle = prepare(Scene.GROUP, 1).getFirst();
     scene.producers.join(Scene.GROUP, "sender");
     scene.producers.breakDown(Scene.GROUP);
     scene.pass(Duration.ofMinutes(1));
     scene.pass(Duration.ofMinutes(1));
-    assertThat(scene.attributes(txHandle).attempts()).isZero();
+    assertThat(scene.attributes(handle).attempts()).isZero();
     assertThat(scene.figure("transaction-check-errors-total")).isPositive();
 
     scene.producers.makeHear(Scene.GROUP);
     scene.pass(Duration.ofMinutes(1));
 
-    assertThat(scene.attributes(txHandle).attempts()).isEqualTo(1);
+    assertThat(scene.attributes(handle).attempts()).isEqualTo(1);
   }
 
   @Test
@@ -240,7 +240,7 @@ final class CheckSchedulerTest {
 
   @Test
   void aStalePageAsksNobodyTwice() {
-    TxHandle txHandle = prepare(Scene.GROUP, 1).getFirst();
+    TxHandle handle = prepare(Scene.GROUP, 1).getFirst();
     scene.producers.join(Scene.GROUP, "sender");
     scene.time.advance(Duration.ofSeconds(6));
     TransactionEventReporter events = new TransactionEventReporter(scene.time, _ -> {});
@@ -258,7 +258,7 @@ final class CheckSchedulerTest {
             new GroupCheckRateLimiters(CheckPolicy.DEFAULT, scene.producers),
             _ -> {},
             scene.coordinator()::end);
-    HoldEntry stale = scene.hold(txHandle);
+    HoldEntry stale = scene.hold(handle);
     checkBackSender.visit(stale, scene.time.nowMs());
     Scene.await(checkBackSender.takeRunning());
 
@@ -266,12 +266,12 @@ final class CheckSchedulerTest {
     Scene.await(checkBackSender.takeRunning());
 
     assertThat(scene.producers.delivered()).hasSize(1);
-    assertThat(scene.attributes(txHandle).attempts()).isEqualTo(1);
+    assertThat(scene.attributes(handle).attempts()).isEqualTo(1);
   }
 
   @Test
   void whileAQuestionIsBeingRecordedItIsNotAskedAgain() {
-    TxHandle txHandle = prepare(Scene.GROUP, 1).getFirst();
+    TxHandle handle = prepare(Scene.GROUP, 1).getFirst();
     scene.producers.join(Scene.GROUP, "sender");
     scene.gate().shut();
     scene.time.advance(Duration.ofSeconds(6));
@@ -292,7 +292,7 @@ final class CheckSchedulerTest {
         .extracting(delivered -> delivered.question().attempt())
         .startsWith(1, 2)
         .doesNotHaveDuplicates();
-    assertThat(scene.attributes(txHandle).attempts()).isEqualTo(scene.producers.delivered().size());
+    assertThat(scene.attributes(handle).attempts()).isEqualTo(scene.producers.delivered().size());
   }
 
   @Test
@@ -322,18 +322,18 @@ final class CheckSchedulerTest {
             inner -> new WithoutReschedules(inner, failing),
             UnaryOperator.identity(),
             RestartableStore.CHOSEN);
-    TxHandle txHandle = prepare(Scene.GROUP, 1).getFirst();
+    TxHandle handle = prepare(Scene.GROUP, 1).getFirst();
     scene.producers.join(Scene.GROUP, "sender");
     failing.set(1);
     scene.pass(Duration.ofSeconds(6));
-    assertThat(scene.attributes(txHandle).attempts()).isZero();
+    assertThat(scene.attributes(handle).attempts()).isZero();
 
     scene.pass(Duration.ofSeconds(10));
 
     assertThat(scene.producers.delivered())
         .extracting(delivered -> delivered.question().attempt())
         .containsExactly(1, 1);
-    assertThat(scene.attributes(txHandle).attempts()).isEqualTo(1);
+    assertThat(scene.attributes(handle).attempts()).isEqualTo(1);
   }
 
   /** Fails so many writes that reschedule. */
@@ -419,14 +419,14 @@ final class CheckSchedulerTest {
                 base.groupRatePerSecond(),
                 base.groupBurst(),
                 base.ramp()));
-    TxHandle txHandle = prepare(Scene.GROUP, 1).getFirst();
+    TxHandle handle = prepare(Scene.GROUP, 1).getFirst();
     scene.producers.join(Scene.GROUP, "sender");
     for (int i = 0; i < 40; i++) {
       scene.pass(Duration.ofSeconds(30));
     }
 
-    assertThat(scene.attributes(txHandle).attempts()).isEqualTo(40);
-    assertThat(scene.hold(txHandle).kind()).isEqualTo(HoldKind.TRANSACTION);
+    assertThat(scene.attributes(handle).attempts()).isEqualTo(40);
+    assertThat(scene.hold(handle).kind()).isEqualTo(HoldKind.TRANSACTION);
   }
 
   private List<TxHandle> prepare(String group, int count) {
@@ -442,14 +442,14 @@ final class CheckSchedulerTest {
     return scene.half(group, "sender", Scene.QUEUE, key, 0);
   }
 
-  private void holdGarbage(TxHandle txHandle, Bytes attributes) {
+  private void holdGarbage(TxHandle handle, Bytes attributes) {
     Scene.await(
         scene
             .storage()
             .write(
                 WriteBatch.of(
                     new Mutation.Hold(
-                        txHandle.holdId(),
+                        handle.holdId(),
                         Scene.QUEUE,
                         SampleMessages.message(Scene.QUEUE, "?"),
                         HoldKind.TRANSACTION,

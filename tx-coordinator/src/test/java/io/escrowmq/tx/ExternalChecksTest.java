@@ -58,35 +58,35 @@ final class ExternalChecksTest {
 
   @Test
   void unknownIsAskedAgainByTheRulesAndCounted() {
-    TxHandle txHandle = prepared("k");
+    TxHandle handle = prepared("k");
     pass(Duration.ofSeconds(6));
-    assertThat(scene.attributes(txHandle).attempts()).isEqualTo(1);
-    assertThat(scene.hold(txHandle).wakeAtMs()).isEqualTo(scene.time.nowMs() + 30_000);
+    assertThat(scene.attributes(handle).attempts()).isEqualTo(1);
+    assertThat(scene.hold(handle).wakeAtMs()).isEqualTo(scene.time.nowMs() + 30_000);
   }
 
   @Test
   void whoWantsToBeAskedLaterIsAskedLater() {
-    TxHandle txHandle = prepared("k");
-    check.answers.put(txHandle, new Answer.Later(Duration.ofMinutes(10)));
+    TxHandle handle = prepared("k");
+    check.answers.put(handle, new Answer.Later(Duration.ofMinutes(10)));
     pass(Duration.ofSeconds(6));
-    assertThat(scene.hold(txHandle).wakeAtMs()).isEqualTo(scene.time.nowMs() + 600_000);
-    check.answers.put(txHandle, new Answer.Later(Duration.ofDays(400)));
+    assertThat(scene.hold(handle).wakeAtMs()).isEqualTo(scene.time.nowMs() + 600_000);
+    check.answers.put(handle, new Answer.Later(Duration.ofDays(400)));
     pass(Duration.ofMinutes(10));
-    assertThat(scene.hold(txHandle).wakeAtMs())
+    assertThat(scene.hold(handle).wakeAtMs())
         .isEqualTo(scene.time.nowMs() + Duration.ofDays(1).toMillis());
   }
 
   @Test
   void aCheckThatIsAwayForADayCountsNothingAndSettlesAllWhenItIsBack() {
-    List<TxHandle> txHandles = new ArrayList<>();
+    List<TxHandle> handles = new ArrayList<>();
     for (int i = 0; i < 50; i++) {
-      txHandles.add(prepared("k" + i));
+      handles.add(prepared("k" + i));
     }
     check.away = true;
     for (int i = 0; i < 24 * 12; i++) {
       pass(Duration.ofMinutes(5));
     }
-    assertThat(txHandles).allMatch(txHandle -> scene.attributes(txHandle).attempts() == 0);
+    assertThat(handles).allMatch(handle -> scene.attributes(handle).attempts() == 0);
     // Left alone for a minute at most, it was not asked for each transaction each time.
     assertThat(check.asked).isLessThan(24 * 12 * 4);
 
@@ -146,13 +146,13 @@ final class ExternalChecksTest {
 
   @Test
   void groupsWithoutACheckAreAskedAsEver() {
-    TxHandle txHandle = scene.prepared("k");
+    TxHandle handle = scene.prepared("k");
     pass(Duration.ofSeconds(6));
-    assertThat(scene.attributes(txHandle).attempts()).isZero();
+    assertThat(scene.attributes(handle).attempts()).isZero();
     scene.producers.join(Scene.GROUP, "sender");
     scene.coordinator().memberArrived(Scene.GROUP);
     pass(Duration.ofSeconds(1));
-    assertThat(scene.producers.deliveredFor(txHandle)).isEqualTo(1);
+    assertThat(scene.producers.deliveredFor(handle)).isEqualTo(1);
     assertThat(check.asked).isZero();
   }
 

@@ -62,8 +62,8 @@ final class FakeProducers implements CheckChannel {
     return List.copyOf(delivered);
   }
 
-  public synchronized long deliveredFor(TxHandle txHandle) {
-    return delivered.stream().filter(it -> it.question().handle().equals(txHandle)).count();
+  public synchronized long deliveredFor(TxHandle handle) {
+    return delivered.stream().filter(it -> it.question().handle().equals(handle)).count();
   }
 
   public synchronized int reachableCalls() {

@@ -57,8 +57,8 @@ final class HandleGeneratorTest {
               handleGenerator.of(scene.half("bank", "s", Scene.QUEUE, key, 0, "other"), key, 0),
               handleGenerator.multiMessage("bank", key));
       assertThat(all)
-          .allMatch(txHandle -> prefix.matches(txHandle.holdId()))
-          .allMatch(txHandle -> prefix.predecessor().compareTo(txHandle.holdId()) < 0);
+          .allMatch(handle -> prefix.matches(handle.holdId()))
+          .allMatch(handle -> prefix.predecessor().compareTo(handle.holdId()) < 0);
       assertThat(prefix.matches(prefix.predecessor())).isFalse();
       assertThat(all).extracting(TxHandle::b).doesNotHaveDuplicates();
       assertThat(KeyPrefix.of("other-" + i)).isNotEqualTo(prefix);
@@ -71,9 +71,9 @@ final class HandleGeneratorTest {
     long before = 0;
     for (int second = 1; second < 2_600_000; second += 90_000) {
       String key = client + "%08X%04X".formatted(second * 1000L, second % 7);
-      TxHandle txHandle = handleGenerator.of(scene.half(key), key, 0);
-      assertThat(txHandle.a()).isGreaterThan(before);
-      before = txHandle.a();
+      TxHandle handle = handleGenerator.of(scene.half(key), key, 0);
+      assertThat(handle.a()).isGreaterThan(before);
+      before = handle.a();
     }
     String sameMoment = client + "%08X%04X".formatted(1000L, 9);
     assertThat(KeyPrefix.of(sameMoment))
@@ -83,11 +83,11 @@ final class HandleGeneratorTest {
   @Test
   void bothHalvesArePositive() {
     for (int i = 0; i < 1_000; i++) {
-      TxHandle txHandle = handleGenerator.fresh();
-      assertThat(txHandle.a()).isNotNegative();
-      assertThat(txHandle.b()).isNotNegative();
-      assertThat(TxHandle.parse(txHandle.toString())).isEqualTo(txHandle);
-      assertThat(TxHandle.of(txHandle.holdId())).contains(txHandle);
+      TxHandle handle = handleGenerator.fresh();
+      assertThat(handle.a()).isNotNegative();
+      assertThat(handle.b()).isNotNegative();
+      assertThat(TxHandle.parse(handle.toString())).isEqualTo(handle);
+      assertThat(TxHandle.of(handle.holdId())).contains(handle);
     }
     assertThatThrownBy(() -> new TxHandle(-1, 0)).isInstanceOf(IllegalArgumentException.class);
   }

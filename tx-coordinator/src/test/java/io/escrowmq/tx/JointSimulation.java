@@ -55,7 +55,7 @@ final class JointSimulation implements AutoCloseable {
   /** What the map says about one transaction. */
   private static final class Model {
     private final String key;
-    private final TxHandle txHandle;
+    private final TxHandle handle;
     private final SortedMap<Integer, MultiMessageEntry> members = new TreeMap<>();
     private Optional<Decision> decision = Optional.empty();
     private SortedSet<Integer> committed = new TreeSet<>();
@@ -69,9 +69,9 @@ final class JointSimulation implements AutoCloseable {
     /** Sends both decisions, at random. */
     private boolean liar;
 
-    private Model(String key, TxHandle txHandle, boolean liar) {
+    private Model(String key, TxHandle handle, boolean liar) {
       this.key = key;
-      this.txHandle = txHandle;
+      this.handle = handle;
       this.liar = liar;
     }
   }
@@ -143,7 +143,7 @@ final class JointSimulation implements AutoCloseable {
         .as("an opened key names one transaction")
         .isEqualTo(
             it.decision.isEmpty()
-                ? new Opened(it.txHandle.toString(), true)
+                ? new Opened(it.handle.toString(), true)
                 : MultiMessageErrors.decided(it.key, it.decision.get()).getMessage());
   }
 
@@ -157,8 +157,7 @@ final class JointSimulation implements AutoCloseable {
         String body = it.key + " " + sequence;
         judgeAdd(
             it,
-            JointScene.message(
-                Scene.GROUP, it.txHandle, sequence, pick(QUEUES), body, deliverAtMs));
+            JointScene.message(Scene.GROUP, it.handle, sequence, pick(QUEUES), body, deliverAtMs));
       }
     }
   }
@@ -179,7 +178,7 @@ final class JointSimulation implements AutoCloseable {
       assertThat(outcome)
           .as("added to " + it.key)
           .isEqualTo(
-              MultiMessageErrors.decided(it.txHandle.toString(), it.decision.get()).getMessage());
+              MultiMessageErrors.decided(it.handle.toString(), it.decision.get()).getMessage());
       return;
     }
     boolean there = it.members.putIfAbsent(message.sequence(), message) != null;
@@ -229,7 +228,7 @@ final class JointSimulation implements AutoCloseable {
     Model it = recent();
     SortedSet<Integer> tooMany = new TreeSet<>(it.members.keySet());
     tooMany.add(9);
-    Object outcome = end(it.txHandle, Scene.GROUP, Decision.COMMIT, Optional.of(tooMany));
+    Object outcome = end(it.handle, Scene.GROUP, Decision.COMMIT, Optional.of(tooMany));
     if (it.decision.isEmpty()) {
       assertThat(outcome).isEqualTo(new Ended.Incomplete(List.of(9)));
     } else {
@@ -237,9 +236,8 @@ final class JointSimulation implements AutoCloseable {
       assertThat(outcome).isEqualTo(refused(it, Decision.COMMIT));
     }
     if (it.decision.isEmpty()) {
-      assertThat(end(it.txHandle, "strangers", Decision.ROLLBACK, Optional.empty()))
-          .isEqualTo(
-              MultiMessageErrors.wrongGroup(it.txHandle.toString(), "strangers").getMessage());
+      assertThat(end(it.handle, "strangers", Decision.ROLLBACK, Optional.empty()))
+          .isEqualTo(MultiMessageErrors.wrongGroup(it.handle.toString(), "strangers").getMessage());
     }
     TxHandle nobodys = new TxHandle(random.nextLong() >>> 1, random.nextLong() >>> 1);
     assertThat(end(nobodys, Scene.GROUP, Decision.COMMIT, Optional.empty()))
@@ -247,12 +245,12 @@ final class JointSimulation implements AutoCloseable {
   }
 
   private Object end(
-      TxHandle txHandle, String group, Decision decision, Optional<SortedSet<Integer>> named) {
-    return JointScene.answer(server().end(JointScene.request(txHandle, group, decision, named)));
+      TxHandle handle, String group, Decision decision, Optional<SortedSet<Integer>> named) {
+    return JointScene.answer(server().end(JointScene.request(handle, group, decision, named)));
   }
 
   private void end(Model it, Decision wanted, Optional<SortedSet<Integer>> named) {
-    judgeEnd(it, wanted, named, end(it.txHandle, Scene.GROUP, wanted, named));
+    judgeEnd(it, wanted, named, end(it.handle, Scene.GROUP, wanted, named));
   }
 
   private void judgeEnd(
@@ -302,10 +300,10 @@ final class JointSimulation implements AutoCloseable {
     Model it = all.getLast();
     it.liar = true;
     if (random.nextBoolean()) {
-      judgeAdd(it, JointScene.message(Scene.GROUP, it.txHandle, 0, pick(QUEUES), it.key + " 0", 0));
+      judgeAdd(it, JointScene.message(Scene.GROUP, it.handle, 0, pick(QUEUES), it.key + " 0", 0));
     }
     MultiMessageEntry extra =
-        JointScene.message(Scene.GROUP, it.txHandle, 1, pick(QUEUES), it.key + " 1", 0);
+        JointScene.message(Scene.GROUP, it.handle, 1, pick(QUEUES), it.key + " 1", 0);
     Decision one = anyDecision();
     Decision other = anyDecision();
     scene.gate().shut();
@@ -345,7 +343,7 @@ final class JointSimulation implements AutoCloseable {
       TransactionCoordinator server, Model it, Decision decision) {
     return server
         .multiMessage()
-        .end(JointScene.request(it.txHandle, Scene.GROUP, decision, Optional.empty()))
+        .end(JointScene.request(it.handle, Scene.GROUP, decision, Optional.empty()))
         .toCompletableFuture();
   }
 
@@ -360,8 +358,8 @@ final class JointSimulation implements AutoCloseable {
     List<FakeProducers.Delivered> questions = scene.producers.delivered();
     for (; answered < questions.size(); answered++) {
       if (random.nextInt(3) > 0) {
-        TxHandle txHandle = questions.get(answered).question().handle();
-        all.stream().filter(it -> it.txHandle.equals(txHandle)).forEach(this::answer);
+        TxHandle handle = questions.get(answered).question().handle();
+        all.stream().filter(it -> it.handle.equals(handle)).forEach(this::answer);
       }
     }
   }
@@ -375,10 +373,7 @@ final class JointSimulation implements AutoCloseable {
             (random.nextBoolean() ? scene.coordinator() : second)
                 .end(
                     new DecisionRequest(
-                        it.txHandle,
-                        Scene.GROUP,
-                        truth,
-                        DecisionMaker.member("sender", "", true))));
+                        it.handle, Scene.GROUP, truth, DecisionMaker.member("sender", "", true))));
     if (it.decision.isEmpty()) {
       assertThat(outcome).isEqualTo(Scene.decided(truth));
       settled(it, truth, Optional.empty());
@@ -408,7 +403,7 @@ final class JointSimulation implements AutoCloseable {
 
   /** What the hold of a message is recognised by. */
   private static Bytes id(Model it, int sequence) {
-    return MultiMessageBatches.attributes(it.txHandle, sequence);
+    return MultiMessageBatches.attributes(it.handle, sequence);
   }
 
   private void settle() {
@@ -475,7 +470,7 @@ final class JointSimulation implements AutoCloseable {
                 Collectors.groupingBy(
                     json -> Simulation.field(json, "handle"), Collectors.counting()));
     for (Model it : all) {
-      assertThat(records.getOrDefault(it.txHandle.toString(), 0L))
+      assertThat(records.getOrDefault(it.handle.toString(), 0L))
           .as("I14: " + it.key)
           .isEqualTo(it.decision.isPresent() ? 1 : 0);
     }

@@ -29,12 +29,12 @@ final class OperatorDecisionsTest {
 
   @Test
   void oneOperatorDecidesWithAReasonThatIsAudited() {
-    TxHandle txHandle = scene.prepared("k");
+    TxHandle handle = scene.prepared("k");
     scene.pass(Duration.ofDays(4));
 
     assertThat(
             desk(OperatorDecisions.FourEyes.OFF)
-                .decide(txHandle, Decision.COMMIT, "ann@host", "ticket 7"))
+                .decide(handle, Decision.COMMIT, "ann@host", "ticket 7"))
         .isEqualTo(new Verdict.Decided(Decision.COMMIT, false));
     assertThat(scene.visibleKeys(Scene.QUEUE)).containsExactly("k");
     assertThat(scene.audits("DECIDED"))
@@ -45,35 +45,35 @@ final class OperatorDecisionsTest {
 
   @Test
   void withoutAReasonOrANameNothingHappens() {
-    TxHandle txHandle = scene.prepared("k");
+    TxHandle handle = scene.prepared("k");
     OperatorDecisions desk = desk(OperatorDecisions.FourEyes.OFF);
     for (String reason : List.of("", "  ", "x".repeat(501))) {
-      assertThatThrownBy(() -> desk.decide(txHandle, Decision.COMMIT, "ann", reason))
+      assertThatThrownBy(() -> desk.decide(handle, Decision.COMMIT, "ann", reason))
           .hasMessageContaining("reason");
-      assertThatThrownBy(() -> desk.rearm(txHandle, "ann", reason)).hasMessageContaining("reason");
+      assertThatThrownBy(() -> desk.rearm(handle, "ann", reason)).hasMessageContaining("reason");
     }
-    assertThatThrownBy(() -> desk.decide(txHandle, Decision.COMMIT, " ", "why"))
+    assertThatThrownBy(() -> desk.decide(handle, Decision.COMMIT, " ", "why"))
         .hasMessageContaining("name");
     assertThat(scene.visible(Scene.QUEUE)).isEmpty();
   }
 
   @Test
   void fourEyesTakeTwoDifferentOperators() {
-    TxHandle txHandle = scene.prepared("k");
+    TxHandle handle = scene.prepared("k");
     OperatorDecisions desk = desk(TWO);
 
-    assertThat(desk.decide(txHandle, Decision.COMMIT, "ann", "ticket 7"))
+    assertThat(desk.decide(handle, Decision.COMMIT, "ann", "ticket 7"))
         .isInstanceOf(Verdict.Proposed.class);
-    assertThat(desk.decide(txHandle, Decision.COMMIT, "ann", "really"))
+    assertThat(desk.decide(handle, Decision.COMMIT, "ann", "really"))
         .isInstanceOf(Verdict.SecondOperatorNeeded.class);
-    assertThat(desk.decide(txHandle, Decision.ROLLBACK, "bob", "no"))
+    assertThat(desk.decide(handle, Decision.ROLLBACK, "bob", "no"))
         .isInstanceOf(Verdict.OtherProposed.class);
     assertThat(scene.visible(Scene.QUEUE)).isEmpty();
     assertThat(desk.proposals()).hasSize(1);
 
     scene.restart();
     OperatorDecisions again = desk(TWO);
-    assertThat(again.decide(txHandle, Decision.COMMIT, "bob", "seen"))
+    assertThat(again.decide(handle, Decision.COMMIT, "bob", "seen"))
         .isInstanceOf(Verdict.Decided.class);
     assertThat(scene.visibleKeys(Scene.QUEUE)).containsExactly("k");
     assertThat(again.proposals()).isEmpty();
@@ -87,62 +87,62 @@ final class OperatorDecisionsTest {
 
   @Test
   void whatAProducerDecidedMeanwhileWaitsForNobody() {
-    TxHandle txHandle = scene.prepared("k");
+    TxHandle handle = scene.prepared("k");
     OperatorDecisions desk = desk(TWO);
-    desk.decide(txHandle, Decision.ROLLBACK, "ann", "ticket 7");
-    scene.end(txHandle, Decision.COMMIT);
+    desk.decide(handle, Decision.ROLLBACK, "ann", "ticket 7");
+    scene.end(handle, Decision.COMMIT);
     assertThat(desk.proposals()).isEmpty();
   }
 
   @Test
   void aProposalEndsWithItsTime() {
-    TxHandle txHandle = scene.prepared("k");
+    TxHandle handle = scene.prepared("k");
     OperatorDecisions desk = desk(TWO);
-    desk.decide(txHandle, Decision.COMMIT, "ann", "ticket 7");
+    desk.decide(handle, Decision.COMMIT, "ann", "ticket 7");
     scene.time.advance(Duration.ofMinutes(30));
 
-    assertThat(desk.proposal(txHandle)).isEmpty();
-    assertThat(desk.decide(txHandle, Decision.COMMIT, "bob", "late"))
+    assertThat(desk.proposal(handle)).isEmpty();
+    assertThat(desk.decide(handle, Decision.COMMIT, "bob", "late"))
         .isInstanceOf(Verdict.Proposed.class);
     assertThat(scene.visible(Scene.QUEUE)).isEmpty();
-    assertThat(desk.decide(txHandle, Decision.COMMIT, "ann", "again"))
+    assertThat(desk.decide(handle, Decision.COMMIT, "ann", "again"))
         .isInstanceOf(Verdict.Decided.class);
     assertThat(scene.visible(Scene.QUEUE)).hasSize(1);
   }
 
   @Test
   void aProposalDoesNotOutliveItsTimeBecauseTheClockIsPutBack() {
-    TxHandle txHandle = scene.prepared("k");
+    TxHandle handle = scene.prepared("k");
     OperatorDecisions desk = desk(TWO);
-    desk.decide(txHandle, Decision.COMMIT, "ann", "ticket 7");
+    desk.decide(handle, Decision.COMMIT, "ann", "ticket 7");
     scene.time.stepWallTo(scene.time.nowMs() - Duration.ofHours(1).toMillis());
     assertThat(desk.proposals()).isEmpty();
-    assertThat(desk.decide(txHandle, Decision.COMMIT, "bob", "late"))
+    assertThat(desk.decide(handle, Decision.COMMIT, "bob", "late"))
         .isInstanceOf(Verdict.Proposed.class);
   }
 
   @Test
   void aWithdrawnProposalMakesRoomForTheOther() {
-    TxHandle txHandle = scene.prepared("k");
+    TxHandle handle = scene.prepared("k");
     OperatorDecisions desk = desk(TWO);
-    desk.decide(txHandle, Decision.COMMIT, "ann", "ticket 7");
-    assertThat(desk.withdraw(txHandle, "bob", "wrong")).isTrue();
-    assertThat(desk.withdraw(txHandle, "bob", "wrong")).isFalse();
+    desk.decide(handle, Decision.COMMIT, "ann", "ticket 7");
+    assertThat(desk.withdraw(handle, "bob", "wrong")).isTrue();
+    assertThat(desk.withdraw(handle, "bob", "wrong")).isFalse();
     assertThat(scene.audits("WITHDRAWN")).hasSize(1);
 
-    desk.decide(txHandle, Decision.ROLLBACK, "bob", "journal has R");
-    desk.decide(txHandle, Decision.ROLLBACK, "ann", "agreed");
+    desk.decide(handle, Decision.ROLLBACK, "bob", "journal has R");
+    desk.decide(handle, Decision.ROLLBACK, "ann", "agreed");
     assertThat(scene.audits("DECIDED")).singleElement().asString().contains("ROLLBACK");
   }
 
   @Test
   void aProducerMayStillBeQuicker() {
-    TxHandle txHandle = scene.prepared("k");
+    TxHandle handle = scene.prepared("k");
     OperatorDecisions desk = desk(TWO);
-    desk.decide(txHandle, Decision.ROLLBACK, "ann", "gone");
-    scene.end(txHandle, Decision.COMMIT);
+    desk.decide(handle, Decision.ROLLBACK, "ann", "gone");
+    scene.end(handle, Decision.COMMIT);
 
-    assertThat(desk.decide(txHandle, Decision.ROLLBACK, "bob", "gone"))
+    assertThat(desk.decide(handle, Decision.ROLLBACK, "bob", "gone"))
         .isEqualTo(new Verdict.Conflict(Decision.COMMIT));
     assertThat(scene.audits("DECIDED")).hasSize(1);
     assertThat(desk.decide(new TxHandle(1, 2), Decision.COMMIT, "ann", "x"))
@@ -151,7 +151,7 @@ final class OperatorDecisionsTest {
 
   @Test
   void manyOperatorsAtOnceMakeOneDecision() {
-    TxHandle txHandle = scene.prepared("k");
+    TxHandle handle = scene.prepared("k");
     OperatorDecisions desk = desk(TWO);
     List<CompletableFuture<Optional<Verdict>>> runs = new ArrayList<>();
     for (int i = 0; i < 16; i++) {
@@ -161,7 +161,7 @@ final class OperatorDecisionsTest {
           .start(() -> {
             try {
               run.complete(
-                  Optional.of(desk.decide(txHandle, Decision.COMMIT, operator, "all at once")));
+                  Optional.of(desk.decide(handle, Decision.COMMIT, operator, "all at once")));
             } catch (IllegalStateException e) {
               run.complete(Optional.empty());
             }
@@ -169,8 +169,8 @@ final class OperatorDecisionsTest {
       runs.add(run);
     }
     runs.forEach(Scene::await);
-    desk.decide(txHandle, Decision.COMMIT, "last-1", "be sure");
-    desk.decide(txHandle, Decision.COMMIT, "last-2", "be sure");
+    desk.decide(handle, Decision.COMMIT, "last-1", "be sure");
+    desk.decide(handle, Decision.COMMIT, "last-2", "be sure");
 
     assertThat(scene.audits("DECIDED")).hasSize(1);
     assertThat(scene.audits("CONFIRMED")).hasSize(1);
@@ -179,12 +179,12 @@ final class OperatorDecisionsTest {
 
   @Test
   void aParkedOneIsAskedAboutAgain() {
-    TxHandle txHandle = scene.prepared("k");
+    TxHandle handle = scene.prepared("k");
     OperatorDecisions desk = desk(TWO);
-    assertThat(desk.rearm(txHandle, "ann", "producer is back")).isFalse();
+    assertThat(desk.rearm(handle, "ann", "producer is back")).isFalse();
     scene.pass(Duration.ofDays(4));
-    assertThat(desk.rearm(txHandle, "ann", "producer is back")).isTrue();
-    assertThat(scene.attributes(txHandle).parked()).isEmpty();
+    assertThat(desk.rearm(handle, "ann", "producer is back")).isTrue();
+    assertThat(scene.attributes(handle).parked()).isEmpty();
     assertThat(scene.audits("REARMED")).singleElement().asString().contains("producer is back");
   }
 

@@ -155,7 +155,7 @@ final class Scene implements AutoCloseable {
         BodyFingerprint.of(ByteBuffer.wrap(body.getBytes(UTF_8))),
         Optional.empty(),
         deliverAtMs,
-        txHandle -> message(queue, group, key, body, txHandle));
+        handle -> message(queue, group, key, body, handle));
   }
 
   /** A half message with further properties. */
@@ -170,17 +170,17 @@ final class Scene implements AutoCloseable {
         BodyFingerprint.of(ByteBuffer.wrap(key.getBytes(UTF_8))),
         Optional.empty(),
         0,
-        txHandle ->
+        handle ->
             SampleMessages.builder(QUEUE, key)
-                .preparedTransactionOffset(txHandle.a())
+                .preparedTransactionOffset(handle.a())
                 .propertiesText(MessageProperties.format(all))
                 .build());
   }
 
-  static Message message(QueueId queue, String group, String key, String body, TxHandle txHandle) {
+  static Message message(QueueId queue, String group, String key, String body, TxHandle handle) {
     return SampleMessages.builder(queue, body)
         .systemFlag(MessageFormat.FLAG_TRANSACTION_COMMIT)
-        .preparedTransactionOffset(txHandle.a())
+        .preparedTransactionOffset(handle.a())
         .propertiesText(
             MessageProperties.format(
                 Map.of(MessageProperties.UNIQUE_KEY, key, MessageProperties.PRODUCER_GROUP, group)))
@@ -216,16 +216,16 @@ final class Scene implements AutoCloseable {
     return new Ended.Conflict(TransactionStateMachine.toProducerDecision(recorded));
   }
 
-  Ended end(TxHandle txHandle, Decision decision) {
-    return end(txHandle, GROUP, decision, DecisionMaker.member("sender", "", false));
+  Ended end(TxHandle handle, Decision decision) {
+    return end(handle, GROUP, decision, DecisionMaker.member("sender", "", false));
   }
 
-  Ended end(TxHandle txHandle, String group, Decision decision, DecisionMaker decider) {
-    boolean awaited = (txHandle.b() & 1) == 0;
+  Ended end(TxHandle handle, String group, Decision decision, DecisionMaker decider) {
+    boolean awaited = (handle.b() & 1) == 0;
     return await(
         coordinator.end(
             new DecisionRequest(
-                txHandle,
+                handle,
                 group,
                 Optional.of(decision),
                 Optional.empty(),
@@ -234,11 +234,11 @@ final class Scene implements AutoCloseable {
                 Optional.empty())));
   }
 
-  Ended answerUnknown(TxHandle txHandle, String clientId) {
+  Ended answerUnknown(TxHandle handle, String clientId) {
     return await(
         coordinator.end(
             new EndRequest(
-                txHandle.wire(),
+                handle.wire(),
                 GROUP,
                 clientId,
                 "",
@@ -287,16 +287,16 @@ final class Scene implements AutoCloseable {
     return bodies;
   }
 
-  HoldEntry hold(TxHandle txHandle) {
+  HoldEntry hold(TxHandle handle) {
     return storage()
         .escrow()
-        .get(txHandle.holdId())
+        .get(handle.holdId())
         .map(HeldMessage::entry)
-        .orElseThrow(() -> new AssertionError(txHandle + " is not held"));
+        .orElseThrow(() -> new AssertionError(handle + " is not held"));
   }
 
-  HoldAttributes attributes(TxHandle txHandle) {
-    return HoldAttributes.decode(hold(txHandle).attributes()).orElseThrow();
+  HoldAttributes attributes(TxHandle handle) {
+    return HoldAttributes.decode(hold(handle).attributes()).orElseThrow();
   }
 
   static <T> T await(CompletionStage<T> stage) {

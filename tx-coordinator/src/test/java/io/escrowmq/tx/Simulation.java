@@ -68,7 +68,7 @@ final class Simulation implements AutoCloseable {
 
   /** What the map says about one transaction. */
   private static final class ModelTransaction {
-    private final TxHandle txHandle;
+    private final TxHandle handle;
     private final String group;
     private final QueueId queue;
     private final String key;
@@ -79,8 +79,8 @@ final class Simulation implements AutoCloseable {
     private boolean released;
     private long askedBeforeRearm;
 
-    private ModelTransaction(TxHandle txHandle, HalfMessage half, String body) {
-      this.txHandle = txHandle;
+    private ModelTransaction(TxHandle handle, HalfMessage half, String body) {
+      this.handle = handle;
       this.group = half.producerGroup();
       this.queue = half.queue();
       this.key = half.uniqueKey().orElseThrow();
@@ -164,16 +164,16 @@ final class Simulation implements AutoCloseable {
     HalfOutcome outcome = scene.prepare(half);
     if (before == null || before.decision.equals(Optional.of(Decision.ROLLBACK))) {
       assertThat(outcome).as("half of " + key).isInstanceOf(HalfOutcome.Prepared.class);
-      TxHandle txHandle = ((HalfOutcome.Prepared) outcome).handle();
-      assertThat(byHandle).as("a new incarnation has a new handle").doesNotContainKey(txHandle);
-      ModelTransaction fresh = new ModelTransaction(txHandle, half, body);
+      TxHandle handle = ((HalfOutcome.Prepared) outcome).handle();
+      assertThat(byHandle).as("a new incarnation has a new handle").doesNotContainKey(handle);
+      ModelTransaction fresh = new ModelTransaction(handle, half, body);
       all.add(fresh);
-      byHandle.put(txHandle, fresh);
+      byHandle.put(handle, fresh);
       latest.put(key, fresh);
     } else if (before.decision.isEmpty()) {
-      assertThat(outcome).isEqualTo(new HalfOutcome.AlreadyPrepared(before.txHandle, before.queue));
+      assertThat(outcome).isEqualTo(new HalfOutcome.AlreadyPrepared(before.handle, before.queue));
     } else {
-      assertThat(outcome).isEqualTo(new HalfOutcome.AlreadyCommitted(before.txHandle));
+      assertThat(outcome).isEqualTo(new HalfOutcome.AlreadyCommitted(before.handle));
     }
   }
 
@@ -207,7 +207,7 @@ final class Simulation implements AutoCloseable {
             Math.max(0, questions.size() - 1 - random.nextInt(Math.min(20, questions.size()))));
     ModelTransaction target = byHandle.get(asked.question().handle());
     if (random.nextInt(3) == 0) {
-      assertThat(scene.answerUnknown(target.txHandle, asked.clientId()))
+      assertThat(scene.answerUnknown(target.handle, asked.clientId()))
           .isEqualTo(new Ended.StillOpen());
     } else {
       decide(target, target.group, truth(target), DecisionMaker.member(asked.clientId(), "", true));
@@ -216,7 +216,7 @@ final class Simulation implements AutoCloseable {
 
   private void decide(
       ModelTransaction target, String group, Decision wanted, DecisionMaker decider) {
-    Ended outcome = scene.end(target.txHandle, group, wanted, decider);
+    Ended outcome = scene.end(target.handle, group, wanted, decider);
     if (target.decision.isPresent()) {
       Decision recorded = target.decision.get();
       conflicts += recorded == wanted ? 0 : 1;
@@ -232,7 +232,7 @@ final class Simulation implements AutoCloseable {
     boolean later = waits(target, wanted);
     if (later) {
       assertThat(scene.events.getLast())
-          .isEqualTo(new TransactionEvent.Scheduled(target.txHandle.holdId(), target.deliverAtMs));
+          .isEqualTo(new TransactionEvent.Scheduled(target.handle.holdId(), target.deliverAtMs));
     }
     target.decision = Optional.of(wanted);
     target.decider = Optional.of(decider);
@@ -262,7 +262,7 @@ final class Simulation implements AutoCloseable {
               .coordinator()
               .end(
                   new DecisionRequest(
-                      target.txHandle,
+                      target.handle,
                       target.group,
                       wanted.getLast(),
                       DecisionMaker.member("racer-" + i, "", false)))
@@ -352,12 +352,11 @@ final class Simulation implements AutoCloseable {
   }
 
   private void rearm(HoldEntry entry) {
-    TxHandle txHandle = TxHandle.of(entry.id()).orElseThrow();
+    TxHandle handle = TxHandle.of(entry.id()).orElseThrow();
     assertThat(
-            Scene.await(
-                scene.coordinator().rearm(txHandle, DecisionMaker.operator("bob", "again"))))
+            Scene.await(scene.coordinator().rearm(handle, DecisionMaker.operator("bob", "again"))))
         .isTrue();
-    byHandle.get(txHandle).askedBeforeRearm = scene.producers.deliveredFor(txHandle);
+    byHandle.get(handle).askedBeforeRearm = scene.producers.deliveredFor(handle);
     rearms++;
   }
 
@@ -424,12 +423,12 @@ final class Simulation implements AutoCloseable {
     long parked = 0;
     for (ModelTransaction it : all) {
       boolean held = it.decision.isEmpty() || isDelayed(it);
-      HoldStatus.State state = scene.storage().escrow().status(it.txHandle.holdId()).state();
+      HoldStatus.State state = scene.storage().escrow().status(it.handle.holdId()).state();
       assertThat(state == HoldStatus.State.HELD).as("I5: " + it.key).isEqualTo(held);
       if (it.decision.isEmpty()) {
-        HoldEntry entry = scene.hold(it.txHandle);
-        HoldAttributes attributes = scene.attributes(it.txHandle);
-        long delivered = scene.producers.deliveredFor(it.txHandle) - it.askedBeforeRearm;
+        HoldEntry entry = scene.hold(it.handle);
+        HoldAttributes attributes = scene.attributes(it.handle);
+        long delivered = scene.producers.deliveredFor(it.handle) - it.askedBeforeRearm;
         assertThat((long) attributes.attempts()).as("I10: " + it.key).isEqualTo(delivered);
         assertThat(entry.kind()).isIn(HoldKind.TRANSACTION, HoldKind.PARKED);
         open += entry.kind() == HoldKind.TRANSACTION ? 1 : 0;
@@ -445,7 +444,7 @@ final class Simulation implements AutoCloseable {
     Map<String, List<String>> byHandleText =
         decided.stream().collect(Collectors.groupingBy(json -> field(json, "handle")));
     for (ModelTransaction it : all) {
-      List<String> records = byHandleText.getOrDefault(it.txHandle.toString(), List.of());
+      List<String> records = byHandleText.getOrDefault(it.handle.toString(), List.of());
       assertThat(records).as("I14: " + it.key).hasSize(it.decision.isPresent() ? 1 : 0);
       if (it.decision.isPresent()) {
         assertThat(field(records.getFirst(), "decision")).isEqualTo(it.decision.get().name());

@@ -150,14 +150,14 @@ final class TransactionQueryServiceTest {
 
   @Test
   void whatWasDecidedByHandIsFoundByTheKeysOfItsMessage() {
-    TxHandle txHandle = scene.preparedWithKeys("u", "transfer-5 ann");
-    scene.end(txHandle, "", Decision.ROLLBACK, DecisionMaker.operator("bob", "ticket 7"));
+    TxHandle handle = scene.preparedWithKeys("u", "transfer-5 ann");
+    scene.end(handle, "", Decision.ROLLBACK, DecisionMaker.operator("bob", "ticket 7"));
     scene.end(scene.preparedWithKeys("v", "transfer-5"), Decision.ROLLBACK);
 
     assertThat(all(query().key("transfer-5")))
         .singleElement()
         .satisfies(it -> {
-          assertThat(it.handle()).isEqualTo(txHandle.toString());
+          assertThat(it.handle()).isEqualTo(handle.toString());
           assertThat(it.decided().orElseThrow().identity()).isEqualTo("bob");
         });
     assertThat(all(query().key("ann"))).hasSize(1);
@@ -232,9 +232,9 @@ final class TransactionQueryServiceTest {
   @Test
   void pagesGoOnWhereTheyEndedOverAllSources() {
     for (int i = 0; i < 30; i++) {
-      TxHandle txHandle = scene.prepared("k" + i);
+      TxHandle handle = scene.prepared("k" + i);
       if (i % 3 == 0) {
-        scene.end(txHandle, i % 2 == 0 ? Decision.COMMIT : Decision.ROLLBACK);
+        scene.end(handle, i % 2 == 0 ? Decision.COMMIT : Decision.ROLLBACK);
       }
     }
     Query everything = query().states(State.values());
@@ -248,13 +248,13 @@ final class TransactionQueryServiceTest {
 
   @Test
   void aTransactionIsShownWithItsHistory() {
-    TxHandle txHandle = scene.prepared("k");
-    assertThat(register.find(txHandle).orElseThrow().entry().state()).isEqualTo(State.HELD);
-    scene.end(txHandle, Decision.ROLLBACK);
+    TxHandle handle = scene.prepared("k");
+    assertThat(register.find(handle).orElseThrow().entry().state()).isEqualTo(State.HELD);
+    scene.end(handle, Decision.ROLLBACK);
     scene.time.advance(Duration.ofSeconds(1));
-    scene.end(txHandle, Decision.COMMIT);
+    scene.end(handle, Decision.COMMIT);
 
-    TransactionDesk.Details shown = register.find(txHandle).orElseThrow();
+    TransactionDesk.Details shown = register.find(handle).orElseThrow();
     assertThat(shown.entry().state()).isEqualTo(State.ROLLED_BACK);
     assertThat(shown.events()).extracting(AuditEvent::event).containsExactly("CONFLICT", "DECIDED");
     assertThat(shown.events().getFirst().more()).containsEntry("requested", "COMMIT");
@@ -270,8 +270,8 @@ final class TransactionQueryServiceTest {
         ((HalfOutcome.Prepared)
                 scene.prepare(scene.half(Scene.GROUP, "sender", Scene.QUEUE, "delayed", later)))
             .handle();
-    for (TxHandle txHandle : List.of(plain, delayed)) {
-      scene.end(txHandle, Decision.COMMIT);
+    for (TxHandle handle : List.of(plain, delayed)) {
+      scene.end(handle, Decision.COMMIT);
       scene.time.advance(Duration.ofSeconds(1));
     }
     for (int i = 0; i < 1_500; i++) {
@@ -286,8 +286,8 @@ final class TransactionQueryServiceTest {
     assertDecided(delayed, "delayed");
   }
 
-  private void assertDecided(TxHandle txHandle, String key) {
-    TransactionDesk.Details shown = register.find(txHandle).orElseThrow();
+  private void assertDecided(TxHandle handle, String key) {
+    TransactionDesk.Details shown = register.find(handle).orElseThrow();
     assertThat(shown.entry().producerGroup()).isEqualTo(Scene.GROUP);
     assertThat(shown.entry().key()).isEqualTo(key);
     assertThat(shown.entry().decided().orElseThrow().identity()).isEqualTo("sender");
@@ -300,14 +300,14 @@ final class TransactionQueryServiceTest {
   @Test
   void aCommittedDelayedMessageIsCommittedAndNotOpen() {
     long later = scene.time.nowMs() + 60_000;
-    TxHandle txHandle =
+    TxHandle handle =
         ((HalfOutcome.Prepared)
                 scene.prepare(scene.half(Scene.GROUP, "sender", Scene.QUEUE, "late", later)))
             .handle();
-    scene.end(txHandle, Decision.COMMIT);
+    scene.end(handle, Decision.COMMIT);
 
     assertThat(keys(query())).isEmpty();
-    TransactionEntry entry = register.find(txHandle).orElseThrow().entry();
+    TransactionEntry entry = register.find(handle).orElseThrow().entry();
     assertThat(entry.state()).isEqualTo(State.COMMITTED);
     assertThat(entry.deliverAtMs()).isEqualTo(later);
     assertThat(entry.decided().orElseThrow().queueOffset()).isEqualTo(-1);
@@ -362,9 +362,9 @@ final class TransactionQueryServiceTest {
   @Test
   void conflictsAreListedNewestFirst() {
     for (int i = 0; i < 5; i++) {
-      TxHandle txHandle = scene.prepared("k" + i);
-      scene.end(txHandle, Decision.COMMIT);
-      scene.end(txHandle, Decision.ROLLBACK);
+      TxHandle handle = scene.prepared("k" + i);
+      scene.end(handle, Decision.COMMIT);
+      scene.end(handle, Decision.ROLLBACK);
     }
     TransactionDesk.Trail conflicts =
         register.events(
@@ -383,9 +383,9 @@ final class TransactionQueryServiceTest {
 
   private void decideMany(String prefix, int count) {
     for (int i = 0; i < count; i++) {
-      TxHandle txHandle = scene.prepared(prefix + "-" + (10 + i));
-      scene.end(txHandle, i % 2 == 0 ? Decision.COMMIT : Decision.ROLLBACK);
-      scene.end(txHandle, Decision.COMMIT);
+      TxHandle handle = scene.prepared(prefix + "-" + (10 + i));
+      scene.end(handle, i % 2 == 0 ? Decision.COMMIT : Decision.ROLLBACK);
+      scene.end(handle, Decision.COMMIT);
     }
   }
 

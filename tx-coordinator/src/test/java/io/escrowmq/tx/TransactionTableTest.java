@@ -43,9 +43,9 @@ final class TransactionTableTest {
     HalfOutcome outcome = scene.prepare(scene.half("k"));
 
     assertThat(outcome).isInstanceOf(HalfOutcome.Prepared.class);
-    TxHandle txHandle = ((HalfOutcome.Prepared) outcome).handle();
-    assertThat(scene.hold(txHandle).kind()).isEqualTo(HoldKind.TRANSACTION);
-    assertThat(scene.hold(txHandle).wakeAtMs()).isEqualTo(scene.time.nowMs() + 6_000);
+    TxHandle handle = ((HalfOutcome.Prepared) outcome).handle();
+    assertThat(scene.hold(handle).kind()).isEqualTo(HoldKind.TRANSACTION);
+    assertThat(scene.hold(handle).wakeAtMs()).isEqualTo(scene.time.nowMs() + 6_000);
     assertThat(scene.visible(Scene.QUEUE)).isEmpty();
   }
 
@@ -53,9 +53,9 @@ final class TransactionTableTest {
   void t1_immunityOfTheMessageReplacesTheFirstDelay() {
     HalfMessage immune = immune(Duration.ofSeconds(90));
 
-    TxHandle txHandle = ((HalfOutcome.Prepared) scene.prepare(immune)).handle();
+    TxHandle handle = ((HalfOutcome.Prepared) scene.prepare(immune)).handle();
 
-    assertThat(scene.hold(txHandle).wakeAtMs()).isEqualTo(scene.time.nowMs() + 90_000);
+    assertThat(scene.hold(handle).wakeAtMs()).isEqualTo(scene.time.nowMs() + 90_000);
   }
 
   @Test
@@ -87,14 +87,14 @@ final class TransactionTableTest {
 
   @Test
   void t2_aRepeatedHalfFindsItselfWhateverQueueItChose() {
-    TxHandle txHandle = scene.prepared("k");
+    TxHandle handle = scene.prepared("k");
     HalfMessage again = scene.half(Scene.GROUP, "sender", new QueueId("transfers", 7), "k", 0);
 
     assertThat(scene.prepare(again))
-        .isEqualTo(new HalfOutcome.AlreadyPrepared(txHandle, Scene.QUEUE));
+        .isEqualTo(new HalfOutcome.AlreadyPrepared(handle, Scene.QUEUE));
     scene.restart();
     assertThat(scene.prepare(again))
-        .isEqualTo(new HalfOutcome.AlreadyPrepared(txHandle, Scene.QUEUE));
+        .isEqualTo(new HalfOutcome.AlreadyPrepared(handle, Scene.QUEUE));
   }
 
   @Test
@@ -144,53 +144,51 @@ final class TransactionTableTest {
 
   @Test
   void t3_aHalfAfterCommitIsRefused() {
-    TxHandle txHandle = scene.prepared("k");
-    scene.end(txHandle, Decision.COMMIT);
+    TxHandle handle = scene.prepared("k");
+    scene.end(handle, Decision.COMMIT);
 
-    assertThat(scene.prepare(scene.half("k")))
-        .isEqualTo(new HalfOutcome.AlreadyCommitted(txHandle));
+    assertThat(scene.prepare(scene.half("k"))).isEqualTo(new HalfOutcome.AlreadyCommitted(handle));
     assertThat(scene.visible(Scene.QUEUE)).hasSize(1);
   }
 
   @Test
   void t5_commitMakesTheMessageVisible() {
-    TxHandle txHandle = scene.prepared("k");
+    TxHandle handle = scene.prepared("k");
 
-    assertThat(scene.end(txHandle, Decision.COMMIT)).isEqualTo(Scene.decided(Decision.COMMIT));
+    assertThat(scene.end(handle, Decision.COMMIT)).isEqualTo(Scene.decided(Decision.COMMIT));
 
     Message visible = scene.visible(Scene.QUEUE).getFirst();
     assertThat(visible.queueOffset()).isZero();
     assertThat(visible.uniqueKey()).contains("k");
-    assertThat(visible.preparedTransactionOffset()).isEqualTo(txHandle.a());
+    assertThat(visible.preparedTransactionOffset()).isEqualTo(handle.a());
   }
 
   @Test
   void t5_aCommittedMessageWithADeliveryTimeWaitsForItAndStaysCommitted() {
     long deliverAtMs = scene.time.nowMs() + 60_000;
     HalfMessage half = scene.half(Scene.GROUP, "sender", Scene.QUEUE, "k", deliverAtMs);
-    TxHandle txHandle = ((HalfOutcome.Prepared) scene.prepare(half)).handle();
+    TxHandle handle = ((HalfOutcome.Prepared) scene.prepare(half)).handle();
 
-    assertThat(scene.end(txHandle, Decision.COMMIT)).isEqualTo(Scene.decided(Decision.COMMIT));
+    assertThat(scene.end(handle, Decision.COMMIT)).isEqualTo(Scene.decided(Decision.COMMIT));
 
-    assertThat(scene.events)
-        .contains(new TransactionEvent.Scheduled(txHandle.holdId(), deliverAtMs));
+    assertThat(scene.events).contains(new TransactionEvent.Scheduled(handle.holdId(), deliverAtMs));
     assertThat(scene.visible(Scene.QUEUE)).isEmpty();
-    assertThat(scene.hold(txHandle).kind()).isEqualTo(HoldKind.DELAY);
-    assertThat(scene.hold(txHandle).wakeAtMs()).isEqualTo(deliverAtMs);
-    assertCommitted(txHandle, half);
+    assertThat(scene.hold(handle).kind()).isEqualTo(HoldKind.DELAY);
+    assertThat(scene.hold(handle).wakeAtMs()).isEqualTo(deliverAtMs);
+    assertCommitted(handle, half);
     scene.restart();
-    assertCommitted(txHandle, half);
+    assertCommitted(handle, half);
 
     scene.pass(Duration.ofMinutes(2));
     assertThat(scene.producers.delivered()).isEmpty();
     assertThat(scene.releaseDueDelays()).hasSize(1);
     assertThat(scene.visibleKeys(Scene.QUEUE)).containsExactly("k");
-    assertCommitted(txHandle, half);
+    assertCommitted(handle, half);
 
     scene.pass(Duration.ofMinutes(2));
-    assertThat(scene.storage().tables().get(TransactionStateMachine.DECIDED_TABLE, row(txHandle)))
+    assertThat(scene.storage().tables().get(TransactionStateMachine.DECIDED_TABLE, row(handle)))
         .isEmpty();
-    assertCommitted(txHandle, half);
+    assertCommitted(handle, half);
   }
 
   @Test
@@ -221,10 +219,10 @@ final class TransactionTableTest {
   void t5_aDeliveryTimeThatHasPassedMeansAtOnce() {
     HalfMessage half =
         scene.half(Scene.GROUP, "sender", Scene.QUEUE, "k", scene.time.nowMs() + 1_000);
-    TxHandle txHandle = ((HalfOutcome.Prepared) scene.prepare(half)).handle();
+    TxHandle handle = ((HalfOutcome.Prepared) scene.prepare(half)).handle();
     scene.time.advanceMs(1_000);
 
-    assertThat(scene.end(txHandle, Decision.COMMIT)).isEqualTo(Scene.decided(Decision.COMMIT));
+    assertThat(scene.end(handle, Decision.COMMIT)).isEqualTo(Scene.decided(Decision.COMMIT));
 
     assertThat(scene.visibleKeys(Scene.QUEUE)).containsExactly("k");
   }
@@ -233,20 +231,20 @@ final class TransactionTableTest {
   void t5_aDelayedMessageRecalledAfterItsCommitStaysCommitted() {
     HalfMessage half =
         scene.half(Scene.GROUP, "sender", Scene.QUEUE, "k", scene.time.nowMs() + 60_000);
-    TxHandle txHandle = ((HalfOutcome.Prepared) scene.prepare(half)).handle();
-    scene.end(txHandle, Decision.COMMIT);
-    Scene.await(scene.storage().write(WriteBatch.of(new Mutation.Discard(txHandle.holdId()))));
+    TxHandle handle = ((HalfOutcome.Prepared) scene.prepare(half)).handle();
+    scene.end(handle, Decision.COMMIT);
+    Scene.await(scene.storage().write(WriteBatch.of(new Mutation.Discard(handle.holdId()))));
     scene.pass(Duration.ofMinutes(2));
 
-    assertCommitted(txHandle, half);
+    assertCommitted(handle, half);
   }
 
   @Test
   void t7_rollbackMakesItGone() {
-    TxHandle txHandle = scene.prepared("k");
+    TxHandle handle = scene.prepared("k");
 
-    assertThat(scene.end(txHandle, Decision.ROLLBACK)).isEqualTo(Scene.decided(Decision.ROLLBACK));
-    assertThat(scene.storage().escrow().status(txHandle.holdId()).state())
+    assertThat(scene.end(handle, Decision.ROLLBACK)).isEqualTo(Scene.decided(Decision.ROLLBACK));
+    assertThat(scene.storage().escrow().status(handle.holdId()).state())
         .isEqualTo(HoldStatus.State.DISCARDED);
     assertThat(scene.visible(Scene.QUEUE)).isEmpty();
   }
@@ -255,18 +253,18 @@ final class TransactionTableTest {
   void t7_aMessageWithADeliveryTimeCanBeRolledBack() {
     HalfMessage half =
         scene.half(Scene.GROUP, "sender", Scene.QUEUE, "k", scene.time.nowMs() + 60_000);
-    TxHandle txHandle = ((HalfOutcome.Prepared) scene.prepare(half)).handle();
+    TxHandle handle = ((HalfOutcome.Prepared) scene.prepare(half)).handle();
 
-    assertThat(scene.end(txHandle, Decision.ROLLBACK)).isEqualTo(Scene.decided(Decision.ROLLBACK));
-    assertThat(scene.end(txHandle, Decision.COMMIT)).isEqualTo(Scene.conflict(Decision.ROLLBACK));
+    assertThat(scene.end(handle, Decision.ROLLBACK)).isEqualTo(Scene.decided(Decision.ROLLBACK));
+    assertThat(scene.end(handle, Decision.COMMIT)).isEqualTo(Scene.conflict(Decision.ROLLBACK));
   }
 
   @Test
   void t8_theSameDecisionAgainIsRepeated() {
-    TxHandle txHandle = scene.prepared("k");
-    scene.end(txHandle, Decision.COMMIT);
+    TxHandle handle = scene.prepared("k");
+    scene.end(handle, Decision.COMMIT);
 
-    assertThat(scene.end(txHandle, Decision.COMMIT)).isEqualTo(Scene.repeated(Decision.COMMIT));
+    assertThat(scene.end(handle, Decision.COMMIT)).isEqualTo(Scene.repeated(Decision.COMMIT));
     assertThat(scene.visible(Scene.QUEUE)).hasSize(1);
   }
 
@@ -297,39 +295,38 @@ final class TransactionTableTest {
 
   @Test
   void t9_aHoldOfAnotherFeatureIsNotFound() {
-    TxHandle txHandle = new TxHandle(3, 4);
+    TxHandle handle = new TxHandle(3, 4);
     Scene.await(
         scene
             .storage()
             .write(
                 WriteBatch.of(
                     new Mutation.Hold(
-                        txHandle.holdId(),
+                        handle.holdId(),
                         Scene.QUEUE,
                         SampleMessages.message(Scene.QUEUE, "delayed"),
                         HoldKind.DELAY,
                         scene.time.nowMs() + 1,
                         Bytes.utf8("a delay")))));
 
-    assertThat(scene.end(txHandle, Decision.COMMIT)).isEqualTo(new Ended.NotFound());
-    assertThat(scene.storage().escrow().status(txHandle.holdId())).isEqualTo(HoldStatus.HELD);
+    assertThat(scene.end(handle, Decision.COMMIT)).isEqualTo(new Ended.NotFound());
+    assertThat(scene.storage().escrow().status(handle.holdId())).isEqualTo(HoldStatus.HELD);
   }
 
   @Test
   void t9_anotherGroupMayNotDecide() {
-    TxHandle txHandle = scene.prepared("k");
+    TxHandle handle = scene.prepared("k");
 
-    assertThat(
-            scene.end(txHandle, "thieves", Decision.COMMIT, DecisionMaker.member("x", "", false)))
+    assertThat(scene.end(handle, "thieves", Decision.COMMIT, DecisionMaker.member("x", "", false)))
         .isEqualTo(new Ended.WrongGroup());
     assertThat(scene.visible(Scene.QUEUE)).isEmpty();
-    assertThat(scene.end(txHandle, "", Decision.COMMIT, DecisionMaker.operator("alice", "by hand")))
+    assertThat(scene.end(handle, "", Decision.COMMIT, DecisionMaker.operator("alice", "by hand")))
         .isEqualTo(Scene.decided(Decision.COMMIT));
   }
 
   @Test
   void t10_aDueTransactionIsAskedAboutAndCounted() {
-    TxHandle txHandle = scene.prepared("k");
+    TxHandle handle = scene.prepared("k");
     scene.producers.join(Scene.GROUP, "other");
     scene.producers.join(Scene.GROUP, "sender");
     scene.pass(Duration.ofMillis(5_999));
@@ -339,11 +336,11 @@ final class TransactionTableTest {
 
     FakeProducers.Delivered asked = scene.producers.delivered().getFirst();
     assertThat(asked.clientId()).isEqualTo("sender");
-    assertThat(asked.question().handle()).isEqualTo(txHandle);
+    assertThat(asked.question().handle()).isEqualTo(handle);
     assertThat(asked.question().attempt()).isEqualTo(1);
     assertThat(asked.question().message().uniqueKey()).contains("k");
-    assertThat(scene.attributes(txHandle).attempts()).isEqualTo(1);
-    assertThat(scene.hold(txHandle).wakeAtMs()).isEqualTo(scene.time.nowMs() + 30_000);
+    assertThat(scene.attributes(handle).attempts()).isEqualTo(1);
+    assertThat(scene.hold(handle).wakeAtMs()).isEqualTo(scene.time.nowMs() + 30_000);
   }
 
   @Test
@@ -360,35 +357,35 @@ final class TransactionTableTest {
 
   @Test
   void t11_nobodyConnectedCountsNothingAndWritesNothing() {
-    TxHandle txHandle = scene.prepared("k");
-    long wakeAtMs = scene.hold(txHandle).wakeAtMs();
+    TxHandle handle = scene.prepared("k");
+    long wakeAtMs = scene.hold(handle).wakeAtMs();
 
     for (int i = 0; i < 100; i++) {
       scene.pass(Duration.ofSeconds(30));
     }
 
-    assertThat(scene.attributes(txHandle).attempts()).isZero();
-    assertThat(scene.hold(txHandle).wakeAtMs()).isEqualTo(wakeAtMs);
+    assertThat(scene.attributes(handle).attempts()).isZero();
+    assertThat(scene.hold(handle).wakeAtMs()).isEqualTo(wakeAtMs);
     assertThat(scene.figure("transactions-waiting-for-producer")).isEqualTo(1);
   }
 
   @Test
   void t12_anUnknownAnswerChangesNothingAndKeepsTheMember() {
-    TxHandle txHandle = scene.prepared("k");
+    TxHandle handle = scene.prepared("k");
     scene.producers.join(Scene.GROUP, "other");
     scene.producers.join(Scene.GROUP, "sender");
     scene.pass(Duration.ofSeconds(6));
 
-    assertThat(scene.answerUnknown(txHandle, "sender")).isEqualTo(new Ended.StillOpen());
+    assertThat(scene.answerUnknown(handle, "sender")).isEqualTo(new Ended.StillOpen());
     scene.pass(Duration.ofSeconds(30));
 
-    assertThat(scene.attributes(txHandle).attempts()).isEqualTo(2);
+    assertThat(scene.attributes(handle).attempts()).isEqualTo(2);
     assertThat(scene.producers.delivered().getLast().clientId()).isEqualTo("sender");
   }
 
   @Test
   void t13_afterTheLastQuestionItIsParkedNotDropped() {
-    TxHandle txHandle = scene.prepared("k");
+    TxHandle handle = scene.prepared("k");
     scene.producers.join(Scene.GROUP, "sender");
     scene.pass(Duration.ofSeconds(6));
     for (int i = 0; i < 20; i++) {
@@ -396,72 +393,72 @@ final class TransactionTableTest {
     }
 
     assertThat(scene.producers.delivered()).hasSize(15);
-    assertThat(scene.hold(txHandle).kind()).isEqualTo(HoldKind.PARKED);
-    assertThat(scene.attributes(txHandle).parked()).contains(ParkReason.CHECKS_USED_UP);
+    assertThat(scene.hold(handle).kind()).isEqualTo(HoldKind.PARKED);
+    assertThat(scene.attributes(handle).parked()).contains(ParkReason.CHECKS_USED_UP);
     assertThat(scene.audits("PARKED")).hasSize(1);
     assertThat(scene.figure("transactions-parked")).isEqualTo(1);
-    assertThat(scene.end(txHandle, Decision.COMMIT)).isEqualTo(Scene.decided(Decision.COMMIT));
+    assertThat(scene.end(handle, Decision.COMMIT)).isEqualTo(Scene.decided(Decision.COMMIT));
     assertThat(scene.visibleKeys(Scene.QUEUE)).containsExactly("k");
   }
 
   @Test
   void t13_anOldTransactionIsParkedEvenIfNobodyWasThere() {
-    TxHandle txHandle = scene.prepared("k");
+    TxHandle handle = scene.prepared("k");
     scene.pass(Duration.ofHours(71));
-    assertThat(scene.hold(txHandle).kind()).isEqualTo(HoldKind.TRANSACTION);
+    assertThat(scene.hold(handle).kind()).isEqualTo(HoldKind.TRANSACTION);
     scene.pass(Duration.ofHours(1));
 
-    assertThat(scene.hold(txHandle).kind()).isEqualTo(HoldKind.PARKED);
-    assertThat(scene.attributes(txHandle).parked()).contains(ParkReason.TOO_OLD);
-    assertThat(scene.end(txHandle, Decision.ROLLBACK)).isEqualTo(Scene.decided(Decision.ROLLBACK));
+    assertThat(scene.hold(handle).kind()).isEqualTo(HoldKind.PARKED);
+    assertThat(scene.attributes(handle).parked()).contains(ParkReason.TOO_OLD);
+    assertThat(scene.end(handle, Decision.ROLLBACK)).isEqualTo(Scene.decided(Decision.ROLLBACK));
   }
 
   @Test
   void t13_aClockThatIsAheadMakesNoTransactionOld() {
     try (Scene ahead = new Scene(CheckPolicy.DEFAULT, Sabotage.NONE, "commitlog")) {
-      TxHandle txHandle = ahead.prepared("k");
+      TxHandle handle = ahead.prepared("k");
       ahead.time.stepWallTo(ahead.time.nowMs() + Duration.ofDays(10).toMillis());
       ahead.restart();
       ahead.pass(Duration.ofHours(1));
-      assertThat(ahead.hold(txHandle).kind()).isEqualTo(HoldKind.TRANSACTION);
+      assertThat(ahead.hold(handle).kind()).isEqualTo(HoldKind.TRANSACTION);
     }
   }
 
   @Test
   void t14_aParkedTransactionCanBeAskedAboutAgain() {
     t13_park();
-    TxHandle txHandle = ((HalfOutcome.AlreadyPrepared) scene.prepare(scene.half("k"))).handle();
+    TxHandle handle = ((HalfOutcome.AlreadyPrepared) scene.prepare(scene.half("k"))).handle();
     DecisionMaker bob = DecisionMaker.operator("bob", "producer is back");
 
-    assertThat(Scene.await(scene.coordinator().rearm(txHandle, bob))).isTrue();
-    assertThat(Scene.await(scene.coordinator().rearm(txHandle, bob))).isFalse();
+    assertThat(Scene.await(scene.coordinator().rearm(handle, bob))).isTrue();
+    assertThat(Scene.await(scene.coordinator().rearm(handle, bob))).isFalse();
     assertThat(scene.audits("REARMED")).hasSize(1).first().asString().contains("bob");
     scene.pass(Duration.ofSeconds(10));
 
     assertThat(scene.producers.delivered()).hasSize(16);
-    assertThat(scene.attributes(txHandle).attempts()).isEqualTo(1);
+    assertThat(scene.attributes(handle).attempts()).isEqualTo(1);
   }
 
   @Test
   void t14_oneThatWasTooOldIsAskedAboutAgainAsLongAsANewOne() {
-    TxHandle txHandle = scene.prepared("k");
+    TxHandle handle = scene.prepared("k");
     scene.pass(Duration.ofHours(73));
-    assertThat(scene.attributes(txHandle).parked()).contains(ParkReason.TOO_OLD);
+    assertThat(scene.attributes(handle).parked()).contains(ParkReason.TOO_OLD);
     scene.producers.join(Scene.GROUP, "sender");
 
     assertThat(
-            Scene.await(scene.coordinator().rearm(txHandle, DecisionMaker.operator("bob", "back"))))
+            Scene.await(scene.coordinator().rearm(handle, DecisionMaker.operator("bob", "back"))))
         .isTrue();
     scene.pass(Duration.ofSeconds(10));
 
     assertThat(scene.producers.delivered()).hasSize(1);
-    assertThat(scene.hold(txHandle).kind()).isEqualTo(HoldKind.TRANSACTION);
+    assertThat(scene.hold(handle).kind()).isEqualTo(HoldKind.TRANSACTION);
     scene.restart();
     scene.producers.leave(Scene.GROUP, "sender");
     scene.pass(Duration.ofHours(71));
-    assertThat(scene.hold(txHandle).kind()).isEqualTo(HoldKind.TRANSACTION);
+    assertThat(scene.hold(handle).kind()).isEqualTo(HoldKind.TRANSACTION);
     scene.pass(Duration.ofHours(1));
-    assertThat(scene.attributes(txHandle).parked()).contains(ParkReason.TOO_OLD);
+    assertThat(scene.attributes(handle).parked()).contains(ParkReason.TOO_OLD);
   }
 
   @Test
@@ -479,12 +476,12 @@ final class TransactionTableTest {
 
   @Test
   void t17_afterTheDecisionRetentionItIsNotFound() {
-    TxHandle txHandle = scene.prepared("k");
-    scene.end(txHandle, Decision.COMMIT);
+    TxHandle handle = scene.prepared("k");
+    scene.end(handle, Decision.COMMIT);
     scene.time.advance(Duration.ofDays(8));
     scene.storage().maintenance().retain();
 
-    assertThat(scene.end(txHandle, Decision.COMMIT)).isEqualTo(new Ended.NotFound());
+    assertThat(scene.end(handle, Decision.COMMIT)).isEqualTo(new Ended.NotFound());
     assertThat(scene.visible(Scene.QUEUE).size()).isLessThanOrEqualTo(1);
   }
 
@@ -497,13 +494,13 @@ final class TransactionTableTest {
     assertThat(scene.producers.delivered()).hasSize(15);
   }
 
-  private void assertCommitted(TxHandle txHandle, HalfMessage half) {
-    assertThat(scene.end(txHandle, Decision.COMMIT)).isEqualTo(Scene.repeated(Decision.COMMIT));
-    assertThat(scene.end(txHandle, Decision.ROLLBACK)).isEqualTo(Scene.conflict(Decision.COMMIT));
-    assertThat(scene.prepare(half)).isEqualTo(new HalfOutcome.AlreadyCommitted(txHandle));
+  private void assertCommitted(TxHandle handle, HalfMessage half) {
+    assertThat(scene.end(handle, Decision.COMMIT)).isEqualTo(Scene.repeated(Decision.COMMIT));
+    assertThat(scene.end(handle, Decision.ROLLBACK)).isEqualTo(Scene.conflict(Decision.COMMIT));
+    assertThat(scene.prepare(half)).isEqualTo(new HalfOutcome.AlreadyCommitted(handle));
   }
 
-  private static Bytes row(TxHandle txHandle) {
-    return TransactionStateMachine.rowKey(txHandle.holdId());
+  private static Bytes row(TxHandle handle) {
+    return TransactionStateMachine.rowKey(handle.holdId());
   }
 }

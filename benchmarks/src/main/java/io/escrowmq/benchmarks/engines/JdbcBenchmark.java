@@ -32,8 +32,8 @@ public record JdbcBenchmark(BenchmarkSetup setup, int rounds) {
   private static final Duration ROUND_DURATION = Duration.ofSeconds(1);
   private static final Duration FILL_DURATION = Duration.ofSeconds(4);
 
-  public JdbcBenchmark(BenchmarkSetup benchmarkSetup) {
-    this(benchmarkSetup, Math.toIntExact(benchmarkSetup.length().toSeconds()));
+  public JdbcBenchmark(BenchmarkSetup setup) {
+    this(setup, Math.toIntExact(setup.length().toSeconds()));
   }
 
   public void run() throws Exception {

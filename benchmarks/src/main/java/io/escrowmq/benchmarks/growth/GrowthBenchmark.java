@@ -20,11 +20,11 @@ public record GrowthBenchmark(BenchmarkSetup setup, List<String> scenarioNames, 
 
   private static final int SAMPLE_INTERVALS = 5;
 
-  public GrowthBenchmark(BenchmarkSetup benchmarkSetup) {
+  public GrowthBenchmark(BenchmarkSetup setup) {
     this(
-        benchmarkSetup,
-        List.of(benchmarkSetup.option("what", ALL).split(",", -1)),
-        TimeUnit.SECONDS.toNanos(benchmarkSetup.number("seconds", 1)));
+        setup,
+        List.of(setup.option("what", ALL).split(",", -1)),
+        TimeUnit.SECONDS.toNanos(setup.number("seconds", 1)));
   }
 
   /** Returns whether all scenarios named in the options exist. */

@@ -28,20 +28,20 @@ public final class OfficialProducers implements AutoCloseable {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-  private final BenchmarkTarget benchmarkTarget;
+  private final BenchmarkTarget target;
   private final DefaultMQProducer plain;
   private final TransactionMQProducer transactions;
 
-  public OfficialProducers(BenchmarkTarget benchmarkTarget) throws Exception {
-    this.benchmarkTarget = benchmarkTarget;
-    plain = new DefaultMQProducer("bench-producer", benchmarkTarget.signing());
-    transactions = new TransactionMQProducer("bench-tx-producer", benchmarkTarget.signing());
+  public OfficialProducers(BenchmarkTarget target) throws Exception {
+    this.target = target;
+    plain = new DefaultMQProducer("bench-producer", target.signing());
+    transactions = new TransactionMQProducer("bench-tx-producer", target.signing());
     transactions.setTransactionListener(
         new FixedOutcomeListener(LocalTransactionState.COMMIT_MESSAGE));
     for (DefaultMQProducer producer : List.of(plain, transactions)) {
       producer.setRetryTimesWhenSendFailed(0);
       producer.setDefaultTopicQueueNums(8);
-      started(producer, benchmarkTarget.nameServer());
+      started(producer, target.nameServer());
     }
   }
 
@@ -54,8 +54,8 @@ public final class OfficialProducers implements AutoCloseable {
     return producer;
   }
 
-  public BenchmarkTarget benchmarkTarget() {
-    return benchmarkTarget;
+  public BenchmarkTarget target() {
+    return target;
   }
 
   public DefaultMQProducer plain() {

@@ -42,25 +42,24 @@ public final class StreamsBenchmark {
       </configuration>
       """;
 
-  private final BenchmarkSetup benchmarkSetup;
+  private final BenchmarkSetup setup;
   private final List<String> sides;
   private final List<String> durabilities;
   private final List<String> parts;
   private final List<String> topologies;
   private final StreamsMeasurements.Sizes sizes;
 
-  private record Side(
-      String name, StreamsMeasurements streamsMeasurements, Map<String, Double> figures) {}
+  private record Side(String name, StreamsMeasurements measurements, Map<String, Double> figures) {}
 
   /**
    * Parses the options.
    *
    * @throws IllegalArgumentException if an option is invalid
    */
-  public StreamsBenchmark(BenchmarkSetup benchmarkSetup) {
-    this.benchmarkSetup = benchmarkSetup;
+  public StreamsBenchmark(BenchmarkSetup setup) {
+    this.setup = setup;
     this.sides =
-        benchmarkSetup.options().containsKey("side")
+        setup.options().containsKey("side")
             ? chosen("side", "escrowmq", "kafka", "loop")
             : List.of("escrowmq", "kafka");
     this.durabilities = chosen("durability", "durable", "written");
@@ -84,8 +83,7 @@ public final class StreamsBenchmark {
   }
 
   private List<String> chosen(String option, String... all) {
-    List<String> chosen =
-        List.of(benchmarkSetup.option(option, String.join(",", all)).split(",", -1));
+    List<String> chosen = List.of(setup.option(option, String.join(",", all)).split(",", -1));
     if (!List.of(all).containsAll(chosen)) {
       throw new IllegalArgumentException("--" + option + " takes " + String.join(", ", all));
     }
@@ -93,7 +91,7 @@ public final class StreamsBenchmark {
   }
 
   private int atLeast(int min, String option, int defaultValue) {
-    String text = benchmarkSetup.option(option, Integer.toString(defaultValue));
+    String text = setup.option(option, Integer.toString(defaultValue));
     if (!text.matches("[0-9]{1,9}") || Integer.parseInt(text) < min) {
       throw new IllegalArgumentException("--" + option + " takes a number from " + min + " on");
     }
@@ -102,8 +100,7 @@ public final class StreamsBenchmark {
 
   /** Runs the benchmark. Fails and keeps the logs if a result is wrong or missing. */
   public void run() throws Exception {
-    Path logging =
-        Files.writeString(benchmarkSetup.directory().resolve("streams-logback.xml"), LOGGING);
+    Path logging = Files.writeString(setup.directory().resolve("streams-logback.xml"), LOGGING);
     System.setProperty(LOGGING_PROPERTY, logging.toString());
     List<Contender.Provider> providers = new ArrayList<>();
     for (String side : sides) {
@@ -119,7 +116,7 @@ public final class StreamsBenchmark {
       List<Side> measured = new ArrayList<>();
       start(providers, durability, measured);
       for (Side peer : measured.subList(1, measured.size())) {
-        benchmarkSetup.print(
+        setup.print(
             "%n%-54s %12s %20s %7s%n",
             durability, measured.getFirst().name(), peer.name(), "ratio");
         compare(measured.getFirst().figures(), peer.figures());
@@ -153,7 +150,7 @@ public final class StreamsBenchmark {
   }
 
   private void describe() {
-    benchmarkSetup.print(
+    setup.print(
         """
         applications have the same flags; topics have %d queues; inputs are keyed by %s
         events: JSON of about %d bytes, %d keys; backlog: %d; latency and kill: %d a second; kill: %d keys
@@ -184,39 +181,37 @@ public final class StreamsBenchmark {
       return;
     }
     Contender.Provider provider = providers.get(started.size());
-    benchmarkSetup.print("%n%s, %s%n", provider.name(), durability);
-    Path folder = Files.createDirectories(benchmarkSetup.folder("streams"));
+    setup.print("%n%s, %s%n", provider.name(), durability);
+    Path folder = Files.createDirectories(setup.folder("streams"));
     List<String> flags = ServerFlags.broker();
     flags.add("-Djava.io.tmpdir=" + folder);
     flags.add("-D" + LOGGING_PROPERTY + "=" + System.getProperty(LOGGING_PROPERTY));
     Conditions conditions =
-        new Conditions(
-            folder, durability.equals("durable"), queues(), flags, benchmarkSetup.options());
+        new Conditions(folder, durability.equals("durable"), queues(), flags, setup.options());
     try (Contender side = provider.start(conditions)) {
-      side.settings().forEach(line -> benchmarkSetup.print("  %s%n", line));
-      StreamsMeasurements streamsMeasurements =
+      side.settings().forEach(line -> setup.print("  %s%n", line));
+      StreamsMeasurements measurements =
           new StreamsMeasurements(side, sizes, folder.resolve("application.log"));
-      started.add(new Side(provider.name(), streamsMeasurements, new LinkedHashMap<>()));
+      started.add(new Side(provider.name(), measurements, new LinkedHashMap<>()));
       start(providers, durability, started);
     }
-    if (!benchmarkSetup.option("keep", "no").equals("yes")) {
+    if (!setup.option("keep", "no").equals("yes")) {
       Path _ = StorageLoad.deleteDirectory(folder);
     }
   }
 
   private void measure(List<Side> all) throws Exception {
-    benchmarkSetup.print("%n");
+    setup.print("%n");
     for (String topology : parts.contains("backlog") ? topologies : List.<String>of()) {
       backlog(all, topology, new ArrayList<>());
     }
     for (String topology : parts.contains("latency") ? pacedTopologies() : List.<String>of()) {
       for (Side side : all) {
-        recordFigures(
-            side, "latency, " + topology, side.streamsMeasurements().latency(shape(topology)));
+        recordFigures(side, "latency, " + topology, side.measurements().latency(shape(topology)));
       }
     }
     for (Side side : parts.contains("kill") ? all : List.<Side>of()) {
-      recordFigures(side, "kill, count", side.streamsMeasurements().kill());
+      recordFigures(side, "kill, count", side.measurements().kill());
     }
   }
 
@@ -228,7 +223,7 @@ public final class StreamsBenchmark {
       throws Exception {
     if (warm.size() < all.size()) {
       try (StreamsMeasurements.Backlog next =
-          all.get(warm.size()).streamsMeasurements().backlog(shape(topology))) {
+          all.get(warm.size()).measurements().backlog(shape(topology))) {
         warm.add(next);
         backlog(all, topology, warm);
       }
@@ -245,7 +240,7 @@ public final class StreamsBenchmark {
   }
 
   private List<String> pacedTopologies() {
-    return benchmarkSetup.options().containsKey("topology") ? topologies : List.of("count");
+    return setup.options().containsKey("topology") ? topologies : List.of("count");
   }
 
   private static Job.Shape shape(String topology) {
@@ -254,7 +249,7 @@ public final class StreamsBenchmark {
 
   private void recordFigures(Side side, String title, List<Figure> figures) {
     figures.forEach(figure -> side.figures().put(title + ": " + figure.what(), figure.value()));
-    benchmarkSetup.print(
+    setup.print(
         "%s, %s: %s%n",
         title,
         side.name(),
@@ -266,8 +261,7 @@ public final class StreamsBenchmark {
   private void compare(Map<String, Double> ours, Map<String, Double> theirs) {
     ours.forEach((what, value) -> {
       double other = Objects.requireNonNull(theirs.get(what));
-      benchmarkSetup.print(
-          "%-54s %12s %20s %7.2f%n", what, number(value), number(other), value / other);
+      setup.print("%-54s %12s %20s %7.2f%n", what, number(value), number(other), value / other);
     });
   }
 

@@ -42,7 +42,7 @@ public final class EscrowTransactions implements AutoCloseable {
   private static final int DISCOVERY_INTERVAL_SECONDS = 10;
 
   private final TransactionMQProducer producer;
-  private final ProducerTransport producerTransport;
+  private final ProducerTransport transport;
   private final ScheduledExecutorService discoveryExecutor =
       Executors.newSingleThreadScheduledExecutor(task -> {
         Thread thread = new Thread(task, "escrowmq-brokers");
@@ -50,12 +50,12 @@ public final class EscrowTransactions implements AutoCloseable {
         return thread;
       });
 
-  private EscrowTransactions(TransactionMQProducer producer, ProducerTransport producerTransport) {
+  private EscrowTransactions(TransactionMQProducer producer, ProducerTransport transport) {
     this.producer = producer;
-    this.producerTransport = producerTransport;
+    this.transport = transport;
     Future<?> unused =
         discoveryExecutor.scheduleWithFixedDelay(
-            producerTransport::discoverBrokers, 0, DISCOVERY_INTERVAL_SECONDS, TimeUnit.SECONDS);
+            transport::discoverBrokers, 0, DISCOVERY_INTERVAL_SECONDS, TimeUnit.SECONDS);
   }
 
   /**
@@ -75,7 +75,7 @@ public final class EscrowTransactions implements AutoCloseable {
    *     reused, and 1 to 255 bytes of UTF-8
    */
   public EscrowTransaction open(String key) {
-    return new EscrowTransaction(producerTransport, producer.getProducerGroup(), key);
+    return new EscrowTransaction(transport, producer.getProducerGroup(), key);
   }
 
   /**
@@ -84,7 +84,7 @@ public final class EscrowTransactions implements AutoCloseable {
    * connections; running a warm-up transaction does both in advance.
    */
   public EscrowTransaction rehearsal() {
-    producerTransport.discoverBrokers();
+    transport.discoverBrokers();
     return new EscrowTransaction(new WarmUpTransport(), producer.getProducerGroup(), "rehearsal");
   }
 

@@ -80,19 +80,19 @@ final class ProducerTransportIT {
 
   @Test
   void knowsTheQueuesOfTopicsThatExist() {
-    ProducerTransport producerTransport = transport(LONG_MS);
-    assertThat(producerTransport.queues("debits")).hasSize(4);
-    assertThat(producerTransport.queues("nowhere")).isEmpty();
+    ProducerTransport transport = transport(LONG_MS);
+    assertThat(transport.queues("debits")).hasSize(4);
+    assertThat(transport.queues("nowhere")).isEmpty();
     server.close();
-    assertThat(producerTransport.queues("elsewhere")).isEmpty();
-    assertThat(producerTransport.queues("debits")).as("what was known stays").hasSize(4);
+    assertThat(transport.queues("elsewhere")).isEmpty();
+    assertThat(transport.queues("debits")).as("what was known stays").hasSize(4);
   }
 
   @Test
   void oneLookUpFindsOutThatThereIsNoTopic() {
-    ProducerTransport producerTransport = new ProducerTransport(producer, LONG_MS, TRIES, FOREVER);
+    ProducerTransport transport = new ProducerTransport(producer, LONG_MS, TRIES, FOREVER);
     for (int i = 0; i < 10; i++) {
-      assertThat(producerTransport.queues("nowhere")).isEmpty();
+      assertThat(transport.queues("nowhere")).isEmpty();
     }
     assertThat(server.lookUps())
         .as("the official client looks once by itself, soon after its start")
@@ -146,13 +146,13 @@ final class ProducerTransportIT {
 
   @Test
   void aConnectionThatDiesIsNotWaitedFor() {
-    ProducerTransport producerTransport = transport(MISSED_DEATH_MS);
+    ProducerTransport transport = transport(MISSED_DEATH_MS);
     assertThat(IntStream.range(0, 5).boxed())
         .as("one of them is noticed at once")
         .anySatisfy(attempt -> {
           server.then(hangUp());
           long start = System.nanoTime();
-          call(producerTransport);
+          call(transport);
           assertThat(since(start)).isLessThan(Duration.ofMillis(MISSED_DEATH_MS));
         });
   }
@@ -177,14 +177,14 @@ final class ProducerTransportIT {
 
   @Test
   void aServerThatComesBackAtItsAddressIsFound() throws Exception {
-    ProducerTransport producerTransport = transport(LONG_MS);
-    call(producerTransport);
+    ProducerTransport transport = transport(LONG_MS);
+    call(transport);
     int port = server.port();
     server.close();
-    assertUnknown(() -> call(producerTransport)).hasCauseInstanceOf(RemotingConnectException.class);
+    assertUnknown(() -> call(transport)).hasCauseInstanceOf(RemotingConnectException.class);
 
     try (LoopbackServer again = new LoopbackServer(port)) {
-      assertThat(call(producerTransport).getCode()).isZero();
+      assertThat(call(transport).getCode()).isZero();
       assertThat(again.requests()).isNotEmpty();
     }
   }
@@ -249,14 +249,13 @@ final class ProducerTransportIT {
   }
 
   private ProducerTransport transport(int timeoutMs) {
-    ProducerTransport producerTransport =
-        new ProducerTransport(producer, timeoutMs, TRIES, FOREVER);
-    producerTransport.queues("debits");
-    return producerTransport;
+    ProducerTransport transport = new ProducerTransport(producer, timeoutMs, TRIES, FOREVER);
+    transport.queues("debits");
+    return transport;
   }
 
-  private static RemotingCommand call(ProducerTransport producerTransport) throws EscrowException {
-    return producerTransport.call("a", "debits", 30_003, Map.of("decision", "COMMIT"), null);
+  private static RemotingCommand call(ProducerTransport transport) throws EscrowException {
+    return transport.call("a", "debits", 30_003, Map.of("decision", "COMMIT"), null);
   }
 
   private static Duration since(long startNanos) {

@@ -105,14 +105,14 @@ public final class Inbox {
     return once(database, new InboxEntry(group, messageKey, null), work);
   }
 
-  private <X extends Exception> boolean once(
-      DataSource database, InboxEntry inboxEntry, Work<X> work) throws X, SQLException {
+  private <X extends Exception> boolean once(DataSource database, InboxEntry entry, Work<X> work)
+      throws X, SQLException {
     try (Connection connection = database.getConnection()) {
       boolean before = connection.getAutoCommit();
       connection.setAutoCommit(false);
       boolean complete = false;
       try {
-        boolean first = once(connection, inboxEntry, work);
+        boolean first = once(connection, entry, work);
         connection.commit();
         complete = true;
         return first;
@@ -163,16 +163,16 @@ public final class Inbox {
     return once(connection, new InboxEntry(group, messageKey, null), work);
   }
 
-  private <X extends Exception> boolean once(
-      Connection connection, InboxEntry inboxEntry, Work<X> work) throws X, SQLException {
-    check("group", inboxEntry.group());
-    check("message key", inboxEntry.messageKey());
+  private <X extends Exception> boolean once(Connection connection, InboxEntry entry, Work<X> work)
+      throws X, SQLException {
+    check("group", entry.group());
+    check("message key", entry.messageKey());
     if (connection.getAutoCommit()) {
       throw new IllegalStateException(
           "auto-commit is on, so changes could commit without the inbox record: switch"
               + " auto-commit off, or use once(DataSource, ...)");
     }
-    if (!InboxDialect.of(connection).insert(connection, table, inboxEntry, clock.millis())) {
+    if (!InboxDialect.of(connection).insert(connection, table, entry, clock.millis())) {
       return false;
     }
     boolean complete = false;
@@ -182,7 +182,7 @@ public final class Inbox {
       return true;
     } finally {
       if (!complete) {
-        deleteRow(connection, inboxEntry);
+        deleteRow(connection, entry);
       }
     }
   }
@@ -226,12 +226,12 @@ public final class Inbox {
    * Deletes the row again, so that the message is not lost if the caller commits despite the
    * failure.
    */
-  private void deleteRow(Connection connection, InboxEntry inboxEntry) {
+  private void deleteRow(Connection connection, InboxEntry entry) {
     try (PreparedStatement statement =
         connection.prepareStatement(
             "delete from " + table + " where consumer_group = ? and message_key = ?")) {
-      statement.setString(1, inboxEntry.group());
-      statement.setString(2, inboxEntry.messageKey());
+      statement.setString(1, entry.group());
+      statement.setString(2, entry.messageKey());
       statement.executeUpdate();
     } catch (SQLException e) {
       // The transaction is broken and can no longer be committed, so there is nothing to delete.

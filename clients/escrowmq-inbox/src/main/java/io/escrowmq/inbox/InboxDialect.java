@@ -52,9 +52,9 @@ enum InboxDialect {
    *
    * @throws ReusedKeyException if the row belongs to a message with different content
    */
-  boolean insert(Connection connection, String table, InboxEntry inboxEntry, long nowMs)
+  boolean insert(Connection connection, String table, InboxEntry entry, long nowMs)
       throws SQLException {
-    String hash = inboxEntry.contentHash();
+    String hash = entry.contentHash();
     String columns = " (consumer_group, message_key, processed_at_ms";
     String sql =
         begin
@@ -63,8 +63,8 @@ enum InboxDialect {
             + (hash == null ? ") values (?, ?, ?)" : ", content_hash) values (?, ?, ?, ?)")
             + end;
     try (PreparedStatement statement = connection.prepareStatement(sql)) {
-      statement.setString(1, inboxEntry.group());
-      statement.setString(2, inboxEntry.messageKey());
+      statement.setString(1, entry.group());
+      statement.setString(2, entry.messageKey());
       statement.setLong(3, nowMs);
       if (hash != null) {
         statement.setString(4, hash);
@@ -74,7 +74,7 @@ enum InboxDialect {
               ? insertWithSavepoint(connection, statement)
               : statement.executeUpdate() == 1;
       if (!first && (hash != null || this == MARIADB)) {
-        compare(connection, table, inboxEntry);
+        compare(connection, table, entry);
       }
       return first;
     } catch (SQLException e) {
@@ -95,9 +95,8 @@ enum InboxDialect {
    * different keys that a table with text columns treats as equal. The query takes a lock there,
    * because the row may be newer than the transaction's snapshot.
    */
-  private void compare(Connection connection, String table, InboxEntry inboxEntry)
-      throws SQLException {
-    String hash = inboxEntry.contentHash();
+  private void compare(Connection connection, String table, InboxEntry entry) throws SQLException {
+    String hash = entry.contentHash();
     String sql =
         "select consumer_group, message_key"
             + (hash == null ? "" : ", content_hash")
@@ -106,28 +105,27 @@ enum InboxDialect {
             + " where consumer_group = ? and message_key = ?"
             + (this == MARIADB ? " lock in share mode" : "");
     try (PreparedStatement statement = connection.prepareStatement(sql)) {
-      statement.setString(1, inboxEntry.group());
-      statement.setString(2, inboxEntry.messageKey());
+      statement.setString(1, entry.group());
+      statement.setString(2, entry.messageKey());
       try (ResultSet row = statement.executeQuery()) {
         if (!row.next()) {
           throw new SQLException(
               "the row of the message "
-                  + inboxEntry.messageKey()
+                  + entry.messageKey()
                   + " is not visible to this transaction yet",
               "40001");
         }
         if (this == MARIADB
-            && !(is(inboxEntry.group(), row.getBytes(1))
-                && is(inboxEntry.messageKey(), row.getBytes(2)))) {
+            && !(is(entry.group(), row.getBytes(1)) && is(entry.messageKey(), row.getBytes(2)))) {
           throw new SQLException(
               ("the table %s treats the key %s as equal to the key of another message; fix"
                       + " the column types with: alter table %s modify consumer_group varbinary(1020)"
                       + " not null, modify message_key varbinary(1020) not null")
-                  .formatted(table, inboxEntry.messageKey(), table));
+                  .formatted(table, entry.messageKey(), table));
         }
         String known = hash == null ? null : row.getString(3);
         if (known != null && !known.equals(hash)) {
-          throw new ReusedKeyException(inboxEntry.group(), inboxEntry.messageKey());
+          throw new ReusedKeyException(entry.group(), entry.messageKey());
         }
       }
     }

@@ -68,8 +68,8 @@ final class AckBatcher {
     return channel;
   }
 
-  void acknowledge(LeaseReceipt leaseReceipt) {
-    pendingAcks.add(leaseReceipt);
+  void acknowledge(LeaseReceipt receipt) {
+    pendingAcks.add(receipt);
     flushAcks();
   }
 
@@ -82,12 +82,11 @@ final class AckBatcher {
       if (batch.isEmpty()) {
         flushing.set(false);
       } else {
-        OutboundRequest outboundRequest =
+        OutboundRequest request =
             LeaseReceipt.acknowledgement(
                 listening.consumerGroupSpec().name(), topic, channel.name(), batch);
         ClientFutures.whenComplete(
-            clientContext.send(
-                channel, outboundRequest, "acknowledging " + batch.size() + " messages"),
+            clientContext.send(channel, request, "acknowledging " + batch.size() + " messages"),
             (response, failure) -> onAckResponse(batch.size(), response, failure));
       }
     }
@@ -109,28 +108,23 @@ final class AckBatcher {
    * Changes a lease. Returns the new receipt, or empty if the message is no longer leased to this
    * client.
    */
-  CompletableFuture<Optional<LeaseReceipt>> changeLease(
-      LeaseReceipt leaseReceipt, Duration invisible) {
-    OutboundRequest outboundRequest =
-        leaseReceipt.change(
+  CompletableFuture<Optional<LeaseReceipt>> changeLease(LeaseReceipt receipt, Duration invisible) {
+    OutboundRequest request =
+        receipt.change(
             listening.consumerGroupSpec().name(), topic, channel.name(), invisible.toMillis());
     RetryingRequest.FixedOperation fixedOperation =
         new RetryingRequest.FixedOperation(
-            channel,
-            outboundRequest,
-            "changing a lease",
-            Set.of(ProtocolCodes.NO_MESSAGE),
-            () -> true);
-    return RetryingRequest.begin(clientContext.clientTransport(), fixedOperation)
+            channel, request, "changing a lease", Set.of(ProtocolCodes.NO_MESSAGE), () -> true);
+    return RetryingRequest.begin(clientContext.transport(), fixedOperation)
         .thenApply(response ->
             response.code() == ProtocolCodes.SUCCESS
-                ? Optional.of(leaseReceipt.changedBy(response, clientContext.clock().nanos()))
+                ? Optional.of(receipt.changedBy(response, clientContext.clock().nanos()))
                 : Optional.empty());
   }
 
-  void redeliverAfter(LeaseReceipt leaseReceipt, Duration pause) {
+  void redeliverAfter(LeaseReceipt receipt, Duration pause) {
     ClientFutures.whenComplete(
-        changeLease(leaseReceipt, pause),
+        changeLease(receipt, pause),
         (changed, failure) -> {
           if (failure != null) {
             log.debug(

@@ -25,7 +25,7 @@ final class BrokerRegistry implements ServerChannel.ChannelOwner {
   /** The interval between route lookups while no broker is known. */
   private static final long DISCOVERY_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  private final ClientTransport clientTransport;
+  private final ClientTransport transport;
   private final String clientId;
   private final BrokerRequestHandler brokerRequestHandler;
   private final Consumer<String> refresh;
@@ -46,15 +46,15 @@ final class BrokerRegistry implements ServerChannel.ChannelOwner {
   }
 
   BrokerRegistry(
-      ClientTransport clientTransport,
+      ClientTransport transport,
       String clientId,
       BrokerRequestHandler brokerRequestHandler,
       Consumer<String> refresh) {
-    this.clientTransport = clientTransport;
+    this.transport = transport;
     this.clientId = clientId;
     this.brokerRequestHandler = brokerRequestHandler;
     this.refresh = refresh;
-    this.lastHeartbeatNanos = clientTransport.clock().nanos();
+    this.lastHeartbeatNanos = transport.clock().nanos();
     this.lastDiscoveryNanos = lastHeartbeatNanos;
   }
 
@@ -63,7 +63,7 @@ final class BrokerRegistry implements ServerChannel.ChannelOwner {
     topics.put(name, topic);
     ServerChannel serverChannel =
         channels.computeIfAbsent(
-            name, unused -> new ServerChannel(name, serverEndpoint, clientTransport, this));
+            name, unused -> new ServerChannel(name, serverEndpoint, transport, this));
     serverChannel.updateAddress(serverEndpoint);
     return serverChannel;
   }

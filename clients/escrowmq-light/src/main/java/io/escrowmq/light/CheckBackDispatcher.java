@@ -26,7 +26,7 @@ final class CheckBackDispatcher {
   /** Check-backs beyond this limit are dropped; the broker repeats them. */
   private static final int MAX_QUEUED_CHECKS = 2_000;
 
-  private final ClientTransport clientTransport;
+  private final ClientTransport transport;
   private final Map<String, OutcomeResolver> byGroup = new ConcurrentHashMap<>();
   private final ThreadPoolExecutor threads =
       new ThreadPoolExecutor(
@@ -44,8 +44,8 @@ final class CheckBackDispatcher {
     Outcome outcomeOf(String key, StoredMessage halfMessage) throws Exception;
   }
 
-  CheckBackDispatcher(ClientTransport clientTransport) {
-    this.clientTransport = clientTransport;
+  CheckBackDispatcher(ClientTransport transport) {
+    this.transport = transport;
     threads.allowCoreThreadTimeOut(true);
   }
 
@@ -87,7 +87,7 @@ final class CheckBackDispatcher {
             .with("commitOrRollback", decisionCodeOf(outcomeOf(resolver, key, halfMessage)));
     ClientFutures.whenComplete(
         RetryingRequest.begin(
-            clientTransport,
+            transport,
             new RetryingRequest.FixedOperation(
                 broker, end, "answering the check-back for transaction " + key)),
         (answer, failure) -> {

@@ -20,7 +20,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * @param rebalancers the rebalancers by consumer group
  */
 record ClientContext(
-    ClientTransport clientTransport,
+    ClientTransport transport,
     TopicRouteCache topicRouteCache,
     IdGenerator idGenerator,
     String clientId,
@@ -47,14 +47,14 @@ record ClientContext(
   }
 
   ClientClock clock() {
-    return clientTransport.clock();
+    return transport.clock();
   }
 
   /** Sends a request with retries. Does not block. */
   CompletableFuture<InboundFrame> send(
-      ServerChannel broker, OutboundRequest outboundRequest, String description) {
+      ServerChannel broker, OutboundRequest request, String description) {
     return RetryingRequest.begin(
-        clientTransport, new RetryingRequest.FixedOperation(broker, outboundRequest, description));
+        transport, new RetryingRequest.FixedOperation(broker, request, description));
   }
 
   /**
@@ -63,9 +63,9 @@ record ClientContext(
    */
   CompletableFuture<InboundFrame> sendLongPoll(RetryingRequest.FixedOperation fixedOperation) {
     return RetryingRequest.begin(
-        clientTransport,
+        transport,
         fixedOperation,
-        clientTransport.deadline() + TimeUnit.MILLISECONDS.toNanos(ConsumerGroupSpec.LONG_POLL_MS),
+        transport.deadline() + TimeUnit.MILLISECONDS.toNanos(ConsumerGroupSpec.LONG_POLL_MS),
         false);
   }
 
@@ -76,19 +76,18 @@ record ClientContext(
   CompletableFuture<InboundFrame> sendWithShortTimeout(
       RetryingRequest.FixedOperation fixedOperation) {
     return RetryingRequest.begin(
-        clientTransport,
+        transport,
         fixedOperation,
         clock().nanos() + TimeUnit.MILLISECONDS.toNanos(2 * OutboundRequest.DEFAULT_TIMEOUT_MS),
         false);
   }
 
   /** Sends a best-effort request, which is abandoned if the broker is not connected. */
-  CompletableFuture<InboundFrame> sendIfConnected(
-      ServerChannel broker, OutboundRequest outboundRequest) {
+  CompletableFuture<InboundFrame> sendIfConnected(ServerChannel broker, OutboundRequest request) {
     return sendWithShortTimeout(
         new RetryingRequest.FixedOperation(
             broker,
-            outboundRequest,
+            request,
             "notifying the broker",
             Set.of(),
             () -> broker.readyConnection() != null));
@@ -96,10 +95,10 @@ record ClientContext(
 
   /** Runs a non-blocking task after a delay, unless the client is closed by then. */
   void schedule(long delayMs, Runnable task) {
-    clientTransport.runLater(
+    transport.runLater(
         delayMs,
         () -> {
-          if (!clientTransport.isClosed()) {
+          if (!transport.isClosed()) {
             task.run();
           }
         });

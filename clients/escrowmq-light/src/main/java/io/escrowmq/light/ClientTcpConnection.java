@@ -47,7 +47,7 @@ final class ClientTcpConnection {
   private static final long SUSPECT_THRESHOLD_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final ServerEndpoint serverEndpoint;
-  private final ClientTransport clientTransport;
+  private final ClientTransport transport;
   private final ConnectionListener connectionListener;
   private final Socket socket = new Socket();
   private final WriteQueue writeQueue;
@@ -70,18 +70,18 @@ final class ClientTcpConnection {
      */
     int onServerRequest(InboundFrame request);
 
-    void onClosed(ClientTcpConnection clientTcpConnection, IOException cause);
+    void onClosed(ClientTcpConnection connection, IOException cause);
   }
 
   ClientTcpConnection(
       ServerEndpoint serverEndpoint,
-      ClientTransport clientTransport,
+      ClientTransport transport,
       ConnectionListener connectionListener) {
     this.serverEndpoint = serverEndpoint;
-    this.clientTransport = clientTransport;
+    this.transport = transport;
     this.connectionListener = connectionListener;
-    this.writeQueue = new WriteQueue(clientTransport, this::close);
-    this.lastReceivedNanos = clientTransport.clock().nanos();
+    this.writeQueue = new WriteQueue(transport, this::close);
+    this.lastReceivedNanos = transport.clock().nanos();
     this.missedSinceNanos = lastReceivedNanos - 1;
   }
 
@@ -97,7 +97,7 @@ final class ClientTcpConnection {
       socket.setSoLinger(true, 0);
       socket.connect(
           new InetSocketAddress(serverEndpoint.host(), serverEndpoint.port()), CONNECT_TIMEOUT_MS);
-      Socket secured = clientTransport.secured(socket, serverEndpoint);
+      Socket secured = transport.secured(socket, serverEndpoint);
       writeQueue.open(secured.getOutputStream());
       InputStream in = new BufferedInputStream(secured.getInputStream(), READ_BUFFER_BYTES);
       while (isOpen()) {
@@ -114,19 +114,19 @@ final class ClientTcpConnection {
     }
   }
 
-  private void handleFrame(InboundFrame inboundFrame) {
-    lastReceivedNanos = clientTransport.clock().nanos();
-    if (inboundFrame.isResponse()) {
-      RequestAttempt requestAttempt = inFlight.remove(inboundFrame.opaque());
+  private void handleFrame(InboundFrame frame) {
+    lastReceivedNanos = transport.clock().nanos();
+    if (frame.isResponse()) {
+      RequestAttempt requestAttempt = inFlight.remove(frame.opaque());
       if (requestAttempt != null) {
-        requestAttempt.onResponse(inboundFrame);
+        requestAttempt.onResponse(frame);
       }
       return;
     }
-    int code = connectionListener.onServerRequest(inboundFrame);
-    if (inboundFrame.expectsResponse()) {
+    int code = connectionListener.onServerRequest(frame);
+    if (frame.expectsResponse()) {
       ByteBuffer head =
-          ClientFrameCodec.head(code, inboundFrame.opaque(), InboundFrame.RESPONSE, List.of(), 0);
+          ClientFrameCodec.head(code, frame.opaque(), InboundFrame.RESPONSE, List.of(), 0);
       writeQueue.add(() -> new RequestAttempt.EncodedFrame(head, ByteBuffer.allocate(0)));
       writeQueue.flushLater();
     }
@@ -134,22 +134,15 @@ final class ClientTcpConnection {
 
   /** Queues a request, which the next flush writes. */
   void call(
-      OutboundRequest outboundRequest,
-      long timeoutNanos,
-      RequestAttempt.ResponseHandler responseHandler) {
+      OutboundRequest request, long timeoutNanos, RequestAttempt.ResponseHandler responseHandler) {
     int opaque = opaques.incrementAndGet();
-    byte[] body = outboundRequest.body();
+    byte[] body = request.body();
     ByteBuffer head =
-        ClientFrameCodec.head(
-            outboundRequest.code(),
-            opaque,
-            0,
-            clientTransport.fieldsOf(outboundRequest),
-            body.length);
+        ClientFrameCodec.head(request.code(), opaque, 0, transport.fieldsOf(request), body.length);
     RequestAttempt requestAttempt =
         new RequestAttempt(
             new RequestAttempt.EncodedFrame(head, ByteBuffer.wrap(body)),
-            clientTransport.clock().nanos(),
+            transport.clock().nanos(),
             timeoutNanos,
             responseHandler);
     inFlight.put(opaque, requestAttempt);

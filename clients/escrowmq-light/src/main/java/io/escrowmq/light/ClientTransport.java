@@ -29,7 +29,7 @@ final class ClientTransport {
   private static final Logger log = LoggerFactory.getLogger(ClientTransport.class);
 
   private final @Nullable SSLContext tls;
-  private volatile @Nullable RequestSigner requestSigner;
+  private volatile @Nullable RequestSigner signer;
   private final Duration timeout;
   private final ClientEvents events;
   private final ClientClock clock;
@@ -42,12 +42,12 @@ final class ClientTransport {
 
   ClientTransport(
       @Nullable SSLContext tls,
-      @Nullable RequestSigner requestSigner,
+      @Nullable RequestSigner signer,
       Duration timeout,
       ClientEvents events,
       ClientClock clock) {
     this.tls = tls;
-    this.requestSigner = requestSigner;
+    this.signer = signer;
     this.timeout = timeout;
     this.events = events;
     this.clock = clock;
@@ -81,14 +81,14 @@ final class ClientTransport {
     return secured;
   }
 
-  List<String> fieldsOf(OutboundRequest outboundRequest) {
-    RequestSigner user = requestSigner;
-    return user == null ? outboundRequest.fields() : user.fieldsOf(outboundRequest);
+  List<String> fieldsOf(OutboundRequest request) {
+    RequestSigner user = signer;
+    return user == null ? request.fields() : user.fieldsOf(request);
   }
 
   /** Sets the signer for subsequent requests. */
   void signWith(@Nullable RequestSigner user) {
-    requestSigner = user;
+    signer = user;
   }
 
   ClientClock clock() {

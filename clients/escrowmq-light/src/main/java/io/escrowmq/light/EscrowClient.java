@@ -41,23 +41,19 @@ public final class EscrowClient implements AutoCloseable {
   private volatile boolean closing;
 
   private EscrowClient(Builder settings) {
-    ClientTransport clientTransport =
+    ClientTransport transport =
         new ClientTransport(
-            settings.tls,
-            settings.requestSigner,
-            settings.timeout,
-            settings.events,
-            settings.clock);
+            settings.tls, settings.signer, settings.timeout, settings.events, settings.clock);
     ClientContext.IdGenerator idGenerator = new ClientContext.IdGenerator();
     String clientId = "light-" + ProcessHandle.current().pid() + "-" + idGenerator.next();
     TopicRouteCache topicRouteCache =
-        new TopicRouteCache(clientTransport, settings.servers, clientId, this::handleBrokerRequest);
+        new TopicRouteCache(transport, settings.servers, clientId, this::handleBrokerRequest);
     // Needed even without transactions: Apache RocketMQ pushes replies only to producers.
     topicRouteCache.brokerRegistry().addProducerGroup(settings.producerGroup);
-    this.checkBackDispatcher = new CheckBackDispatcher(clientTransport);
+    this.checkBackDispatcher = new CheckBackDispatcher(transport);
     this.clientContext =
         new ClientContext(
-            clientTransport,
+            transport,
             topicRouteCache,
             idGenerator,
             clientId,
@@ -91,7 +87,7 @@ public final class EscrowClient implements AutoCloseable {
   public Sent send(Outgoing message) {
     requireUsable();
     return ClientFutures.await(
-        messageDispatcher.send(message, clientContext.clientTransport().deadline()),
+        messageDispatcher.send(message, clientContext.transport().deadline()),
         () -> "sending " + message);
   }
 
@@ -153,7 +149,7 @@ public final class EscrowClient implements AutoCloseable {
             halfMessage.topic().equals(ProtocolCodes.TRANSACTION_TOPIC)
                 ? checkBack.outcomeOf(key)
                 : Outcome.UNKNOWN);
-    return new Transactions(this, group, clientContext.clientTransport().timeout());
+    return new Transactions(this, group, clientContext.transport().timeout());
   }
 
   void registerCheckBack(String group, CheckBackDispatcher.OutcomeResolver checkBack) {
@@ -260,7 +256,7 @@ public final class EscrowClient implements AutoCloseable {
    * still send.
    */
   void requireUsable() {
-    if (clientContext.clientTransport().isClosed()
+    if (clientContext.transport().isClosed()
         || (closing && !(Thread.currentThread() instanceof ListenerPool.ListenerThread))) {
       throw new IllegalStateException("the client is closed");
     }
@@ -289,7 +285,7 @@ public final class EscrowClient implements AutoCloseable {
       messageDispatcher.drain(deadlineNanos);
     } finally {
       subscriptions.forEach(Subscription::abandon);
-      clientContext.clientTransport().close();
+      clientContext.transport().close();
       clientContext.topicRouteCache().close();
       messageDispatcher.close();
       clientContext.replyCorrelator().close();
@@ -308,7 +304,7 @@ public final class EscrowClient implements AutoCloseable {
   public static final class Builder {
 
     private final List<ServerEndpoint> servers;
-    private @Nullable RequestSigner requestSigner;
+    private @Nullable RequestSigner signer;
     private @Nullable SSLContext tls;
     private String producerGroup = "EMQ_LIGHT";
     private @Nullable CheckBack checkBack;
@@ -327,7 +323,7 @@ public final class EscrowClient implements AutoCloseable {
       if (name.isEmpty() || secret.isEmpty()) {
         throw new IllegalArgumentException("the user name and the secret must not be empty");
       }
-      requestSigner = new RequestSigner(name, secret);
+      signer = new RequestSigner(name, secret);
       return this;
     }
 

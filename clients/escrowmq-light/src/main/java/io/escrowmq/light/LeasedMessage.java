@@ -19,7 +19,7 @@ final class LeasedMessage implements InFlightMessage {
   private final AckBatcher broker;
 
   /** The latest receipt that the broker has confirmed. */
-  private volatile LeaseReceipt leaseReceipt;
+  private volatile LeaseReceipt receipt;
 
   private volatile boolean lost;
 
@@ -28,9 +28,9 @@ final class LeasedMessage implements InFlightMessage {
 
   private boolean settled;
 
-  LeasedMessage(StoredMessage message, LeaseReceipt leaseReceipt, AckBatcher broker) {
+  LeasedMessage(StoredMessage message, LeaseReceipt receipt, AckBatcher broker) {
     this.message = message;
-    this.leaseReceipt = leaseReceipt;
+    this.receipt = receipt;
     this.broker = broker;
   }
 
@@ -46,7 +46,7 @@ final class LeasedMessage implements InFlightMessage {
 
   @Override
   public boolean isValid() {
-    return !lost && leaseReceipt.expiryNanos() - broker.clock().nanos() > 0;
+    return !lost && receipt.expiryNanos() - broker.clock().nanos() > 0;
   }
 
   @Override
@@ -60,10 +60,10 @@ final class LeasedMessage implements InFlightMessage {
     }
     // Without a response, the lease keeps its previous expiry, and the next renewal may succeed.
     ClientFutures.whenComplete(
-        broker.changeLease(leaseReceipt, time),
+        broker.changeLease(receipt, time),
         (changed, failure) -> {
           if (changed != null) {
-            changed.ifPresentOrElse(fresh -> leaseReceipt = fresh, () -> lost = true);
+            changed.ifPresentOrElse(fresh -> receipt = fresh, () -> lost = true);
           }
           done.complete(true);
         });
@@ -71,19 +71,19 @@ final class LeasedMessage implements InFlightMessage {
 
   @Override
   public void acknowledge() {
-    settle(() -> broker.acknowledge(leaseReceipt));
+    settle(() -> broker.acknowledge(receipt));
   }
 
   @Override
   public void redeliverNow() {
-    settle(() -> broker.redeliverAfter(leaseReceipt, IMMEDIATE_REDELIVERY));
+    settle(() -> broker.redeliverAfter(receipt, IMMEDIATE_REDELIVERY));
   }
 
   @Override
   public boolean retryLater(int attempt, Optional<Duration> pause) {
     settle(() ->
         broker.redeliverAfter(
-            leaseReceipt, pause.orElseGet(() -> broker.listening().defaultBackoffAfter(attempt))));
+            receipt, pause.orElseGet(() -> broker.listening().defaultBackoffAfter(attempt))));
     return true;
   }
 

@@ -148,14 +148,14 @@ final class ListenerPool {
     }
   }
 
-  private void submit(ListenerJob listenerJob) {
-    int count = listenerJob.remaining();
+  private void submit(ListenerJob job) {
+    int count = job.remaining();
     prefetchLimiter.onQueued(count);
     threads.execute(() -> {
-      listenerJob.run();
+      job.run();
       prefetchLimiter.onDequeued(count);
-      if (listenerJob.remaining() > 0) {
-        backingOff.add(listenerJob);
+      if (job.remaining() > 0) {
+        backingOff.add(job);
       }
       onCapacity.run();
     });
@@ -209,15 +209,13 @@ final class ListenerPool {
   }
 
   private InboundFrame send(
-      InFlightMessage inFlightMessage,
-      OutboundRequest outboundRequest,
-      Set<Integer> acceptedCodes) {
+      InFlightMessage inFlightMessage, OutboundRequest request, Set<Integer> acceptedCodes) {
     String description = "sending back message " + inFlightMessage.message().id();
     return ClientFutures.await(
         RetryingRequest.begin(
-            clientContext.clientTransport(),
+            clientContext.transport(),
             new RetryingRequest.FixedOperation(
-                inFlightMessage.broker(), outboundRequest, description, acceptedCodes, () -> true)),
+                inFlightMessage.broker(), request, description, acceptedCodes, () -> true)),
         () -> description);
   }
 
@@ -229,7 +227,7 @@ final class ListenerPool {
     fetchedBatch.recordProgress(after);
     prefetchLimiter.onHandled(messages.size(), after - before);
     clientContext
-        .clientTransport()
+        .transport()
         .emit(events ->
             events.handled(
                 messages.get(0).topic(),
@@ -260,9 +258,9 @@ final class ListenerPool {
   void tick() {
     long now = clientContext.clock().nanos();
     fetchedBatches.forEach(fetchedBatch -> fetchedBatch.renewIfDue(listening.leaseTime(), now));
-    for (ListenerJob listenerJob : List.copyOf(backingOff)) {
-      if ((closing || listenerJob.isDue(now)) && backingOff.remove(listenerJob)) {
-        submit(listenerJob);
+    for (ListenerJob job : List.copyOf(backingOff)) {
+      if ((closing || job.isDue(now)) && backingOff.remove(job)) {
+        submit(job);
       }
     }
   }
@@ -295,10 +293,8 @@ final class ListenerPool {
   void abandon() {
     abandoned = true;
     threads.shutdownNow().forEach(Runnable::run);
-    for (ListenerJob listenerJob = backingOff.poll();
-        listenerJob != null;
-        listenerJob = backingOff.poll()) {
-      listenerJob.run();
+    for (ListenerJob job = backingOff.poll(); job != null; job = backingOff.poll()) {
+      job.run();
     }
   }
 

@@ -34,7 +34,7 @@ final class MessageDispatcher {
   private static final int CALLBACK_THREADS = 4;
 
   private final ClientContext clientContext;
-  private final ClientTransport clientTransport;
+  private final ClientTransport transport;
   private final Semaphore capacity = new Semaphore(MAX_IN_FLIGHT_UNITS);
   private final AtomicInteger roundRobin;
   private final Map<OrderingScope, CompletableFuture<Sent>> lastSends = new ConcurrentHashMap<>();
@@ -63,8 +63,8 @@ final class MessageDispatcher {
 
   MessageDispatcher(ClientContext clientContext) {
     this.clientContext = clientContext;
-    this.clientTransport = clientContext.clientTransport();
-    this.roundRobin = new AtomicInteger(clientTransport.clock().random().nextInt());
+    this.transport = clientContext.transport();
+    this.roundRobin = new AtomicInteger(transport.clock().random().nextInt());
     callbacks.allowCoreThreadTimeOut(true);
   }
 
@@ -80,7 +80,7 @@ final class MessageDispatcher {
   /** Like {@link #send}, but not ordered relative to other in-flight messages. */
   CompletableFuture<Sent> sendUnordered(Outgoing message) {
     return sendWhenPermitted(
-        new SendOperation(message, null, clientTransport.deadline(), Thread.currentThread()),
+        new SendOperation(message, null, transport.deadline(), Thread.currentThread()),
         ClientFutures.DONE);
   }
 
@@ -92,7 +92,7 @@ final class MessageDispatcher {
     List<CompletableFuture<Sent>> all = new ArrayList<>();
     Map<OrderingScope, CompletableFuture<?>> previous = new HashMap<>();
     for (Outgoing message : messages) {
-      SendOperation sendOperation = new SendOperation(message, clientTransport.deadline(), null);
+      SendOperation sendOperation = new SendOperation(message, transport.deadline(), null);
       CompletableFuture<Sent> outcome =
           sendWhenPermitted(
               sendOperation,
@@ -108,7 +108,7 @@ final class MessageDispatcher {
   private CompletableFuture<Sent> sendWhenPermitted(
       SendOperation sendOperation, CompletableFuture<?> previous) {
     try {
-      long leftNanos = sendOperation.deadlineNanos - clientTransport.clock().nanos();
+      long leftNanos = sendOperation.deadlineNanos - transport.clock().nanos();
       return capacity.tryAcquire(unitsOf(sendOperation.message), leftNanos, TimeUnit.NANOSECONDS)
           ? sendOperation.begin(previous)
           : busy(sendOperation.message);
@@ -126,15 +126,14 @@ final class MessageDispatcher {
       return busy(message);
     }
     return onCallbackThread(
-        new SendOperation(message, clientTransport.deadline(), null).begin(ClientFutures.DONE));
+        new SendOperation(message, transport.deadline(), null).begin(ClientFutures.DONE));
   }
 
   /** Like {@link #sendAsync}, but waits for capacity. */
   CompletableFuture<Sent> sendPaced(Outgoing message) {
-    long deadline = clientTransport.deadline();
+    long deadline = transport.deadline();
     while (callbacks.getQueue().size() >= MAX_IN_FLIGHT_UNITS) {
-      if (deadline - clientTransport.clock().nanos() <= 0
-          || Thread.currentThread().isInterrupted()) {
+      if (deadline - transport.clock().nanos() <= 0 || Thread.currentThread().isInterrupted()) {
         return busy(message);
       }
       LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
@@ -177,7 +176,7 @@ final class MessageDispatcher {
   }
 
   private CompletableFuture<Sent> notSent(Outgoing message, ClientException.Kind kind, String why) {
-    clientTransport.emit(events -> events.sendFailed(message.topic(), kind));
+    transport.emit(events -> events.sendFailed(message.topic(), kind));
     return CompletableFuture.failedFuture(
         new ClientException(kind, message + " was not sent: " + why));
   }
@@ -188,9 +187,7 @@ final class MessageDispatcher {
    */
   void drain(long deadlineNanos) throws InterruptedException {
     if (capacity.tryAcquire(
-        MAX_IN_FLIGHT_UNITS,
-        deadlineNanos - clientTransport.clock().nanos(),
-        TimeUnit.NANOSECONDS)) {
+        MAX_IN_FLIGHT_UNITS, deadlineNanos - transport.clock().nanos(), TimeUnit.NANOSECONDS)) {
       capacity.release(MAX_IN_FLIGHT_UNITS);
     }
     ClientFutures.awaitCompletion(
@@ -207,8 +204,8 @@ final class MessageDispatcher {
   /** The send of one message. All attempts are identical except for the {@code repeated} field. */
   private final class SendOperation implements RetryingRequest.Operation {
     private final String id;
-    private final long bornMs = clientTransport.clock().nowMs();
-    private final long sinceNanos = clientTransport.clock().nanos();
+    private final long bornMs = transport.clock().nowMs();
+    private final long sinceNanos = transport.clock().nanos();
     private final Outgoing message;
     private long deadlineNanos;
     private final @Nullable Thread writer;
@@ -262,7 +259,7 @@ final class MessageDispatcher {
      * timeout restarts here, because thousands of successful predecessors may have used it up.
      */
     private CompletableFuture<Sent> dispatchInOrder() {
-      deadlineNanos = writer == null ? clientTransport.deadline() : deadlineNanos;
+      deadlineNanos = writer == null ? transport.deadline() : deadlineNanos;
       return dispatch();
     }
 
@@ -282,8 +279,8 @@ final class MessageDispatcher {
           .thenApply(this::toSendResult);
     }
 
-    private CompletableFuture<InboundFrame> sendRequest(PublishedRoute publishedRoute) {
-      PublishedRoute.TargetQueue targetQueue = message.selectQueue(publishedRoute).orElse(null);
+    private CompletableFuture<InboundFrame> sendRequest(PublishedRoute route) {
+      PublishedRoute.TargetQueue targetQueue = message.selectQueue(route).orElse(null);
       if (targetQueue != null) {
         candidates = List.of(targetQueue.broker());
         queue = targetQueue.queue();
@@ -291,11 +288,11 @@ final class MessageDispatcher {
         candidates =
             message
                 .find(PropertyCodec.IDEMPOTENCY_KEY)
-                .map(key -> List.of(publishedRoute.brokerOf(key)))
-                .orElse(publishedRoute.writableBrokers());
+                .map(key -> List.of(route.brokerOf(key)))
+                .orElse(route.writableBrokers());
       }
       return RetryingRequest.begin(
-          clientTransport, this, deadlineNanos, Thread.currentThread().equals(writer));
+          transport, this, deadlineNanos, Thread.currentThread().equals(writer));
     }
 
     @Override
@@ -311,7 +308,7 @@ final class MessageDispatcher {
     @Override
     public OutboundRequest request(boolean repeated) {
       if (repeated) {
-        clientTransport.emit(events -> events.repeated(message.topic()));
+        transport.emit(events -> events.repeated(message.topic()));
       }
       return message
           .toRequest(
@@ -352,12 +349,12 @@ final class MessageDispatcher {
       }
       capacity.release(unitsOf(message));
       if (failure == null) {
-        clientTransport.emit(
-            events -> events.sent(message.topic(), clientTransport.clock().nanos() - sinceNanos));
+        transport.emit(
+            events -> events.sent(message.topic(), transport.clock().nanos() - sinceNanos));
         return Objects.requireNonNull(sent);
       }
       ClientException why = ClientFutures.failureOf(failure);
-      clientTransport.emit(events -> events.sendFailed(message.topic(), why.kind()));
+      transport.emit(events -> events.sendFailed(message.topic(), why.kind()));
       if (why.kind() == ClientException.Kind.REFUSED && !candidates.isEmpty()) {
         clientContext
             .topicRouteCache()

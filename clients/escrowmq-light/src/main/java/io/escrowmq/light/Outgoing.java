@@ -137,10 +137,10 @@ public final class Outgoing {
   }
 
   /** Returns the target queue, or empty if the message may go to any queue. */
-  Optional<PublishedRoute.TargetQueue> selectQueue(PublishedRoute publishedRoute) {
+  Optional<PublishedRoute.TargetQueue> selectQueue(PublishedRoute route) {
     return queue == null
-        ? find(PropertyCodec.ORDERING_KEY).map(publishedRoute::selectQueue)
-        : Optional.of(publishedRoute.selectQueue(queue));
+        ? find(PropertyCodec.ORDERING_KEY).map(route::selectQueue)
+        : Optional.of(route.selectQueue(queue));
   }
 
   /** Returns this message in the form in which a broker would deliver it. */
@@ -168,8 +168,8 @@ public final class Outgoing {
 
   /** Adds this message to a request, under the given id. */
   OutboundRequest toRequest(
-      OutboundRequest outboundRequest, String producerGroup, int queueId, long bornMs, String id) {
-    return outboundRequest
+      OutboundRequest request, String producerGroup, int queueId, long bornMs, String id) {
+    return request
         .withSendFields(producerGroup, topic, queueId, bornMs, 0)
         .with("properties", PropertyCodec.with(properties, PropertyCodec.ID, id))
         .withBody(body);

@@ -89,7 +89,7 @@ final class PopFetcher {
   }
 
   private boolean shouldFetch() {
-    return listed && !listenerPool.isClosing() && !clientContext.clientTransport().isClosed();
+    return listed && !listenerPool.isClosing() && !clientContext.transport().isClosed();
   }
 
   private void next() {
@@ -113,11 +113,11 @@ final class PopFetcher {
     }
   }
 
-  private OutboundRequest withOrderFields(OutboundRequest outboundRequest) {
+  private OutboundRequest withOrderFields(OutboundRequest request) {
     // With the attempt id, a retried ordered pop whose response was lost returns the same messages.
     return listening.isOrdered()
-        ? outboundRequest.with("order", true).with("attemptId", clientContext.idGenerator().next())
-        : outboundRequest.with("order", false);
+        ? request.with("order", true).with("attemptId", clientContext.idGenerator().next())
+        : request.with("order", false);
   }
 
   /**
@@ -125,7 +125,7 @@ final class PopFetcher {
    * returns.
    */
   private void pop(int count) {
-    OutboundRequest outboundRequest =
+    OutboundRequest request =
         withOrderFields(
             listening
                 .consumerGroupSpec()
@@ -136,7 +136,7 @@ final class PopFetcher {
                     clientContext.clock().nowMs()));
     listenerPool.unsettled().incrementAndGet();
     CompletableFuture<Boolean> more =
-        begin(outboundRequest, ProtocolCodes.NOTHING_POPPED).thenApply(this::handleResponse);
+        begin(request, ProtocolCodes.NOTHING_POPPED).thenApply(this::handleResponse);
     ClientFutures.whenComplete(
         more,
         (hasMore, failure) -> {
@@ -146,7 +146,7 @@ final class PopFetcher {
           } else if (Boolean.TRUE.equals(hasMore)) {
             next();
           } else if (notified) {
-            clientContext.clientTransport().runLater(EMPTY_POP_BACKOFF_MS, this::awaitNotification);
+            clientContext.transport().runLater(EMPTY_POP_BACKOFF_MS, this::awaitNotification);
           } else {
             awaitNotification();
           }
@@ -166,15 +166,15 @@ final class PopFetcher {
     if (messages.isEmpty()) {
       return false;
     }
-    List<LeaseReceipt> leaseReceipts =
+    List<LeaseReceipt> receipts =
         LeaseReceipt.allOf(response, messages, clientContext.clock().nanos());
     List<InFlightMessage> leases = new ArrayList<>(messages.size());
     for (int i = 0; i < messages.size(); i++) {
       if (subscriptionFilter.accepts(messages.get(i))) {
-        leases.add(new LeasedMessage(messages.get(i), leaseReceipts.get(i), ackBatcher));
+        leases.add(new LeasedMessage(messages.get(i), receipts.get(i), ackBatcher));
       } else {
         listenerPool.unsettled().incrementAndGet();
-        ackBatcher.acknowledge(leaseReceipts.get(i));
+        ackBatcher.acknowledge(receipts.get(i));
       }
     }
     if (!leases.isEmpty()) {
@@ -199,12 +199,12 @@ final class PopFetcher {
   }
 
   private CompletableFuture<InboundFrame> begin(
-      OutboundRequest outboundRequest, Set<Integer> acceptedCodes) {
+      OutboundRequest request, Set<Integer> acceptedCodes) {
     // Safe to repeat: the messages in a lost response are redelivered automatically.
     RetryingRequest.FixedOperation fixedOperation =
         new RetryingRequest.FixedOperation(
             ackBatcher.channel(),
-            outboundRequest,
+            request,
             "fetching messages for " + listening,
             acceptedCodes,
             this::shouldFetch,
@@ -213,9 +213,9 @@ final class PopFetcher {
   }
 
   private void send(
-      OutboundRequest outboundRequest, Set<Integer> acceptedCodes, Consumer<InboundFrame> then) {
+      OutboundRequest request, Set<Integer> acceptedCodes, Consumer<InboundFrame> then) {
     ClientFutures.whenComplete(
-        begin(outboundRequest, acceptedCodes),
+        begin(request, acceptedCodes),
         (response, failure) -> {
           if (failure == null) {
             then.accept(Objects.requireNonNull(response));
@@ -237,7 +237,7 @@ final class PopFetcher {
     }
     lastFailure = failure;
     nextHeartbeatNanos = clientContext.clock().nanos();
-    clientContext.clientTransport().runLater(FAILURE_BACKOFF_MS, this::next);
+    clientContext.transport().runLater(FAILURE_BACKOFF_MS, this::next);
   }
 
   /** Leaves the group. Does not wait for an unavailable broker. */

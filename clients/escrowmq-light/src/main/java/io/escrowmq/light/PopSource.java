@@ -25,8 +25,8 @@ final class PopSource implements SubscriptionSource {
     for (SubscriptionFilter subscriptionFilter : consumerGroupSpec.subscriptionFilters()) {
       Map<ServerChannel, PopFetcher> ofTopic = new HashMap<>();
       Consumer<PublishedRoute> watcher =
-          publishedRoute -> {
-            List<ServerChannel> readers = publishedRoute.readableBrokers();
+          route -> {
+            List<ServerChannel> readers = route.readableBrokers();
             readers.forEach(broker ->
                 ofTopic.computeIfAbsent(
                     broker,
@@ -64,7 +64,7 @@ final class PopSource implements SubscriptionSource {
 
   @Override
   public boolean hasStarted() {
-    return topics.stream().allMatch(topic -> topic.publishedRoute() != null);
+    return topics.stream().allMatch(topic -> topic.route() != null);
   }
 
   @Override

@@ -121,10 +121,10 @@ final class QueueOwnership {
    * Fetches an offset. A new group starts at 0; the response to its first pull gives the offset of
    * the oldest message.
    */
-  private CompletableFuture<Long> offset(OutboundRequest outboundRequest) {
+  private CompletableFuture<Long> offset(OutboundRequest request) {
     RetryingRequest.FixedOperation fixedOperation =
-        readOnlyOperation(outboundRequest, Set.of(ProtocolCodes.NOTHING_STORED), () -> true);
-    return RetryingRequest.begin(clientContext.clientTransport(), fixedOperation)
+        readOnlyOperation(request, Set.of(ProtocolCodes.NOTHING_STORED), () -> true);
+    return RetryingRequest.begin(clientContext.transport(), fixedOperation)
         .thenApply(response -> {
           long offset =
               response.code() == ProtocolCodes.SUCCESS ? Math.max(0, response.number("offset")) : 0;
@@ -184,7 +184,7 @@ final class QueueOwnership {
   }
 
   CompletableFuture<InboundFrame> pull(QueueOffsetTracker queueOffsetTracker, int count) {
-    OutboundRequest outboundRequest =
+    OutboundRequest request =
         consumerGroupSpec.pull(
             queue,
             queueOffsetTracker.next(),
@@ -192,7 +192,7 @@ final class QueueOwnership {
             isBroadcast() ? ConsumerGroupSpec.NO_OFFSET : queueOffsetTracker.committableOffset());
     return clientContext.sendLongPoll(
         readOnlyOperation(
-            outboundRequest, ProtocolCodes.NOTHING_PULLED, () -> !queueOffsetTracker.isClosed()));
+            request, ProtocolCodes.NOTHING_PULLED, () -> !queueOffsetTracker.isClosed()));
   }
 
   /**
@@ -247,10 +247,10 @@ final class QueueOwnership {
   }
 
   private RetryingRequest.FixedOperation readOnlyOperation(
-      OutboundRequest outboundRequest, Set<Integer> acceptedCodes, BooleanSupplier wanted) {
+      OutboundRequest request, Set<Integer> acceptedCodes, BooleanSupplier wanted) {
     return new RetryingRequest.FixedOperation(
         broker,
-        outboundRequest,
+        request,
         "fetching messages for group " + consumerGroupSpec.name() + " from " + queue,
         acceptedCodes,
         wanted,

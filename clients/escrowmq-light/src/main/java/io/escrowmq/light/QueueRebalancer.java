@@ -98,7 +98,7 @@ final class QueueRebalancer {
               clientContext.topicRouteCache(),
               consumerGroupSpec,
               topic,
-              publishedRoute -> onRoute(topic, publishedRoute)));
+              route -> onRoute(topic, route)));
     }
     this.pendingOperation = ClientFutures.DONE;
     if (!equals(
@@ -127,8 +127,8 @@ final class QueueRebalancer {
     return this;
   }
 
-  private void onRoute(String topic, PublishedRoute publishedRoute) {
-    List<QueueName> all = publishedRoute.readQueues(topic);
+  private void onRoute(String topic, PublishedRoute route) {
+    List<QueueName> all = route.readQueues(topic);
     if (!all.equals(queues.put(topic, all))) {
       requestRebalance();
     }
@@ -273,16 +273,10 @@ final class QueueRebalancer {
     lastFailure = failure;
   }
 
-  private CompletableFuture<InboundFrame> send(
-      ServerChannel broker, OutboundRequest outboundRequest) {
+  private CompletableFuture<InboundFrame> send(ServerChannel broker, OutboundRequest request) {
     return clientContext.sendWithShortTimeout(
         new RetryingRequest.FixedOperation(
-            broker,
-            outboundRequest,
-            "joining " + consumerGroupSpec,
-            Set.of(),
-            this::isActive,
-            true));
+            broker, request, "joining " + consumerGroupSpec, Set.of(), this::isActive, true));
   }
 
   Optional<ClientException> lastFailure() {

@@ -123,11 +123,11 @@ final class ReplyCorrelator {
     TopicRouteCache topicRouteCache = clientContext.topicRouteCache();
     CompletableFuture<PublishedRoute> all =
         any.get()
-            .thenCompose(publishedRoute -> {
+            .thenCompose(route -> {
               topicRouteCache
                   .brokerRegistry()
-                  .keepAllConnected(publishedRoute.cluster() + ProtocolCodes.REPLY_TOPIC);
-              return topicRouteCache.of(publishedRoute.cluster() + ProtocolCodes.REPLY_TOPIC);
+                  .keepAllConnected(route.cluster() + ProtocolCodes.REPLY_TOPIC);
+              return topicRouteCache.of(route.cluster() + ProtocolCodes.REPLY_TOPIC);
             });
     if (ClientFutures.awaitCompletion(all, deadline - clientContext.clock().nanos())
         && !all.isCompletedExceptionally()) {
@@ -182,7 +182,7 @@ final class ReplyCorrelator {
    */
   static boolean send(Received requestMessage, Outgoing reply) {
     ClientContext clientContext = requestMessage.origin().clientContext();
-    OutboundRequest outboundRequest =
+    OutboundRequest request =
         reply.toRequest(
             new OutboundRequest(ProtocolCodes.SEND_REPLY),
             clientContext.producerGroup(),
@@ -194,10 +194,9 @@ final class ReplyCorrelator {
     Set<Integer> gone = Set.of(ProtocolCodes.NOT_ONLINE, ProtocolCodes.SYSTEM_ERROR);
     RetryingRequest.FixedOperation fixedOperation =
         new RetryingRequest.FixedOperation(
-            requestMessage.origin().broker(), outboundRequest, description, gone, () -> true);
+            requestMessage.origin().broker(), request, description, gone, () -> true);
     return ClientFutures.await(
-                RetryingRequest.begin(clientContext.clientTransport(), fixedOperation),
-                () -> description)
+                RetryingRequest.begin(clientContext.transport(), fixedOperation), () -> description)
             .code()
         == ProtocolCodes.SUCCESS;
   }

@@ -23,7 +23,7 @@ final class RetryingRequest implements RequestAttempt.ResponseHandler {
   private static final long INITIAL_BACKOFF_MS = 25;
   private static final int MAX_DOUBLINGS = 3;
 
-  private final ClientTransport clientTransport;
+  private final ClientTransport transport;
   private final Operation operation;
   private final long deadlineNanos;
   private final CompletableFuture<InboundFrame> response = new CompletableFuture<>();
@@ -83,16 +83,16 @@ final class RetryingRequest implements RequestAttempt.ResponseHandler {
     /** Creates an operation that modifies state. */
     FixedOperation(
         ServerChannel channel,
-        OutboundRequest outboundRequest,
+        OutboundRequest request,
         String description,
         Set<Integer> acceptedCodes,
         BooleanSupplier wanted) {
-      this(channel, outboundRequest, description, acceptedCodes, wanted, false);
+      this(channel, request, description, acceptedCodes, wanted, false);
     }
 
     /** Creates an operation that modifies state and accepts only the success code. */
-    FixedOperation(ServerChannel channel, OutboundRequest outboundRequest, String description) {
-      this(channel, outboundRequest, description, Set.of(), () -> true);
+    FixedOperation(ServerChannel channel, OutboundRequest request, String description) {
+      this(channel, request, description, Set.of(), () -> true);
     }
 
     @Override
@@ -111,9 +111,8 @@ final class RetryingRequest implements RequestAttempt.ResponseHandler {
     }
   }
 
-  private RetryingRequest(
-      ClientTransport clientTransport, Operation operation, long deadlineNanos) {
-    this.clientTransport = clientTransport;
+  private RetryingRequest(ClientTransport transport, Operation operation, long deadlineNanos) {
+    this.transport = transport;
     this.operation = operation;
     this.deadlineNanos = deadlineNanos;
     this.channel = operation.channel();
@@ -123,9 +122,8 @@ final class RetryingRequest implements RequestAttempt.ResponseHandler {
    * Starts the request. The future completes with the response or a {@link ClientException} within
    * the client's timeout. Does not block.
    */
-  static CompletableFuture<InboundFrame> begin(
-      ClientTransport clientTransport, Operation operation) {
-    return begin(clientTransport, operation, clientTransport.deadline(), false);
+  static CompletableFuture<InboundFrame> begin(ClientTransport transport, Operation operation) {
+    return begin(transport, operation, transport.deadline(), false);
   }
 
   /**
@@ -135,9 +133,8 @@ final class RetryingRequest implements RequestAttempt.ResponseHandler {
    *     itself
    */
   static CompletableFuture<InboundFrame> begin(
-      ClientTransport clientTransport, Operation operation, long deadlineNanos, boolean mayBlock) {
-    RetryingRequest retryingRequest =
-        new RetryingRequest(clientTransport, operation, deadlineNanos);
+      ClientTransport transport, Operation operation, long deadlineNanos, boolean mayBlock) {
+    RetryingRequest retryingRequest = new RetryingRequest(transport, operation, deadlineNanos);
     retryingRequest.attempt(mayBlock);
     return retryingRequest.response;
   }
@@ -150,55 +147,52 @@ final class RetryingRequest implements RequestAttempt.ResponseHandler {
   }
 
   private void attempt(boolean mayBlock) {
-    long remainingNanos = deadlineNanos - clientTransport.clock().nanos();
-    ClientTcpConnection clientTcpConnection = channel.readyConnection();
-    if (clientTcpConnection == null) {
+    long remainingNanos = deadlineNanos - transport.clock().nanos();
+    ClientTcpConnection connection = channel.readyConnection();
+    if (connection == null) {
       recordFailure(channel.failure(), "the server has not responded yet");
     }
-    if (clientTransport.isClosed()) {
+    if (transport.isClosed()) {
       lastError = "the client was closed";
       fail(ClientException.Kind.UNAVAILABLE);
     } else if (remainingNanos <= 0 || !operation.isWanted()) {
       fail(ClientException.Kind.UNAVAILABLE);
-    } else if (clientTcpConnection == null) {
+    } else if (connection == null) {
       channel.whenReady(this::retry);
     } else {
-      call(clientTcpConnection, remainingNanos, mayBlock);
+      call(connection, remainingNanos, mayBlock);
     }
   }
 
   /** Doubles the timeout after each timed-out attempt, so that a slow server can still respond. */
-  private void call(
-      ClientTcpConnection clientTcpConnection, long remainingNanos, boolean mayBlock) {
-    OutboundRequest outboundRequest = operation.request(inDoubt);
+  private void call(ClientTcpConnection connection, long remainingNanos, boolean mayBlock) {
+    OutboundRequest request = operation.request(inDoubt);
     long timeoutNanos =
-        TimeUnit.MILLISECONDS.toNanos(
-            outboundRequest.timeoutMs() << Math.min(timeouts, MAX_DOUBLINGS));
-    clientTcpConnection.call(outboundRequest, Math.min(timeoutNanos, remainingNanos), this);
+        TimeUnit.MILLISECONDS.toNanos(request.timeoutMs() << Math.min(timeouts, MAX_DOUBLINGS));
+    connection.call(request, Math.min(timeoutNanos, remainingNanos), this);
     if (mayBlock) {
-      clientTcpConnection.flush();
+      connection.flush();
     } else {
-      clientTcpConnection.flushLater();
+      connection.flushLater();
     }
   }
 
   @Override
-  public void onResponse(InboundFrame inboundFrame) {
-    int code = inboundFrame.code();
+  public void onResponse(InboundFrame frame) {
+    int code = frame.code();
     if (operation.expects(code)) {
-      response.complete(inboundFrame);
+      response.complete(frame);
       return;
     }
-    recordFailure(null, inboundFrame.remark() + " (code " + code + ")");
+    recordFailure(null, frame.remark() + " (code " + code + ")");
     errorCode = code;
-    inDoubt |= ProtocolCodes.isOutcomeUnknown(inboundFrame) && !operation.isReadOnly();
+    inDoubt |= ProtocolCodes.isOutcomeUnknown(frame) && !operation.isReadOnly();
     if (ProtocolCodes.isRetriable(code)) {
       if (code
           != ProtocolCodes.FLOW_CONTROL) { // flow control applies to a group, not to the broker
         channel.markUnhealthy();
       }
-      clientTransport.runLater(
-          INITIAL_BACKOFF_MS << Math.min(rejections++, MAX_DOUBLINGS), this::retry);
+      transport.runLater(INITIAL_BACKOFF_MS << Math.min(rejections++, MAX_DOUBLINGS), this::retry);
     } else if (ProtocolCodes.isConflict(code)) {
       inDoubt = false; // the server has reported the definitive state
       fail(ClientException.Kind.CONFLICT);

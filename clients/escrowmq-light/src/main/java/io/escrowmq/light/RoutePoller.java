@@ -30,7 +30,7 @@ final class RoutePoller {
   private final Consumer<PublishedRoute> watcher;
   private final AtomicBoolean polling = new AtomicBoolean();
   private volatile long nextNanos;
-  private volatile @Nullable PublishedRoute publishedRoute;
+  private volatile @Nullable PublishedRoute route;
   private volatile @Nullable ClientException lastFailure;
   private int polls;
 
@@ -52,8 +52,8 @@ final class RoutePoller {
   }
 
   /** Returns the latest route, or null until a name server has responded. */
-  @Nullable PublishedRoute publishedRoute() {
-    return publishedRoute;
+  @Nullable PublishedRoute route() {
+    return route;
   }
 
   void tick(long nowNanos) {
@@ -76,10 +76,10 @@ final class RoutePoller {
     }
     lastFailure = found;
     if (fresh != null) {
-      if (publishedRoute == null && !fresh.exists() && !isRetryTopic()) {
+      if (route == null && !fresh.exists() && !isRetryTopic()) {
         log.info("{} is waiting for topic {} to be created", consumerGroupSpec, topic);
       }
-      publishedRoute = fresh;
+      route = fresh;
       watcher.accept(fresh);
     }
     nextNanos = topicRouteCache.clock().nanos() + intervalAfter(fresh);
@@ -117,6 +117,6 @@ final class RoutePoller {
    */
   Optional<ClientException> lastFailure() {
     return Optional.ofNullable(lastFailure)
-        .or(() -> publishedRoute == null ? topicRouteCache.outage() : Optional.empty());
+        .or(() -> route == null ? topicRouteCache.outage() : Optional.empty());
   }
 }

@@ -39,13 +39,13 @@ final class ServerChannel implements ClientTcpConnection.ConnectionListener {
   private static final long HANDSHAKE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private final String name;
-  private final ClientTransport clientTransport;
-  private final ChannelOwner channelOwner;
+  private final ClientTransport transport;
+  private final ChannelOwner owner;
   private final Queue<Runnable> waiting = new ConcurrentLinkedQueue<>();
   private volatile ServerEndpoint serverEndpoint;
 
   /** The latest connection. Written only while holding the lock on {@code this}. */
-  private volatile @Nullable ClientTcpConnection clientTcpConnection;
+  private volatile @Nullable ClientTcpConnection connection;
 
   private volatile @Nullable ClientTcpConnection established;
   private volatile @Nullable IOException failure;
@@ -69,15 +69,12 @@ final class ServerChannel implements ClientTcpConnection.ConnectionListener {
   }
 
   ServerChannel(
-      String name,
-      ServerEndpoint serverEndpoint,
-      ClientTransport clientTransport,
-      ChannelOwner channelOwner) {
+      String name, ServerEndpoint serverEndpoint, ClientTransport transport, ChannelOwner owner) {
     this.name = name;
     this.serverEndpoint = serverEndpoint;
-    this.clientTransport = clientTransport;
-    this.channelOwner = channelOwner;
-    this.lostNanos = clientTransport.clock().nanos();
+    this.transport = transport;
+    this.owner = owner;
+    this.lostNanos = transport.clock().nanos();
     this.nextReconnectNanos = lostNanos;
     this.avoidedUntilNanos = lostNanos;
   }
@@ -98,7 +95,7 @@ final class ServerChannel implements ClientTcpConnection.ConnectionListener {
 
   /** Whether the channel has a usable connection and has not recently been marked unhealthy. */
   boolean isHealthy() {
-    return readyConnection() != null && clientTransport.clock().nanos() - avoidedUntilNanos >= 0;
+    return readyConnection() != null && transport.clock().nanos() - avoidedUntilNanos >= 0;
   }
 
   /**
@@ -106,7 +103,7 @@ final class ServerChannel implements ClientTcpConnection.ConnectionListener {
    * and the address is looked up again.
    */
   void markUnhealthy() {
-    avoidedUntilNanos = clientTransport.clock().nanos() + SECOND_NANOS;
+    avoidedUntilNanos = transport.clock().nanos() + SECOND_NANOS;
     reconnect();
   }
 
@@ -122,7 +119,7 @@ final class ServerChannel implements ClientTcpConnection.ConnectionListener {
   void whenReady(Runnable task) {
     waiting.add(task);
     reconnect();
-    if (readyConnection() != null || clientTransport.isClosed()) {
+    if (readyConnection() != null || transport.isClosed()) {
       runWaitingTasks();
     }
   }
@@ -137,12 +134,12 @@ final class ServerChannel implements ClientTcpConnection.ConnectionListener {
 
   /** Looks up the server's address and connects if there is no connection. Rate-limited. */
   void reconnect() {
-    long now = clientTransport.clock().nanos();
+    long now = transport.clock().nanos();
     if (now - nextReconnectNanos >= 0) {
       boolean outage = readyConnection() == null && now - lostNanos > OUTAGE_THRESHOLD_NANOS;
       nextReconnectNanos = now + (outage ? SECOND_NANOS : RECONNECT_INTERVAL_NANOS);
-      if (clientTcpConnection != null) {
-        channelOwner.refreshAddress(this);
+      if (connection != null) {
+        owner.refreshAddress(this);
       }
       connect();
     }
@@ -151,12 +148,12 @@ final class ServerChannel implements ClientTcpConnection.ConnectionListener {
   private void connect() {
     ClientTcpConnection fresh;
     synchronized (this) {
-      ClientTcpConnection last = clientTcpConnection;
-      if (clientTransport.isClosed() || (last != null && last.isOpen())) {
+      ClientTcpConnection last = connection;
+      if (transport.isClosed() || (last != null && last.isOpen())) {
         return;
       }
-      fresh = new ClientTcpConnection(serverEndpoint, clientTransport, this);
-      clientTcpConnection = fresh;
+      fresh = new ClientTcpConnection(serverEndpoint, transport, this);
+      connection = fresh;
     }
     sendHandshake(fresh);
     fresh.start();
@@ -166,7 +163,7 @@ final class ServerChannel implements ClientTcpConnection.ConnectionListener {
    * Repeats the handshake request as a heartbeat, which also reports the client's current state.
    */
   void sendHeartbeat() {
-    ClientTcpConnection known = clientTcpConnection;
+    ClientTcpConnection known = connection;
     if (known != null && known.isOpen()) {
       sendHandshake(known);
     }
@@ -178,7 +175,7 @@ final class ServerChannel implements ClientTcpConnection.ConnectionListener {
    */
   private void sendHandshake(ClientTcpConnection target) {
     target.call(
-        channelOwner.handshakeRequest(),
+        owner.handshakeRequest(),
         HANDSHAKE_TIMEOUT_NANOS,
         new RequestAttempt.ResponseHandler() {
           @Override
@@ -200,7 +197,7 @@ final class ServerChannel implements ClientTcpConnection.ConnectionListener {
     log.info("Connected to {}", this);
     failure = null;
     established = target;
-    clientTransport.emit(events -> events.connected(name));
+    transport.emit(events -> events.connected(name));
     runWaitingTasks();
   }
 
@@ -212,7 +209,7 @@ final class ServerChannel implements ClientTcpConnection.ConnectionListener {
         return;
       }
       serverEndpoint = newAddress;
-      last = clientTcpConnection;
+      last = connection;
     }
     if (last != null) {
       last.close(new IOException("the server has moved"));
@@ -221,7 +218,7 @@ final class ServerChannel implements ClientTcpConnection.ConnectionListener {
   }
 
   void sweep(long nowNanos) {
-    ClientTcpConnection last = clientTcpConnection;
+    ClientTcpConnection last = connection;
     if (last != null && last.sweep(nowNanos)) {
       markUnhealthy();
     }
@@ -230,19 +227,19 @@ final class ServerChannel implements ClientTcpConnection.ConnectionListener {
 
   @Override
   public int onServerRequest(InboundFrame request) {
-    return channelOwner.handleRequest(this, request);
+    return owner.handleRequest(this, request);
   }
 
   @Override
   public void onClosed(ClientTcpConnection ended, IOException cause) {
-    boolean firstFailure = failure == null && !clientTransport.isClosed();
+    boolean firstFailure = failure == null && !transport.isClosed();
     failure = cause;
     if (firstFailure) {
       log.info("No connection to {}: {}", this, cause.toString());
     }
     if (ended.equals(established)) {
-      lostNanos = clientTransport.clock().nanos();
-      clientTransport.emit(events -> events.disconnected(name));
+      lostNanos = transport.clock().nanos();
+      transport.emit(events -> events.disconnected(name));
     }
   }
 
@@ -250,7 +247,7 @@ final class ServerChannel implements ClientTcpConnection.ConnectionListener {
   void close() {
     ClientTcpConnection last;
     synchronized (this) {
-      last = clientTcpConnection;
+      last = connection;
     }
     if (last != null) {
       last.close(new IOException("the client was closed"));

@@ -32,7 +32,7 @@ public final class Subscription implements AutoCloseable {
   private final ClientContext clientContext;
   private final Listening listening;
   private final ListenerPool listenerPool;
-  private final SubscriptionSource subscriptionSource;
+  private final SubscriptionSource source;
   private final Consumer<Subscription> onClose;
   private volatile @Nullable Future<?> tick;
   private boolean wasStalled;
@@ -46,7 +46,7 @@ public final class Subscription implements AutoCloseable {
     this.listening = listening;
     this.onClose = onClose;
     this.listenerPool = new ListenerPool(clientContext, listening, batchListener, this::resume);
-    this.subscriptionSource =
+    this.source =
         listening.isPop()
             ? new PopSource(clientContext, listenerPool)
             : new PullSource(clientContext, listenerPool);
@@ -54,16 +54,16 @@ public final class Subscription implements AutoCloseable {
 
   void start() {
     listenerPool.start();
-    tick = clientContext.clientTransport().scheduleRepeating(TICK_INTERVAL_MS, this::tick);
+    tick = clientContext.transport().scheduleRepeating(TICK_INTERVAL_MS, this::tick);
   }
 
   private void resume() {
-    subscriptionSource.resume();
+    source.resume();
   }
 
   private void tick() {
     listenerPool.tick();
-    subscriptionSource.tick(clientContext.clock().nanos());
+    source.tick(clientContext.clock().nanos());
     boolean stalled = listenerPool.isStalled();
     if (stalled && !wasStalled) {
       log.warn("{} is stalled: {}", listening, STALLED_MESSAGE);
@@ -80,7 +80,7 @@ public final class Subscription implements AutoCloseable {
    */
   public boolean awaitStart(Duration timeout) {
     long deadline = clientContext.clock().nanos() + timeout.toNanos();
-    while (!subscriptionSource.hasStarted() && subscriptionSource.currentFailure().isEmpty()) {
+    while (!source.hasStarted() && source.currentFailure().isEmpty()) {
       if (deadline - clientContext.clock().nanos() <= 0 || Thread.currentThread().isInterrupted()) {
         return false;
       }
@@ -97,7 +97,7 @@ public final class Subscription implements AutoCloseable {
   public Optional<ClientException> lastError() {
     return listenerPool.isStalled()
         ? Optional.of(new ClientException(ClientException.Kind.BUSY, STALLED_MESSAGE))
-        : subscriptionSource.currentFailure();
+        : source.currentFailure();
   }
 
   /**
@@ -122,7 +122,7 @@ public final class Subscription implements AutoCloseable {
 
   void beginToClose() {
     listenerPool.beginToClose();
-    subscriptionSource.beginToClose();
+    source.beginToClose();
   }
 
   /** Stops the subscription's threads without waiting. */
@@ -144,9 +144,7 @@ public final class Subscription implements AutoCloseable {
         log.warn("{} closed with unfinished messages; they will be redelivered", listenerPool);
       }
     } finally {
-      left =
-          subscriptionSource
-              .leave(); // even if interrupted: otherwise the queues would not be reassigned
+      left = source.leave(); // even if interrupted: otherwise the queues would not be reassigned
     }
     if (!ClientFutures.awaitCompletion(left, 3 * LEAVE_TIMEOUT_NANOS)) {
       log.debug("{} remains a group member until its connection closes", listening);

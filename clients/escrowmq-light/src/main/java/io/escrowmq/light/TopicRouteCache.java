@@ -27,7 +27,7 @@ final class TopicRouteCache implements ServerChannel.ChannelOwner {
   private static final int MAX_TOPICS = 10_000;
   private static final long SWEEP_INTERVAL_MS = 100;
 
-  private final ClientTransport clientTransport;
+  private final ClientTransport transport;
   private final BrokerRegistry brokerRegistry;
   private final List<ServerChannel> nameServers = new ArrayList<>();
   private final Map<String, CachedRoute> cache = new ConcurrentHashMap<>();
@@ -35,7 +35,7 @@ final class TopicRouteCache implements ServerChannel.ChannelOwner {
       new ConcurrentHashMap<>();
   private volatile ServerChannel currentNameServer;
 
-  private record CachedRoute(PublishedRoute publishedRoute, long sinceNanos) {}
+  private record CachedRoute(PublishedRoute route, long sinceNanos) {}
 
   /**
    * Creates the cache without connecting.
@@ -45,28 +45,28 @@ final class TopicRouteCache implements ServerChannel.ChannelOwner {
    *     ServerChannel.ChannelOwner#handleRequest}
    */
   TopicRouteCache(
-      ClientTransport clientTransport,
+      ClientTransport transport,
       List<ServerEndpoint> servers,
       String clientId,
       BrokerRegistry.BrokerRequestHandler brokerRequestHandler) {
-    this.clientTransport = clientTransport;
+    this.transport = transport;
     this.brokerRegistry =
-        new BrokerRegistry(clientTransport, clientId, brokerRequestHandler, this::refresh);
+        new BrokerRegistry(transport, clientId, brokerRequestHandler, this::refresh);
     for (ServerEndpoint server : servers) {
-      nameServers.add(new ServerChannel("name server", server, clientTransport, this));
+      nameServers.add(new ServerChannel("name server", server, transport, this));
     }
     this.currentNameServer =
-        nameServers.get(clientTransport.clock().random().nextInt(nameServers.size()));
+        nameServers.get(transport.clock().random().nextInt(nameServers.size()));
   }
 
   /** Starts connecting, so that the first message need not wait for a connection. */
   void start() {
     currentNameServer.reconnect();
-    Future<?> unused = clientTransport.scheduleRepeating(SWEEP_INTERVAL_MS, this::sweep);
+    Future<?> unused = transport.scheduleRepeating(SWEEP_INTERVAL_MS, this::sweep);
   }
 
   ClientClock clock() {
-    return clientTransport.clock();
+    return transport.clock();
   }
 
   BrokerRegistry brokerRegistry() {
@@ -82,10 +82,10 @@ final class TopicRouteCache implements ServerChannel.ChannelOwner {
     if (found == null) {
       return query(topic);
     }
-    if (clientTransport.clock().nanos() - found.sinceNanos() > REFRESH_AGE_NANOS) {
+    if (transport.clock().nanos() - found.sinceNanos() > REFRESH_AGE_NANOS) {
       refresh(topic);
     }
-    return CompletableFuture.completedFuture(found.publishedRoute());
+    return CompletableFuture.completedFuture(found.route());
   }
 
   /**
@@ -94,19 +94,19 @@ final class TopicRouteCache implements ServerChannel.ChannelOwner {
    */
   CompletableFuture<PublishedRoute> forSending(String topic, long deadlineNanos) {
     CachedRoute found = cache.get(topic);
-    if (found != null && !found.publishedRoute().writableBrokers().isEmpty()) {
+    if (found != null && !found.route().writableBrokers().isEmpty()) {
       return of(topic);
     }
     // The lookup is shared with other callers, whose deadlines differ from this one.
     CompletableFuture<PublishedRoute> own = new CompletableFuture<>();
-    long leftMs = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - clientTransport.clock().nanos());
+    long leftMs = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - transport.clock().nanos());
     Future<?> limit =
-        clientTransport.schedule(leftMs, () -> own.completeExceptionally(lookupTimeout(topic)));
+        transport.schedule(leftMs, () -> own.completeExceptionally(lookupTimeout(topic)));
     ClientFutures.whenComplete(
         queryUntil(own, topic),
-        (publishedRoute, failure) -> {
+        (route, failure) -> {
           limit.cancel(false);
-          ClientFutures.complete(own, publishedRoute, failure);
+          ClientFutures.complete(own, route, failure);
         });
     return own;
   }
@@ -123,35 +123,35 @@ final class TopicRouteCache implements ServerChannel.ChannelOwner {
 
   private CompletableFuture<PublishedRoute> queryUntil(CompletableFuture<?> givenUp, String topic) {
     return query(topic)
-        .thenCompose(publishedRoute ->
-            publishedRoute.exists()
-                ? CompletableFuture.completedFuture(publishedRoute)
+        .thenCompose(route ->
+            route.exists()
+                ? CompletableFuture.completedFuture(route)
                 : of(ProtocolCodes.TEMPLATE_TOPIC)
                     .thenApply(template -> template.forNewTopic(topic)))
-        .thenApply(publishedRoute -> requireWritable(topic, publishedRoute))
+        .thenApply(route -> requireWritable(topic, route))
         .exceptionallyCompose(failure -> {
           ClientException why = ClientFutures.failureOf(failure);
-          boolean retry = !givenUp.isDone() && !clientTransport.isClosed();
+          boolean retry = !givenUp.isDone() && !transport.isClosed();
           return retry && why.kind() == ClientException.Kind.UNAVAILABLE
               ? queryUntil(givenUp, topic)
               : CompletableFuture.failedFuture(why);
         });
   }
 
-  private static PublishedRoute requireWritable(String topic, PublishedRoute publishedRoute) {
-    if (publishedRoute.writableBrokers().isEmpty()) {
+  private static PublishedRoute requireWritable(String topic, PublishedRoute route) {
+    if (route.writableBrokers().isEmpty()) {
       String why =
-          publishedRoute.exists()
+          route.exists()
               ? " is not writable: give it the write permission"
               : " does not exist, and automatic creation is disabled: create it with ./mq"
                   + " topic create";
       throw new ClientException(
           ClientException.Kind.REFUSED,
-          publishedRoute.exists() ? ProtocolCodes.NO_PERMISSION : ProtocolCodes.NO_TOPIC,
+          route.exists() ? ProtocolCodes.NO_PERMISSION : ProtocolCodes.NO_TOPIC,
           "topic " + topic + why,
           null);
     }
-    return publishedRoute;
+    return route;
   }
 
   /** Refreshes a route in the background. If no name server responds, the cached route is kept. */
@@ -172,31 +172,31 @@ final class TopicRouteCache implements ServerChannel.ChannelOwner {
                 "looking up the route of topic " + topic + " is",
                 ProtocolCodes.NO_TOPIC)
             .thenApply(response -> updateCache(topic, response)),
-        (publishedRoute, failure) -> {
+        (route, failure) -> {
           pendingLookups.remove(topic);
-          ClientFutures.complete(mine, publishedRoute, failure);
+          ClientFutures.complete(mine, route, failure);
         });
     return mine;
   }
 
   private PublishedRoute updateCache(String topic, InboundFrame response) {
     CachedRoute before = cache.get(topic);
-    long nowNanos = clientTransport.clock().nanos();
-    PublishedRoute publishedRoute =
+    long nowNanos = transport.clock().nanos();
+    PublishedRoute route =
         response.code() == ProtocolCodes.NO_TOPIC
             ? PublishedRoute.NONE
             : PublishedRoute.parse(topic, response.jsonElement(), brokerRegistry, nowNanos)
                 .retainingMissingBrokers(
-                    before == null ? PublishedRoute.NONE : before.publishedRoute(), nowNanos);
+                    before == null ? PublishedRoute.NONE : before.route(), nowNanos);
     if (cache.size() >= MAX_TOPICS) {
       cache.clear();
     }
-    if (publishedRoute.exists()) {
-      cache.put(topic, new CachedRoute(publishedRoute, nowNanos));
+    if (route.exists()) {
+      cache.put(topic, new CachedRoute(route, nowNanos));
     } else {
       cache.remove(topic);
     }
-    return publishedRoute;
+    return route;
   }
 
   private static OutboundRequest routeRequest(String topic) {
@@ -210,10 +210,8 @@ final class TopicRouteCache implements ServerChannel.ChannelOwner {
    *
    * @param other an additional response code that counts as success
    */
-  CompletableFuture<InboundFrame> query(
-      OutboundRequest outboundRequest, String description, int other) {
-    return RetryingRequest.begin(
-        clientTransport, new NameServerQuery(outboundRequest, description, other));
+  CompletableFuture<InboundFrame> query(OutboundRequest request, String description, int other) {
+    return RetryingRequest.begin(transport, new NameServerQuery(request, description, other));
   }
 
   /** Returns the connection failure if no name server is reachable. */
@@ -230,7 +228,7 @@ final class TopicRouteCache implements ServerChannel.ChannelOwner {
   }
 
   boolean isClosed() {
-    return clientTransport.isClosed();
+    return transport.isClosed();
   }
 
   private final class NameServerQuery implements RetryingRequest.Operation {
@@ -238,8 +236,8 @@ final class TopicRouteCache implements ServerChannel.ChannelOwner {
     private final String what;
     private final int acceptedCode;
 
-    NameServerQuery(OutboundRequest outboundRequest, String description, int acceptedCode) {
-      this.outboundRequest = outboundRequest;
+    NameServerQuery(OutboundRequest request, String description, int acceptedCode) {
+      this.outboundRequest = request;
       this.what = description;
       this.acceptedCode = acceptedCode;
     }
@@ -292,7 +290,7 @@ final class TopicRouteCache implements ServerChannel.ChannelOwner {
   public void refreshAddress(ServerChannel serverChannel) {}
 
   private void sweep() {
-    long now = clientTransport.clock().nanos();
+    long now = transport.clock().nanos();
     nameServers.forEach(serverChannel -> serverChannel.sweep(now));
     brokerRegistry.sweep(now);
   }

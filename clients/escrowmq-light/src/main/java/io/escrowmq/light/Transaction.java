@@ -83,18 +83,16 @@ public final class Transaction {
     messages.forEach(message -> targetQueues.add(selectQueue(message, description, deadline)));
     List<CompletableFuture<InboundFrame>> responses = new ArrayList<>();
     for (int i = 0; i < messages.size(); i++) {
-      OutboundRequest outboundRequest =
+      OutboundRequest request =
           new OutboundRequest(ProtocolCodes.ADD_TO_TRANSACTION).with("sequence", added++);
-      outboundRequest =
-          id == null
-              ? outboundRequest.with("transactionKey", key)
-              : outboundRequest.with("transactionId", id);
+      request =
+          id == null ? request.with("transactionKey", key) : request.with("transactionId", id);
       PublishedRoute.TargetQueue targetQueue = targetQueues.get(i);
       long nowMs = transactions.clientContext().clock().nowMs();
       Outgoing message = messages.get(i);
-      outboundRequest =
+      request =
           message.toRequest(
-              outboundRequest,
+              request,
               transactions.group(),
               targetQueue.queue(),
               nowMs,
@@ -103,7 +101,7 @@ public final class Transaction {
       // thread.
       responses.add(
           transactions.send(
-              targetQueue.broker(), outboundRequest, description, deadline, messages.size() == 1));
+              targetQueue.broker(), request, description, deadline, messages.size() == 1));
     }
     // Wait for all responses first: if one message is rejected, a rollback still has to find the
     // others.
@@ -121,27 +119,26 @@ public final class Transaction {
    */
   private PublishedRoute.TargetQueue selectQueue(
       Outgoing message, String description, long deadline) {
-    PublishedRoute publishedRoute =
+    PublishedRoute route =
         ClientFutures.await(
             transactions.clientContext().topicRouteCache().forSending(message.topic(), deadline),
             () -> description);
-    Optional<PublishedRoute.TargetQueue> ordered = message.selectQueue(publishedRoute);
+    Optional<PublishedRoute.TargetQueue> ordered = message.selectQueue(route);
     ServerChannel holder =
         broker != null
             ? broker
             : ordered
                 .map(PublishedRoute.TargetQueue::broker)
-                .orElseGet(() -> publishedRoute.writableBrokerOf(key));
+                .orElseGet(() -> route.writableBrokerOf(key));
     broker = holder;
     PublishedRoute.TargetQueue targetQueue =
         ordered.orElse(new PublishedRoute.TargetQueue(holder, OutboundRequest.ANY_QUEUE));
-    if (!publishedRoute.exists()) { // this message creates its topic
+    if (!route.exists()) { // this message creates its topic
       return targetQueue.broker().equals(holder)
           ? targetQueue
           : new PublishedRoute.TargetQueue(holder, OutboundRequest.ANY_QUEUE);
     }
-    if (!targetQueue.broker().equals(holder)
-        || !publishedRoute.writableBrokers().contains(holder)) {
+    if (!targetQueue.broker().equals(holder) || !route.writableBrokers().contains(holder)) {
       throw new ClientException(
           ClientException.Kind.REFUSED,
           ("%s must go to a broker other than %s, which holds transaction %s. Create the"

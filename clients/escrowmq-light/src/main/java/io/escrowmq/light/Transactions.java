@@ -51,13 +51,13 @@ public final class Transactions {
 
   CompletableFuture<InboundFrame> send(
       ServerChannel broker,
-      OutboundRequest outboundRequest,
+      OutboundRequest request,
       String description,
       long deadline,
       boolean mayBlock) {
     return RetryingRequest.begin(
-        clientContext().clientTransport(),
-        new RetryingRequest.FixedOperation(broker, outboundRequest, description),
+        clientContext().transport(),
+        new RetryingRequest.FixedOperation(broker, request, description),
         deadline,
         mayBlock);
   }

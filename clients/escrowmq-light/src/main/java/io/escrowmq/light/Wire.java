@@ -126,14 +126,14 @@ public final class Wire {
    */
   public static void sendBeside(Received other, Outgoing message) {
     ClientContext clientContext = other.origin().clientContext();
-    OutboundRequest outboundRequest =
+    OutboundRequest request =
         message.toRequest(
             new OutboundRequest(ProtocolCodes.SEND),
             clientContext.producerGroup(),
             OutboundRequest.ANY_QUEUE,
             clientContext.clock().nowMs(),
             clientContext.idGenerator().next());
-    await(clientContext.send(other.origin().broker(), outboundRequest, "sending " + message));
+    await(clientContext.send(other.origin().broker(), request, "sending " + message));
   }
 
   /** Waits for a future that has its own timeout. */
@@ -230,9 +230,7 @@ public final class Wire {
 
   /** Signs subsequent requests as another user. An empty name disables signing. */
   public void signAs(String user, String secret) {
-    clientContext
-        .clientTransport()
-        .signWith(user.isEmpty() ? null : new RequestSigner(user, secret));
+    clientContext.transport().signWith(user.isEmpty() ? null : new RequestSigner(user, secret));
   }
 
   /** Runs a non-blocking task after a delay, unless the client is closed by then. */
@@ -265,24 +263,22 @@ public final class Wire {
   public CompletableFuture<List<QueueName>> writeQueues(String topic) {
     return clientContext
         .topicRouteCache()
-        .forSending(topic, clientContext.clientTransport().deadline())
-        .thenApply(publishedRoute -> publishedRoute.writeQueues(topic));
+        .forSending(topic, clientContext.transport().deadline())
+        .thenApply(route -> route.writeQueues(topic));
   }
 
   /** Returns a random writable queue of a topic, preferring a healthy broker. */
   public CompletableFuture<QueueName> anyQueue(String topic) {
     return clientContext
         .topicRouteCache()
-        .forSending(topic, clientContext.clientTransport().deadline())
-        .thenApply(publishedRoute -> {
+        .forSending(topic, clientContext.transport().deadline())
+        .thenApply(route -> {
           String broker =
               ServerChannel.choose(
-                      publishedRoute.writableBrokers(), clientContext.clock().random().nextInt())
+                      route.writableBrokers(), clientContext.clock().random().nextInt())
                   .name();
           List<QueueName> brokerQueues =
-              publishedRoute.writeQueues(topic).stream()
-                  .filter(it -> it.broker().equals(broker))
-                  .toList();
+              route.writeQueues(topic).stream().filter(it -> it.broker().equals(broker)).toList();
           return brokerQueues.get(clientContext.clock().random().nextInt(brokerQueues.size()));
         });
   }
@@ -307,41 +303,36 @@ public final class Wire {
    * @param acceptedCodes additional response codes that count as success
    */
   public CompletableFuture<InboundFrame> ask(
-      String broker,
-      OutboundRequest outboundRequest,
-      String description,
-      Set<Integer> acceptedCodes) {
+      String broker, OutboundRequest request, String description, Set<Integer> acceptedCodes) {
     RetryingRequest.FixedOperation fixedOperation =
         new RetryingRequest.FixedOperation(
             clientContext.topicRouteCache().brokerRegistry().named(broker),
-            outboundRequest,
+            request,
             description,
             acceptedCodes,
             () -> true);
-    return outboundRequest.timeoutMs() > OutboundRequest.DEFAULT_TIMEOUT_MS
+    return request.timeoutMs() > OutboundRequest.DEFAULT_TIMEOUT_MS
         ? clientContext.sendLongPoll(fixedOperation)
-        : RetryingRequest.begin(clientContext.clientTransport(), fixedOperation);
+        : RetryingRequest.begin(clientContext.transport(), fixedOperation);
   }
 
   /** Like {@link #ask}, for an idempotent request that accepts only the success code. */
   public CompletableFuture<InboundFrame> askRepeatable(
-      String broker, OutboundRequest outboundRequest, String description) {
+      String broker, OutboundRequest request, String description) {
     ServerChannel serverChannel = clientContext.topicRouteCache().brokerRegistry().named(broker);
     return RetryingRequest.begin(
-        clientContext.clientTransport(),
+        clientContext.transport(),
         new RetryingRequest.FixedOperation(
-            serverChannel, outboundRequest, description, Set.of(), () -> true, true));
+            serverChannel, request, description, Set.of(), () -> true, true));
   }
 
   /**
    * Sends a request to any name server and waits. {@link ProtocolCodes#NOTHING_STORED} counts as
    * success.
    */
-  public InboundFrame askNameServer(OutboundRequest outboundRequest, String description) {
+  public InboundFrame askNameServer(OutboundRequest request, String description) {
     return await(
-        clientContext
-            .topicRouteCache()
-            .query(outboundRequest, description, ProtocolCodes.NOTHING_STORED));
+        clientContext.topicRouteCache().query(request, description, ProtocolCodes.NOTHING_STORED));
   }
 
   /**
@@ -353,7 +344,7 @@ public final class Wire {
         new QueueRebalancer(clientContext, consumerGroupSpec, shares::shared);
     Future<?> tick =
         clientContext
-            .clientTransport()
+            .transport()
             .scheduleRepeating(
                 TICK_INTERVAL_MS, () -> queueRebalancer.tick(clientContext.clock().nanos()));
     return () -> {

@@ -26,7 +26,7 @@ final class WriteQueue {
    */
   private static final int MAX_FLUSH_BYTES = 1 << 20;
 
-  private final ClientTransport clientTransport;
+  private final ClientTransport transport;
   private final Consumer<IOException> onFailure;
   private final Queue<Supplier<RequestAttempt.@Nullable EncodedFrame>> waiting =
       new ConcurrentLinkedQueue<>();
@@ -40,15 +40,15 @@ final class WriteQueue {
   private final ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
   private OutputStream out = OutputStream.nullOutputStream();
 
-  WriteQueue(ClientTransport clientTransport, Consumer<IOException> onFailure) {
-    this.clientTransport = clientTransport;
+  WriteQueue(ClientTransport transport, Consumer<IOException> onFailure) {
+    this.transport = transport;
     this.onFailure = onFailure;
   }
 
   /** Called when the connection is established. Writes the frames queued so far. */
   void open(OutputStream stream) {
     out = stream;
-    clientTransport.write(this::writeAll);
+    transport.write(this::writeAll);
   }
 
   /**
@@ -83,7 +83,7 @@ final class WriteQueue {
   /** Flushes on a writer thread. Does not block. */
   void flushLater() {
     if (tryBecomeWriter()) {
-      clientTransport.write(this::writeAll);
+      transport.write(this::writeAll);
     }
   }
 

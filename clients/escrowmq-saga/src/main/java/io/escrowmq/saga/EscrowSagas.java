@@ -105,11 +105,10 @@ public final class EscrowSagas {
     return serve(new StepParticipant(step, Optional.empty(), payloadCodec));
   }
 
-  private Subscription serve(StepParticipant stepParticipant) {
-    Step<?, ?> step = stepParticipant.step();
+  private Subscription serve(StepParticipant participant) {
+    Step<?, ?> step = participant.step();
     return serve(
-        Listening.to(step.name(), step.name()).concurrency(step.threads()),
-        stepParticipant::answer);
+        Listening.to(step.name(), step.name()).concurrency(step.threads()), participant::answer);
   }
 
   /**

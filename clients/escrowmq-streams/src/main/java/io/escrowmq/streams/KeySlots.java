@@ -9,24 +9,24 @@ import io.escrowmq.streams.runtime.StateStore;
 import org.jspecify.annotations.Nullable;
 
 /** The slots that a store has for the current key. */
-record KeySlots(StateStore stateStore, KeyState state, ProcessingContext processingContext) {
-  KeySlots(StateStore stateStore, ProcessingContext processingContext) {
-    this(stateStore, processingContext.state(stateStore), processingContext);
+record KeySlots(StateStore store, KeyState state, ProcessingContext processingContext) {
+  KeySlots(StateStore store, ProcessingContext processingContext) {
+    this(store, processingContext.state(store), processingContext);
   }
 
-  void put(StateSlot stateSlot, byte @Nullable [] value) {
-    processingContext.put(stateStore, state, stateSlot, value);
+  void put(StateSlot slot, byte @Nullable [] value) {
+    processingContext.put(store, state, slot, value);
   }
 
   /** Removes a slot and returns its value. */
-  byte[] remove(StateSlot stateSlot) {
-    byte[] value = requireNonNull(state.get(stateSlot));
-    put(stateSlot, null);
+  byte[] remove(StateSlot slot) {
+    byte[] value = requireNonNull(state.get(slot));
+    put(slot, null);
     return value;
   }
 
   long watermark() {
-    return processingContext.watermark(stateStore);
+    return processingContext.watermark(store);
   }
 
   /**

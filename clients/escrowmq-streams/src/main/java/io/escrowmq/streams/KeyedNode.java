@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Events that have been repartitioned by key. */
 final class KeyedNode<K, V> extends AbstractAggregates<K, V> implements Keyed<K, V> {
-  final TopologyGraph topologyGraph;
-  final TopologyNode topologyNode;
+  final TopologyGraph graph;
+  final TopologyNode node;
   final RepartitionStep<V> step;
   final Format<K> keys;
   final Lateness lateness;
@@ -28,13 +28,13 @@ final class KeyedNode<K, V> extends AbstractAggregates<K, V> implements Keyed<K,
   }
 
   KeyedNode(
-      TopologyGraph topologyGraph,
-      TopologyNode topologyNode,
+      TopologyGraph graph,
+      TopologyNode node,
       RepartitionStep<V> step,
       Format<K> keys,
       Lateness lateness) {
-    this.topologyGraph = topologyGraph;
-    this.topologyNode = topologyNode;
+    this.graph = graph;
+    this.node = node;
     this.step = step;
     this.keys = requireNonNull(keys, "the format of keys");
     this.lateness = lateness;
@@ -48,7 +48,7 @@ final class KeyedNode<K, V> extends AbstractAggregates<K, V> implements Keyed<K,
   /** Returns a sink that counts a late event and sends it to the topic, if there is one. */
   CompiledTopology.Sink<V> whenLate(String topic, TopologyNode parent) {
     if (!topic.isEmpty()) {
-      topologyGraph.node("late to " + topologyGraph.output(topic), parent);
+      graph.node("late to " + graph.output(topic), parent);
     }
     return (value, processingContext) -> {
       processingContext.late();
@@ -72,22 +72,22 @@ final class KeyedNode<K, V> extends AbstractAggregates<K, V> implements Keyed<K,
   @Override
   <R> Table<K, R> fold(String name, Aggregator<V, R> aggregator) {
     requireDefaultLateness("without a window no event is late");
-    topologyGraph.name(name, aggregator.kind() + " by " + step.name(), false);
-    StateStore stateStore = StateStore.ofValues(name);
+    graph.name(name, aggregator.kind() + " by " + step.name(), false);
+    StateStore store = StateStore.ofValues(name);
     TableNode<K, R> table =
         TableNode.ofValues(
-            topologyGraph,
-            topologyGraph.node(aggregator.kind() + " " + name, topologyNode),
+            graph,
+            graph.node(aggregator.kind() + " " + name, node),
             keys,
             aggregator.format(),
-            new TableNode.JoinAccess<>(step, stateStore, keys, aggregator.result()));
+            new TableNode.JoinAccess<>(step, store, keys, aggregator.result()));
     step.follow(
-        stateStore,
+        store,
         (value, processingContext) -> {
-          KeyState state = processingContext.state(stateStore);
+          KeyState state = processingContext.state(store);
           byte[] next =
               aggregator.adder().add(state.get(StateSlot.ONLY), value, processingContext.timeMs());
-          processingContext.put(stateStore, state, StateSlot.ONLY, next);
+          processingContext.put(store, state, StateSlot.ONLY, next);
           if (table.isFollowed()) {
             table.changed(null, aggregator.result().apply(next), processingContext);
           }
@@ -104,8 +104,8 @@ final class KeyedNode<K, V> extends AbstractAggregates<K, V> implements Keyed<K,
   @Override
   public Keyed<K, V> grace(Duration time) {
     return new KeyedNode<>(
-        topologyGraph,
-        topologyNode,
+        graph,
+        node,
         step,
         keys,
         new Lateness(WindowRules.millis("the grace period", time, 0), lateness.topic()));
@@ -113,8 +113,7 @@ final class KeyedNode<K, V> extends AbstractAggregates<K, V> implements Keyed<K,
 
   @Override
   public Keyed<K, V> late(String topic) {
-    return new KeyedNode<>(
-        topologyGraph, topologyNode, step, keys, new Lateness(lateness.graceMs(), topic));
+    return new KeyedNode<>(graph, node, step, keys, new Lateness(lateness.graceMs(), topic));
   }
 
   @Override
@@ -133,19 +132,19 @@ final class KeyedNode<K, V> extends AbstractAggregates<K, V> implements Keyed<K,
       Table<K, T> other, boolean left, BiFunction<V, @Nullable T, R> joiner, Format<R> values) {
     requireDefaultLateness("a table join uses the table's current state, so no event is late");
     TableNode<K, T> table = (TableNode<K, T>) other;
-    topologyGraph.requireOwn(table.topologyGraph());
+    graph.requireOwn(table.graph());
     TableNode.JoinAccess<T> rows = table.joinedBy(keys);
     step.waitFor(rows.step());
     StreamNode<R> joined =
         new StreamNode<>(
-            topologyGraph,
-            topologyGraph.node(left ? "left join" : "join", topologyNode, table.topologyNode()),
+            graph,
+            graph.node(left ? "left join" : "join", node, table.node()),
             values,
             EventTimeSource.behind(step.name(), 0));
     step.follow(
-        rows.stateStore(),
+        rows.store(),
         (value, processingContext) -> {
-          byte[] row = processingContext.state(rows.stateStore()).get(StateSlot.ONLY);
+          byte[] row = processingContext.state(rows.store()).get(StateSlot.ONLY);
           if (row != null || left) {
             joined.accept(
                 joiner.apply(value, row == null ? null : rows.read().apply(row)),

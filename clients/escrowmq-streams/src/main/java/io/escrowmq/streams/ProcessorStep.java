@@ -25,7 +25,7 @@ final class ProcessorStep<K, V, S, R> {
   private static final byte[] NOTHING = {};
 
   private final Format<S> states;
-  private final StateStore stateStore;
+  private final StateStore store;
   private final StreamNode<R> results;
 
   ProcessorStep(
@@ -34,21 +34,20 @@ final class ProcessorStep<K, V, S, R> {
       Format<S> states,
       Processor<K, V, S, R> processor,
       Format<R> values) {
-    TopologyGraph topologyGraph = keyed.topologyGraph;
-    topologyGraph.name(name, "processor by " + keyed.step.name(), false);
+    TopologyGraph graph = keyed.graph;
+    graph.name(name, "processor by " + keyed.step.name(), false);
     this.states = states;
-    this.stateStore = StateStore.ofSlots(name, state -> KeySlots.due(state, TIMERS, 0));
+    this.store = StateStore.ofSlots(name, state -> KeySlots.due(state, TIMERS, 0));
     this.results =
         new StreamNode<>(
-            topologyGraph,
-            topologyGraph.node("process " + name, keyed.topologyNode),
+            graph,
+            graph.node("process " + name, keyed.node),
             values,
             EventTimeSource.behind(name, 0));
     Function<ProcessingContext, K> key =
-        processingContext ->
-            StandardFormats.decoded(keyed.keys, processingContext.stateKey().bytes());
+        processingContext -> StandardFormats.decoded(keyed.keys, processingContext.key().bytes());
     keyed.step.follow(
-        stateStore,
+        store,
         (value, processingContext) ->
             call(
                 processingContext,
@@ -56,7 +55,7 @@ final class ProcessorStep<K, V, S, R> {
                 context -> processor.event(key.apply(processingContext), value, context)));
     CompiledTopology.Sink<KeyState> drop =
         (state, processingContext) ->
-            processingContext.put(stateStore, state, requireNonNull(state.first(TIMERS)), null);
+            processingContext.put(store, state, requireNonNull(state.first(TIMERS)), null);
     CompiledTopology.Sink<KeyState> fire =
         (state, processingContext) -> {
           drop.accept(state, processingContext);
@@ -65,8 +64,7 @@ final class ProcessorStep<K, V, S, R> {
               true,
               context -> processor.timer(key.apply(processingContext), context.time(), context));
         };
-    topologyGraph.add(
-        new CompiledTopology.TimerStep(stateStore, List.of(keyed.step.name()), fire, drop));
+    graph.add(new CompiledTopology.TimerStep(store, List.of(keyed.step.name()), fire, drop));
   }
 
   Stream<R> results() {
@@ -79,13 +77,13 @@ final class ProcessorStep<K, V, S, R> {
    */
   private void call(
       ProcessingContext processingContext, boolean isTimer, Consumer<Context<S, R>> processor) {
-    Call call = new Call(new KeySlots(stateStore, processingContext), isTimer);
+    Call call = new Call(new KeySlots(store, processingContext), isTimer);
     try {
       processor.accept(call);
     } finally {
       call.finished = true;
     }
-    call.changes.forEach((stateSlot, value) -> call.key.put(stateSlot, value.orElse(null)));
+    call.changes.forEach((slot, value) -> call.key.put(slot, value.orElse(null)));
     call.emitted.forEach(result -> results.accept(result, processingContext));
   }
 

@@ -17,7 +17,7 @@ final class RepartitionStep<V> {
   private final List<CompiledTopology.Upstream> upstream;
   private final String table;
   private final List<CompiledTopology.Sink<V>> next = new ArrayList<>();
-  private final Set<StateStore> stateStores = new LinkedHashSet<>();
+  private final Set<StateStore> stores = new LinkedHashSet<>();
   private final Set<String> tables = new LinkedHashSet<>();
 
   /**
@@ -45,8 +45,8 @@ final class RepartitionStep<V> {
   }
 
   /** Adds a downstream step that uses a store. */
-  void follow(StateStore stateStore, CompiledTopology.Sink<V> sink) {
-    stateStores.add(stateStore);
+  void follow(StateStore store, CompiledTopology.Sink<V> sink) {
+    stores.add(store);
     next.add(sink);
   }
 
@@ -88,7 +88,7 @@ final class RepartitionStep<V> {
         name,
         codec,
         sink,
-        List.copyOf(stateStores),
+        List.copyOf(stores),
         timed ? upstream : List.of(),
         table,
         List.copyOf(tables));

@@ -32,37 +32,36 @@ final class RunningStreams implements Streams {
   private static final long DISCOVERY_INTERVAL_MS = 5_000;
   private static final long CLOSE_TIMEOUT_MS = 20_000;
 
-  private final TopologyGraph topologyGraph;
+  private final TopologyGraph graph;
   private final EscrowClient client;
   private final boolean ownsClient;
-  private final StreamsInstance streamsInstance;
+  private final StreamsInstance instance;
   private final CountDownLatch closing = new CountDownLatch(1);
   private final List<Thread> threads = new CopyOnWriteArrayList<>();
   private volatile String trouble = "";
 
   RunningStreams(
-      TopologyGraph topologyGraph,
+      TopologyGraph graph,
       Builder builder,
       Supplier<EscrowClient> clients,
       boolean ownsClient,
       UnaryOperator<StreamRequests> network) {
-    CompiledTopology compiledTopology = topologyGraph.compile(builder.poison());
-    this.topologyGraph = topologyGraph;
+    CompiledTopology compiledTopology = graph.compile(builder.poison());
+    this.graph = graph;
     this.client = clients.get();
     this.ownsClient = ownsClient;
     Wire wire = new Wire(client);
     String member =
-        topologyGraph.application()
+        graph.application()
             + "-"
             + ProcessHandle.current().pid()
             + "-"
             + wire.newId().substring(24);
-    InstanceSettings instanceSettings =
-        builder.settings(member, Layout.PARTITIONS, InstantSource.system());
-    this.streamsInstance =
+    InstanceSettings settings = builder.settings(member, Layout.PARTITIONS, InstantSource.system());
+    this.instance =
         new StreamsInstance(
             compiledTopology,
-            instanceSettings,
+            settings,
             () -> RemoteBroker.all(wire).stream().map(network).toList(),
             () -> System.nanoTime() / 1_000_000);
     wire.prepare();
@@ -83,7 +82,7 @@ final class RunningStreams implements Streams {
         new MissingTopicDetector(
             compiledTopology.sources().keySet(), topic -> !wire.brokers(topic).isEmpty());
     run("brokers", () -> discoveryLoop(inputs));
-    run("leases", () -> renew(instanceSettings.lease().toMillis() / 3));
+    run("leases", () -> renew(settings.lease().toMillis() / 3));
   }
 
   /** The body of a thread. */
@@ -105,12 +104,12 @@ final class RunningStreams implements Streams {
                 trouble = "this instance has stopped: " + e;
                 log.error(
                     "{} is stopping on this instance after an unexpected failure",
-                    topologyGraph.application(),
+                    graph.application(),
                     e);
                 closing.countDown();
               }
             },
-            "streams-" + topologyGraph.application() + "-" + name);
+            "streams-" + graph.application() + "-" + name);
     thread.setDaemon(false);
     threads.add(thread);
     thread.start();
@@ -121,7 +120,7 @@ final class RunningStreams implements Streams {
   }
 
   private void connectNewBrokers() {
-    streamsInstance.connectNewBrokers().forEach(worker -> run(worker.broker(), () -> work(worker)));
+    instance.connectNewBrokers().forEach(worker -> run(worker.broker(), () -> work(worker)));
     trouble = "";
   }
 
@@ -129,7 +128,7 @@ final class RunningStreams implements Streams {
     if (trouble.isEmpty() && isOpen()) {
       log.warn(
           "{} has not reached all brokers and will retry: {}",
-          topologyGraph.application(),
+          graph.application(),
           StreamsInstance.describe(failure));
     }
     trouble = StreamsInstance.describe(failure);
@@ -148,7 +147,7 @@ final class RunningStreams implements Streams {
       } catch (ClientException e) {
         log.debug(
             "{} could not check whether its input topics exist and will retry",
-            topologyGraph.application(),
+            graph.application(),
             e);
       }
     }
@@ -158,14 +157,14 @@ final class RunningStreams implements Streams {
     log.warn(
         "{} reads topic {}, which does not exist; waiting for the topic to be created."
             + " Check its name, or create it: ./mq topic create {}",
-        topologyGraph.application(),
+        graph.application(),
         topic,
         topic);
   }
 
   private void renew(long everyMs) throws InterruptedException {
     while (!closing.await(everyMs, TimeUnit.MILLISECONDS)) {
-      streamsInstance.workers().forEach(StreamsInstance.Worker::renewLease);
+      instance.workers().forEach(StreamsInstance.Worker::renewLease);
     }
   }
 
@@ -181,7 +180,7 @@ final class RunningStreams implements Streams {
       log.info(
           "{} could not notify {} that it is leaving, so its tasks move when its lease"
               + " expires: {}",
-          topologyGraph.application(),
+          graph.application(),
           worker.broker(),
           StreamsInstance.describe(e));
     }
@@ -189,17 +188,17 @@ final class RunningStreams implements Streams {
 
   @Override
   public <K, V> Optional<V> get(Table<K, V> table, K key) {
-    return read(table, it -> it.get(streamsInstance, key));
+    return read(table, it -> it.get(instance, key));
   }
 
   @Override
   public <K, V> Map<K, V> scan(Table<K, V> table, int limit) {
-    return read(table, it -> it.scan(streamsInstance, limit));
+    return read(table, it -> it.scan(instance, limit));
   }
 
   private <K, V, T> T read(Table<K, V> table, Function<TableNode<K, V>, T> read) {
     TableNode<K, V> own = (TableNode<K, V>) table;
-    topologyGraph.requireOwn(own.topologyGraph());
+    graph.requireOwn(own.graph());
     try {
       return read.apply(own);
     } catch (ClientException e) {
@@ -213,12 +212,12 @@ final class RunningStreams implements Streams {
 
   @Override
   public List<Task> tasks() {
-    return streamsInstance.tasks().stream().map(Task::of).toList();
+    return instance.tasks().stream().map(Task::of).toList();
   }
 
   @Override
   public Optional<String> lastError() {
-    return trouble.isEmpty() ? streamsInstance.trouble() : Optional.of(trouble);
+    return trouble.isEmpty() ? instance.trouble() : Optional.of(trouble);
   }
 
   @Deprecated
@@ -230,7 +229,7 @@ final class RunningStreams implements Streams {
   @Override
   public void close() {
     closing.countDown();
-    streamsInstance.workers().forEach(StreamsInstance.Worker::wake);
+    instance.workers().forEach(StreamsInstance.Worker::wake);
     // Do not wait for unreachable brokers; nothing is lost by skipping them.
     long untilNanos =
         System.nanoTime()

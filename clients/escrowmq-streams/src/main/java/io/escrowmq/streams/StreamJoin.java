@@ -31,7 +31,7 @@ final class StreamJoin<V, T, R> {
   private final long withinMs;
   private final boolean isLeftJoin;
   private final BiFunction<V, @Nullable T, R> joiner;
-  private final StateStore stateStore;
+  private final StateStore store;
   private final StreamNode<R> results;
 
   StreamJoin(
@@ -41,8 +41,8 @@ final class StreamJoin<V, T, R> {
       boolean isLeftJoin,
       BiFunction<V, @Nullable T, R> joiner,
       Format<R> values) {
-    TopologyGraph topologyGraph = left.topologyGraph;
-    topologyGraph.requireOwn(right.topologyGraph);
+    TopologyGraph graph = left.graph;
+    graph.requireOwn(right.graph);
     KeyedNode.requireSameKeys(left.keys, right.keys);
     if (left.step.equals(right.step)) {
       throw new IllegalArgumentException(
@@ -64,21 +64,21 @@ final class StreamJoin<V, T, R> {
                 within,
                 Duration.ofMillis(left.lateness.graceMs()),
                 Duration.ofMillis(right.lateness.graceMs()));
-    topologyGraph.name(name, how + ", of " + left.step.name() + " and " + right.step.name(), false);
-    this.stateStore =
+    graph.name(name, how + ", of " + left.step.name() + " and " + right.step.name(), false);
+    this.store =
         StateStore.ofSlots(name, state -> Math.min(dueMs(state, LEFT), dueMs(state, RIGHT)));
-    TopologyNode topologyNode = topologyGraph.node(how, left.topologyNode, right.topologyNode);
+    TopologyNode node = graph.node(how, left.node, right.node);
     this.results =
         new StreamNode<>(
-            topologyGraph,
-            topologyNode,
+            graph,
+            node,
             values,
             EventTimeSource.behind(name, Math.max(retentionMs(LEFT), retentionMs(RIGHT))));
-    follow(left, topologyNode, this::addLeft);
-    follow(right, topologyNode, this::addRight);
-    topologyGraph.add(
+    follow(left, node, this::addLeft);
+    follow(right, node, this::addRight);
+    graph.add(
         new CompiledTopology.TimerStep(
-            stateStore,
+            store,
             List.of(left.step.name(), right.step.name()),
             (state, processingContext) -> expire(processingContext, true),
             (state, processingContext) -> expire(processingContext, false)));
@@ -88,13 +88,12 @@ final class StreamJoin<V, T, R> {
     return results;
   }
 
-  private <E> void follow(
-      KeyedNode<?, E> side, TopologyNode topologyNode, BiConsumer<KeySlots, E> add) {
-    CompiledTopology.Sink<E> late = side.whenLate(side.lateness.topic(), topologyNode);
+  private <E> void follow(KeyedNode<?, E> side, TopologyNode node, BiConsumer<KeySlots, E> add) {
+    CompiledTopology.Sink<E> late = side.whenLate(side.lateness.topic(), node);
     side.step.follow(
-        stateStore,
+        store,
         (value, processingContext) -> {
-          KeySlots key = new KeySlots(stateStore, processingContext);
+          KeySlots key = new KeySlots(store, processingContext);
           if (processingContext.timeMs() + side.lateness.graceMs() < key.watermark()) {
             late.accept(value, processingContext);
           } else {
@@ -115,8 +114,8 @@ final class StreamJoin<V, T, R> {
   private void addLeft(KeySlots key, V value) {
     StateSlot own = buffer(key, LEFT, left.values().encode(value));
     Map<StateSlot, byte[]> partners = partners(key, RIGHT);
-    partners.forEach((stateSlot, bytes) ->
-        emit(key, stateSlot, joiner.apply(value, StandardFormats.decoded(right.values(), bytes))));
+    partners.forEach((slot, bytes) ->
+        emit(key, slot, joiner.apply(value, StandardFormats.decoded(right.values(), bytes))));
     if (isLeftJoin && partners.isEmpty()) {
       key.put(unmatchedMarker(own), NOTHING);
     }
@@ -140,10 +139,9 @@ final class StreamJoin<V, T, R> {
     long timeMs = key.processingContext().timeMs();
     NavigableMap<StateSlot, byte[]> same =
         key.state().between(StateSlot.before(side, timeMs), StateSlot.after(side, timeMs));
-    StateSlot stateSlot =
-        new StateSlot(side, timeMs, same.isEmpty() ? 0 : same.lastKey().second() + 1);
-    key.put(stateSlot, value);
-    return stateSlot;
+    StateSlot slot = new StateSlot(side, timeMs, same.isEmpty() ? 0 : same.lastKey().second() + 1);
+    key.put(slot, value);
+    return slot;
   }
 
   private NavigableMap<StateSlot, byte[]> partners(KeySlots key, int side) {
@@ -164,7 +162,7 @@ final class StreamJoin<V, T, R> {
   }
 
   private void expire(ProcessingContext processingContext, boolean emitUnmatched) {
-    KeySlots key = new KeySlots(stateStore, processingContext);
+    KeySlots key = new KeySlots(store, processingContext);
     int side = dueMs(key.state(), LEFT) <= dueMs(key.state(), RIGHT) ? LEFT : RIGHT;
     StateSlot first = requireNonNull(key.state().first(side));
     byte[] value = key.remove(first);

@@ -13,19 +13,16 @@ import java.util.function.Predicate;
 
 /** A stream, which forwards each event to its downstream steps. */
 final class StreamNode<V> implements Stream<V>, CompiledTopology.Sink<V> {
-  private final TopologyGraph topologyGraph;
-  private final TopologyNode topologyNode;
+  private final TopologyGraph graph;
+  private final TopologyNode node;
   private final Format<V> format;
   private final EventTimeSource eventTimeSource;
   private final List<CompiledTopology.Sink<V>> next = new ArrayList<>();
 
   StreamNode(
-      TopologyGraph topologyGraph,
-      TopologyNode topologyNode,
-      Format<V> format,
-      EventTimeSource eventTimeSource) {
-    this.topologyGraph = topologyGraph;
-    this.topologyNode = topologyNode;
+      TopologyGraph graph, TopologyNode node, Format<V> format, EventTimeSource eventTimeSource) {
+    this.graph = graph;
+    this.node = node;
     this.format = requireNonNull(format, "the format");
     this.eventTimeSource = eventTimeSource;
   }
@@ -39,18 +36,16 @@ final class StreamNode<V> implements Stream<V>, CompiledTopology.Sink<V> {
   }
 
   private <R> StreamNode<R> then(String label, Format<R> values) {
-    return new StreamNode<>(
-        topologyGraph, topologyGraph.node(label, topologyNode), values, eventTimeSource);
+    return new StreamNode<>(graph, graph.node(label, node), values, eventTimeSource);
   }
 
   @Override
   public Stream<V> timestamps(Function<V, Instant> time) {
-    TopologyNode step = topologyGraph.node("timestamps", topologyNode);
-    StreamNode<V> timed =
-        new StreamNode<>(topologyGraph, step, format, eventTimeSource.setBy(step));
+    TopologyNode step = graph.node("timestamps", node);
+    StreamNode<V> timed = new StreamNode<>(graph, step, format, eventTimeSource.setBy(step));
     CompiledTopology.Sink<V> recordingTime =
         (value, processingContext) -> {
-          if (topologyGraph.isTimestampStep(processingContext.topic(), step)) {
+          if (graph.isTimestampStep(processingContext.topic(), step)) {
             processingContext.recordSourceTime();
           }
           timed.accept(value, processingContext);
@@ -111,11 +106,11 @@ final class StreamNode<V> implements Stream<V>, CompiledTopology.Sink<V> {
   @Override
   public Stream<V> merge(Stream<V> other) {
     StreamNode<V> second = (StreamNode<V>) other;
-    topologyGraph.requireOwn(second.topologyGraph);
+    graph.requireOwn(second.graph);
     StreamNode<V> both =
         new StreamNode<>(
-            topologyGraph,
-            topologyGraph.node("merge", topologyNode, second.topologyNode),
+            graph,
+            graph.node("merge", node, second.node),
             format,
             eventTimeSource.and(second.eventTimeSource));
     next.add(both);
@@ -126,15 +121,11 @@ final class StreamNode<V> implements Stream<V>, CompiledTopology.Sink<V> {
   @Override
   public <K> Keyed<K, V> keyBy(String name, Function<V, K> key, Format<K> keys) {
     RepartitionStep<V> step = new RepartitionStep<>(name, format, eventTimeSource.upstream(), "");
-    topologyGraph.add(step, "keys");
-    topologyGraph.keyed(eventTimeSource);
+    graph.add(step, "keys");
+    graph.keyed(eventTimeSource);
     KeyedNode<K, V> keyed =
         new KeyedNode<>(
-            topologyGraph,
-            topologyGraph.node("key by " + name, topologyNode),
-            step,
-            keys,
-            KeyedNode.Lateness.DEFAULT);
+            graph, graph.node("key by " + name, node), step, keys, KeyedNode.Lateness.DEFAULT);
     String description = "the key of " + name;
     next.add((value, processingContext) ->
         processingContext.repartition(
@@ -147,7 +138,7 @@ final class StreamNode<V> implements Stream<V>, CompiledTopology.Sink<V> {
 
   @Override
   public void to(String topic) {
-    topologyGraph.node("to " + topologyGraph.output(topic), topologyNode);
+    graph.node("to " + graph.output(topic), node);
     next.add((value, processingContext) -> processingContext.send(topic, format.encode(value)));
   }
 }

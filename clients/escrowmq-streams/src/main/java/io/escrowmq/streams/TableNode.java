@@ -25,10 +25,10 @@ import org.jspecify.annotations.Nullable;
  * @param joinAccess the access for joins; null if the table is windowed
  */
 record TableNode<K, V>(
-    TopologyGraph topologyGraph,
-    TopologyNode topologyNode,
+    TopologyGraph graph,
+    TopologyNode node,
     EventTimeSource eventTimeSource,
-    StateStore stateStore,
+    StateStore store,
     Format<V> values,
     BiFunction<StateKey, @Nullable Span, K> keyOf,
     Function<K, StateKey> stored,
@@ -39,7 +39,7 @@ record TableNode<K, V>(
 
   /** The parts of a non-windowed table that a join needs. */
   record JoinAccess<V>(
-      RepartitionStep<?> step, StateStore stateStore, Format<?> keys, Function<byte[], V> read) {}
+      RepartitionStep<?> step, StateStore store, Format<?> keys, Function<byte[], V> read) {}
 
   /**
    * A window without its key. Its string form is the suffix that follows the key in an output
@@ -58,24 +58,24 @@ record TableNode<K, V>(
   }
 
   static <K, V> TableNode<K, V> ofValues(
-      TopologyGraph topologyGraph,
-      TopologyNode topologyNode,
+      TopologyGraph graph,
+      TopologyNode node,
       Format<K> keys,
       Format<V> values,
       JoinAccess<V> joinAccess) {
     Function<byte[], V> read = joinAccess.read();
     return new TableNode<>(
-        topologyGraph,
-        topologyNode,
+        graph,
+        node,
         EventTimeSource.behind(joinAccess.step().name(), 0),
-        joinAccess.stateStore(),
+        joinAccess.store(),
         values,
         (stateKey, window) -> StandardFormats.decoded(keys, stateKey.bytes()),
         key -> new StateKey(keys.encode(key)),
         state ->
             Optional.ofNullable(state.get(StateSlot.ONLY))
                 .map(it ->
-                    Map.of(StandardFormats.decoded(keys, state.stateKey().bytes()), read.apply(it)))
+                    Map.of(StandardFormats.decoded(keys, state.key().bytes()), read.apply(it)))
                 .orElse(Map.of()),
         joinAccess,
         new ArrayList<>());
@@ -105,8 +105,7 @@ record TableNode<K, V>(
   @Override
   public Stream<V> changes() {
     StreamNode<V> changes =
-        new StreamNode<>(
-            topologyGraph, topologyGraph.node("changes", topologyNode), values, eventTimeSource);
+        new StreamNode<>(graph, graph.node("changes", node), values, eventTimeSource);
     listeners.add((window, value, processingContext) -> {
       if (value != null) {
         changes.accept(value, processingContext);
@@ -118,13 +117,11 @@ record TableNode<K, V>(
   @Override
   public <R> Stream<R> changes(BiFunction<K, V, R> change, Format<R> format) {
     StreamNode<R> changes =
-        new StreamNode<>(
-            topologyGraph, topologyGraph.node("changes", topologyNode), format, eventTimeSource);
+        new StreamNode<>(graph, graph.node("changes", node), format, eventTimeSource);
     listeners.add((window, value, processingContext) -> {
       if (value != null) {
         changes.accept(
-            change.apply(keyOf.apply(processingContext.stateKey(), window), value),
-            processingContext);
+            change.apply(keyOf.apply(processingContext.key(), window), value), processingContext);
       }
     });
     return changes;
@@ -132,31 +129,30 @@ record TableNode<K, V>(
 
   @Override
   public void to(String topic) {
-    topologyGraph.node("to " + topologyGraph.output(topic), topologyNode);
+    graph.node("to " + graph.output(topic), node);
     listeners.add((window, value, processingContext) -> {
       byte[] body = value == null ? new byte[0] : values.encode(value);
       if (value != null && body.length == 0) {
         throw new IllegalArgumentException(
             "a value of "
-                + stateStore.name()
+                + store.name()
                 + " is encoded as zero bytes, and an empty message would delete its key");
       }
-      processingContext.sendLatest(topic, stateStore, window == null ? "" : window, body);
+      processingContext.sendLatest(topic, store, window == null ? "" : window, body);
     });
   }
 
-  Optional<V> get(StreamsInstance streamsInstance, K key) {
-    return Optional.ofNullable(
-        rows.apply(streamsInstance.read(stateStore, stored.apply(key))).get(key));
+  Optional<V> get(StreamsInstance instance, K key) {
+    return Optional.ofNullable(rows.apply(instance.read(store, stored.apply(key))).get(key));
   }
 
-  Map<K, V> scan(StreamsInstance streamsInstance, int limit) {
+  Map<K, V> scan(StreamsInstance instance, int limit) {
     if (limit < 1) {
       throw new IllegalArgumentException("the limit of a scan must be at least 1, not " + limit);
     }
     Map<K, V> found = new LinkedHashMap<>();
-    streamsInstance.scan(
-        stateStore,
+    instance.scan(
+        store,
         (int) Math.min(Integer.MAX_VALUE, limit + 1L),
         state -> {
           rows.apply(state).entrySet().stream()
@@ -170,6 +166,6 @@ record TableNode<K, V>(
   /** Returns only the label. The default would also print every upstream step. */
   @Override
   public String toString() {
-    return topologyNode.label();
+    return node.label();
   }
 }

@@ -25,19 +25,19 @@ public final class TestStreams implements Streams {
   /** A task runner that has been idle for this many consecutive steps has no work left. */
   private static final int IDLE_STEPS = 12;
 
-  private final TopologyGraph topologyGraph;
+  private final TopologyGraph graph;
   private final CompiledTopology compiledTopology;
   private final Builder settings;
   private final MemoryBroker broker;
-  private StreamsInstance streamsInstance;
+  private StreamsInstance instance;
   private Instant now;
   private int nextQueue;
   private int incarnation;
   private boolean batching;
 
-  private TestStreams(TopologyGraph topologyGraph, Instant start, OnPoison poison) {
-    this.topologyGraph = topologyGraph;
-    this.compiledTopology = topologyGraph.compile(poison);
+  private TestStreams(TopologyGraph graph, Instant start, OnPoison poison) {
+    this.graph = graph;
+    this.compiledTopology = graph.compile(poison);
     this.settings = Streams.connect("test:1").onPoison(poison);
     this.now = start;
     this.broker = new MemoryBroker("test", () -> now);
@@ -45,7 +45,7 @@ public final class TestStreams implements Streams {
         .sources()
         .keySet()
         .forEach(topic -> broker.createTopic(topic, QUEUES_AND_PARTITIONS));
-    this.streamsInstance = newInstance();
+    this.instance = newInstance();
     runUntilIdle();
   }
 
@@ -114,7 +114,7 @@ public final class TestStreams implements Streams {
   }
 
   private TopologyGraph.InputTopic reading(String topic) {
-    return topologyGraph
+    return graph
         .reading(topic)
         .orElseThrow(() ->
             new IllegalArgumentException(
@@ -151,7 +151,7 @@ public final class TestStreams implements Streams {
   public void crash() {
     broker.disconnect("test-" + incarnation);
     broker.refuseNextCommit();
-    streamsInstance = newInstance();
+    instance = newInstance();
     runUntilIdle();
   }
 
@@ -166,14 +166,14 @@ public final class TestStreams implements Streams {
       return;
     }
     List<TaskRow> parked = broker.tasks().stream().filter(it -> it.stop().isPresent()).toList();
-    StreamsInstance.Worker worker = streamsInstance.workers().get(0);
+    StreamsInstance.Worker worker = instance.workers().get(0);
     for (int idleSteps = 0; idleSteps < IDLE_STEPS; idleSteps++) {
       idleSteps = worker.step() ? -1 : idleSteps;
     }
     Optional<String> trouble =
         lastError()
             .or(() ->
-                streamsInstance.tasks().stream()
+                instance.tasks().stream()
                     .filter(it ->
                         parked.stream().noneMatch(before -> before.name().equals(it.row().name())))
                     .map(Task::of)
@@ -223,28 +223,28 @@ public final class TestStreams implements Streams {
 
   @Override
   public <K, V> Optional<V> get(Table<K, V> table, K key) {
-    return own(table).get(streamsInstance, key);
+    return own(table).get(instance, key);
   }
 
   @Override
   public <K, V> Map<K, V> scan(Table<K, V> table, int limit) {
-    return own(table).scan(streamsInstance, limit);
+    return own(table).scan(instance, limit);
   }
 
   private <K, V> TableNode<K, V> own(Table<K, V> table) {
     TableNode<K, V> own = (TableNode<K, V>) table;
-    topologyGraph.requireOwn(own.topologyGraph());
+    graph.requireOwn(own.graph());
     return own;
   }
 
   @Override
   public List<Task> tasks() {
-    return streamsInstance.tasks().stream().map(Task::of).toList();
+    return instance.tasks().stream().map(Task::of).toList();
   }
 
   @Override
   public Optional<String> lastError() {
-    return streamsInstance.trouble();
+    return instance.trouble();
   }
 
   /**

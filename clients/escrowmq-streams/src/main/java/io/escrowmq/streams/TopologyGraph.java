@@ -28,7 +28,7 @@ final class TopologyGraph implements Topology {
   private static final Pattern TOPIC = Pattern.compile("[A-Za-z0-9_|%-]{1,127}");
 
   private final String application;
-  private final List<TopologyNode> topologyNodes = new ArrayList<>();
+  private final List<TopologyNode> nodes = new ArrayList<>();
   private final Map<String, InputTopic> sources = new LinkedHashMap<>();
   private final Set<String> outputs = new LinkedHashSet<>();
   private final Map<String, Plan.Step> named = new LinkedHashMap<>();
@@ -91,13 +91,12 @@ final class TopologyGraph implements Topology {
 
   @Override
   public <V> Stream<V> stream(String topic, Format<V> values) {
-    TopologyNode topologyNode = node("from " + checkedTopic(topic));
-    StreamNode<V> stream =
-        new StreamNode<>(this, topologyNode, values, EventTimeSource.of(topic, topologyNode));
+    TopologyNode node = node("from " + checkedTopic(topic));
+    StreamNode<V> stream = new StreamNode<>(this, node, values, EventTimeSource.of(topic, node));
     read(
         topic,
         new InputTopic(
-            topologyNode,
+            node,
             values,
             (body, processingContext) ->
                 stream.accept(StandardFormats.decoded(values, body), processingContext),
@@ -107,40 +106,37 @@ final class TopologyGraph implements Topology {
 
   @Override
   public <K, V> Table<K, V> table(String topic, Format<K> keys, Format<V> values) {
-    TopologyNode topologyNode = node("table " + checkedTopic(topic));
+    TopologyNode node = node("table " + checkedTopic(topic));
     RepartitionStep<byte[]> rows =
         new RepartitionStep<>(
             nameOf("table", topic),
             StandardFormats.BYTES,
-            EventTimeSource.of(topic, topologyNode).upstream(),
+            EventTimeSource.of(topic, node).upstream(),
             topic);
-    StateStore stateStore = StateStore.ofValues(rows.name());
+    StateStore store = StateStore.ofValues(rows.name());
     TableNode<K, V> table =
         TableNode.ofValues(
             this,
-            topologyNode,
+            node,
             keys,
             values,
             new TableNode.JoinAccess<>(
-                rows, stateStore, keys, bytes -> StandardFormats.decoded(values, bytes)));
+                rows, store, keys, bytes -> StandardFormats.decoded(values, bytes)));
     read(
         topic,
         new InputTopic(
-            topologyNode,
+            node,
             values,
             (body, processingContext) ->
                 processingContext.repartition(rows.name(), keyOf(processingContext, keys), body),
             true));
     add(rows, "table " + topic);
     rows.follow(
-        stateStore,
+        store,
         (body, processingContext) -> {
           V value = body.length == 0 ? null : StandardFormats.decoded(values, body);
           processingContext.put(
-              stateStore,
-              processingContext.state(stateStore),
-              StateSlot.ONLY,
-              value == null ? null : body);
+              store, processingContext.state(store), StateSlot.ONLY, value == null ? null : body);
           table.changed(null, value, processingContext);
         });
     return table;
@@ -179,8 +175,8 @@ final class TopologyGraph implements Topology {
       throw new IllegalStateException(
           "topology " + application + " has been started, and cannot be changed");
     }
-    topologyNodes.add(new TopologyNode(topologyNodes.size() + 1, label, List.of(before)));
-    return topologyNodes.get(topologyNodes.size() - 1);
+    nodes.add(new TopologyNode(nodes.size() + 1, label, List.of(before)));
+    return nodes.get(nodes.size() - 1);
   }
 
   void requireOwn(TopologyGraph other) {
@@ -241,9 +237,7 @@ final class TopologyGraph implements Topology {
 
   @Override
   public String describe() {
-    return TopologyNode.text(application, topologyNodes)
-        + "\n"
-        + TopologyNode.drawing(topologyNodes);
+    return TopologyNode.text(application, nodes) + "\n" + TopologyNode.drawing(nodes);
   }
 
   /** Compiles the topology into its executable form. */
@@ -285,8 +279,8 @@ final class TopologyGraph implements Topology {
             inputs,
             List.copyOf(outputs),
             List.copyOf(named.values()),
-            TopologyNode.text(application, topologyNodes),
-            TopologyNode.drawing(topologyNodes));
+            TopologyNode.text(application, nodes),
+            TopologyNode.drawing(nodes));
     return new CompiledTopology(application, plan, reading, all, watermarks);
   }
 

@@ -22,16 +22,14 @@ record TopologyNode(int number, String label, List<TopologyNode> before) {
   }
 
   /** Returns one line per step, with the steps that it follows. */
-  static String text(String application, List<TopologyNode> topologyNodes) {
+  static String text(String application, List<TopologyNode> nodes) {
     StringBuilder text = new StringBuilder(application).append('\n');
-    for (TopologyNode topologyNode : topologyNodes) {
-      text.append("  ").append(topologyNode.number).append(". ").append(topologyNode.label);
-      boolean follows =
-          topologyNode.before.size() == 1
-              && topologyNode.before.get(0).number == topologyNode.number - 1;
-      if (!topologyNode.before.isEmpty() && !follows) {
+    for (TopologyNode node : nodes) {
+      text.append("  ").append(node.number).append(". ").append(node.label);
+      boolean follows = node.before.size() == 1 && node.before.get(0).number == node.number - 1;
+      if (!node.before.isEmpty() && !follows) {
         text.append(
-            topologyNode.before.stream()
+            node.before.stream()
                 .map(it -> "" + it.number)
                 .collect(Collectors.joining(" and ", " (of ", ")")));
       }
@@ -44,20 +42,12 @@ record TopologyNode(int number, String label, List<TopologyNode> before) {
    * Returns a Mermaid diagram. Labels need no escaping, because names of topics and steps cannot
    * contain quotation marks.
    */
-  static String drawing(List<TopologyNode> topologyNodes) {
+  static String drawing(List<TopologyNode> nodes) {
     StringBuilder text = new StringBuilder("flowchart TD\n");
-    for (TopologyNode topologyNode : topologyNodes) {
-      text.append("  n")
-          .append(topologyNode.number)
-          .append("[\"")
-          .append(topologyNode.label)
-          .append("\"]\n");
-      topologyNode.before.forEach(it ->
-          text.append("  n")
-              .append(it.number)
-              .append(" --> n")
-              .append(topologyNode.number)
-              .append('\n'));
+    for (TopologyNode node : nodes) {
+      text.append("  n").append(node.number).append("[\"").append(node.label).append("\"]\n");
+      node.before.forEach(it ->
+          text.append("  n").append(it.number).append(" --> n").append(node.number).append('\n'));
     }
     return text.toString();
   }

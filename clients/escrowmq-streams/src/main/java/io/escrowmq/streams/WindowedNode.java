@@ -42,9 +42,9 @@ final class WindowedNode<K, V> extends AbstractAggregates<Window<K>, V> implemen
 
   @Override
   <R> Table<Window<K>, R> fold(String name, Aggregator<V, R> requested) {
-    TopologyGraph topologyGraph = keyed.topologyGraph;
+    TopologyGraph graph = keyed.graph;
     String how = rules + (onlyClosed ? ", when closed" : "");
-    topologyGraph.name(name, requested.kind() + " by " + keyed.step.name() + " in " + how, false);
+    graph.name(name, requested.kind() + " by " + keyed.step.name() + " in " + how, false);
     Aggregator<V, R> aggregator =
         rules.kind() == WindowRules.Kind.HOPPING || rules.kind() == WindowRules.Kind.DAYS
             ? requested
@@ -57,12 +57,12 @@ final class WindowedNode<K, V> extends AbstractAggregates<Window<K>, V> implemen
         };
     TableNode<Window<K>, R> table =
         table(
-            topologyGraph.node(aggregator.kind() + " " + name + " in " + how, keyed.topologyNode),
+            graph.node(aggregator.kind() + " " + name + " in " + how, keyed.node),
             StateStore.ofSlots(name, strategy::dueMs),
             strategy,
             aggregator);
-    CompiledTopology.Sink<V> late = keyed.whenLate(lateTopic, table.topologyNode());
-    StateStore stateStore = table.stateStore();
+    CompiledTopology.Sink<V> late = keyed.whenLate(lateTopic, table.node());
+    StateStore store = table.store();
     WindowStrategy.Results results =
         (window, accumulator, processingContext) ->
             table.changed(
@@ -70,55 +70,54 @@ final class WindowedNode<K, V> extends AbstractAggregates<Window<K>, V> implemen
                 accumulator == null ? null : aggregator.result().apply(accumulator),
                 processingContext);
     keyed.step.follow(
-        stateStore,
+        store,
         (value, processingContext) -> {
           if (!strategy.add(
-              new KeySlots(stateStore, processingContext),
+              new KeySlots(store, processingContext),
               value,
               onlyClosed || !table.isFollowed() ? null : results)) {
             late.accept(value, processingContext);
           }
         });
-    topologyGraph.add(
+    graph.add(
         new CompiledTopology.TimerStep(
-            stateStore,
+            store,
             List.of(keyed.step.name()),
             (state, processingContext) ->
-                strategy.close(
-                    new KeySlots(stateStore, processingContext), onlyClosed ? results : null),
+                strategy.close(new KeySlots(store, processingContext), onlyClosed ? results : null),
             (state, processingContext) ->
-                strategy.close(new KeySlots(stateStore, processingContext), null)));
+                strategy.close(new KeySlots(store, processingContext), null)));
     return table;
   }
 
   private <R> TableNode<Window<K>, R> table(
-      TopologyNode topologyNode,
-      StateStore stateStore,
+      TopologyNode node,
+      StateStore store,
       WindowStrategy<V> strategy,
       Aggregator<V, R> aggregator) {
     return new TableNode<>(
-        keyed.topologyGraph,
-        topologyNode,
-        EventTimeSource.behind(stateStore.name(), strategy.delayMs()),
-        stateStore,
+        keyed.graph,
+        node,
+        EventTimeSource.behind(store.name(), strategy.delayMs()),
+        store,
         aggregator.format(),
-        (stateKey, span) -> window(stateKey, requireNonNull(span)),
+        (key, span) -> window(key, requireNonNull(span)),
         window -> new StateKey(keyed.keys.encode(window.key())),
         state -> {
           Map<Window<K>, R> rows = new LinkedHashMap<>();
           strategy
               .open(state)
               .forEach((span, accumulator) ->
-                  rows.put(window(state.stateKey(), span), aggregator.result().apply(accumulator)));
+                  rows.put(window(state.key(), span), aggregator.result().apply(accumulator)));
           return rows;
         },
         null,
         new ArrayList<>());
   }
 
-  private Window<K> window(StateKey stateKey, TableNode.Span span) {
+  private Window<K> window(StateKey key, TableNode.Span span) {
     return new Window<>(
-        StandardFormats.decoded(keyed.keys, stateKey.bytes()),
+        StandardFormats.decoded(keyed.keys, key.bytes()),
         Instant.ofEpochMilli(span.startMs()),
         Instant.ofEpochMilli(span.endMs()));
   }

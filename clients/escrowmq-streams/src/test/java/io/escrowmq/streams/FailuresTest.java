@@ -411,20 +411,20 @@ final class FailuresTest {
             takes.set(0);
             lab.workers().get(0).renewLease();
             renewals.add(
-                takes.get() + " " + lab.streamsInstances.get("member-1").trouble().orElse("well"));
+                takes.get() + " " + lab.instances.get("member-1").trouble().orElse("well"));
           }
           return true;
         })
         .to("out");
     lab.broker(0).append("in", 0, "", 0, TEXT.encode("a"));
-    StreamsInstance streamsInstance = lab.start(topology, OnPoison.STOP);
+    StreamsInstance instance = lab.start(topology, OnPoison.STOP);
     lab.settle();
     assertThat(renewals)
         .containsExactly(
             "1 well",
             "0 a function has not returned for five minutes, so the tasks on broker-0 are"
                 + " released to other instances");
-    assertThat(streamsInstance.trouble()).isEmpty();
+    assertThat(instance.trouble()).isEmpty();
   }
 
   @Test

@@ -24,7 +24,7 @@ final class Lab {
   private static final int QUEUES = 2;
 
   final List<MemoryBroker> brokers = new ArrayList<>();
-  final Map<String, StreamsInstance> streamsInstances = new LinkedHashMap<>();
+  final Map<String, StreamsInstance> instances = new LinkedHashMap<>();
 
   /** What stands between an instance and a broker. */
   UnaryOperator<StreamRequests> network = it -> it;
@@ -56,17 +56,17 @@ final class Lab {
     Map<MemoryBroker, StreamRequests> known = new HashMap<>();
     Supplier<List<StreamRequests>> doors =
         () -> brokers.stream().map(it -> known.computeIfAbsent(it, network)).toList();
-    InstanceSettings instanceSettings =
+    InstanceSettings settings =
         Streams.connect("test:1")
             .onPoison(poison)
             .memory(memoryBytes)
             .settings(member, PARTITIONS, () -> Instant.ofEpochMilli(nowMs - behindMs));
-    StreamsInstance streamsInstance =
+    StreamsInstance instance =
         new StreamsInstance(
-            ((TopologyGraph) topology).compile(poison), instanceSettings, doors, () -> steadyMs);
-    streamsInstance.connectNewBrokers();
-    streamsInstances.put(member, streamsInstance);
-    return streamsInstance;
+            ((TopologyGraph) topology).compile(poison), settings, doors, () -> steadyMs);
+    instance.connectNewBrokers();
+    instances.put(member, instance);
+    return instance;
   }
 
   /** Brokers give it up; it goes on unless it is removed from the instances. */
@@ -75,12 +75,12 @@ final class Lab {
   }
 
   void killAll() {
-    streamsInstances.keySet().forEach(this::lose);
-    streamsInstances.clear();
+    instances.keySet().forEach(this::lose);
+    instances.clear();
   }
 
   List<StreamsInstance.Worker> workers() {
-    return streamsInstances.values().stream().flatMap(it -> it.workers().stream()).toList();
+    return instances.values().stream().flatMap(it -> it.workers().stream()).toList();
   }
 
   boolean step(StreamsInstance.Worker worker) {

@@ -116,16 +116,16 @@ final class RandomTopologyTest {
 
   private static void stir(
       Lab lab, Topology topology, RoughRequests.Weather weather, Random random) {
-    List<String> members = List.copyOf(lab.streamsInstances.keySet());
+    List<String> members = List.copyOf(lab.instances.keySet());
     String member = members.get(random.nextInt(members.size()));
     int what = random.nextInt(30);
     if (what <= 1) {
       lab.lose(member); // it hung for longer than its lease, and does not know
     }
     if (what == 0) {
-      lab.streamsInstances.remove(member);
+      lab.instances.remove(member);
     }
-    if (lab.streamsInstances.isEmpty() || (what == 2 && members.size() < 3)) {
+    if (lab.instances.isEmpty() || (what == 2 && members.size() < 3)) {
       lab.start(topology, OnPoison.STOP);
     }
     List<StreamsInstance.Worker> workers = lab.workers();
@@ -145,7 +145,7 @@ final class RandomTopologyTest {
 
   private static void compare(String run, Lab lab, RandomTopology drawn) {
     assertThat(lab.stops()).as(run).isEmpty();
-    assertThat(lab.streamsInstances.values().stream().flatMap(it -> it.trouble().stream()))
+    assertThat(lab.instances.values().stream().flatMap(it -> it.trouble().stream()))
         .as(run)
         .isEmpty();
     assertThat(lab.tasks().stream().mapToLong(it -> it.counts().late()).sum())

@@ -313,9 +313,9 @@ final class SemanticsTest {
     lab.broker(0).deleteMessages("names");
     lab.broker(0).append("names", 0, "a", 9_000, TEXT.encode("dated later"));
     lab.broker(0).append("names", 0, "a", 1_000, TEXT.encode("sent later"));
-    StreamsInstance streamsInstance = lab.start(topology, OnPoison.STOP);
+    StreamsInstance instance = lab.start(topology, OnPoison.STOP);
     lab.settle();
-    assertThat(((TableNode<String, String>) names).scan(streamsInstance, 10))
+    assertThat(((TableNode<String, String>) names).scan(instance, 10))
         .isEqualTo(Map.of("a", "sent later"));
   }
 

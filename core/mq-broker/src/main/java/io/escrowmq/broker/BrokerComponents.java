@@ -82,7 +82,7 @@ final class BrokerComponents {
   final Engines engines;
   final DeviceSupport deviceSupport;
   private final PeriodicTaskRunner periodicTaskRunner;
-  private final CounterRates counterRates;
+  private final CounterRates rates;
 
   /**
    * Removes the append listener, the retention registration and the poller when closed. Null once
@@ -102,8 +102,8 @@ final class BrokerComponents {
         new AtomicReference<>(
             new BrokerIdentity(
                 settings.cluster(), settings.name(), settings.region(), NOT_ADVERTISED));
-    SendRequestEncoder sendRequestEncoder = new SendRequestEncoder(identity::get);
-    MessageAdmission admission = admission(sendRequestEncoder, core.idGenerator());
+    SendRequestEncoder encoder = new SendRequestEncoder(identity::get);
+    MessageAdmission admission = admission(encoder, core.idGenerator());
     AckLatencyHistogram acknowledged = core.brokerCounters().flow.acknowledged();
     MessageWriter messageWriter =
         new MessageWriter(core.storage(), core.brokerAdmissionControl(), acknowledged);
@@ -118,14 +118,14 @@ final class BrokerComponents {
             new RedeliveryService.Dependencies(
                 core.topicManager(),
                 messageWriter,
-                sendRequestEncoder,
+                encoder,
                 delayed,
                 sendBackDeduplicator,
                 core.brokerCounters()),
             DeliveryTimes.by(settings),
             core.registry().table());
     SendService.Dependencies sendDependencies =
-        sendDependencies(admission, sendRequestEncoder, messageWriter, delayed, redeliveryService);
+        sendDependencies(admission, encoder, messageWriter, delayed, redeliveryService);
     sendService = new SendService(sendDependencies, settings, core.coordinator().multiMessage());
     deviceSupport =
         new DeviceSupport(
@@ -145,18 +145,18 @@ final class BrokerComponents {
     brokerOffsetService =
         new BrokerOffsetService(
             core.storage(), core.topicManager(), core.offsets(), readContext.checks());
-    counterRates = new CounterRates(core.brokerCounters(), time);
+    rates = new CounterRates(core.brokerCounters(), time);
     engines =
         new Engines(
             new SagaEngine(sagaDependencies()),
-            streams(readContext, messageWriter, sendRequestEncoder, admission));
-    operations = operations(readContext, messageWriter, sendRequestEncoder, sendBackDeduplicator);
+            streams(readContext, messageWriter, encoder, admission));
+    operations = operations(readContext, messageWriter, encoder, sendBackDeduplicator);
     periodicTaskRunner = new PeriodicTaskRunner(core.brokerRuntime(), core.brokerCounters());
   }
 
   private SendService.Dependencies sendDependencies(
       MessageAdmission admission,
-      SendRequestEncoder sendRequestEncoder,
+      SendRequestEncoder encoder,
       MessageWriter messageWriter,
       DelayedMessageWriter delayed,
       RedeliveryService redeliveryService) {
@@ -178,22 +178,18 @@ final class BrokerComponents {
             core.coordinator(), core.brokerAdmissionControl(), core.checks(), acknowledged),
         redeliveryService,
         new ReplyForwarder(
-            core.registry().clients(),
-            sendRequestEncoder,
-            core.brokerRuntime().time(),
-            core.authority()),
+            core.registry().clients(), encoder, core.brokerRuntime().time(), core.authority()),
         core.audit(),
         core.brokerCounters());
   }
 
-  private MessageAdmission admission(
-      SendRequestEncoder sendRequestEncoder, IdGenerator idGenerator) {
+  private MessageAdmission admission(SendRequestEncoder encoder, IdGenerator idGenerator) {
     return new MessageAdmission(
         core.settings(),
         core.brokerAdmissionControl(),
         core.topicManager(),
         idGenerator,
-        sendRequestEncoder,
+        encoder,
         core.brokerRuntime().time());
   }
 
@@ -217,7 +213,7 @@ final class BrokerComponents {
   private StreamEngine streams(
       ReadContext readContext,
       MessageWriter messageWriter,
-      SendRequestEncoder sendRequestEncoder,
+      SendRequestEncoder encoder,
       MessageAdmission admission) {
     return new StreamEngine(
         new StreamEngine.Dependencies(
@@ -225,7 +221,7 @@ final class BrokerComponents {
             messageWriter,
             admission,
             membershipService,
-            sendRequestEncoder,
+            encoder,
             core.idGenerator(),
             core.audit(),
             core.settings(),
@@ -233,12 +229,12 @@ final class BrokerComponents {
   }
 
   private SagaEngine.Dependencies sagaDependencies() {
-    SendRequestEncoder sendRequestEncoder = new SendRequestEncoder(identity::get);
+    SendRequestEncoder encoder = new SendRequestEncoder(identity::get);
     SagaMessageEncoder sagaEncoder =
         new SagaMessageEncoder(
             core.topicManager(),
-            sendRequestEncoder,
-            admission(sendRequestEncoder, core.idGenerator()),
+            encoder,
+            admission(encoder, core.idGenerator()),
             core.brokerRuntime().time());
     return new SagaEngine.Dependencies(
         core.storage(),
@@ -263,9 +259,9 @@ final class BrokerComponents {
   private Operations operations(
       ReadContext readContext,
       MessageWriter messageWriter,
-      SendRequestEncoder sendRequestEncoder,
+      SendRequestEncoder encoder,
       SendBackDeduplicator sendBackDeduplicator) {
-    BrokerGroupDirectory brokerGroupDirectory =
+    BrokerGroupDirectory directory =
         new BrokerGroupDirectory(
             core.registry(),
             core.topicManager(),
@@ -278,18 +274,13 @@ final class BrokerComponents {
             },
             engines.streams()::requireOrdinaryGroup);
     return new BrokerOperations(
-        brokerGroupDirectory,
+        directory,
         new StoredValues(core.storage(), core.audit()),
         this::statistics,
-        counterRates::all,
+        rates::all,
         transactionAdmin(),
         new BrokerMessageAdmin(
-            readContext,
-            core.registry(),
-            messageWriter,
-            core.audit(),
-            sendRequestEncoder,
-            brokerGroupDirectory),
+            readContext, core.registry(), messageWriter, core.audit(), encoder, directory),
         new BrokerSagaAdmin(
             engines.sagas(), sagaDependencies(), core.settings().transactions().fourEyes()),
         engines.streams().admin(),
@@ -369,13 +360,10 @@ final class BrokerComponents {
    */
   IntakeManager intakes(IdGenerator idGenerator) {
     TimeSource time = core.brokerRuntime().time();
-    SendRequestEncoder sendRequestEncoder = new SendRequestEncoder(identity::get);
+    SendRequestEncoder encoder = new SendRequestEncoder(identity::get);
     IntakeRowConverter messages =
         new IntakeRowConverter(
-            core.settings(),
-            core.topicManager(),
-            sendRequestEncoder,
-            admission(sendRequestEncoder, idGenerator));
+            core.settings(), core.topicManager(), encoder, admission(encoder, idGenerator));
     return new IntakeManager(
         new IntakeMover.Dependencies(
             core.brokerAdmissionControl(), messages, core.delivery(), core.brokerCounters(), time));
@@ -431,7 +419,7 @@ final class BrokerComponents {
   }
 
   private void sample() {
-    counterRates.sample();
+    rates.sample();
     core.brokerCounters().flow.sample();
   }
 

@@ -136,11 +136,11 @@ record BrokerCore(
 
   private static void onTransactionEvent(
       TransactionEvent event,
-      BrokerCounters brokerCounters,
+      BrokerCounters counters,
       DelayedDelivery delivery,
       DelayRescheduler correction) {
     switch (event) {
-      case TransactionEvent.Decided it -> brokerCounters.decisionTimes.add(it.openMs());
+      case TransactionEvent.Decided it -> counters.decisionTimes.add(it.openMs());
       case TransactionEvent.Scheduled it -> {
         delivery.onHoldWritten(it.id(), it.visibleAtMs());
         correction.onCommitted(it.id());

@@ -72,18 +72,18 @@ public final class MessageBroker implements BrokerServices, AutoCloseable {
 
   /** Starts a broker with the given scheduler, which is closed together with the broker. */
   public static MessageBroker start(
-      BrokerSettings settings, Storage storage, TimeSource time, DelayScheduler delayScheduler) {
+      BrokerSettings settings, Storage storage, TimeSource time, DelayScheduler scheduler) {
     ExecutorService workers =
         Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("broker-", 0).factory());
     AutoCloseable threads =
         () -> {
-          delayScheduler.close();
+          scheduler.close();
           shutDownWorkers(workers);
         };
     try {
-      return start(settings, storage, new BrokerRuntime(time, delayScheduler, workers), threads);
+      return start(settings, storage, new BrokerRuntime(time, scheduler, workers), threads);
     } catch (RuntimeException e) {
-      delayScheduler.close();
+      scheduler.close();
       workers.shutdownNow();
       throw e;
     }

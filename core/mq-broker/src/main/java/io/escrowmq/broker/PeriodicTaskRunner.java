@@ -13,12 +13,12 @@ final class PeriodicTaskRunner implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PeriodicTaskRunner.class);
 
   private final BrokerRuntime brokerRuntime;
-  private final BrokerCounters brokerCounters;
+  private final BrokerCounters counters;
   private volatile boolean closed;
 
-  PeriodicTaskRunner(BrokerRuntime brokerRuntime, BrokerCounters brokerCounters) {
+  PeriodicTaskRunner(BrokerRuntime brokerRuntime, BrokerCounters counters) {
     this.brokerRuntime = brokerRuntime;
-    this.brokerCounters = brokerCounters;
+    this.counters = counters;
   }
 
   @Override
@@ -53,7 +53,7 @@ final class PeriodicTaskRunner implements AutoCloseable {
         LOG.info("{} succeeded again", description);
       }
     } catch (RuntimeException e) {
-      brokerCounters.backgroundErrors.increment();
+      counters.backgroundErrors.increment();
       if (failing.compareAndSet(false, true)) {
         BrokerExceptions.logRetry(LOG, description, e);
       }

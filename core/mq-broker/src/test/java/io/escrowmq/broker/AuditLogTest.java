@@ -59,7 +59,7 @@ final class AuditLogTest {
 
   @Test
   void whatIsDoneToTheServerItselfIsRecordedToo() {
-    AuditLog log = fixture.messageBroker.operations().auditLog();
+    AuditLog log = fixture.broker.operations().auditLog();
     log.note("backup.begin", "b-1", Map.of("directory", "/backups/b-1"));
     assertThat(log.entries(new AuditLog.Query(0, Long.MAX_VALUE, "", "", "", 9, Optional.empty())))
         .extracting(page -> page.entries().getFirst().json())
@@ -69,7 +69,7 @@ final class AuditLogTest {
 
   /** Everything that operators can do, in an order that works, by the action that it is. */
   private Map<String, Runnable> changes() {
-    MessageBroker broker = fixture.messageBroker;
+    MessageBroker broker = fixture.broker;
     Map<String, Runnable> changes = new LinkedHashMap<>();
     changes.put("topic.create", () -> broker.topics().createOrUpdate(TopicConfig.of("orders", 2)));
     changes.put("topic.update", () -> broker.topics().createOrUpdate(TopicConfig.of("orders", 4)));
@@ -167,7 +167,7 @@ final class AuditLogTest {
   @Test
   void everyChangeAndItsRecordAreOneBatch() throws Exception {
     fixture.topic("other", 1);
-    fixture.messageBroker.offsets().commit("none", new QueueId("other", 0), 0);
+    fixture.broker.offsets().commit("none", new QueueId("other", 0), 0);
     fixture.pass(Duration.ofSeconds(10));
     List<AuditEntry> recorded = new ArrayList<>();
     for (Map.Entry<String, Runnable> change : changes().entrySet()) {
@@ -208,10 +208,9 @@ final class AuditLogTest {
     fixture.storage.failWith(null);
     fixture.restart();
     assertThat(log().entries(all(100)).entries()).hasSize(before);
-    assertThat(fixture.messageBroker.topics().configured("orders"))
-        .contains(TopicConfig.of("orders", 2));
-    assertThat(fixture.messageBroker.authority().users().list()).isEmpty();
-    assertThat(fixture.messageBroker.offsets().committed("billing", ORDERS, false)).isEmpty();
+    assertThat(fixture.broker.topics().configured("orders")).contains(TopicConfig.of("orders", 2));
+    assertThat(fixture.broker.authority().users().list()).isEmpty();
+    assertThat(fixture.broker.offsets().committed("billing", ORDERS, false)).isEmpty();
   }
 
   @Test
@@ -251,7 +250,7 @@ final class AuditLogTest {
   @Test
   void whatTheServerDoesByItselfAndWhatChangesNothingAreNotThere() {
     fixture.send("made-by-a-send", "x");
-    fixture.messageBroker.offsets().commit("g", new QueueId("made-by-a-send", 0), 0);
+    fixture.broker.offsets().commit("g", new QueueId("made-by-a-send", 0), 0);
     assertThat(log().entries(all(10)).entries()).isEmpty();
     changes().get("topic.create").run();
     changes().get("topic.create").run();
@@ -314,7 +313,7 @@ final class AuditLogTest {
   }
 
   private AuditLog log() {
-    return fixture.messageBroker.operations().auditLog();
+    return fixture.broker.operations().auditLog();
   }
 
   private static Query all(int limit) {

@@ -49,7 +49,7 @@ final class BrokerFixture implements AutoCloseable {
   private final InMemoryStorage real;
   private final BrokerSettings settings;
   private final TimeSource clock;
-  MessageBroker messageBroker;
+  MessageBroker broker;
 
   BrokerFixture(BrokerSettings settings) {
     this(settings, Set.of(Capability.PUSH_NOTIFICATIONS));
@@ -93,20 +93,20 @@ final class BrokerFixture implements AutoCloseable {
 
   /** Stops the broker and starts another one over the same store. */
   void restart() {
-    messageBroker.close();
+    broker.close();
     start();
   }
 
   private void start() {
-    messageBroker =
+    broker =
         MessageBroker.start(
             settings, storage, new BrokerRuntime(clock, scheduler, Runnable::run), () -> {});
-    messageBroker.advertise(ADDRESS);
+    broker.advertise(ADDRESS);
   }
 
   @Override
   public void close() {
-    messageBroker.close();
+    broker.close();
     storage.close();
   }
 
@@ -116,7 +116,7 @@ final class BrokerFixture implements AutoCloseable {
 
   TopicConfig topic(String name, int queues) {
     TopicConfig topic = TopicConfig.of(name, queues);
-    messageBroker.topics().createOrUpdate(topic);
+    broker.topics().createOrUpdate(topic);
     return topic;
   }
 
@@ -125,7 +125,7 @@ final class BrokerFixture implements AutoCloseable {
   }
 
   SendReceipt send(SendRequest request) {
-    return get(messageBroker.sending().send(request));
+    return get(broker.sending().send(request));
   }
 
   SendReceipt send(String topic, String body) {
@@ -227,7 +227,7 @@ final class BrokerFixture implements AutoCloseable {
   }
 
   CompletionStage<PullAnswer> pull(PullRequest request) {
-    return messageBroker.consuming().pull(request);
+    return broker.consuming().pull(request);
   }
 
   static List<String> bodies(PullAnswer answer) {

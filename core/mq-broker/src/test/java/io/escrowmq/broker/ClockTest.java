@@ -56,7 +56,7 @@ final class ClockTest {
     fixture.topic("t", 1);
     fixture.send("t", "failed");
     holdForFiveSeconds();
-    fixture.messageBroker.close();
+    fixture.broker.close();
     putBack(HOUR);
     fixture.restart();
     fixture.pass(FIVE_SECONDS);
@@ -87,7 +87,7 @@ final class ClockTest {
     fixture.topic("t", 1);
     long startMs = fixture.time.nowMs();
     fixture.send(Requests.to("t").body("planned before").property("TIMER_DELAY_SEC", "7200"));
-    fixture.messageBroker.close();
+    fixture.broker.close();
     fixture.time.stepWallTo(startMs + HOUR.toMillis());
     fixture.restart();
     fixture.send(
@@ -105,7 +105,7 @@ final class ClockTest {
   @Test
   void aClockThatLeapsAheadMakesNothingOld() {
     fixture
-        .messageBroker
+        .broker
         .topics()
         .createOrUpdate(
             new TopicConfig(
@@ -129,7 +129,7 @@ final class ClockTest {
     fixture.topic("t", 1);
     fixture.send("t", "m");
     PopFixture member = new PopFixture(fixture, "g", "t");
-    fixture.messageBroker.operations().groups().createOrUpdate(GroupConfig.of("g", 16));
+    fixture.broker.operations().groups().createOrUpdate(GroupConfig.of("g", 16));
     assertThat(member.pop(1, FIVE_SECONDS.toMillis())).hasSize(1);
     putBack(HOUR);
     fixture.pass(FIVE_SECONDS.minusMillis(1));
@@ -147,7 +147,7 @@ final class ClockTest {
   void producersAreAskedInTime() {
     fixture.topic("t", 1);
     FakeConnection producer = new FakeConnection("p");
-    fixture.messageBroker.groups().heartbeat(producer, BrokerFixture.producer("p", "producers"));
+    fixture.broker.groups().heartbeat(producer, BrokerFixture.producer("p", "producers"));
     fixture.send(Requests.to("t").key("K").property("TRAN_MSG", "true"));
     putBack(HOUR);
     fixture.pass(Duration.ofSeconds(6));
@@ -175,7 +175,7 @@ final class ClockTest {
                 .property("TIMER_DELAY_SEC", "5"));
     BrokerFixture.get(
         fixture
-            .messageBroker
+            .broker
             .sending()
             .transactions()
             .end(
@@ -187,10 +187,10 @@ final class ClockTest {
                     Decision.COMMIT,
                     false,
                     true)));
-    fixture.messageBroker.operations().groups().createOrUpdate(GroupConfig.of("levels", 16));
+    fixture.broker.operations().groups().createOrUpdate(GroupConfig.of("levels", 16));
     giveBack("levels", 2);
     fixture
-        .messageBroker
+        .broker
         .operations()
         .groups()
         .createOrUpdate(
@@ -212,7 +212,7 @@ final class ClockTest {
     Message failed = fixture.messages("t", 0).getFirst();
     BrokerFixture.get(
         fixture
-            .messageBroker
+            .broker
             .sending()
             .sendBack(
                 new SendBackRequest(group, failed.position(), "", level, OptionalInt.empty())));

@@ -34,18 +34,18 @@ final class ConcurrencyTest {
   private final InMemoryStorage storage =
       InMemoryStorage.open(StorageSettings.defaults(Path.of("unused")), StorageContext.system());
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
-  private MessageBroker messageBroker;
+  private MessageBroker broker;
 
   @BeforeEach
   void start() {
-    messageBroker = MessageBroker.start(BrokerSettings.DEFAULT, storage, TimeSource.system());
-    messageBroker.topics().createOrUpdate(TopicConfig.of("orders", QUEUES));
+    broker = MessageBroker.start(BrokerSettings.DEFAULT, storage, TimeSource.system());
+    broker.topics().createOrUpdate(TopicConfig.of("orders", QUEUES));
   }
 
   @AfterEach
   void close() {
     threads.shutdownNow();
-    messageBroker.close();
+    broker.close();
     storage.close();
   }
 
@@ -72,7 +72,7 @@ final class ConcurrencyTest {
         assertThat(bodies.get(i)).isEqualTo("" + i);
       }
     }
-    assertThat(messageBroker.statistics()).containsEntry("waiting-pulls", 0L);
+    assertThat(broker.statistics()).containsEntry("waiting-pulls", 0L);
   }
 
   @Test
@@ -85,12 +85,10 @@ final class ConcurrencyTest {
           threads.submit(() -> {
             FakeConnection connection = new FakeConnection(id);
             for (int round = 0; round < 20; round++) {
-              messageBroker
-                  .groups()
-                  .heartbeat(connection, BrokerFixture.consumer(id, "g", "t", "*"));
-              messageBroker.groups().members("g");
+              broker.groups().heartbeat(connection, BrokerFixture.consumer(id, "g", "t", "*"));
+              broker.groups().members("g");
               if (!stays || round < 19) {
-                messageBroker.groups().connectionClosed(connection);
+                broker.groups().connectionClosed(connection);
               }
             }
           }));
@@ -98,7 +96,7 @@ final class ConcurrencyTest {
     for (Future<?> client : clients) {
       client.get(60, TimeUnit.SECONDS);
     }
-    assertThat(messageBroker.groups().members("g")).hasSize(25);
+    assertThat(broker.groups().members("g")).hasSize(25);
   }
 
   private Callable<List<String>> consume(QueueId queue, String tags) {
@@ -108,7 +106,7 @@ final class ConcurrencyTest {
       long offset = 0;
       while (bodies.size() < MESSAGES_PER_QUEUE) {
         try (PullAnswer answer =
-            messageBroker
+            broker
                 .consuming()
                 .pull(pull(connection, queue, offset, 50_000, tags))
                 .toCompletableFuture()
@@ -123,7 +121,7 @@ final class ConcurrencyTest {
 
   private void produce(int queue) {
     for (int i = 0; i < MESSAGES_PER_QUEUE; i++) {
-      get(messageBroker.sending().send(Requests.to("orders").queue(queue).body("" + i).build()));
+      get(broker.sending().send(Requests.to("orders").queue(queue).body("" + i).build()));
     }
   }
 }

@@ -46,14 +46,14 @@ final class DelayTest {
     long heldAtMs = fixture.time.nowMs();
     fixture.pass(Duration.ofMillis(9_999));
     assertThat(fixture.bodies("orders", 1)).isEmpty();
-    assertThat(fixture.messageBroker.statistics()).containsEntry("delayed-pending", 1L);
+    assertThat(fixture.broker.statistics()).containsEntry("delayed-pending", 1L);
     fixture.pass(Duration.ofMillis(1));
     Message delivered = fixture.messages("orders", 1).getFirst();
     assertThat(SampleMessages.textOf(delivered)).isEqualTo("later");
     assertThat(delivered.property("DELAY")).contains("3");
     assertThat(delivered.bornTimeMs()).isEqualTo(Requests.BORN_MS);
     assertThat(delivered.storeTimeMs()).isEqualTo(heldAtMs + 10_000);
-    assertThat(fixture.messageBroker.statistics())
+    assertThat(fixture.broker.statistics())
         .containsEntry("delayed-pending", 0L)
         .containsEntry("delayed-released-total", 1L);
   }
@@ -119,7 +119,7 @@ final class DelayTest {
   void deliversAfterARestart() {
     fixture.send(Requests.to("orders").body("a").property("DELAY", "3"));
     fixture.send(Requests.to("orders").body("b").property("DELAY", "1"));
-    fixture.messageBroker.close();
+    fixture.broker.close();
     fixture.pass(Duration.ofSeconds(5));
     assertThat(fixture.bodies("orders", 0)).isEmpty();
     fixture.restart();
@@ -153,13 +153,11 @@ final class DelayTest {
       fixture.send(Requests.to("orders").property("TIMER_DELAY_MS", "" + (1_000 + i % 3 * 1_000)));
     }
     fixture.pass(Duration.ofSeconds(1));
-    assertThat(fixture.messageBroker.offsets().bounds(new QueueId("orders", 0)).max())
+    assertThat(fixture.broker.offsets().bounds(new QueueId("orders", 0)).max())
         .isEqualTo(count / 3);
     fixture.pass(Duration.ofSeconds(2));
-    assertThat(fixture.messageBroker.offsets().bounds(new QueueId("orders", 0)).max())
-        .isEqualTo(count);
-    assertThat(fixture.messageBroker.statistics())
-        .containsEntry("delayed-released-total", (long) count);
+    assertThat(fixture.broker.offsets().bounds(new QueueId("orders", 0)).max()).isEqualTo(count);
+    assertThat(fixture.broker.statistics()).containsEntry("delayed-released-total", (long) count);
   }
 
   @Test
@@ -189,8 +187,7 @@ final class DelayTest {
     fixture.storage.failWith(null);
     fixture.pass(Duration.ofSeconds(10));
     assertThat(fixture.bodies("orders", 0)).containsExactly("m");
-    assertThat(fixture.messageBroker.statistics().get("background-errors-total"))
-        .isBetween(5L, 20L);
+    assertThat(fixture.broker.statistics().get("background-errors-total")).isBetween(5L, 20L);
   }
 
   @Test
@@ -211,7 +208,7 @@ final class DelayTest {
     assertThat(recall("orders", handle)).isEqualTo("KEY");
     fixture.pass(Duration.ofSeconds(11));
     assertThat(fixture.bodies("orders", 0)).isEmpty();
-    assertThat(fixture.messageBroker.statistics()).containsEntry("delayed-recalled-total", 1L);
+    assertThat(fixture.broker.statistics()).containsEntry("delayed-recalled-total", 1L);
   }
 
   @Test
@@ -254,11 +251,11 @@ final class DelayTest {
     recall("orders", handle);
     fixture.pass(Duration.ofSeconds(1));
     assertThat(fixture.bodies("orders", 0)).hasSize(12);
-    assertThat(fixture.messageBroker.statistics()).containsEntry("delayed-recalled-total", 3L);
+    assertThat(fixture.broker.statistics()).containsEntry("delayed-recalled-total", 3L);
   }
 
   private String recall(String topic, String handle) {
-    return BrokerFixture.get(fixture.messageBroker.sending().recall(topic, handle));
+    return BrokerFixture.get(fixture.broker.sending().recall(topic, handle));
   }
 
   private void assertRefused(String property, String value) {

@@ -164,7 +164,7 @@ final class FilteredPullTest {
     assertThat(refusal(() -> get(fixture.pull(sql("a > AND b", 0, 0))))).startsWith(wrong);
 
     Subscription bad = new Subscription("orders", Subscription.SQL92, "a > AND b", 1);
-    assertThat(refusal(() -> fixture.messageBroker.groups().checkSubscription("readers", bad)))
+    assertThat(refusal(() -> fixture.broker.groups().checkSubscription("readers", bad)))
         .startsWith(wrong);
     // A heartbeat is not refused, or the client's other groups would suffer; its pulls are.
     beat(bad);
@@ -192,7 +192,7 @@ final class FilteredPullTest {
     Message message = fixture.messages(QUEUE).getFirst();
     get(
         fixture
-            .messageBroker
+            .broker
             .sending()
             .sendBack(
                 new SendBackRequest("readers", message.position(), "", 1, OptionalInt.empty())));
@@ -226,7 +226,7 @@ final class FilteredPullTest {
             Heartbeat.ConsumeFrom.FIRST_OFFSET,
             Set.of(subscriptions));
     fixture
-        .messageBroker
+        .broker
         .groups()
         .heartbeat(connection, new Heartbeat("client", Set.of(), List.of(consumer)));
   }

@@ -32,10 +32,7 @@ final class FlowTest {
   @BeforeEach
   void prepare() {
     fixture.topic("orders", 1);
-    fixture
-        .messageBroker
-        .groups()
-        .heartbeat(connection, BrokerFixture.consumer("id", "g", "orders", "*"));
+    fixture.broker.groups().heartbeat(connection, BrokerFixture.consumer("id", "g", "orders", "*"));
   }
 
   @AfterEach
@@ -47,14 +44,14 @@ final class FlowTest {
   void whatIsSentPulledAndGivenBackIsCounted() {
     fixture.send("orders", "one");
     BrokerFixture.get(
-        fixture.messageBroker.sending().sendBatch(Requests.to("orders").batchOf("two", "three")));
+        fixture.broker.sending().sendBatch(Requests.to("orders").batchOf("two", "three")));
     fixture.send(Requests.to("orders").property("DELAY", "1").body("later"));
     fixture.send(Requests.to("orders").property("TRAN_MSG", "true").body("half"));
     assertThat(pull(0)).isEqualTo(3);
     Message message = fixture.messages("orders", 0).getFirst();
     BrokerFixture.get(
         fixture
-            .messageBroker
+            .broker
             .sending()
             .sendBack(new SendBackRequest("g", message.position(), "", 1, OptionalInt.empty())));
     fixture.pass(Duration.ofSeconds(5));
@@ -174,9 +171,9 @@ final class FlowTest {
 
   @Test
   void offsetsOfAllGroupsInOneLook() {
-    fixture.messageBroker.offsets().commit("b", QUEUE, 3);
-    fixture.messageBroker.offsets().commit("a", QUEUE, 1);
-    fixture.messageBroker.offsets().commit("a", QUEUE, 2);
+    fixture.broker.offsets().commit("b", QUEUE, 3);
+    fixture.broker.offsets().commit("a", QUEUE, 1);
+    fixture.broker.offsets().commit("a", QUEUE, 2);
     assertThat(groups().progress().all())
         .containsExactly(Map.entry("a", Map.of(QUEUE, 2L)), Map.entry("b", Map.of(QUEUE, 3L)));
   }
@@ -186,11 +183,11 @@ final class FlowTest {
     fixture.send("orders", "a");
     fixture.send("orders", "b");
     fixture.send("orders", "c");
-    assertThat(fixture.messageBroker.offsets().look(QUEUE, 1, 5))
+    assertThat(fixture.broker.offsets().look(QUEUE, 1, 5))
         .extracting(Message::queueOffset)
         .containsExactly(1L, 2L);
-    assertThat(fixture.messageBroker.offsets().look(QUEUE, 0, 1)).hasSize(1);
-    assertThat(fixture.messageBroker.offsets().look(QUEUE, 3, 1)).isEmpty();
+    assertThat(fixture.broker.offsets().look(QUEUE, 0, 1)).hasSize(1);
+    assertThat(fixture.broker.offsets().look(QUEUE, 3, 1)).isEmpty();
   }
 
   private static void pass(ManualTimeSource time, TrafficMeters meters, Duration duration) {
@@ -228,10 +225,10 @@ final class FlowTest {
   }
 
   private GroupDirectory groups() {
-    return fixture.messageBroker.operations().groups();
+    return fixture.broker.operations().groups();
   }
 
   private Flow flow() {
-    return fixture.messageBroker.operations().flow();
+    return fixture.broker.operations().flow();
   }
 }

@@ -36,7 +36,7 @@ final class GroupsTest {
     beat(one, "b-client");
     fixture.pass(Duration.ofMillis(300));
     beat(two, "a-client");
-    assertThat(fixture.messageBroker.groups().members("g")).containsExactly("a-client", "b-client");
+    assertThat(fixture.broker.groups().members("g")).containsExactly("a-client", "b-client");
     assertThat(one.pushes()).containsExactly(new MembersChanged("g"));
     assertThat(two.pushes()).as("its own heartbeat is under way").isEmpty();
     FakeConnection three = new FakeConnection("three");
@@ -55,7 +55,7 @@ final class GroupsTest {
     fixture.pass(RebalanceNotifier.MAX_NOTIFICATION_DELAY);
     assertThat(one.pushes()).hasSize(2);
     three.close();
-    fixture.messageBroker.groups().connectionClosed(three);
+    fixture.broker.groups().connectionClosed(three);
     assertThat(one.pushes()).hasSize(3);
     fixture.pass(RebalanceNotifier.MAX_NOTIFICATION_DELAY);
     assertThat(one.pushes()).as("it knows").hasSize(3);
@@ -82,23 +82,23 @@ final class GroupsTest {
     assertThat(sharedIds()).isEmpty();
     beat(one, "10.0.0.1@1");
     assertThat(sharedIds()).containsExactly("10.0.0.1@1");
-    assertThat(fixture.messageBroker.statistics()).containsEntry("shared-client-ids", 1L);
-    fixture.messageBroker.groups().connectionClosed(two);
+    assertThat(fixture.broker.statistics()).containsEntry("shared-client-ids", 1L);
+    fixture.broker.groups().connectionClosed(two);
     assertThat(sharedIds()).isEmpty();
-    assertThat(fixture.messageBroker.statistics()).containsEntry("shared-client-ids", 0L);
+    assertThat(fixture.broker.statistics()).containsEntry("shared-client-ids", 0L);
   }
 
   private List<String> sharedIds() {
-    return fixture.messageBroker.groups().sharedClientIds("g");
+    return fixture.broker.groups().sharedClientIds("g");
   }
 
   @Test
   void countsAClientWithTwoConnectionsOnce() {
     beat(one, "client");
     beat(two, "client");
-    assertThat(fixture.messageBroker.groups().members("g")).containsExactly("client");
-    fixture.messageBroker.groups().connectionClosed(one);
-    assertThat(fixture.messageBroker.groups().members("g")).containsExactly("client");
+    assertThat(fixture.broker.groups().members("g")).containsExactly("client");
+    fixture.broker.groups().connectionClosed(one);
+    assertThat(fixture.broker.groups().members("g")).containsExactly("client");
   }
 
   @Test
@@ -106,11 +106,11 @@ final class GroupsTest {
     beat(one, "x");
     beat(two, "y");
     fixture.pass(RebalanceNotifier.QUIET_PERIOD);
-    fixture.messageBroker.groups().unregister(one, "x", "", "g");
-    assertThat(fixture.messageBroker.groups().members("g")).containsExactly("y");
+    fixture.broker.groups().unregister(one, "x", "", "g");
+    assertThat(fixture.broker.groups().members("g")).containsExactly("y");
     fixture.pass(RebalanceNotifier.QUIET_PERIOD);
     assertThat(two.pushes(MembersChanged.class)).hasSize(2);
-    fixture.messageBroker.groups().unregister(one, "x", "", "g");
+    fixture.broker.groups().unregister(one, "x", "", "g");
     fixture.pass(RebalanceNotifier.QUIET_PERIOD);
     assertThat(two.pushes(MembersChanged.class)).hasSize(2);
     assertThat(one.pushes(MembersChanged.class)).hasSize(1);
@@ -122,18 +122,18 @@ final class GroupsTest {
     beat(two, "y");
     fixture.pass(RebalanceNotifier.QUIET_PERIOD);
     one.close();
-    fixture.messageBroker.groups().connectionClosed(one);
-    assertThat(fixture.messageBroker.groups().members("g")).containsExactly("y");
+    fixture.broker.groups().connectionClosed(one);
+    assertThat(fixture.broker.groups().members("g")).containsExactly("y");
     fixture.pass(RebalanceNotifier.QUIET_PERIOD);
     assertThat(two.pushes(MembersChanged.class)).hasSize(2);
-    fixture.messageBroker.groups().connectionClosed(new FakeConnection("never seen"));
+    fixture.broker.groups().connectionClosed(new FakeConnection("never seen"));
   }
 
   @Test
   void doesNotKeepAClientWhoseConnectionClosedMeanwhile() {
     one.close();
     beat(one, "x");
-    assertThat(fixture.messageBroker.groups().members("g")).isEmpty();
+    assertThat(fixture.broker.groups().members("g")).isEmpty();
   }
 
   @Test
@@ -143,9 +143,9 @@ final class GroupsTest {
     fixture.pass(Duration.ofSeconds(60));
     beat(two, "y");
     fixture.pass(Duration.ofSeconds(59));
-    assertThat(fixture.messageBroker.groups().members("g")).containsExactly("x", "y");
+    assertThat(fixture.broker.groups().members("g")).containsExactly("x", "y");
     fixture.pass(Duration.ofSeconds(11));
-    assertThat(fixture.messageBroker.groups().members("g")).containsExactly("y");
+    assertThat(fixture.broker.groups().members("g")).containsExactly("y");
     assertThat(two.pushes(MembersChanged.class)).hasSize(2);
   }
 
@@ -169,20 +169,17 @@ final class GroupsTest {
     beat(one, "x");
     one.fill();
     beat(two, "y");
-    assertThat(fixture.messageBroker.groups().members("g")).containsExactly("x", "y");
+    assertThat(fixture.broker.groups().members("g")).containsExactly("x", "y");
   }
 
   @Test
   void checksSubscriptions() {
-    fixture.messageBroker.groups().checkSubscription("g", subscription("orders", "a || b", 1));
-    fixture
-        .messageBroker
-        .groups()
-        .checkSubscription("g", new Subscription("orders", "SQL92", "a > 1", 1));
+    fixture.broker.groups().checkSubscription("g", subscription("orders", "a || b", 1));
+    fixture.broker.groups().checkSubscription("g", new Subscription("orders", "SQL92", "a > 1", 1));
     assertThat(
             BrokerFixture.codeOf(() ->
                 fixture
-                    .messageBroker
+                    .broker
                     .groups()
                     .checkSubscription("g", new Subscription("orders", "SQL92", "a >", 1))))
         .isEqualTo(ErrorCode.FILTER_INVALID);
@@ -195,8 +192,8 @@ final class GroupsTest {
         BrokerFixture.start(
             BrokerSettings.DEFAULT.withTopics(BrokerSettings.Topics.DEFAULT.withAutoCreate(false)));
     assertThat(beat(one, "x")).isFalse();
-    assertThat(fixture.messageBroker.groups().members("g")).isEmpty();
-    assertThat(fixture.messageBroker.topics().route("%RETRY%g")).isEmpty();
+    assertThat(fixture.broker.groups().members("g")).isEmpty();
+    assertThat(fixture.broker.topics().route("%RETRY%g")).isEmpty();
   }
 
   @Test
@@ -209,8 +206,8 @@ final class GroupsTest {
     fixture.restart();
     fixture.storage.failWith(new StorageException.Full("no space"));
     beat(one, "x");
-    assertThat(fixture.messageBroker.groups().members("g")).containsExactly("x");
-    assertThat(fixture.messageBroker.offsets().committed("g", queue, true)).hasValue(1);
+    assertThat(fixture.broker.groups().members("g")).containsExactly("x");
+    assertThat(fixture.broker.offsets().committed("g", queue, true)).hasValue(1);
     assertThat(
             BrokerFixture.get(fixture.pull(BrokerFixture.pull(one, queue, 0, 0, "*", "g")))
                 .status())
@@ -222,15 +219,15 @@ final class GroupsTest {
   void remembersGroupsOverARestart() {
     beat(one, "x");
     fixture.restart();
-    assertThat(fixture.messageBroker.statistics()).containsEntry("consumer-groups", 1L);
-    assertThat(fixture.messageBroker.groups().members("g")).isEmpty();
+    assertThat(fixture.broker.statistics()).containsEntry("consumer-groups", 1L);
+    assertThat(fixture.broker.groups().members("g")).isEmpty();
   }
 
   @Test
   void locksQueuesForOneClientAtATime() {
     QueueId a = new QueueId("orders", 0);
     QueueId b = new QueueId("orders", 1);
-    var consuming = fixture.messageBroker.consuming();
+    var consuming = fixture.broker.consuming();
     assertThat(consuming.lock("g", "x", List.of(a, b))).containsExactly(a, b);
     assertThat(consuming.lock("g", "y", List.of(a, b))).isEmpty();
     assertThat(consuming.lock("other", "y", List.of(a))).containsExactly(a);
@@ -241,7 +238,7 @@ final class GroupsTest {
     consuming.unlock("g", "y", List.of(a, b));
     assertThat(consuming.lock("g", "z", List.of(a, b))).containsExactly(b);
     fixture.pass(Duration.ofSeconds(70));
-    assertThat(fixture.messageBroker.statistics()).containsEntry("queue-locks", 0L);
+    assertThat(fixture.broker.statistics()).containsEntry("queue-locks", 0L);
   }
 
   private boolean beat(FakeConnection connection, String clientId) {
@@ -250,7 +247,7 @@ final class GroupsTest {
 
   private boolean beat(FakeConnection connection, String clientId, Subscription... subscriptions) {
     return fixture
-        .messageBroker
+        .broker
         .groups()
         .heartbeat(
             connection,

@@ -121,7 +121,7 @@ final class JointSendingTest {
   @Test
   void aTopicForTransactionsTakesOrderedAndDelayedOnes() {
     fixture
-        .messageBroker
+        .broker
         .topics()
         .createOrUpdate(
             new TopicConfig("tx", 1, 1, 6, 0, false, Map.of("message.type", "TRANSACTION")));
@@ -132,7 +132,7 @@ final class JointSendingTest {
   }
 
   private JointServices joint() {
-    return fixture.messageBroker.sending().joint();
+    return fixture.broker.sending().joint();
   }
 
   private String open(String key) {

@@ -39,7 +39,7 @@ final class KeyedSendTest {
   }
 
   private CompletionStage<SentOnce> begin(Requests message, SendKey key) {
-    return fixture.messageBroker.sending().sendOnce(message.build(), key);
+    return fixture.broker.sending().sendOnce(message.build(), key);
   }
 
   private SentOnce send(Requests message, SendKey key) {
@@ -69,7 +69,7 @@ final class KeyedSendTest {
     fixture.restart();
     assertThat(send(message, KEY)).isEqualTo(again);
     assertThat(fixture.bodies("wide", first.receipt().queue())).containsExactly("paid");
-    assertThat(fixture.messageBroker.statistics())
+    assertThat(fixture.broker.statistics())
         .containsEntry("sent-messages-total", 0L)
         .containsEntry("repeated-messages-total", 1L);
   }

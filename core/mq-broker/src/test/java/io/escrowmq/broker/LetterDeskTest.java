@@ -157,7 +157,7 @@ final class LetterDeskTest {
   }
 
   private DeadLetterDesk.Open open(long from) {
-    long end = fixture.messageBroker.offsets().bounds(LETTERS).max();
+    long end = fixture.broker.offsets().bounds(LETTERS).max();
     return desk().open(LETTERS, from, end);
   }
 
@@ -209,9 +209,9 @@ final class LetterDeskTest {
     assertThat(course("popping", message).steps().getLast().detail())
         .isEqualTo("to its topic, for all groups by ann");
 
-    TopicConfig wide = fixture.messageBroker.topics().configured("wide").orElseThrow();
+    TopicConfig wide = fixture.broker.topics().configured("wide").orElseThrow();
     fixture
-        .messageBroker
+        .broker
         .topics()
         .createOrUpdate(
             new TopicConfig("wide", 4, 4, TopicConfig.READ, 0, false, wide.attributes()));
@@ -243,7 +243,7 @@ final class LetterDeskTest {
     assertThat(marks()).isEqualTo(2);
     fixture.pass(Duration.ofHours(1));
     assertThat(marks()).isEqualTo(1);
-    fixture.messageBroker.operations().groups().delete("g", true);
+    fixture.broker.operations().groups().delete("g", true);
     fixture.pass(Duration.ofHours(1));
     assertThat(marks()).isZero();
   }
@@ -259,7 +259,7 @@ final class LetterDeskTest {
   @Test
   void aGroupThatDoesNotWantAMessageIsSaidTo() {
     fixture
-        .messageBroker
+        .broker
         .groups()
         .heartbeat(new FakeConnection("d"), BrokerFixture.consumer("d", "picky", "orders", "gold"));
     fixture.send(Requests.to("orders").property("TAGS", "silver").key("S"));
@@ -267,7 +267,7 @@ final class LetterDeskTest {
     List<Message> messages = fixture.messages(ORDERS);
     assertThat(course("picky", messages.getFirst()).state()).isEqualTo(State.NOT_SUBSCRIBED);
     assertThat(course("picky", messages.getLast()).state()).isEqualTo(State.WAITING);
-    assertThat(fixture.messageBroker.operations().messageDesk().courses(messages.getFirst()))
+    assertThat(fixture.broker.operations().messageDesk().courses(messages.getFirst()))
         .extracting(Course::consumerGroup)
         .containsExactly("g", "picky");
   }
@@ -327,7 +327,7 @@ final class LetterDeskTest {
   }
 
   private DelayedPage delayed(Optional<String> topic, Optional<String> cursor, int limit) {
-    return fixture.messageBroker.operations().messageDesk().delayed(topic, cursor, limit);
+    return fixture.broker.operations().messageDesk().delayed(topic, cursor, limit);
   }
 
   /** A member as official push consumers are: they say what they read. */
@@ -337,7 +337,7 @@ final class LetterDeskTest {
       subscriptions.add(new Subscription(topic, Subscription.TAG, Subscription.ALL, 1));
     }
     fixture
-        .messageBroker
+        .broker
         .groups()
         .heartbeat(
             new FakeConnection(group),
@@ -367,14 +367,14 @@ final class LetterDeskTest {
   private void giveBack(String group, Message message, int level) {
     BrokerFixture.get(
         fixture
-            .messageBroker
+            .broker
             .sending()
             .sendBack(
                 new SendBackRequest(group, message.position(), "", level, OptionalInt.empty())));
   }
 
   private void commit(QueueId queue, long offset) {
-    fixture.messageBroker.offsets().commit("g", queue, offset);
+    fixture.broker.offsets().commit("g", queue, offset);
   }
 
   private Course course(Message message) {
@@ -382,14 +382,14 @@ final class LetterDeskTest {
   }
 
   private Course course(String group, Message message) {
-    return fixture.messageBroker.operations().messageDesk().courses(message).stream()
+    return fixture.broker.operations().messageDesk().courses(message).stream()
         .filter(it -> it.consumerGroup().equals(group))
         .findFirst()
         .orElseThrow();
   }
 
   private DeadLetterDesk desk() {
-    return fixture.messageBroker.operations().messageDesk().deadLetters();
+    return fixture.broker.operations().messageDesk().deadLetters();
   }
 
   private static Order order(boolean again, long... offsets) {

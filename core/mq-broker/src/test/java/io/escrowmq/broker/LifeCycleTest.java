@@ -43,11 +43,11 @@ final class LifeCycleTest {
           fixture.pull(pull(connection, QUEUE, 0, 15_000)).toCompletableFuture();
       fixture.storage.hold();
       CompletionStage<SendReceipt> accepted =
-          fixture.messageBroker.sending().send(Requests.to("orders").build());
+          fixture.broker.sending().send(Requests.to("orders").build());
       CountDownLatch drained = new CountDownLatch(1);
       Thread drain =
           Thread.startVirtualThread(() -> {
-            if (fixture.messageBroker.drain(Duration.ofSeconds(30))) {
+            if (fixture.broker.drain(Duration.ofSeconds(30))) {
               drained.countDown();
             }
           });
@@ -61,9 +61,9 @@ final class LifeCycleTest {
       assertThat(get(accepted).queueOffset()).isZero();
       assertThat(drained.await(60, TimeUnit.SECONDS)).isTrue();
       drain.join();
-      fixture.messageBroker.offsets().commit("g", QUEUE, 1);
+      fixture.broker.offsets().commit("g", QUEUE, 1);
       fixture.restart();
-      assertThat(fixture.messageBroker.offsets().committed("g", QUEUE, false)).hasValue(1);
+      assertThat(fixture.broker.offsets().committed("g", QUEUE, false)).hasValue(1);
     }
   }
 
@@ -73,8 +73,8 @@ final class LifeCycleTest {
       fixture.topic("orders", 1);
       fixture.storage.hold();
       CompletionStage<SendReceipt> accepted =
-          fixture.messageBroker.sending().send(Requests.to("orders").build());
-      assertThat(fixture.messageBroker.drain(Duration.ZERO)).isFalse();
+          fixture.broker.sending().send(Requests.to("orders").build());
+      assertThat(fixture.broker.drain(Duration.ZERO)).isFalse();
       fixture.storage.goOn();
       assertThat(get(accepted).queueOffset()).isZero();
     }
@@ -83,11 +83,10 @@ final class LifeCycleTest {
   @Test
   void tellsWhoItIs() {
     try (BrokerFixture fixture = BrokerFixture.withDefaults()) {
-      assertThat(fixture.messageBroker.identity().cluster()).isEqualTo("DefaultCluster");
-      assertThat(fixture.messageBroker.identity().address()).isEqualTo(BrokerFixture.ADDRESS);
+      assertThat(fixture.broker.identity().cluster()).isEqualTo("DefaultCluster");
+      assertThat(fixture.broker.identity().address()).isEqualTo(BrokerFixture.ADDRESS);
       Assertions.assertThatThrownBy(() ->
-              fixture.messageBroker.advertise(
-                  InetSocketAddress.createUnresolved("nowhere.invalid", 1)))
+              fixture.broker.advertise(InetSocketAddress.createUnresolved("nowhere.invalid", 1)))
           .hasMessageContaining("nowhere.invalid");
     }
   }
@@ -107,47 +106,43 @@ final class LifeCycleTest {
   @Test
   void closesTwice() {
     BrokerFixture fixture = BrokerFixture.withDefaults();
-    fixture.messageBroker.close();
+    fixture.broker.close();
     fixture.close();
-    assertThat(fixture.messageBroker.statistics()).isNotEmpty();
+    assertThat(fixture.broker.statistics()).isNotEmpty();
   }
 
   @Test
   void worksOnItsOwnThreads() {
     StorageSettings settings = StorageSettings.defaults(Path.of("unused"));
     InMemoryStorage first = InMemoryStorage.open(settings, StorageContext.system());
-    try (MessageBroker messageBroker =
+    try (MessageBroker broker =
         MessageBroker.start(BrokerSettings.DEFAULT, first, TimeSource.system())) {
       CompletableFuture<PullAnswer> waiting;
-      get(messageBroker.sending().send(Requests.to("orders").body("0").build()));
+      get(broker.sending().send(Requests.to("orders").body("0").build()));
       waiting =
-          messageBroker
+          broker
               .consuming()
               .pull(pull(new FakeConnection("c"), QUEUE, 1, 60_000))
               .toCompletableFuture();
-      get(messageBroker.sending().send(Requests.to("orders").body("1").build()));
+      get(broker.sending().send(Requests.to("orders").body("1").build()));
       assertThat(BrokerFixture.bodies(get(waiting))).containsExactly("1");
       get(
-          messageBroker
+          broker
               .sending()
               .send(Requests.to("orders").body("2").property("TIMER_DELAY_MS", "30").build()));
-      await()
-          .atMost(Duration.ofMinutes(1))
-          .until(() -> messageBroker.offsets().bounds(QUEUE).max() == 3);
+      await().atMost(Duration.ofMinutes(1)).until(() -> broker.offsets().bounds(QUEUE).max() == 3);
       get(
-          messageBroker
+          broker
               .sending()
               .send(Requests.to("orders").body("3").property("TIMER_DELAY_MS", "300").build()));
-      messageBroker.offsets().commit("g", QUEUE, 2);
+      broker.offsets().commit("g", QUEUE, 2);
     }
     InMemoryStorage second = first.reopen(settings, StorageContext.system());
     try (second;
-        MessageBroker messageBroker =
+        MessageBroker broker =
             MessageBroker.start(BrokerSettings.DEFAULT, second, TimeSource.system())) {
-      assertThat(messageBroker.offsets().committed("g", QUEUE, false)).hasValue(2);
-      await()
-          .atMost(Duration.ofMinutes(1))
-          .until(() -> messageBroker.offsets().bounds(QUEUE).max() == 4);
+      assertThat(broker.offsets().committed("g", QUEUE, false)).hasValue(2);
+      await().atMost(Duration.ofMinutes(1)).until(() -> broker.offsets().bounds(QUEUE).max() == 4);
     }
   }
 
@@ -157,21 +152,21 @@ final class LifeCycleTest {
     try (InMemoryStorage storage =
             InMemoryStorage.open(
                 StorageSettings.defaults(Path.of("unused")), StorageContext.system());
-        MessageBroker messageBroker =
+        MessageBroker broker =
             MessageBroker.start(BrokerSettings.DEFAULT, storage, TimeSource.system())) {
       List<CompletionStage<SendReceipt>> sends = new ArrayList<>();
       for (int i = 0; i < count; i++) {
         String delayMs = "" + (500 + i % 2_000);
         sends.add(
-            messageBroker
+            broker
                 .sending()
                 .send(Requests.to("orders").property("TIMER_DELAY_MS", delayMs).build()));
       }
       sends.forEach(BrokerFixture::get);
       await()
           .atMost(Duration.ofSeconds(60))
-          .until(() -> messageBroker.offsets().bounds(QUEUE).max() == count);
-      assertThat(messageBroker.statistics()).containsEntry("delayed-pending", 0L);
+          .until(() -> broker.offsets().bounds(QUEUE).max() == count);
+      assertThat(broker.statistics()).containsEntry("delayed-pending", 0L);
       try (MessageBatch batch =
           storage.log().read(QUEUE, 0, new ReadLimits(count, Integer.MAX_VALUE))) {
         // Hold ids are hashes; the delivery itself is in the order of the times.

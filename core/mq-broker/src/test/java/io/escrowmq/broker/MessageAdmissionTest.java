@@ -176,7 +176,7 @@ final class MessageAdmissionTest {
                 .matches(
                     ".*UNIQ_KEY=[0-9A-F]{32};"
                         + "CLUSTER=DefaultCluster;MSG_REGION=DefaultRegion;TRACE_ON=true;"));
-    assertThat(fixture.messageBroker.statistics())
+    assertThat(fixture.broker.statistics())
         .containsEntry("sent-messages-total", origin == SendOrigin.SAGA ? 2L : 1L);
   }
 
@@ -189,7 +189,7 @@ final class MessageAdmissionTest {
             BrokerSettings.DEFAULT.withTopics(BrokerSettings.Topics.DEFAULT.withAutoCreate(false)));
 
     assertRefused(origin, order().build(), ErrorCode.TOPIC_NOT_FOUND);
-    assertThat(fixture.messageBroker.topics().configured(TOPIC)).isEmpty();
+    assertThat(fixture.broker.topics().configured(TOPIC)).isEmpty();
   }
 
   @ParameterizedTest
@@ -211,7 +211,7 @@ final class MessageAdmissionTest {
   private static Requests toTopic(BrokerFixture fixture, int permission, String type) {
     Map<String, String> attributes = Map.of("message.type", type);
     fixture
-        .messageBroker
+        .broker
         .topics()
         .createOrUpdate(new TopicConfig(TOPIC, 1, 1, permission, 0, false, attributes));
     return order();
@@ -234,16 +234,16 @@ final class MessageAdmissionTest {
   }
 
   private void send(SendOrigin origin, SendRequest request) {
-    MessageBroker messageBroker = fixture.messageBroker;
+    MessageBroker broker = fixture.broker;
     Object _ =
         switch (origin) {
           case CLIENT -> fixture.send(request);
-          case BATCH -> get(messageBroker.sending().sendBatch(batchOf(request)));
-          case KEYED -> get(messageBroker.sending().sendOnce(request, SendKey.of("key")));
+          case BATCH -> get(broker.sending().sendBatch(batchOf(request)));
+          case KEYED -> get(broker.sending().sendOnce(request, SendKey.of("key")));
           case TRANSACTION -> commitInTransaction(request);
           case DEVICE ->
               get(
-                  messageBroker
+                  broker
                       .devices()
                       .publish(Caller.NOBODY, new DeviceSend(request, false, List.of())));
           case INTAKE -> enqueue(request);
@@ -258,7 +258,7 @@ final class MessageAdmissionTest {
   }
 
   private JointServices.Ended commitInTransaction(SendRequest request) {
-    JointServices joint = fixture.messageBroker.sending().joint();
+    JointServices joint = fixture.broker.sending().joint();
     String group = request.producerGroup();
     String id =
         get(joint.open(new JointServices.OpenRequest(group, "key", "", Optional.empty())))
@@ -272,7 +272,7 @@ final class MessageAdmissionTest {
   private Commit.Verdict commitAsStreamOutput(SendRequest request) {
     String id = "0123abcd";
     fixture.topic("in", 1);
-    StreamServices streams = fixture.messageBroker.streams();
+    StreamServices streams = fixture.broker.streams();
     FakeConnection member = new FakeConnection("member");
     Plan plan = new Plan(List.of("in"), List.of(request.topic()), List.of(), "", "");
     Layout layout = new Layout(id, List.of("escrowmq"), 1, true);
@@ -316,8 +316,8 @@ final class MessageAdmissionTest {
     SingleRowIntake intake =
         new SingleRowIntake(
             new IntakeRow(1, request.topic(), "", 0, 0, properties, request.body(), ""));
-    fixture.messageBroker.addIntake("table", intake, IntakeTopicAllowlist.ALL);
-    fixture.messageBroker.startIntakes();
+    fixture.broker.addIntake("table", intake, IntakeTopicAllowlist.ALL);
+    fixture.broker.startIntakes();
     return get(intake.done);
   }
 

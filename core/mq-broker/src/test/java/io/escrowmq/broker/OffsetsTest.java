@@ -42,23 +42,23 @@ final class OffsetsTest {
 
   @Test
   void hasWrittenAnOffsetWhenTheCallReturns() {
-    fixture.messageBroker.offsets().commit("g", QUEUE, 5);
+    fixture.broker.offsets().commit("g", QUEUE, 5);
     assertThat(rows()).isEqualTo(1);
-    assertThat(fixture.messageBroker.offsets().committed("g", QUEUE, false)).hasValue(5);
-    fixture.messageBroker.offsets().commit("g", QUEUE, 3);
-    assertThat(fixture.messageBroker.offsets().committed("g", QUEUE, false)).hasValue(3);
+    assertThat(fixture.broker.offsets().committed("g", QUEUE, false)).hasValue(5);
+    fixture.broker.offsets().commit("g", QUEUE, 3);
+    assertThat(fixture.broker.offsets().committed("g", QUEUE, false)).hasValue(3);
   }
 
   @Test
   void collectsOffsetsThatComeWithPulls() {
     pullWithOffset(0);
-    assertThat(fixture.messageBroker.offsets().committed("readers", QUEUE, false)).hasValue(0);
+    assertThat(fixture.broker.offsets().committed("readers", QUEUE, false)).hasValue(0);
     assertThat(rows()).isZero();
     pullWithOffset(7);
     pullWithOffset(-1);
     fixture.pass(Duration.ofMillis(100));
     assertThat(rows()).isEqualTo(1);
-    assertThat(fixture.messageBroker.offsets().committed("readers", QUEUE, false)).hasValue(7);
+    assertThat(fixture.broker.offsets().committed("readers", QUEUE, false)).hasValue(7);
   }
 
   private void pullWithOffset(long offset) {
@@ -82,45 +82,45 @@ final class OffsetsTest {
 
   @Test
   void keepsOffsetsOverARestart() {
-    fixture.messageBroker.offsets().commit("g", QUEUE, 5);
+    fixture.broker.offsets().commit("g", QUEUE, 5);
     fixture.restart();
-    assertThat(fixture.messageBroker.offsets().committed("g", QUEUE, false)).hasValue(5);
+    assertThat(fixture.broker.offsets().committed("g", QUEUE, false)).hasValue(5);
   }
 
   @Test
   void keepsOffsetsInMemoryWhileTheStoreRefuses() {
     fixture.storage.failWith(new StorageException.Full("no space"));
-    assertThat(BrokerFixture.codeOf(() -> fixture.messageBroker.offsets().commit("g", QUEUE, 6)))
+    assertThat(BrokerFixture.codeOf(() -> fixture.broker.offsets().commit("g", QUEUE, 6)))
         .isEqualTo(ErrorCode.STORE_FULL);
-    assertThat(fixture.messageBroker.offsets().committed("g", QUEUE, false)).hasValue(6);
+    assertThat(fixture.broker.offsets().committed("g", QUEUE, false)).hasValue(6);
     fixture.pass(Duration.ofSeconds(1));
     fixture.storage.failWith(null);
     fixture.pass(Duration.ofSeconds(1));
     assertThat(rows()).isEqualTo(1);
-    assertThat(fixture.messageBroker.offsets().committed("g", QUEUE, false)).hasValue(6);
-    assertThat(fixture.messageBroker.statistics()).containsEntry("background-errors-total", 1L);
+    assertThat(fixture.broker.offsets().committed("g", QUEUE, false)).hasValue(6);
+    assertThat(fixture.broker.statistics()).containsEntry("background-errors-total", 1L);
   }
 
   @Test
   void writesManyOffsetsTogether() {
     fixture.topic("wide", 2_500);
     for (int queue = 0; queue < 2_500; queue++) {
-      fixture.messageBroker.offsets().commit("g", new QueueId("wide", queue), queue);
+      fixture.broker.offsets().commit("g", new QueueId("wide", queue), queue);
     }
     fixture.pass(Duration.ofMillis(100));
     fixture.restart();
-    assertThat(fixture.messageBroker.offsets().committed("g", new QueueId("wide", 2_499), false))
+    assertThat(fixture.broker.offsets().committed("g", new QueueId("wide", 2_499), false))
         .hasValue(2_499);
   }
 
   @Test
   void startsNewGroupsOfYoungQueuesAtTheBeginning() {
-    assertThat(fixture.messageBroker.offsets().committed("g", QUEUE, true)).hasValue(0);
-    assertThat(fixture.messageBroker.offsets().committed("g", QUEUE, false)).isEmpty();
+    assertThat(fixture.broker.offsets().committed("g", QUEUE, true)).hasValue(0);
+    assertThat(fixture.broker.offsets().committed("g", QUEUE, false)).isEmpty();
     fixture.send("orders", "a");
-    assertThat(fixture.messageBroker.offsets().committed("g", QUEUE, true)).hasValue(0);
+    assertThat(fixture.broker.offsets().committed("g", QUEUE, true)).hasValue(0);
     trim(1);
-    assertThat(fixture.messageBroker.offsets().committed("g", QUEUE, true)).isEmpty();
+    assertThat(fixture.broker.offsets().committed("g", QUEUE, true)).isEmpty();
   }
 
   @Test
@@ -132,35 +132,35 @@ final class OffsetsTest {
     beat(connection, "last", ConsumeFrom.LAST_OFFSET);
     beat(connection, "first", ConsumeFrom.FIRST_OFFSET);
     fixture.send("orders", "c");
-    assertThat(fixture.messageBroker.offsets().committed("last", QUEUE, true)).hasValue(2);
-    assertThat(fixture.messageBroker.offsets().committed("first", QUEUE, true)).isEmpty();
+    assertThat(fixture.broker.offsets().committed("last", QUEUE, true)).hasValue(2);
+    assertThat(fixture.broker.offsets().committed("first", QUEUE, true)).isEmpty();
     fixture.restart();
     beat(connection, "last", ConsumeFrom.LAST_OFFSET);
-    assertThat(fixture.messageBroker.offsets().committed("last", QUEUE, true)).hasValue(2);
+    assertThat(fixture.broker.offsets().committed("last", QUEUE, true)).hasValue(2);
   }
 
   @Test
   void refusesImpossibleOffsets() {
-    assertThat(BrokerFixture.codeOf(() -> fixture.messageBroker.offsets().commit("g", QUEUE, -1)))
+    assertThat(BrokerFixture.codeOf(() -> fixture.broker.offsets().commit("g", QUEUE, -1)))
         .isEqualTo(ErrorCode.INVALID_PARAMETER);
-    assertThat(BrokerFixture.codeOf(() -> fixture.messageBroker.offsets().commit("a b", QUEUE, 1)))
+    assertThat(BrokerFixture.codeOf(() -> fixture.broker.offsets().commit("a b", QUEUE, 1)))
         .isEqualTo(ErrorCode.INVALID_PARAMETER);
     assertThat(
             BrokerFixture.codeOf(
-                () -> fixture.messageBroker.offsets().commit("g", new QueueId("nowhere", 0), 1)))
+                () -> fixture.broker.offsets().commit("g", new QueueId("nowhere", 0), 1)))
         .isEqualTo(ErrorCode.TOPIC_NOT_FOUND);
   }
 
   @Test
   void nobodyFillsTheStoreWithOffsetsOfQueuesThatNeverWere() {
     QueueId beyond = new QueueId("orders", 1);
-    assertThat(BrokerFixture.codeOf(() -> fixture.messageBroker.offsets().commit("g", beyond, 1)))
+    assertThat(BrokerFixture.codeOf(() -> fixture.broker.offsets().commit("g", beyond, 1)))
         .isEqualTo(ErrorCode.INVALID_PARAMETER);
     fixture.topic("orders", 2);
-    fixture.messageBroker.offsets().commit("g", beyond, 1);
+    fixture.broker.offsets().commit("g", beyond, 1);
     fixture.topic("orders", 1);
-    fixture.messageBroker.offsets().commit("g", beyond, 2);
-    assertThat(fixture.messageBroker.offsets().committed("g", beyond, false)).hasValue(2);
+    fixture.broker.offsets().commit("g", beyond, 2);
+    assertThat(fixture.broker.offsets().committed("g", beyond, false)).hasValue(2);
   }
 
   @Test
@@ -170,26 +170,20 @@ final class OffsetsTest {
       fixture.send("orders", "m" + i);
       fixture.pass(Duration.ofSeconds(10));
     }
-    assertThat(fixture.messageBroker.offsets().offsetAt(QUEUE, startMs + 10_000, false))
-        .isEqualTo(1);
-    assertThat(fixture.messageBroker.offsets().offsetAt(QUEUE, startMs + 10_001, false))
-        .isEqualTo(2);
-    assertThat(fixture.messageBroker.offsets().offsetAt(QUEUE, startMs + 10_000, true))
-        .isEqualTo(1);
-    assertThat(fixture.messageBroker.offsets().offsetAt(QUEUE, startMs + 19_999, true))
-        .isEqualTo(1);
-    assertThat(fixture.messageBroker.offsets().offsetAt(QUEUE, startMs + 90_000, true))
-        .isEqualTo(2);
-    assertThat(fixture.messageBroker.offsets().offsetAt(QUEUE, startMs + 90_000, false))
-        .isEqualTo(3);
-    assertThat(fixture.messageBroker.offsets().offsetAt(QUEUE, 0, true)).isZero();
-    assertThat(fixture.messageBroker.offsets().offsetAt(QUEUE, 0, false)).isZero();
-    assertThat(fixture.messageBroker.offsets().offsetAt(QUEUE, Long.MAX_VALUE, true)).isEqualTo(3);
+    assertThat(fixture.broker.offsets().offsetAt(QUEUE, startMs + 10_000, false)).isEqualTo(1);
+    assertThat(fixture.broker.offsets().offsetAt(QUEUE, startMs + 10_001, false)).isEqualTo(2);
+    assertThat(fixture.broker.offsets().offsetAt(QUEUE, startMs + 10_000, true)).isEqualTo(1);
+    assertThat(fixture.broker.offsets().offsetAt(QUEUE, startMs + 19_999, true)).isEqualTo(1);
+    assertThat(fixture.broker.offsets().offsetAt(QUEUE, startMs + 90_000, true)).isEqualTo(2);
+    assertThat(fixture.broker.offsets().offsetAt(QUEUE, startMs + 90_000, false)).isEqualTo(3);
+    assertThat(fixture.broker.offsets().offsetAt(QUEUE, 0, true)).isZero();
+    assertThat(fixture.broker.offsets().offsetAt(QUEUE, 0, false)).isZero();
+    assertThat(fixture.broker.offsets().offsetAt(QUEUE, Long.MAX_VALUE, true)).isEqualTo(3);
   }
 
   @Test
   void tellsBoundsAndTheEarliestTime() {
-    assertThat(fixture.messageBroker.offsets().bounds(QUEUE)).isEqualTo(QueueBounds.EMPTY);
+    assertThat(fixture.broker.offsets().bounds(QUEUE)).isEqualTo(QueueBounds.EMPTY);
     assertThat(storedAtMs(0)).isEmpty();
     long startMs = fixture.time.nowMs();
     fixture.send("orders", "a");
@@ -199,11 +193,11 @@ final class OffsetsTest {
     trim(1);
     assertThat(storedAtMs(0)).isEmpty();
     assertThat(storedAtMs(1)).containsExactly(startMs + 1000);
-    assertThat(fixture.messageBroker.offsets().bounds(QUEUE)).isEqualTo(new QueueBounds(1, 2));
+    assertThat(fixture.broker.offsets().bounds(QUEUE)).isEqualTo(new QueueBounds(1, 2));
   }
 
   private List<Long> storedAtMs(long offset) {
-    return fixture.messageBroker.offsets().look(QUEUE, offset, 1).stream()
+    return fixture.broker.offsets().look(QUEUE, offset, 1).stream()
         .map(Message::storeTimeMs)
         .toList();
   }
@@ -216,9 +210,9 @@ final class OffsetsTest {
             .positions()
             .getFirst();
     fixture.send(Requests.to("orders").body("other").property("KEYS", "k3"));
-    Optional<Message> at = fixture.messageBroker.offsets().at(position);
+    Optional<Message> at = fixture.broker.offsets().at(position);
     assertThat(at).map(SampleMessages::textOf).contains("wanted");
-    assertThat(fixture.messageBroker.offsets().at(-1)).isEmpty();
+    assertThat(fixture.broker.offsets().at(-1)).isEmpty();
     assertThat(find(MessageIndex.Field.KEY, "k2")).isEqualTo(1);
     assertThat(find(MessageIndex.Field.UNIQUE_ID, "ID")).isEqualTo(1);
     assertThat(find(MessageIndex.Field.KEY, "ID")).isZero();
@@ -227,7 +221,7 @@ final class OffsetsTest {
   private int find(MessageIndex.Field field, String value) {
     MessageIndex.Answer answer =
         fixture
-            .messageBroker
+            .broker
             .offsets()
             .find(
                 new MessageIndex.Query(
@@ -237,7 +231,7 @@ final class OffsetsTest {
 
   private void beat(FakeConnection connection, String group, ConsumeFrom from) {
     fixture
-        .messageBroker
+        .broker
         .groups()
         .heartbeat(connection, BrokerFixture.consumer("id", group, from, "orders", "*"));
   }
@@ -255,7 +249,7 @@ final class OffsetsTest {
       }
       fixture.storage.write(new WriteBatch(offsets, Optional.empty())).toCompletableFuture().join();
     }
-    fixture.messageBroker.operations().groups().delete("g", true);
+    fixture.broker.operations().groups().delete("g", true);
     assertThat(rows()).isZero();
   }
 

@@ -59,8 +59,7 @@ final class OperationsTest {
     assertThat(groups().list()).containsExactly(group);
     assertThat(groups().find("g")).contains(group);
     assertThat(groups().find("h")).isEmpty();
-    assertThat(fixture.messageBroker.topics().route("%RETRY%g").orElseThrow().readQueues())
-        .isEqualTo(3);
+    assertThat(fixture.broker.topics().route("%RETRY%g").orElseThrow().readQueues()).isEqualTo(3);
   }
 
   @Test
@@ -113,7 +112,7 @@ final class OperationsTest {
             Heartbeat.ConsumeFrom.FIRST_OFFSET,
             Set.of(new Subscription("orders", Subscription.TAG, "*", 1)));
     fixture
-        .messageBroker
+        .broker
         .groups()
         .heartbeat(broadcasting, new Heartbeat("two", Set.of(), List.of(member)));
     assertThat(
@@ -137,7 +136,7 @@ final class OperationsTest {
     Message message = fixture.messages("orders", 0).getFirst();
     BrokerFixture.get(
         fixture
-            .messageBroker
+            .broker
             .sending()
             .sendBack(new SendBackRequest("g", message.position(), "", 0, OptionalInt.empty())));
     assertThat(fixture.bodies("%DLQ%g", 0)).containsExactly("poison");
@@ -169,7 +168,7 @@ final class OperationsTest {
   @Test
   void producersAreShown() {
     fixture
-        .messageBroker
+        .broker
         .groups()
         .heartbeat(new FakeConnection("p"), BrokerFixture.producer("id", "producers"));
     assertThat(groups().producers()).containsOnlyKeys("producers");
@@ -180,12 +179,12 @@ final class OperationsTest {
   void offsetsAreShownWhetherWrittenOrNot() {
     fixture.topic("orders", 2);
     QueueId second = new QueueId("orders", 1);
-    fixture.messageBroker.offsets().commit("g", QUEUE, 1);
-    fixture.messageBroker.offsets().commit("g2", QUEUE, 9);
+    fixture.broker.offsets().commit("g", QUEUE, 1);
+    fixture.broker.offsets().commit("g2", QUEUE, 9);
     FakeConnection connection = join("id", "g");
     var pull = BrokerFixture.pull(connection, second, 0, 0, "*", "g");
     BrokerFixture.get(fixture.pull(pull)).close();
-    fixture.messageBroker.offsets().commit("g", second, 0);
+    fixture.broker.offsets().commit("g", second, 0);
     assertThat(groups().progress().of("g"))
         .containsOnly(Map.entry(QUEUE, 1L), Map.entry(second, 0L));
   }
@@ -194,13 +193,13 @@ final class OperationsTest {
   void aDeletedGroupIsGone() {
     fixture.topic("orders", 1);
     join("id", "g");
-    fixture.messageBroker.offsets().commit("g", QUEUE, 1);
-    fixture.messageBroker.offsets().commit("g2", QUEUE, 2);
+    fixture.broker.offsets().commit("g", QUEUE, 1);
+    fixture.broker.offsets().commit("g2", QUEUE, 2);
     groups().delete("g", true);
     assertThat(groups().find("g")).isEmpty();
     assertThat(groups().progress().of("g")).isEmpty();
     assertThat(groups().progress().of("g2")).containsOnly(Map.entry(QUEUE, 2L));
-    assertThat(fixture.messageBroker.topics().list()).extracting("name").doesNotContain("%RETRY%g");
+    assertThat(fixture.broker.topics().list()).extracting("name").doesNotContain("%RETRY%g");
     groups().delete("g", true);
     fixture.restart();
     assertThat(groups().find("g")).isEmpty();
@@ -208,12 +207,12 @@ final class OperationsTest {
 
   @Test
   void valuesAreKeptByNamespace() {
-    NamedValues values = fixture.messageBroker.operations().values();
+    NamedValues values = fixture.broker.operations().values();
     values.put("n", "b", "1");
     values.put("n", "a", "ü");
     values.put("n2", "a", "3");
     fixture.restart();
-    values = fixture.messageBroker.operations().values();
+    values = fixture.broker.operations().values();
     assertThat(values.all("n")).containsExactly(Map.entry("a", "ü"), Map.entry("b", "1"));
     values.remove("n", "a");
     assertThat(values.find("n", "a")).isEmpty();
@@ -238,12 +237,11 @@ final class OperationsTest {
     fixture.pass(Duration.ofSeconds(100));
     assertThat(rate().minute()).isZero();
     assertThat(rate().tenMinutes()).isEqualTo(0.5);
-    assertThat(fixture.messageBroker.operations().statistics())
-        .containsEntry("sent-messages-total", 60L);
+    assertThat(fixture.broker.operations().statistics()).containsEntry("sent-messages-total", 60L);
   }
 
   private Rate rate() {
-    return fixture.messageBroker.operations().rates().getOrDefault("sent-messages-total", NEVER);
+    return fixture.broker.operations().rates().getOrDefault("sent-messages-total", NEVER);
   }
 
   private static final Rate NEVER = new Rate(-1, -1, -1);
@@ -256,13 +254,13 @@ final class OperationsTest {
   private FakeConnection join(String clientId, String group) {
     FakeConnection connection = new FakeConnection(clientId);
     fixture
-        .messageBroker
+        .broker
         .groups()
         .heartbeat(connection, BrokerFixture.consumer(clientId, group, "orders", "*"));
     return connection;
   }
 
   private GroupDirectory groups() {
-    return fixture.messageBroker.operations().groups();
+    return fixture.broker.operations().groups();
   }
 }

@@ -132,7 +132,7 @@ final class OrderedPopTest {
 
   @Test
   void aDeadLetterDoesNotHoldUpTheOthers() {
-    fixture.messageBroker.operations().groups().createOrUpdate(GroupConfig.of("g", 0));
+    fixture.broker.operations().groups().createOrUpdate(GroupConfig.of("g", 0));
     send("poison", "good");
     assertThat(bodies(member("1").pop(1, MINUTE))).containsExactly("poison");
     CompletableFuture<List<Got>> waiting =

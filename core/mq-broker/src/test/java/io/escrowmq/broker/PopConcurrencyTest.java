@@ -47,18 +47,18 @@ final class PopConcurrencyTest {
       InMemoryStorage.open(StorageSettings.defaults(Path.of("unused")), StorageContext.system());
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
   private final Map<String, Integer> received = new ConcurrentHashMap<>();
-  private MessageBroker messageBroker;
+  private MessageBroker broker;
 
   @BeforeEach
   void start() {
-    messageBroker = MessageBroker.start(BrokerSettings.DEFAULT, storage, TimeSource.system());
-    messageBroker.topics().createOrUpdate(TopicConfig.of("orders", QUEUES));
+    broker = MessageBroker.start(BrokerSettings.DEFAULT, storage, TimeSource.system());
+    broker.topics().createOrUpdate(TopicConfig.of("orders", QUEUES));
   }
 
   @AfterEach
   void close() {
     threads.shutdownNow();
-    messageBroker.close();
+    broker.close();
     storage.close();
   }
 
@@ -85,7 +85,7 @@ final class PopConcurrencyTest {
     await()
         .atMost(PATIENCE)
         .untilAsserted(() ->
-            assertThat(messageBroker.statistics())
+            assertThat(broker.statistics())
                 .containsEntry("pop-in-flight-messages", 0L)
                 .containsEntry("pop-errors-total", 0L)
                 .containsEntry("popped-messages-total", (long) total));
@@ -95,14 +95,13 @@ final class PopConcurrencyTest {
   private long committed() {
     long committed = 0;
     for (int queue = 0; queue < QUEUES; queue++) {
-      committed +=
-          messageBroker.offsets().committed("g", new QueueId("orders", queue), false).orElse(0);
+      committed += broker.offsets().committed("g", new QueueId("orders", queue), false).orElse(0);
     }
     return committed;
   }
 
   private void consume(int batch) {
-    PopServices door = messageBroker.consuming().popping();
+    PopServices door = broker.consuming().popping();
     FakeConnection connection = new FakeConnection("member");
     while (!Thread.currentThread().isInterrupted()) {
       PopRequest request =
@@ -131,10 +130,7 @@ final class PopConcurrencyTest {
 
   private void produce(int queue) {
     for (int i = 0; i < MESSAGES_PER_QUEUE; i++) {
-      get(
-          messageBroker
-              .sending()
-              .send(Requests.to("orders").queue(queue).body(queue + "-" + i).build()));
+      get(broker.sending().send(Requests.to("orders").queue(queue).body(queue + "-" + i).build()));
     }
   }
 }

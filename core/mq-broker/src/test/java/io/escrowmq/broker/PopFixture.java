@@ -67,7 +67,7 @@ final class PopFixture {
   }
 
   PopServices door() {
-    return fixture.messageBroker.consuming().popping();
+    return fixture.broker.consuming().popping();
   }
 
   PopRequest request(int max, long invisibleMs, long waitMs) {
@@ -135,11 +135,7 @@ final class PopFixture {
 
   /** The group's offset in the only queue, -1 for none; as tools see it. */
   long committed() {
-    return fixture
-        .messageBroker
-        .offsets()
-        .committed(group, new QueueId(topic, 0), false)
-        .orElse(-1);
+    return fixture.broker.offsets().committed(group, new QueueId(topic, 0), false).orElse(-1);
   }
 
   List<Message> deadLetters() {

@@ -43,11 +43,11 @@ final class PopGroupTest {
     assertThat(member.pop(2, MINUTE)).hasSize(2);
     fixture.pass(Duration.ofSeconds(5));
     Flow.Volume volume =
-        fixture.messageBroker.operations().flow().of(Flow.Kind.PULLED, "t", "g").orElseThrow();
+        fixture.broker.operations().flow().of(Flow.Kind.PULLED, "t", "g").orElseThrow();
     assertThat(volume.minute().messages()).isEqualTo(2);
     long bytes = fixture.messages("t", 0).stream().limit(2).mapToLong(it -> it.size()).sum();
     assertThat(volume.minute().bytes()).isEqualTo(bytes);
-    assertThat(fixture.messageBroker.statistics()).containsEntry("pulled-messages-total", 2L);
+    assertThat(fixture.broker.statistics()).containsEntry("pulled-messages-total", 2L);
   }
 
   @Test
@@ -176,7 +176,7 @@ final class PopGroupTest {
 
   private void configure(Map<String, String> attributes, RetryPolicy policy) {
     fixture
-        .messageBroker
+        .broker
         .operations()
         .groups()
         .createOrUpdate(

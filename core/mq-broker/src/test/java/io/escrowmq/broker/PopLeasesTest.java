@@ -125,23 +125,18 @@ final class PopLeasesTest {
       secured.topic("work", 1);
       User ann =
           new User("ann", new Secret("secret-of-ann"), User.Type.NORMAL, User.Status.ENABLED);
-      secured.messageBroker.authority().users().create(ann);
-      secured.messageBroker.authority().acls().put(mayConsume("Topic:work", "Group:shift"));
+      secured.broker.authority().users().create(ann);
+      secured.broker.authority().acls().put(mayConsume("Topic:work", "Group:shift"));
       Caller caller =
           Caller.of(
-              secured.messageBroker.authority().principal("ann").orElseThrow(),
+              secured.broker.authority().principal("ann").orElseThrow(),
               InetAddress.getLoopbackAddress(),
               _ -> {});
       PopFixture member = new PopFixture(secured, "shift", "work");
       CompletionStage<PopAnswer> waiting =
-          secured
-              .messageBroker
-              .as(caller)
-              .consuming()
-              .popping()
-              .pop(member.request(1, 60_000, 10_000));
+          secured.broker.as(caller).consuming().popping().pop(member.request(1, 60_000, 10_000));
 
-      secured.messageBroker.authority().acls().put(mayConsume("Topic:work"));
+      secured.broker.authority().acls().put(mayConsume("Topic:work"));
       secured.send("work", "for the others");
 
       assertThat(BrokerFixture.codeOf(() -> BrokerFixture.get(waiting)))

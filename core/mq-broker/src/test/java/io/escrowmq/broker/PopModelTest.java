@@ -53,11 +53,7 @@ final class PopModelTest {
       this.group = group;
       this.ordered = ordered;
       this.door = new PopFixture(fixture, group, "t");
-      fixture
-          .messageBroker
-          .operations()
-          .groups()
-          .createOrUpdate(GroupConfig.of(group, MAX_RETRIES));
+      fixture.broker.operations().groups().createOrUpdate(GroupConfig.of(group, MAX_RETRIES));
     }
 
     long now() {
@@ -243,7 +239,7 @@ final class PopModelTest {
       assertThat(member.finished()).as("group %s is done with everything", member.group).isTrue();
       member.checkOffset();
     }
-    assertThat(fixture.messageBroker.statistics()).containsEntry("pop-in-flight-messages", 0L);
+    assertThat(fixture.broker.statistics()).containsEntry("pop-in-flight-messages", 0L);
   }
 
   private static void send(BrokerFixture fixture, List<Member> members, int count) {

@@ -152,7 +152,7 @@ final class PopTest {
     Got got = member.pop(1, MINUTE).getFirst();
     GroupConfig on = GroupConfig.of("g", 16);
     fixture
-        .messageBroker
+        .broker
         .operations()
         .groups()
         .createOrUpdate(
@@ -195,7 +195,7 @@ final class PopTest {
 
   @Test
   void afterTheLastAttemptAMessageIsADeadLetterOnce() {
-    fixture.messageBroker.operations().groups().createOrUpdate(GroupConfig.of("g", 2));
+    fixture.broker.operations().groups().createOrUpdate(GroupConfig.of("g", 2));
     send("poison", "good");
     for (int attempt = 0; attempt <= 2; attempt++) {
       List<Got> got = member.pop(2, MINUTE);
@@ -210,7 +210,7 @@ final class PopTest {
     assertThat(dead.property(MessageProperties.DEAD_LETTER_ORIGIN_TOPIC)).contains("t");
     assertThat(dead.uniqueKey()).isEqualTo(fixture.messages("t", 0).getFirst().uniqueKey());
     assertThat(member.committed()).isEqualTo(2);
-    assertThat(fixture.messageBroker.statistics()).containsEntry("dead-letter-messages-total", 1L);
+    assertThat(fixture.broker.statistics()).containsEntry("dead-letter-messages-total", 1L);
   }
 
   @Test
@@ -261,7 +261,7 @@ final class PopTest {
     assertThat(waiting).isNotDone();
     fixture.pass(Duration.ofMillis(1));
     assertThat(waiting.join()).isEmpty();
-    assertThat(fixture.messageBroker.statistics()).containsEntry("waiting-pops", 0L);
+    assertThat(fixture.broker.statistics()).containsEntry("waiting-pops", 0L);
   }
 
   @Test
@@ -321,10 +321,10 @@ final class PopTest {
     send("a", "b", "c");
     List<Got> got = member.pop(2, MINUTE);
     member.ackAll(got);
-    fixture.messageBroker.offsets().commit("g", new QueueId("t", 0), 1);
+    fixture.broker.offsets().commit("g", new QueueId("t", 0), 1);
     assertThat(bodies(member.pop(9, MINUTE))).containsExactly("b", "c");
     fixture.restart();
-    fixture.messageBroker.offsets().commit("g", new QueueId("t", 0), 2);
+    fixture.broker.offsets().commit("g", new QueueId("t", 0), 2);
     fixture.restart();
     assertThat(bodies(member.pop(9, MINUTE))).containsExactly("c");
     assertThat(member.committed()).isEqualTo(2);
@@ -333,7 +333,7 @@ final class PopTest {
   @Test
   void aGroupThatPulledGoesOnWhereItWas() {
     send("a", "b", "c");
-    fixture.messageBroker.offsets().commit("g", new QueueId("t", 0), 2);
+    fixture.broker.offsets().commit("g", new QueueId("t", 0), 2);
     assertThat(bodies(member.pop(9, MINUTE))).containsExactly("c");
   }
 
@@ -342,7 +342,7 @@ final class PopTest {
     send("a", "b");
     member.ackAll(member.pop(1, MINUTE));
     assertThat(member.pop(1, MINUTE)).hasSize(1);
-    fixture.messageBroker.operations().groups().delete("g", true);
+    fixture.broker.operations().groups().delete("g", true);
     assertThat(bodies(member.pop(9, MINUTE))).containsExactly("a", "b");
   }
 
@@ -350,7 +350,7 @@ final class PopTest {
   void aNewGroupBeginsAtTheEndOnlyWhereMessagesWereLost() {
     send("a", "b");
     assertThat(bodies(member.fromEnd().pop(9, MINUTE))).containsExactly("a", "b");
-    fixture.messageBroker.topics().delete("t");
+    fixture.broker.topics().delete("t");
     fixture.topic("t", 1);
     send("c");
     PopFixture late = new PopFixture(fixture, "late", "t").fromEnd();
@@ -366,13 +366,13 @@ final class PopTest {
   void whatTheRetentionTookIsNotWaitedFor() {
     send("a");
     assertThat(member.pop(1, MINUTE)).hasSize(1);
-    fixture.messageBroker.topics().delete("t");
+    fixture.broker.topics().delete("t");
     fixture.topic("t", 1);
     fixture.pass(Duration.ofMillis(MINUTE));
     send("b");
     assertThat(bodies(member.pop(9, MINUTE))).containsExactly("b");
     assertThat(member.committed()).isEqualTo(1);
-    assertThat(fixture.messageBroker.statistics())
+    assertThat(fixture.broker.statistics())
         .containsEntry("pop-removed-before-redelivery-total", 1L)
         .containsEntry("pop-in-flight-messages", 1L);
   }
@@ -412,7 +412,7 @@ final class PopTest {
     assertThat(member.committed()).isZero();
     member.ackAll(got);
     assertThat(member.committed()).isEqualTo(2);
-    assertThat(fixture.messageBroker.statistics())
+    assertThat(fixture.broker.statistics())
         .containsEntry("pop-errors-total", 2L)
         .containsEntry("popped-messages-total", 2L)
         .containsEntry("pop-acknowledged-messages-total", 2L);
@@ -439,9 +439,7 @@ final class PopTest {
     assertThat(member.door().modes().all()).containsExactly(mode);
     assertThat(member.door().modes().find("g", "other")).isEmpty();
     member.door().modes().set(new Mode("new", "t", true, 0));
-    assertThat(fixture.messageBroker.operations().groups().find("new"))
-        .as("made as by a pop")
-        .isPresent();
+    assertThat(fixture.broker.operations().groups().find("new")).as("made as by a pop").isPresent();
     assertThat(
             BrokerFixture.codeOf(
                 () -> member.door().modes().set(new Mode("g", "%RETRY%g", true, 0))))

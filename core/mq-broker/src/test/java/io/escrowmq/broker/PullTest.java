@@ -55,7 +55,7 @@ final class PullTest {
     QueueId queue = new QueueId("replay", 0);
     FakeConnection reader = new FakeConnection("lite");
     fixture
-        .messageBroker
+        .broker
         .groups()
         .heartbeat(
             reader,
@@ -71,14 +71,14 @@ final class PullTest {
                         Set.of(new Subscription("replay", Subscription.TAG, "*", 1))))));
     CompletionStage<PullAnswer> waiting =
         fixture.pull(BrokerFixture.pull(reader, queue, 3, 20_000));
-    fixture.messageBroker.operations().groups().progress().move("readers", Map.of(queue, 1L));
+    fixture.broker.operations().groups().progress().move("readers", Map.of(queue, 1L));
     PullAnswer moved = BrokerFixture.get(waiting);
     assertThat(moved.status()).isEqualTo(PullAnswer.Status.OFFSET_MOVED);
     assertThat(moved.nextOffset()).isEqualTo(1);
-    assertThat(fixture.messageBroker.offsets().committed("readers", queue, false)).hasValue(1);
+    assertThat(fixture.broker.offsets().committed("readers", queue, false)).hasValue(1);
     PullAnswer again = BrokerFixture.get(fixture.pull(BrokerFixture.pull(reader, queue, 1, 0)));
     assertThat(BrokerFixture.bodies(again)).containsExactly("m1", "m2");
-    fixture.messageBroker.operations().groups().progress().move("readers", Map.of(queue, 0L));
+    fixture.broker.operations().groups().progress().move("readers", Map.of(queue, 0L));
     assertThat(
             BrokerFixture.get(fixture.pull(BrokerFixture.pull(reader, queue, 3, 0))).nextOffset())
         .as("one that was between two pulls")
@@ -186,10 +186,10 @@ final class PullTest {
         fixture.pull(pull(connection, QUEUE, 0, 15_000)).toCompletableFuture();
     fixture.send(Requests.to("orders").queue(1).body("elsewhere"));
     assertThat(waiting).isNotDone();
-    assertThat(fixture.messageBroker.statistics()).containsEntry("waiting-pulls", 1L);
+    assertThat(fixture.broker.statistics()).containsEntry("waiting-pulls", 1L);
     fixture.send("orders", "here");
     assertThat(bodies(get(waiting))).containsExactly("here");
-    assertThat(fixture.messageBroker.statistics()).containsEntry("waiting-pulls", 0L);
+    assertThat(fixture.broker.statistics()).containsEntry("waiting-pulls", 0L);
   }
 
   @Test
@@ -228,7 +228,7 @@ final class PullTest {
     assertThat(waiting).isNotDone();
     fixture.pass(Duration.ofMillis(1));
     assertThat(get(waiting).status()).isEqualTo(Status.NOTHING_NEW);
-    assertThat(fixture.messageBroker.statistics()).containsEntry("waiting-pulls", 0L);
+    assertThat(fixture.broker.statistics()).containsEntry("waiting-pulls", 0L);
   }
 
   @Test
@@ -271,7 +271,7 @@ final class PullTest {
   @Test
   void usesTheSubscriptionOfTheHeartbeat() {
     fixture
-        .messageBroker
+        .broker
         .groups()
         .heartbeat(connection, BrokerFixture.consumer("client", "readers", "orders", "a"));
     fixture.send(Requests.to("orders").body("yes").property("TAGS", "a"));
@@ -289,7 +289,7 @@ final class PullTest {
     assertThat(codeOf(pull(connection, new QueueId("orders", 2), 0, 0)))
         .isEqualTo(ErrorCode.INVALID_PARAMETER);
     fixture
-        .messageBroker
+        .broker
         .topics()
         .createOrUpdate(new TopicConfig("secret", 1, 1, TopicConfig.WRITE, 0, false, Map.of()));
     assertThat(codeOf(pull(connection, new QueueId("secret", 0), 0, 0)))
@@ -334,7 +334,7 @@ final class PullTest {
         .toCompletableFuture()
         .join()
         .close();
-    assertThat(fixture.messageBroker.offsets().committed("readers", QUEUE, false)).hasValue(0);
+    assertThat(fixture.broker.offsets().committed("readers", QUEUE, false)).hasValue(0);
   }
 
   private ErrorCode codeOf(PullRequest request) {

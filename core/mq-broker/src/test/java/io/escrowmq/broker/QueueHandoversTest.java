@@ -118,7 +118,7 @@ final class QueueHandoversTest {
   void doesNotWaitForWhoeverLeft() {
     join(two, "new");
     CompletableFuture<Void> turn = ask("new", QUEUE);
-    fixture.messageBroker.groups().unregister(one, "old", "", "g");
+    fixture.broker.groups().unregister(one, "old", "", "g");
     assertThat(turn).isCompleted();
   }
 
@@ -127,7 +127,7 @@ final class QueueHandoversTest {
     join(two, "new");
     CompletableFuture<Void> turn = ask("new", QUEUE);
     one.close();
-    fixture.messageBroker.groups().connectionClosed(one);
+    fixture.broker.groups().connectionClosed(one);
     assertThat(turn).isCompleted();
   }
 
@@ -136,9 +136,9 @@ final class QueueHandoversTest {
     join(three, "old");
     join(two, "new");
     CompletableFuture<Void> turn = ask("new", QUEUE);
-    fixture.messageBroker.groups().unregister(one, "old", "", "g");
+    fixture.broker.groups().unregister(one, "old", "", "g");
     assertThat(turn).isNotDone();
-    fixture.messageBroker.groups().unregister(three, "old", "", "g");
+    fixture.broker.groups().unregister(three, "old", "", "g");
     assertThat(turn).isCompleted();
   }
 
@@ -162,7 +162,7 @@ final class QueueHandoversTest {
   void aClosingBrokerLetsEverybodyThrough() {
     join(two, "new");
     CompletableFuture<Void> turn = ask("new", QUEUE);
-    fixture.messageBroker.close();
+    fixture.broker.close();
     assertThat(turn).isCompleted();
   }
 
@@ -171,14 +171,14 @@ final class QueueHandoversTest {
     join(two, "new");
     pull(one, "old", QUEUE, 7);
     handover().shares("g", "old");
-    fixture.messageBroker.offsets().commit("g", QUEUE, 9);
+    fixture.broker.offsets().commit("g", QUEUE, 9);
     handover().committed("g", "old", QUEUE);
     pull(one, "old", QUEUE, 8);
-    assertThat(fixture.messageBroker.offsets().committed("g", QUEUE, false)).hasValue(9);
+    assertThat(fixture.broker.offsets().committed("g", QUEUE, false)).hasValue(9);
     pull(one, "old", QUEUE, 10);
-    assertThat(fixture.messageBroker.offsets().committed("g", QUEUE, false)).hasValue(10);
+    assertThat(fixture.broker.offsets().committed("g", QUEUE, false)).hasValue(10);
     pull(two, "new", QUEUE, 3);
-    assertThat(fixture.messageBroker.offsets().committed("g", QUEUE, false)).hasValue(10);
+    assertThat(fixture.broker.offsets().committed("g", QUEUE, false)).hasValue(10);
   }
 
   @Test
@@ -190,11 +190,11 @@ final class QueueHandoversTest {
     handover().shares("g", "old");
     handover().committed("g", "old", QUEUE);
     assertThat(fixture.scheduler.pending()).isEqualTo(before);
-    assertThat(fixture.messageBroker.statistics()).containsEntry("waiting-handovers", 0L);
+    assertThat(fixture.broker.statistics()).containsEntry("waiting-handovers", 0L);
   }
 
   private QueueHandover handover() {
-    return fixture.messageBroker.consuming().handover();
+    return fixture.broker.consuming().handover();
   }
 
   private CompletableFuture<Void> ask(String clientId, QueueId queue) {
@@ -207,7 +207,7 @@ final class QueueHandoversTest {
 
   private void join(FakeConnection connection, String clientId, Heartbeat.MessageModel model) {
     fixture
-        .messageBroker
+        .broker
         .groups()
         .heartbeat(
             connection,

@@ -29,7 +29,7 @@ final class RedeliveryTest {
   void prepare() {
     fixture.topic("orders", 1);
     fixture
-        .messageBroker
+        .broker
         .groups()
         .heartbeat(new FakeConnection("c"), BrokerFixture.consumer("id", "g", "orders", "*"));
   }
@@ -59,7 +59,7 @@ final class RedeliveryTest {
       assertThat(message.property("ORIGIN_MESSAGE_ID")).contains(originId);
       assertThat(message.property("DELAY")).contains("" + (attempt + 2));
     }
-    assertThat(fixture.messageBroker.statistics()).containsEntry("retried-messages-total", 4L);
+    assertThat(fixture.broker.statistics()).containsEntry("retried-messages-total", 4L);
   }
 
   @Test
@@ -86,13 +86,13 @@ final class RedeliveryTest {
     sendBack(fixture.messages("orders", 0).getFirst(), -1, OptionalInt.empty());
     Message letter = fixture.messages("%DLQ%g", 0).getFirst();
     fixture
-        .messageBroker
+        .broker
         .groups()
         .heartbeat(
             new FakeConnection("r"), BrokerFixture.consumer("reader", "readers", "%DLQ%g", "*"));
     BrokerFixture.get(
         fixture
-            .messageBroker
+            .broker
             .sending()
             .sendBack(
                 new SendBackRequest("readers", letter.position(), "", 1, OptionalInt.empty())));
@@ -158,7 +158,7 @@ final class RedeliveryTest {
 
   private void policy(RetryPolicy policy) {
     fixture
-        .messageBroker
+        .broker
         .operations()
         .groups()
         .createOrUpdate(
@@ -202,8 +202,8 @@ final class RedeliveryTest {
     assertThat(dead.property("DLQ_ORIGIN_MESSAGE_ID"))
         .contains(OffsetIds.of(first.storeHost(), first.position()));
     assertThat(dead.property("DELAY")).isEmpty();
-    assertThat(fixture.messageBroker.topics().route("%DLQ%g").orElseThrow().readable()).isTrue();
-    assertThat(fixture.messageBroker.statistics()).containsEntry("dead-letter-messages-total", 1L);
+    assertThat(fixture.broker.topics().route("%DLQ%g").orElseThrow().readable()).isTrue();
+    assertThat(fixture.broker.statistics()).containsEntry("dead-letter-messages-total", 1L);
   }
 
   @Test
@@ -238,11 +238,11 @@ final class RedeliveryTest {
     assertThat(fixture.bodies("%RETRY%g", 0)).containsExactly("m");
     sendBack(first, -1, OptionalInt.empty());
     assertThat(
-            fixture.messageBroker.topics().route("%DLQ%g").isPresent()
+            fixture.broker.topics().route("%DLQ%g").isPresent()
                 ? fixture.bodies("%DLQ%g", 0)
                 : List.of())
         .isEmpty();
-    assertThat(fixture.messageBroker.statistics()).containsEntry("retried-messages-total", 1L);
+    assertThat(fixture.broker.statistics()).containsEntry("retried-messages-total", 1L);
   }
 
   @Test
@@ -254,12 +254,7 @@ final class RedeliveryTest {
         .isEqualTo(ErrorCode.STORE_FULL);
     fixture.storage.failWith(null);
     sendBack(first, 1, OptionalInt.empty());
-    fixture
-        .messageBroker
-        .operations()
-        .groups()
-        .progress()
-        .move("g", Map.of(new QueueId("orders", 0), 0L));
+    fixture.broker.operations().groups().progress().move("g", Map.of(new QueueId("orders", 0), 0L));
     sendBack(first, 1, OptionalInt.empty());
     fixture.pass(Duration.ofSeconds(1));
     assertThat(fixture.bodies("%RETRY%g", 0)).containsExactly("m", "m");
@@ -270,10 +265,10 @@ final class RedeliveryTest {
     fixture.send("orders", "a");
     fixture.send("orders", "b");
     fixture.messages("orders", 0).forEach(it -> sendBack(it, 3, OptionalInt.empty()));
-    assertThat(fixture.messageBroker.operations().groups().progress().waitingForRetry())
+    assertThat(fixture.broker.operations().groups().progress().waitingForRetry())
         .isEqualTo(Map.of("g", 2L));
     fixture.pass(Duration.ofSeconds(10));
-    assertThat(fixture.messageBroker.operations().groups().progress().waitingForRetry()).isEmpty();
+    assertThat(fixture.broker.operations().groups().progress().waitingForRetry()).isEmpty();
   }
 
   @Test
@@ -289,13 +284,13 @@ final class RedeliveryTest {
     assertThat(code(new SendBackRequest("g", message.position(), "OTHER", 1, OptionalInt.empty())))
         .isEqualTo(ErrorCode.MESSAGE_NOT_FOUND);
     fixture.pass(Duration.ofSeconds(1));
-    assertThat(fixture.messageBroker.topics().route("%RETRY%g").isPresent()).isTrue();
+    assertThat(fixture.broker.topics().route("%RETRY%g").isPresent()).isTrue();
     assertThat(fixture.messages("%RETRY%g", 0)).isEmpty();
     String offsetId = OffsetIds.of(message.storeHost(), message.position());
     for (String id : List.of("", "KEY", offsetId)) {
       BrokerFixture.get(
           fixture
-              .messageBroker
+              .broker
               .sending()
               .sendBack(new SendBackRequest("g", message.position(), id, 1, OptionalInt.empty())));
       fixture.pass(SendBackDeduplicator.RETENTION.plusMillis(1));
@@ -351,7 +346,7 @@ final class RedeliveryTest {
   private void sendBack(Message message, int level, OptionalInt max) {
     BrokerFixture.get(
         fixture
-            .messageBroker
+            .broker
             .sending()
             .sendBack(
                 new SendBackRequest(
@@ -360,6 +355,6 @@ final class RedeliveryTest {
 
   private ErrorCode code(SendBackRequest request) {
     return BrokerFixture.codeOf(
-        () -> BrokerFixture.get(fixture.messageBroker.sending().sendBack(request)));
+        () -> BrokerFixture.get(fixture.broker.sending().sendBack(request)));
   }
 }

@@ -34,7 +34,7 @@ final class RepeatedSendTest {
   }
 
   private CompletionStage<SendReceipt> begin(Requests message, boolean repeated) {
-    return fixture.messageBroker.sending().repeatable().send(message.build(), repeated);
+    return fixture.broker.sending().repeatable().send(message.build(), repeated);
   }
 
   private SendReceipt first(Requests message) {
@@ -54,7 +54,7 @@ final class RepeatedSendTest {
     assertThat(again(message)).isEqualTo(first);
     fixture.restart();
     assertThat(again(message)).isEqualTo(first);
-    assertThat(fixture.messageBroker.statistics())
+    assertThat(fixture.broker.statistics())
         .containsEntry("sent-messages-total", 0L)
         .containsEntry("repeated-messages-total", 1L);
   }
@@ -94,7 +94,7 @@ final class RepeatedSendTest {
   @Test
   void aLaterTryWaitsForAWriteWhoseOutcomeIsUnknown() {
     fixture.storage.hold();
-    var _ = fixture.messageBroker.sending().send(paid().build());
+    var _ = fixture.broker.sending().send(paid().build());
     CompletionStage<SendReceipt> later = begin(paid(), true);
     fixture.storage.goOn();
 
@@ -165,8 +165,7 @@ final class RepeatedSendTest {
   void aBatchCannotHaveSuchAKey() {
     assertThat(
             BrokerFixture.codeOf(() ->
-                BrokerFixture.get(
-                    fixture.messageBroker.sending().sendBatch(named(paid()).batchOf("a")))))
+                BrokerFixture.get(fixture.broker.sending().sendBatch(named(paid()).batchOf("a")))))
         .isEqualTo(ErrorCode.MESSAGE_ILLEGAL);
   }
 
@@ -176,6 +175,6 @@ final class RepeatedSendTest {
 
   private SendReceipt sendOnce(SendRequest request) {
     return BrokerFixture.get(
-        IdempotencyKey.sendOnce(fixture.messageBroker.sending(), request).orElseThrow());
+        IdempotencyKey.sendOnce(fixture.broker.sending(), request).orElseThrow());
   }
 }

@@ -22,7 +22,7 @@ final class RepliesTest {
 
   @Test
   void passesAnAnswerToWhoAsked() {
-    fixture.messageBroker.groups().heartbeat(asker, BrokerFixture.producer("client@1", "askers"));
+    fixture.broker.groups().heartbeat(asker, BrokerFixture.producer("client@1", "askers"));
     SendReceipt receipt = reply("client@1");
     assertThat(receipt.queue()).isZero();
     Reply push = asker.pushes(Reply.class).getFirst();
@@ -40,11 +40,11 @@ final class RepliesTest {
   void saysWhenNobodyWaits() {
     assertThat(BrokerFixture.codeOf(() -> reply("client@1")))
         .isEqualTo(ErrorCode.CONSUMER_NOT_ONLINE);
-    fixture.messageBroker.groups().heartbeat(asker, BrokerFixture.producer("client@1", "askers"));
+    fixture.broker.groups().heartbeat(asker, BrokerFixture.producer("client@1", "askers"));
     asker.fill();
     assertThat(BrokerFixture.codeOf(() -> reply("client@1")))
         .isEqualTo(ErrorCode.CONSUMER_NOT_ONLINE);
-    fixture.messageBroker.groups().connectionClosed(asker);
+    fixture.broker.groups().connectionClosed(asker);
     assertThat(BrokerFixture.codeOf(() -> reply("client@1")))
         .isEqualTo(ErrorCode.CONSUMER_NOT_ONLINE);
   }
@@ -52,15 +52,15 @@ final class RepliesTest {
   @Test
   void refusesAnswersToNobody() {
     assertThat(
-            BrokerFixture.codeOf(() ->
-                BrokerFixture.get(fixture.messageBroker.sending().reply(Requests.to("r").build()))))
+            BrokerFixture.codeOf(
+                () -> BrokerFixture.get(fixture.broker.sending().reply(Requests.to("r").build()))))
         .isEqualTo(ErrorCode.MESSAGE_ILLEGAL);
   }
 
   private SendReceipt reply(String client) {
     return BrokerFixture.get(
         fixture
-            .messageBroker
+            .broker
             .sending()
             .reply(
                 Requests.to("DefaultCluster_REPLY_TOPIC")

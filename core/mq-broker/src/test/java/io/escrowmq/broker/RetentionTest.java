@@ -49,8 +49,8 @@ final class RetentionTest {
     for (int i = 0; i < 3; i++) {
       fixture.send("t", "m" + i);
     }
-    fixture.messageBroker.offsets().commit("g", QUEUE, 1);
-    fixture.messageBroker.offsets().commit("reader", QUEUE, 3);
+    fixture.broker.offsets().commit("g", QUEUE, 1);
+    fixture.broker.offsets().commit("reader", QUEUE, 3);
     fixture.pass(Duration.ofMinutes(85));
     assertThat(report().endangered()).isEmpty();
     fixture.pass(Duration.ofMinutes(10));
@@ -60,9 +60,8 @@ final class RetentionTest {
     fixture.pass(Duration.ofMinutes(30));
     assertThat(fixture.bodies("t", 0)).isEmpty();
     assertThat(report().endangered()).isEmpty();
-    assertThat(fixture.messageBroker.statistics())
-        .containsEntry("unread-deleted-messages-total", 2L);
-    GroupProgress progress = fixture.messageBroker.operations().groups().progress();
+    assertThat(fixture.broker.statistics()).containsEntry("unread-deleted-messages-total", 2L);
+    GroupProgress progress = fixture.broker.operations().groups().progress();
     assertThat(progress.places("g", Set.of("t")).get(QUEUE))
         .as("nobody can read what is gone")
         .extracting(GroupProgress.Place::behind)
@@ -103,7 +102,7 @@ final class RetentionTest {
             member.from(),
             member.subscriptions());
     fixture
-        .messageBroker
+        .broker
         .groups()
         .heartbeat(connection, new Heartbeat("c", Set.of(), List.of(broadcasting)));
     fixture.send("t", "m");
@@ -125,11 +124,11 @@ final class RetentionTest {
     assertThat(readers().readUntil(queues)).as("nobody reads there").isEmpty();
     assertThat(readers().readUntil(Set.of(AuditTrail.QUEUE))).isNotEmpty();
     subscribe("g");
-    fixture.messageBroker.offsets().commit("g", QUEUE, 2);
+    fixture.broker.offsets().commit("g", QUEUE, 2);
     assertThat(readers().readUntil(queues)).isEqualTo(Map.of(QUEUE, 2L, retry, 0L));
     subscribe("late");
     assertThat(readers().readUntil(queues)).containsEntry(QUEUE, 0L);
-    fixture.messageBroker.offsets().commit("late", QUEUE, 1);
+    fixture.broker.offsets().commit("late", QUEUE, 1);
     assertThat(readers().readUntil(queues)).containsEntry(QUEUE, 1L);
   }
 
@@ -146,7 +145,7 @@ final class RetentionTest {
   private void topicOfTwoHours() {
     int permission = TopicConfig.READ | TopicConfig.WRITE;
     fixture
-        .messageBroker
+        .broker
         .topics()
         .createOrUpdate(
             new TopicConfig("t", 1, 1, permission, 0, false, Map.of("reserve.time", "2")));
@@ -154,11 +153,11 @@ final class RetentionTest {
 
   private void subscribe(String group) {
     Heartbeat heartbeat = BrokerFixture.consumer("c-" + group, group, "t", "*");
-    fixture.messageBroker.groups().heartbeat(connection, heartbeat);
+    fixture.broker.groups().heartbeat(connection, heartbeat);
   }
 
   private RetentionReport report() {
-    return fixture.messageBroker.operations().retention();
+    return fixture.broker.operations().retention();
   }
 
   /** As the engine asks. */

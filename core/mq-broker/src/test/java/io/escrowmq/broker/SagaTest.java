@@ -98,7 +98,7 @@ final class SagaTest {
   }
 
   private SagaDesk desk() {
-    return fixture.messageBroker.operations().sagaDesk();
+    return fixture.broker.operations().sagaDesk();
   }
 
   private SagaStatus status(String id) {
@@ -106,7 +106,7 @@ final class SagaTest {
   }
 
   private long figure(String name) {
-    return fixture.messageBroker.statistics().get("sagas-" + name);
+    return fixture.broker.statistics().get("sagas-" + name);
   }
 
   @Test
@@ -165,7 +165,7 @@ final class SagaTest {
   @Test
   void aTimeLimitThatPassedWhileTheServerWasDownUndoesNothingAtOnce() {
     String id = start("t-1");
-    fixture.messageBroker.close();
+    fixture.broker.close();
     fixture.time.advance(Duration.ofHours(5));
     fixture.restart();
 
@@ -199,7 +199,7 @@ final class SagaTest {
     assertThat(asked("flight")).isEmpty();
     assertThat(figure("events-waiting")).isZero();
 
-    fixture.messageBroker.topics().delete(SagaDesk.TOPIC);
+    fixture.broker.topics().delete(SagaDesk.TOPIC);
     start("t-1");
     assertThat(asked("flight")).containsExactly("do");
   }
@@ -319,7 +319,7 @@ final class SagaTest {
   @Test
   void whatCannotBePlayedIsRefusedAtTheDoor() {
     fixture
-        .messageBroker
+        .broker
         .topics()
         .createOrUpdate(new TopicConfig("hotel", 1, 1, TopicConfig.READ, 0, false, Map.of()));
 
@@ -333,12 +333,9 @@ final class SagaTest {
         .hasMessageContaining("belongs to the system");
     assertThatThrownBy(() ->
             BrokerFixture.get(
-                fixture
-                    .messageBroker
-                    .sending()
-                    .sendBatch(Requests.to(SagaDesk.TOPIC).batchOf("{}"))))
+                fixture.broker.sending().sendBatch(Requests.to(SagaDesk.TOPIC).batchOf("{}"))))
         .hasMessageContaining("a batch cannot");
-    assertThatThrownBy(() -> fixture.messageBroker.topics().delete(SagaDesk.TOPIC))
+    assertThatThrownBy(() -> fixture.broker.topics().delete(SagaDesk.TOPIC))
         .hasMessageContaining("belongs to the system");
     assertThat(fixture.messages(SagaDesk.TOPIC, 0)).isEmpty();
   }

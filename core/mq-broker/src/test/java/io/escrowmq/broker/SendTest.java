@@ -118,21 +118,21 @@ final class SendTest {
   void createsATopicOnFirstUseLikeItsTemplate() {
     SendReceipt receipt = fixture.send(Requests.to("fresh").queue(3).body("first"));
     assertThat(receipt.queue()).isEqualTo(3);
-    assertThat(fixture.messageBroker.topics().route("fresh")).contains(TopicConfig.of("fresh", 4));
+    assertThat(fixture.broker.topics().route("fresh")).contains(TopicConfig.of("fresh", 4));
     assertThat(fixture.bodies("fresh", 3)).containsExactly("first");
   }
 
   @Test
   void createsATopicWithAllQueuesOfItsTemplateForWhoNamesNoNumber() {
     fixture.send(Requests.to("fresh").queuesOfNewTopic(0));
-    assertThat(fixture.messageBroker.topics().route("fresh")).contains(TopicConfig.of("fresh", 8));
+    assertThat(fixture.broker.topics().route("fresh")).contains(TopicConfig.of("fresh", 8));
   }
 
   @Test
   void createsATopicLikeAnotherOneOnlyIfThatMayBeInherited() {
     fixture.topic("closed", 2);
     fixture
-        .messageBroker
+        .broker
         .topics()
         .createOrUpdate(
             new TopicConfig(
@@ -144,7 +144,7 @@ final class SendTest {
                 false,
                 Map.of()));
     fixture.send(Requests.to("fresh").template("open"));
-    assertThat(fixture.messageBroker.topics().route("fresh")).contains(TopicConfig.of("fresh", 2));
+    assertThat(fixture.broker.topics().route("fresh")).contains(TopicConfig.of("fresh", 2));
     assertRefused(Requests.to("other").template("closed"), ErrorCode.TOPIC_NOT_FOUND);
   }
 
@@ -155,7 +155,7 @@ final class SendTest {
         BrokerFixture.start(
             BrokerSettings.DEFAULT.withTopics(BrokerSettings.Topics.DEFAULT.withAutoCreate(false)));
     assertRefused(Requests.to("unknown"), ErrorCode.TOPIC_NOT_FOUND);
-    assertThat(fixture.messageBroker.topics().route("TBW102")).isEmpty();
+    assertThat(fixture.broker.topics().route("TBW102")).isEmpty();
     fixture.send(Requests.to("RMQ_SYS_TRACE_TOPIC").body("traces go on"));
     assertThat(fixture.bodies("RMQ_SYS_TRACE_TOPIC", 0)).hasSize(1);
   }
@@ -187,12 +187,12 @@ final class SendTest {
   @Test
   void refusesWhatTheTopicDoesNotAllow() {
     fixture
-        .messageBroker
+        .broker
         .topics()
         .createOrUpdate(new TopicConfig("shut", 1, 1, TopicConfig.READ, 0, false, Map.of()));
     assertRefused(Requests.to("shut"), ErrorCode.NO_PERMISSION);
     fixture
-        .messageBroker
+        .broker
         .topics()
         .createOrUpdate(
             new TopicConfig(
@@ -214,7 +214,7 @@ final class SendTest {
     assertRefused(
         Requests.to("created-too-early").body("x".repeat(4 * 1024 * 1024 + 1)),
         ErrorCode.MESSAGE_ILLEGAL);
-    assertThat(fixture.messageBroker.topics().route("created-too-early")).isEmpty();
+    assertThat(fixture.broker.topics().route("created-too-early")).isEmpty();
   }
 
   @Test
@@ -230,7 +230,7 @@ final class SendTest {
     SendReceipt receipt =
         BrokerFixture.get(
             fixture
-                .messageBroker
+                .broker
                 .sending()
                 .sendBatch(Requests.to("orders").queue(1).batchOf("a", "b", "c")));
     assertThat(receipt.queueOffset()).isZero();
@@ -251,14 +251,14 @@ final class SendTest {
     assertThat(
             BrokerFixture.codeOf(() ->
                 BrokerFixture.get(
-                    fixture.messageBroker.sending().sendBatch(Requests.to("orders").batchOf()))))
+                    fixture.broker.sending().sendBatch(Requests.to("orders").batchOf()))))
         .isEqualTo(ErrorCode.MESSAGE_ILLEGAL);
     String large = "x".repeat(3 * 1024 * 1024);
     assertThat(
             BrokerFixture.codeOf(() ->
                 BrokerFixture.get(
                     fixture
-                        .messageBroker
+                        .broker
                         .sending()
                         .sendBatch(Requests.to("orders").batchOf(large, large)))))
         .isEqualTo(ErrorCode.MESSAGE_ILLEGAL);
@@ -273,13 +273,13 @@ final class SendTest {
     fixture.topic("orders", 1);
     fixture.storage.hold();
     CompletionStage<SendReceipt> first =
-        fixture.messageBroker.sending().send(Requests.to("orders").body("x".repeat(600)).build());
+        fixture.broker.sending().send(Requests.to("orders").body("x".repeat(600)).build());
     assertRefused(Requests.to("orders").body("x".repeat(600)), ErrorCode.OVERLOADED);
     assertThat(first.toCompletableFuture()).isNotDone();
     fixture.storage.goOn();
     assertThat(BrokerFixture.get(first).queueOffset()).isZero();
     fixture.send(Requests.to("orders").body("x".repeat(5_000)));
-    assertThat(fixture.messageBroker.statistics())
+    assertThat(fixture.broker.statistics())
         .containsEntry("overloaded-refusals-total", 1L)
         .containsEntry("in-flight-bytes", 0L)
         .containsEntry("sent-messages-total", 2L);
@@ -300,7 +300,7 @@ final class SendTest {
     fixture.storage.failWith(null);
     fixture.send("orders", "back again");
     fixture.send("not-there-yet", "created now");
-    assertThat(fixture.messageBroker.statistics()).containsEntry("in-flight-bytes", 0L);
+    assertThat(fixture.broker.statistics()).containsEntry("in-flight-bytes", 0L);
   }
 
   private void assertRefused(Requests request, ErrorCode code) {
@@ -309,8 +309,8 @@ final class SendTest {
 
   private void assertBatchRefused(Requests request) {
     assertThat(
-            BrokerFixture.codeOf(() ->
-                BrokerFixture.get(fixture.messageBroker.sending().sendBatch(request.batchOf("a")))))
+            BrokerFixture.codeOf(
+                () -> BrokerFixture.get(fixture.broker.sending().sendBatch(request.batchOf("a")))))
         .isEqualTo(ErrorCode.MESSAGE_ILLEGAL);
   }
 }

@@ -148,7 +148,7 @@ final class StoredAuthorityTest {
   }
 
   private Authority authority() {
-    return fixture.messageBroker.authority();
+    return fixture.broker.authority();
   }
 
   private boolean mayPublish(String topic) {

@@ -77,11 +77,11 @@ final class StreamsTest {
   }
 
   private StreamServices streams() {
-    return fixture.messageBroker.streams();
+    return fixture.broker.streams();
   }
 
   private StreamDesk desk() {
-    return fixture.messageBroker.operations().streamDesk();
+    return fixture.broker.operations().streamDesk();
   }
 
   private void open(String application, Plan plan) {
@@ -241,7 +241,7 @@ final class StreamsTest {
     Map<TaskName, TaskRow> kept = take("app", connection, all.values());
     assertThat(all).containsAllEntriesOf(kept);
     assertThat(kept.size() + take("app", other, List.of()).size()).isEqualTo(3);
-    assertThat(fixture.messageBroker.groups().members("app")).containsExactly("one", "two");
+    assertThat(fixture.broker.groups().members("app")).containsExactly("one", "two");
     other.close();
     assertThat(take("app", connection, kept.values())).hasSize(3);
   }
@@ -335,18 +335,18 @@ final class StreamsTest {
   @Test
   void aGroupBelongsEitherToConsumersOrToAnApplication() {
     fixture
-        .messageBroker
+        .broker
         .groups()
         .heartbeat(connection, BrokerFixture.consumer("reader", "billing", "in", "*"));
     refused("the consumer group billing is in use", () -> open("billing", PLAN));
-    GroupDirectory groups = fixture.messageBroker.operations().groups();
+    GroupDirectory groups = fixture.broker.operations().groups();
     refused(
         "./mq streams reset app",
         () -> groups.progress().move("app", Map.of(new QueueId("in", 0), 0L)));
     refused("./mq streams reset app", () -> groups.delete("app", true));
     refused(
         "reads topic in itself",
-        () -> fixture.messageBroker.offsets().commit("app", new QueueId("in", 0), 9));
+        () -> fixture.broker.offsets().commit("app", new QueueId("in", 0), 9));
   }
 
   @Test
@@ -359,12 +359,8 @@ final class StreamsTest {
     fixture.send("in", "another");
     BrokerFixture.get(
         fixture.storage.write(WriteBatch.of(new Mutation.Trim(new QueueId("in", 0), 1))));
-    fixture
-        .messageBroker
-        .groups()
-        .heartbeat(connection, BrokerFixture.consumer("c", "app", "in", "*"));
-    assertThat(fixture.messageBroker.offsets().committed("app", new QueueId("in", 0), false))
-        .isEmpty();
+    fixture.broker.groups().heartbeat(connection, BrokerFixture.consumer("c", "app", "in", "*"));
+    assertThat(fixture.broker.offsets().committed("app", new QueueId("in", 0), false)).isEmpty();
   }
 
   @Test
@@ -405,7 +401,7 @@ final class StreamsTest {
     assertThat(desk().find("app").orElseThrow().backlogs()).containsOnlyKeys(TaskName.partition(1));
     refused("application app is still running: one", () -> desk().reset("app"));
     connection.close();
-    fixture.messageBroker.groups().connectionClosed(connection);
+    fixture.broker.groups().connectionClosed(connection);
 
     assertThat(desk().reset("app")).isTrue();
     refused("the application was reset", () -> send(commit("app", next(row), List.of())));
@@ -455,7 +451,7 @@ final class StreamsTest {
     Consumer<String> type =
         kind ->
             fixture
-                .messageBroker
+                .broker
                 .topics()
                 .createOrUpdate(
                     new TopicConfig("out", 1, 1, 6, 0, false, Map.of("message.type", kind)));
@@ -482,11 +478,10 @@ final class StreamsTest {
     send(commit("app", taken("app", PARTITION), List.of(), handedOver));
     long position = fixture.messages("app:by-key:" + ID, 1).getFirst().position();
 
-    assertThat(fixture.messageBroker.offsets().at(position)).isEmpty();
+    assertThat(fixture.broker.offsets().at(position)).isEmpty();
     SendBackRequest back = new SendBackRequest("g", position, "", -1, OptionalInt.empty());
     assertThat(
-            BrokerFixture.codeOf(
-                () -> BrokerFixture.get(fixture.messageBroker.sending().sendBack(back))))
+            BrokerFixture.codeOf(() -> BrokerFixture.get(fixture.broker.sending().sendBack(back))))
         .isEqualTo(ErrorCode.MESSAGE_NOT_FOUND);
   }
 
@@ -510,10 +505,10 @@ final class StreamsTest {
     ReadEvents.Cursor cursor = new ReadEvents.Cursor("old", false, 0, 1, 1, 1, 1);
     streams().events(new ReadEvents("app", ID, 0, 0, false, List.of(cursor)));
     QueueId old = new QueueId("old", 0);
-    assertThat(fixture.messageBroker.offsets().committed("app", old, false)).hasValue(1);
+    assertThat(fixture.broker.offsets().committed("app", old, false)).hasValue(1);
 
     open("app", PLAN);
-    assertThat(fixture.messageBroker.offsets().committed("app", old, false)).isEmpty();
+    assertThat(fixture.broker.offsets().committed("app", old, false)).isEmpty();
   }
 
   @Test

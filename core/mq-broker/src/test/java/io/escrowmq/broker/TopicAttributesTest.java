@@ -87,9 +87,7 @@ final class TopicAttributesTest {
   void whatMeansNothingIsRefused(String name, String value) {
     assertThat(BrokerFixture.codeOf(() -> topic("t", name, value)))
         .isEqualTo(ErrorCode.INVALID_PARAMETER);
-    assertThat(fixture.messageBroker.topics().list())
-        .extracting(TopicConfig::name)
-        .doesNotContain("t");
+    assertThat(fixture.broker.topics().list()).extracting(TopicConfig::name).doesNotContain("t");
   }
 
   @Test
@@ -121,7 +119,7 @@ final class TopicAttributesTest {
 
   private @Nullable ErrorCode sendBatch(BatchSendRequest batch) {
     try {
-      BrokerFixture.get(fixture.messageBroker.sending().sendBatch(batch));
+      BrokerFixture.get(fixture.broker.sending().sendBatch(batch));
       return null;
     } catch (BrokerException e) {
       return e.code();
@@ -130,7 +128,7 @@ final class TopicAttributesTest {
 
   private void topic(String name, String attribute, String value) {
     fixture
-        .messageBroker
+        .broker
         .topics()
         .createOrUpdate(
             new TopicConfig(

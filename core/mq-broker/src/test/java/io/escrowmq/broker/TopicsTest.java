@@ -28,11 +28,11 @@ final class TopicsTest {
   void keepsTopicsOverARestart() {
     TopicConfig topic =
         new TopicConfig("orders", 3, 2, 6, 5, true, Map.of("message.type", "FIFO", "a", "ä"));
-    fixture.messageBroker.topics().createOrUpdate(topic);
-    fixture.messageBroker.topics().createOrUpdate(TopicConfig.of("another", 1));
+    fixture.broker.topics().createOrUpdate(topic);
+    fixture.broker.topics().createOrUpdate(TopicConfig.of("another", 1));
     fixture.restart();
-    assertThat(fixture.messageBroker.topics().route("orders")).contains(topic);
-    assertThat(fixture.messageBroker.topics().list())
+    assertThat(fixture.broker.topics().route("orders")).contains(topic);
+    assertThat(fixture.broker.topics().list())
         .extracting(TopicConfig::name)
         .containsExactly("EMQ_SYS_TX_AUDIT", "another", "orders");
   }
@@ -41,13 +41,12 @@ final class TopicsTest {
   void changesATopic() {
     fixture.topic("orders", 2);
     fixture.topic("orders", 5);
-    assertThat(fixture.messageBroker.topics().route("orders"))
-        .contains(TopicConfig.of("orders", 5));
+    assertThat(fixture.broker.topics().route("orders")).contains(TopicConfig.of("orders", 5));
   }
 
   @Test
   void routesNamesThatAreNotTopics() {
-    assertThat(fixture.messageBroker.topics().route("TBW102"))
+    assertThat(fixture.broker.topics().route("TBW102"))
         .contains(new TopicConfig("TBW102", 8, 8, 7, 0, false, Map.of()));
     for (String name :
         List.of(
@@ -56,24 +55,23 @@ final class TopicsTest {
             "DefaultCluster_REPLY_TOPIC",
             "SELF_TEST_TOPIC",
             "RMQ_SYS_TRACE_TOPIC")) {
-      assertThat(fixture.messageBroker.topics().route(name)).as(name).isPresent();
+      assertThat(fixture.broker.topics().route(name)).as(name).isPresent();
     }
-    assertThat(fixture.messageBroker.topics().route("unknown")).isEmpty();
-    assertThat(fixture.messageBroker.topics().route("%RETRY%not-yet-known")).isPresent();
-    assertThat(fixture.messageBroker.topics().route("EMQ_SYS_TX_AUDIT").orElseThrow().writable())
+    assertThat(fixture.broker.topics().route("unknown")).isEmpty();
+    assertThat(fixture.broker.topics().route("%RETRY%not-yet-known")).isPresent();
+    assertThat(fixture.broker.topics().route("EMQ_SYS_TX_AUDIT").orElseThrow().writable())
         .isFalse();
   }
 
   @Test
   void routesTheRetryTopicAsSoonAsTheGroupIsKnown() {
     fixture
-        .messageBroker
+        .broker
         .groups()
         .heartbeat(new FakeConnection("c"), BrokerFixture.consumer("id", "g", "not-yet", "*"));
-    assertThat(fixture.messageBroker.topics().route("%RETRY%g"))
-        .contains(TopicConfig.of("%RETRY%g", 1));
+    assertThat(fixture.broker.topics().route("%RETRY%g")).contains(TopicConfig.of("%RETRY%g", 1));
     fixture.restart();
-    assertThat(fixture.messageBroker.topics().route("%RETRY%g")).isPresent();
+    assertThat(fixture.broker.topics().route("%RETRY%g")).isPresent();
   }
 
   @Test
@@ -93,17 +91,16 @@ final class TopicsTest {
   void forgetsADeletedTopicAndItsMessages() {
     fixture.topic("orders", 1);
     fixture.send("orders", "old");
-    fixture.messageBroker.topics().delete("orders");
-    fixture.messageBroker.topics().delete("orders");
-    assertThat(fixture.messageBroker.topics().route("orders")).isEmpty();
+    fixture.broker.topics().delete("orders");
+    fixture.broker.topics().delete("orders");
+    assertThat(fixture.broker.topics().route("orders")).isEmpty();
     fixture.restart();
-    assertThat(fixture.messageBroker.topics().route("orders")).isEmpty();
+    assertThat(fixture.broker.topics().route("orders")).isEmpty();
     fixture.topic("orders", 1);
     fixture.send("orders", "new");
-    assertThat(fixture.messageBroker.offsets().bounds(new QueueId("orders", 0)))
+    assertThat(fixture.broker.offsets().bounds(new QueueId("orders", 0)))
         .isEqualTo(new QueueBounds(1, 2));
-    assertThat(
-            BrokerFixture.codeOf(() -> fixture.messageBroker.topics().delete("EMQ_SYS_TX_AUDIT")))
+    assertThat(BrokerFixture.codeOf(() -> fixture.broker.topics().delete("EMQ_SYS_TX_AUDIT")))
         .isEqualTo(ErrorCode.INVALID_PARAMETER);
   }
 
@@ -111,18 +108,18 @@ final class TopicsTest {
   void keepsATopicIfTheStoreCannotBeReadDuringItsDeletion() {
     TopicConfig topic = fixture.topic("orders", 1);
     fixture.storage.failLogWith(new IllegalStateException("the store is away"));
-    assertThatThrownBy(() -> fixture.messageBroker.topics().delete("orders"))
+    assertThatThrownBy(() -> fixture.broker.topics().delete("orders"))
         .hasMessageContaining("the store is away");
     fixture.storage.failLogWith(null);
-    assertThat(fixture.messageBroker.topics().route("orders")).contains(topic);
+    assertThat(fixture.broker.topics().route("orders")).contains(topic);
   }
 
   @Test
   void deletesATopicWithAsManyQueuesAsThereMayBe() {
     fixture.topic("wide", 4096);
-    fixture.messageBroker.topics().delete("wide");
+    fixture.broker.topics().delete("wide");
     fixture.restart();
-    assertThat(fixture.messageBroker.topics().route("wide")).isEmpty();
+    assertThat(fixture.broker.topics().route("wide")).isEmpty();
   }
 
   @Test
@@ -130,7 +127,7 @@ final class TopicsTest {
     fixture.storage.hold();
     List<CompletionStage<SendReceipt>> sends = new ArrayList<>();
     for (int i = 0; i < 10; i++) {
-      sends.add(fixture.messageBroker.sending().send(Requests.to("fresh").body("m" + i).build()));
+      sends.add(fixture.broker.sending().send(Requests.to("fresh").body("m" + i).build()));
     }
     fixture.storage.goOn();
     sends.forEach(BrokerFixture::get);
@@ -139,6 +136,6 @@ final class TopicsTest {
   }
 
   private ErrorCode codeOf(TopicConfig topic) {
-    return BrokerFixture.codeOf(() -> fixture.messageBroker.topics().createOrUpdate(topic));
+    return BrokerFixture.codeOf(() -> fixture.broker.topics().createOrUpdate(topic));
   }
 }

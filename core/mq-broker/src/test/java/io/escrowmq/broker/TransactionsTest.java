@@ -150,7 +150,7 @@ final class TransactionsTest {
   void keepsOpenTransactionsOverARestart() {
     SendReceipt receipt = fixture.send(half("K"));
     fixture.restart();
-    assertThat(fixture.messageBroker.statistics()).containsEntry("transactions-open", 1L);
+    assertThat(fixture.broker.statistics()).containsEntry("transactions-open", 1L);
     assertThat(end(receipt, Decision.COMMIT)).isEqualTo(new Ended.Decided(Decision.COMMIT, false));
     fixture.restart();
     assertThat(end(receipt, Decision.COMMIT)).isEqualTo(new Ended.Decided(Decision.COMMIT, true));
@@ -180,7 +180,7 @@ final class TransactionsTest {
   void refusesHalfMessagesWithoutGroup() {
     assertThat(BrokerFixture.codeOf(() -> fixture.send(half("K").group(""))))
         .isEqualTo(ErrorCode.MESSAGE_ILLEGAL);
-    assertThat(fixture.messageBroker.statistics()).containsEntry("in-flight-bytes", 0L);
+    assertThat(fixture.broker.statistics()).containsEntry("in-flight-bytes", 0L);
   }
 
   @Test
@@ -188,19 +188,16 @@ final class TransactionsTest {
     try (InMemoryStorage storage =
             InMemoryStorage.open(
                 StorageSettings.defaults(Path.of("unused")), StorageContext.system());
-        MessageBroker messageBroker =
+        MessageBroker broker =
             MessageBroker.start(
                 BrokerSettings.DEFAULT.withChecks(EAGER), storage, TimeSource.system())) {
-      messageBroker.advertise(BrokerFixture.ADDRESS);
+      broker.advertise(BrokerFixture.ADDRESS);
       FakeConnection other = new FakeConnection("other");
       FakeConnection sender = new FakeConnection("sender");
-      messageBroker.groups().heartbeat(other, BrokerFixture.producer("client-1", "producers"));
-      messageBroker.groups().heartbeat(sender, BrokerFixture.producer("client-2", "producers"));
+      broker.groups().heartbeat(other, BrokerFixture.producer("client-1", "producers"));
+      broker.groups().heartbeat(sender, BrokerFixture.producer("client-2", "producers"));
       SendReceipt receipt =
-          get(
-              messageBroker
-                  .sending()
-                  .send(half("K").clientId("client-2").body("open").queue(1).build()));
+          get(broker.sending().send(half("K").clientId("client-2").body("open").queue(1).build()));
       await().atMost(SOON).until(() -> !sender.pushes(CheckTransaction.class).isEmpty());
 
       CheckTransaction check = sender.pushes(CheckTransaction.class).getFirst();
@@ -218,12 +215,12 @@ final class TransactionsTest {
       assertThat(message.queueOffset()).isEqualTo(check.handle().queueOffset());
       assertThat(message.position()).isEqualTo(check.handle().commitLogOffset());
 
-      messageBroker.groups().connectionClosed(sender);
+      broker.groups().connectionClosed(sender);
       sender.close();
       await().atMost(SOON).until(() -> !other.pushes(CheckTransaction.class).isEmpty());
       Ended ended =
           get(
-              messageBroker
+              broker
                   .sending()
                   .transactions()
                   .end(
@@ -245,15 +242,15 @@ final class TransactionsTest {
     try (InMemoryStorage storage =
             InMemoryStorage.open(
                 StorageSettings.defaults(Path.of("unused")), StorageContext.system());
-        MessageBroker messageBroker =
+        MessageBroker broker =
             MessageBroker.start(
                 BrokerSettings.DEFAULT.withChecks(EAGER), storage, TimeSource.system())) {
-      SendReceipt receipt = get(messageBroker.sending().send(half("K").clientId("c1").build()));
+      SendReceipt receipt = get(broker.sending().send(half("K").clientId("c1").build()));
       FakeConnection full = new FakeConnection("full");
       full.fill();
-      messageBroker.groups().heartbeat(full, BrokerFixture.producer("c1", "producers"));
+      broker.groups().heartbeat(full, BrokerFixture.producer("c1", "producers"));
       FakeConnection free = new FakeConnection("free");
-      messageBroker.groups().heartbeat(free, BrokerFixture.producer("c2", "producers"));
+      broker.groups().heartbeat(free, BrokerFixture.producer("c2", "producers"));
       await().atMost(SOON).until(() -> !free.pushes(CheckTransaction.class).isEmpty());
       assertThat(free.pushes(CheckTransaction.class).getFirst().handle())
           .isEqualTo(handleOf(receipt));
@@ -271,10 +268,10 @@ final class TransactionsTest {
             Duration.ofMillis(1));
     try (BrokerFixture impatient = BrokerFixture.start(BrokerSettings.DEFAULT.withChecks(once))) {
       impatient.topic("orders", 1);
-      MessageBroker messageBroker = impatient.messageBroker;
-      TransactionServices door = messageBroker.sending().transactions();
+      MessageBroker broker = impatient.broker;
+      TransactionServices door = broker.sending().transactions();
       FakeConnection sender = new FakeConnection("sender");
-      messageBroker.groups().heartbeat(sender, BrokerFixture.producer("client", "producers"));
+      broker.groups().heartbeat(sender, BrokerFixture.producer("client", "producers"));
       SendReceipt receipt = impatient.send(half("K").body("open"));
       long position = receipt.positions().getFirst();
       assertThat(get(door.resumeChecks("orders", position, "me"))).as("still asked").isFalse();
@@ -325,7 +322,7 @@ final class TransactionsTest {
   private Ended end(TransactionHandle handle, String group, Decision decision) {
     return get(
         fixture
-            .messageBroker
+            .broker
             .sending()
             .transactions()
             .end(new EndRequest(handle, group, "client", "", decision, false, true)));

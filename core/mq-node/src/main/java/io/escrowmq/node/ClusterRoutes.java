@@ -161,7 +161,7 @@ final class ClusterRoutes implements Routes {
     for (ShardState shard : shards()) {
       EscrowNode node = local.apply(shard.shard());
       List<TopicConfig> here =
-          node != null ? node.messageBroker().topics().list() : stored(shard.shard()).list();
+          node != null ? node.broker().topics().list() : stored(shard.shard()).list();
       here.forEach(topic -> all.putIfAbsent(topic.name(), topic));
     }
     return List.copyOf(all.values());
@@ -185,9 +185,7 @@ final class ClusterRoutes implements Routes {
     for (ShardState shard : all) {
       EscrowNode node = local.apply(shard.shard());
       Optional<TopicConfig> config =
-          node != null
-              ? node.messageBroker().topics().route(topic)
-              : stored(shard.shard()).route(topic);
+          node != null ? node.broker().topics().route(topic) : stored(shard.shard()).route(topic);
       if (config.isEmpty() && node == null && isOutdated(shard.shard())) {
         throw retriableFailure(
             "this server's copy of shard " + shard.shard() + " is not up to date");
@@ -208,7 +206,7 @@ final class ClusterRoutes implements Routes {
     EscrowNode node = local.apply(shard.shard());
     return node == null
         ? stored(shard.shard()).group(name)
-        : node.messageBroker().operations().groups().find(name);
+        : node.broker().operations().groups().find(name);
   }
 
   private static StorageException retriableFailure(String why) {
@@ -241,7 +239,7 @@ final class ClusterRoutes implements Routes {
   private Optional<BrokerIdentity> broker(ShardState shard) {
     EscrowNode node = local.apply(shard.shard());
     if (node != null) {
-      return Optional.of(node.messageBroker().identity());
+      return Optional.of(node.broker().identity());
     }
     RemoteBroker known = remoteBrokers.get(shard.shard());
     if (known != null && known.shard().equals(shard)) {

@@ -195,7 +195,7 @@ public final class EscrowCluster implements RunningServer {
   }
 
   private List<Authority> localAuthorities() {
-    return localNodes().map(node -> node.messageBroker().authority()).toList();
+    return localNodes().map(node -> node.broker().authority()).toList();
   }
 
   private Stream<EscrowNode> localNodes() {
@@ -252,7 +252,7 @@ public final class EscrowCluster implements RunningServer {
     return leaseManager.owned().stream()
         .filter(shard -> brokerOf(shard.shard()).equals(name))
         .flatMap(shard -> Optional.ofNullable(nodeOf(shard.shard())).stream())
-        .<BrokerServices>map(EscrowNode::messageBroker)
+        .<BrokerServices>map(EscrowNode::broker)
         .findFirst();
   }
 

@@ -48,7 +48,7 @@ public final class EscrowNode implements RunningServer {
   private final NodeSettings settings;
   private final TimeSource time;
   private final Storage storage;
-  private final MessageBroker messageBroker;
+  private final MessageBroker broker;
   private final List<RunningProtocol> protocols;
   private final AtomicBoolean closing = new AtomicBoolean();
   private final CountDownLatch listenersClosed = new CountDownLatch(1);
@@ -58,12 +58,12 @@ public final class EscrowNode implements RunningServer {
       NodeSettings settings,
       TimeSource time,
       Storage storage,
-      MessageBroker messageBroker,
+      MessageBroker broker,
       List<RunningProtocol> protocols) {
     this.settings = settings;
     this.time = time;
     this.storage = storage;
-    this.messageBroker = messageBroker;
+    this.broker = broker;
     this.protocols = List.copyOf(protocols);
   }
 
@@ -118,8 +118,8 @@ public final class EscrowNode implements RunningServer {
   }
 
   /** Returns the broker, for code that embeds the node. */
-  public MessageBroker messageBroker() {
-    return messageBroker;
+  public MessageBroker broker() {
+    return broker;
   }
 
   @Override
@@ -129,7 +129,7 @@ public final class EscrowNode implements RunningServer {
 
   @Override
   public BrokerServices services() {
-    return messageBroker;
+    return broker;
   }
 
   @Override
@@ -183,7 +183,7 @@ public final class EscrowNode implements RunningServer {
   public SortedMap<String, Long> statistics() {
     SortedMap<String, Long> merged = new TreeMap<>();
     merge(merged, "storage-", storage.maintenance().statistics());
-    merge(merged, "broker-", messageBroker.statistics());
+    merge(merged, "broker-", broker.statistics());
     protocols.forEach(
         protocol -> merge(merged, protocol.id() + "-", protocol.server().statistics()));
     return merged;
@@ -192,7 +192,7 @@ public final class EscrowNode implements RunningServer {
   /** Returns the broker's statistics, which remain available after the node is closed. */
   Map<String, Long> lastStatistics() {
     SortedMap<String, Long> counted = new TreeMap<>();
-    merge(counted, "broker-", messageBroker.statistics());
+    merge(counted, "broker-", broker.statistics());
     return counted;
   }
 
@@ -221,18 +221,15 @@ public final class EscrowNode implements RunningServer {
       return;
     }
     try {
-      ShutdownDeadline shutdownDeadline = new ShutdownDeadline(time, grace);
-      inParallel(
-          "drain", shutdownDeadline, protocol -> protocol.drain(shutdownDeadline.remaining()));
+      ShutdownDeadline deadline = new ShutdownDeadline(time, grace);
+      inParallel("drain", deadline, protocol -> protocol.drain(deadline.remaining()));
       boolean _ =
-          ShutdownStep.start("broker drain", () -> drainBroker(shutdownDeadline))
-              .await(shutdownDeadline.stepTimeout());
-      inParallel("close", shutdownDeadline, ProtocolServer::close);
+          ShutdownStep.start("broker drain", () -> drainBroker(deadline))
+              .await(deadline.stepTimeout());
+      inParallel("close", deadline, ProtocolServer::close);
       listenersClosed.countDown();
-      boolean _ =
-          ShutdownStep.start("broker close", messageBroker::close)
-              .await(shutdownDeadline.stepTimeout());
-      closeStorage(shutdownDeadline);
+      boolean _ = ShutdownStep.start("broker close", broker::close).await(deadline.stepTimeout());
+      closeStorage(deadline);
     } finally {
       listenersClosed.countDown();
       closed.countDown();
@@ -240,25 +237,25 @@ public final class EscrowNode implements RunningServer {
   }
 
   private void inParallel(
-      String stepName, ShutdownDeadline shutdownDeadline, Consumer<ProtocolServer> action) {
+      String stepName, ShutdownDeadline deadline, Consumer<ProtocolServer> action) {
     protocols.stream()
         .map(protocol ->
             ShutdownStep.start(
                 protocol.id() + " " + stepName, () -> action.accept(protocol.server())))
         .toList()
         .forEach(step -> {
-          boolean _ = step.await(shutdownDeadline.stepTimeout());
+          boolean _ = step.await(deadline.stepTimeout());
         });
   }
 
-  private void drainBroker(ShutdownDeadline shutdownDeadline) {
-    if (!messageBroker.drain(shutdownDeadline.remaining())) {
+  private void drainBroker(ShutdownDeadline deadline) {
+    if (!broker.drain(deadline.remaining())) {
       log.warn("some accepted messages were not stored in time; acknowledged messages are safe");
     }
   }
 
-  private void closeStorage(ShutdownDeadline shutdownDeadline) {
-    if (ShutdownStep.start("store close", storage::close).await(shutdownDeadline.stepTimeout())) {
+  private void closeStorage(ShutdownDeadline deadline) {
+    if (ShutdownStep.start("store close", storage::close).await(deadline.stepTimeout())) {
       log.info("store closed: {}", settings.storage().directory());
     } else {
       log.error(

@@ -21,16 +21,16 @@ final class IntakeOpener {
   }
 
   /** Opens every configured table. Throws if a table is unusable until an operator acts. */
-  void open(MessageBroker messageBroker, Storage storage) {
+  void open(MessageBroker broker, Storage storage) {
     settings
         .intakes()
         .forEach((name, intake) -> {
           String where = "escrowmq.intake." + name;
           try {
             if (intake.isInStoreDatabase()) {
-              openInStoreDatabase(messageBroker, storage, name, intake);
+              openInStoreDatabase(broker, storage, name, intake);
             } else {
-              messageBroker.addIntake(name, openExternal(messageBroker, intake), intake.topics());
+              broker.addIntake(name, openExternal(broker, intake), intake.topics());
             }
           } catch (StorageException e) {
             throw new NodeStartException(
@@ -47,9 +47,9 @@ final class IntakeOpener {
   }
 
   private void openInStoreDatabase(
-      MessageBroker messageBroker, Storage storage, String name, IntakeSettings intake) {
+      MessageBroker broker, Storage storage, String name, IntakeSettings intake) {
     IntakeScope scope = new IntakeScope(intake.schema(), intake.part(), intake.parts());
-    messageBroker.addIntake(
+    broker.addIntake(
         name,
         storage
             .intake(scope)
@@ -63,12 +63,12 @@ final class IntakeOpener {
         intake.topics());
   }
 
-  private ForeignIntake openExternal(MessageBroker messageBroker, IntakeSettings intake) {
+  private ForeignIntake openExternal(MessageBroker broker, IntakeSettings intake) {
     String url = intake.options().getOrDefault(IntakeSettings.URL, "");
     for (IntakeProvider provider :
         ServiceLoader.load(IntakeProvider.class, IntakeOpener.class.getClassLoader())) {
       if (provider.accepts(url)) {
-        return provider.open(intake.options(), messageBroker.storeName(), time);
+        return provider.open(intake.options(), broker.storeName(), time);
       }
     }
     throw new IllegalArgumentException(

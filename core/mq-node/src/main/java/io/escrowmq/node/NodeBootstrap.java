@@ -47,7 +47,7 @@ final class NodeBootstrap {
   private final Deque<AutoCloseable> started = new ArrayDeque<>();
 
   private Function<MessageBroker, DevicePlace> devices =
-      messageBroker -> DevicePlace.alone(messageBroker.devices());
+      broker -> DevicePlace.alone(broker.devices());
 
   NodeBootstrap(NodeSettings settings, StorageContext context) {
     this(settings, NodeEnvironment.of(context));
@@ -62,9 +62,9 @@ final class NodeBootstrap {
   /** Configures the node as a shard. Only the first shard is the device broker. */
   void configureAsShard(int number, DeviceCluster cluster) {
     devices =
-        messageBroker ->
+        broker ->
             number == DeviceShard.NUMBER
-                ? new DevicePlace(Optional.of(messageBroker.devices()), Optional.of(cluster))
+                ? new DevicePlace(Optional.of(broker.devices()), Optional.of(cluster))
                 : DevicePlace.NOWHERE;
   }
 
@@ -92,23 +92,22 @@ final class NodeBootstrap {
       Storage storage = opened.get();
       started.push(storage);
       rejectUnfinishedCopy(storage);
-      MessageBroker messageBroker = startBroker(storage);
-      messageBroker.serveWhile(mayServe);
-      new IntakeOpener(settings, context.time()).open(messageBroker, storage);
+      MessageBroker broker = startBroker(storage);
+      broker.serveWhile(mayServe);
+      new IntakeOpener(settings, context.time()).open(broker, storage);
       List<RunningProtocol> running =
           settings.moreBrokerNames().isEmpty()
               ? startProtocols(
                   protocols,
-                  ProtocolBackend.to(
-                          messageBroker, routes.orElseGet(() -> Routes.ofOne(messageBroker)))
-                      .at(devices.apply(messageBroker)))
-              : startNamed(protocols, messageBroker);
+                  ProtocolBackend.to(broker, routes.orElseGet(() -> Routes.ofOne(broker)))
+                      .at(devices.apply(broker)))
+              : startNamed(protocols, broker);
       if (routes.isPresent()) {
-        StoredAddresses.write(storage, messageBroker.identity());
+        StoredAddresses.write(storage, broker.identity());
       }
-      messageBroker.startIntakes();
+      broker.startIntakes();
       complete = true;
-      return new EscrowNode(settings, context.time(), storage, messageBroker, running);
+      return new EscrowNode(settings, context.time(), storage, broker, running);
     } catch (ServiceConfigurationError e) {
       throw new NodeStartException(
           "An engine or protocol on the class path is broken",
@@ -165,11 +164,11 @@ final class NodeBootstrap {
    * that have options for that name.
    */
   private List<RunningProtocol> startNamed(
-      Iterable<? extends ProtocolProvider> protocols, MessageBroker messageBroker) {
+      Iterable<? extends ProtocolProvider> protocols, MessageBroker broker) {
     List<String> names = new ArrayList<>(List.of(settings.broker().name()));
     names.addAll(settings.moreBrokerNames());
-    List<NamedBroker> namedBrokers = NamedBroker.of(messageBroker, names);
-    Routes routes = NamedBroker.routes(messageBroker, namedBrokers);
+    List<NamedBroker> namedBrokers = NamedBroker.of(broker, names);
+    Routes routes = NamedBroker.routes(broker, namedBrokers);
     List<RunningProtocol> running = new ArrayList<>();
     boolean complete = false;
     try {
@@ -178,11 +177,11 @@ final class NodeBootstrap {
       for (int index = names.size() - 1; index >= 0; index--) {
         NamedBroker endpoint = namedBrokers.get(index);
         boolean own = index == 0;
-        ProtocolBackend named = ProtocolBackend.to(messageBroker, endpoint, routes, own);
+        ProtocolBackend named = ProtocolBackend.to(broker, endpoint, routes, own);
         running.addAll(
             0,
             own
-                ? startProtocols(protocols, named.at(devices.apply(messageBroker)))
+                ? startProtocols(protocols, named.at(devices.apply(broker)))
                 : startAt(endpoint, protocols, named));
       }
       complete = true;
@@ -258,11 +257,11 @@ final class NodeBootstrap {
 
   private MessageBroker startBroker(Storage storage) {
     try {
-      MessageBroker messageBroker =
+      MessageBroker broker =
           MessageBroker.start(
               settings.broker(), storage, context.time(), nodeEnvironment.timers().get());
-      started.push(messageBroker);
-      return messageBroker;
+      started.push(broker);
+      return broker;
     } catch (StorageException e) {
       throw new NodeStartException(
           "The broker cannot read its state",

@@ -95,6 +95,6 @@ final class OwnedShard {
     if (serving == null || closing) {
       return "";
     }
-    return StoredAddresses.text(serving.messageBroker().identity().address());
+    return StoredAddresses.text(serving.broker().identity().address());
   }
 }

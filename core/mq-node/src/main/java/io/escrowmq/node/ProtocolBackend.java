@@ -30,14 +30,14 @@ record ProtocolBackend(
   }
 
   /** Returns the backend for a broker under its own name. */
-  static ProtocolBackend to(MessageBroker messageBroker, Routes routes) {
+  static ProtocolBackend to(MessageBroker broker, Routes routes) {
     return new ProtocolBackend(
-        messageBroker,
+        broker,
         routes,
         (protocol, address) -> {
-          messageBroker.advertise(protocol.id(), address);
+          broker.advertise(protocol.id(), address);
           if (protocol.namesBrokersByAddress()) {
-            messageBroker.advertise(address);
+            broker.advertise(address);
           }
         });
   }
@@ -45,9 +45,8 @@ record ProtocolBackend(
   /**
    * Returns the backend for one of a broker's names. {@code own} is true for the broker's own name.
    */
-  static ProtocolBackend to(
-      MessageBroker messageBroker, NamedBroker name, Routes routes, boolean own) {
-    ProtocolBackend whole = to(messageBroker, routes);
+  static ProtocolBackend to(MessageBroker broker, NamedBroker name, Routes routes, boolean own) {
+    ProtocolBackend whole = to(broker, routes);
     return new ProtocolBackend(
         name,
         routes,

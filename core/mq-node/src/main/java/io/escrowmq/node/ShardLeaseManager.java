@@ -61,7 +61,7 @@ final class ShardLeaseManager {
    */
   private final Map<Integer, OwnedShard> owned = new ConcurrentSkipListMap<>();
 
-  private final Map<Integer, OpenFailure> openFailures = new ConcurrentHashMap<>();
+  private final Map<Integer, OpenFailure> failures = new ConcurrentHashMap<>();
   private final Semaphore wakeUp = new Semaphore(0);
   private final CountDownLatch ended = new CountDownLatch(1);
   private volatile ClusterView view =
@@ -131,7 +131,7 @@ final class ShardLeaseManager {
 
   /** Returns the failure of a shard that could not be opened here, or null. */
   @Nullable RuntimeException openFailure() {
-    return openFailures.values().stream().findFirst().map(OpenFailure::reason).orElse(null);
+    return failures.values().stream().findFirst().map(OpenFailure::reason).orElse(null);
   }
 
   /**
@@ -221,8 +221,7 @@ final class ShardLeaseManager {
   private List<Thread> runRound() {
     long requestedNanos = time.nanos();
     boolean failing =
-        openFailures.values().stream()
-            .anyMatch(openFailure -> openFailure.untilNanos() - requestedNanos > 0);
+        failures.values().stream().anyMatch(failure -> failure.untilNanos() - requestedNanos > 0);
     store
         .register()
         .announce(
@@ -334,8 +333,8 @@ final class ShardLeaseManager {
     List<Thread> opening = new ArrayList<>();
     for (int shard : free) {
       boolean forOthers = placement.shouldLeaveToOthers(shard, mine > minLoad);
-      OpenFailure openFailure = openFailures.get(shard);
-      boolean notYet = openFailure != null && openFailure.untilNanos() - requestedNanos > 0;
+      OpenFailure failure = failures.get(shard);
+      boolean notYet = failure != null && failure.untilNanos() - requestedNanos > 0;
       if (notYet || owned(shard) != null || forOthers) {
         continue;
       }
@@ -384,7 +383,7 @@ final class ShardLeaseManager {
           try {
             EscrowNode node = opener.open(shard);
             shard.setNode(node);
-            openFailures.remove(shard.shard());
+            failures.remove(shard.shard());
             if (shard.isLost()) {
               node.abandon();
             } else if (shard.closing()) {
@@ -406,7 +405,7 @@ final class ShardLeaseManager {
     if (isFenced(reason) || isLost(shard)) {
       log.info("shard {} was lost while it was being opened: {}", shard.shard(), reason.toString());
     } else {
-      openFailures.compute(shard.shard(), (_, before) -> failed(reason, before));
+      failures.compute(shard.shard(), (_, before) -> failed(reason, before));
       log.error("shard {} cannot be served here: {}", shard.shard(), reason.toString());
     }
     owned.remove(shard.shard(), shard);

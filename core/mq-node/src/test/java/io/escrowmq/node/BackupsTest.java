@@ -55,7 +55,7 @@ final class BackupsTest {
     check(restore(ofRocks, side("rocksdb", "d")), side("rocksdb", "d"));
     try (EscrowNode node = EscrowNode.start(settings(side("commitlog", "a")))) {
       send(node, Map.of());
-      assertThat(node.messageBroker().offsets().bounds(QUEUE).max()).isEqualTo(MESSAGES + 1);
+      assertThat(node.broker().offsets().bounds(QUEUE).max()).isEqualTo(MESSAGES + 1);
     }
     // A second time: the first store has changed nothing in the backup.
     check(restore(ofFiles, side("commitlog", "e")), side("commitlog", "e"));
@@ -172,9 +172,7 @@ final class BackupsTest {
   }
 
   private static void send(EscrowNode node, Map<String, String> properties) throws Exception {
-    var _ =
-        SampleSend.send(node.messageBroker(), 0, properties, new byte[] {1})
-            .get(60, TimeUnit.SECONDS);
+    var _ = SampleSend.send(node.broker(), 0, properties, new byte[] {1}).get(60, TimeUnit.SECONDS);
   }
 
   private static Restored restore(Path backup, StoreLocation to) {

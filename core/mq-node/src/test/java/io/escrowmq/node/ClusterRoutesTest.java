@@ -57,10 +57,10 @@ final class ClusterRoutesTest {
           new InMemoryStorageProvider()
               .open(NodeSettings.defaults(directory).storage(), StorageContext.system());
       storages.add(storage);
-      try (MessageBroker messageBroker =
+      try (MessageBroker broker =
           MessageBroker.start(
               NodeSettings.defaults(directory).broker(), storage, TimeSource.system())) {
-        messageBroker.topics().createOrUpdate(TopicConfig.of(TOPIC, 4));
+        broker.topics().createOrUpdate(TopicConfig.of(TOPIC, 4));
       }
       StoredAddresses.write(
           storage,
@@ -102,10 +102,10 @@ final class ClusterRoutesTest {
 
   @Test
   void aTopicOnlyOnTheShardThatMovesIsThere() {
-    try (MessageBroker messageBroker =
+    try (MessageBroker broker =
         MessageBroker.start(
             NodeSettings.defaults(directory).broker(), storages.get(1), TimeSource.system())) {
-      messageBroker.topics().createOrUpdate(TopicConfig.of("invoices", 1));
+      broker.topics().createOrUpdate(TopicConfig.of("invoices", 1));
     }
     shards = List.of(served(0), new ShardState(1, "", 8, "", false));
     assertThat(addresses(routes.of("invoices"))).containsExactly("192.0.2.9:2");

@@ -25,12 +25,11 @@ final class EscrowNodeTest {
       assertThat(node.endpoints()).containsOnlyKeys("nameServer", "remoting");
       remoting = node.endpoints().get("remoting");
       assertThat(remoting.getPort()).isPositive();
-      assertThat(node.messageBroker().identity().address()).isEqualTo(remoting);
+      assertThat(node.broker().identity().address()).isEqualTo(remoting);
       try (Socket socket = new Socket(remoting.getAddress(), remoting.getPort())) {
         assertThat(socket.isConnected()).isTrue();
       }
-      assertThat(SampleSend.send(node.messageBroker()).get(60, TimeUnit.SECONDS).queueOffset())
-          .isZero();
+      assertThat(SampleSend.send(node.broker()).get(60, TimeUnit.SECONDS).queueOffset()).isZero();
       assertThat(node.health().canSend()).isTrue();
       assertThat(node.health().protocols()).containsEntry("remoting", true);
     }
@@ -44,7 +43,7 @@ final class EscrowNodeTest {
   @Test
   void statisticsNameTheirPart() throws Exception {
     try (EscrowNode node = EscrowNode.start(settings())) {
-      SampleSend.send(node.messageBroker()).get(60, TimeUnit.SECONDS);
+      SampleSend.send(node.broker()).get(60, TimeUnit.SECONDS);
       assertThat(node.statistics())
           .containsEntry("broker-sent-messages-total", 1L)
           .containsEntry("storage-visible-messages", 1L)

@@ -30,11 +30,11 @@ final class FailingDiskTest {
   void afterAFailedSyncNothingIsAcknowledgedAndARestartServesWhatWas() throws Exception {
     try (EscrowNode node = start()) {
       for (int i = 0; i < ACKNOWLEDGED; i++) {
-        SampleSend.send(node.messageBroker()).get(60, TimeUnit.SECONDS);
+        SampleSend.send(node.broker()).get(60, TimeUnit.SECONDS);
       }
       disk.fail(FaultyDisk.Call.FORCE, 1, FaultyDisk.Repeat.ONCE);
       for (int i = 0; i < 3; i++) {
-        assertThatThrownBy(() -> SampleSend.send(node.messageBroker()).get(60, TimeUnit.SECONDS))
+        assertThatThrownBy(() -> SampleSend.send(node.broker()).get(60, TimeUnit.SECONDS))
             .isInstanceOf(ExecutionException.class)
             .cause()
             .isInstanceOfSatisfying(
@@ -50,9 +50,9 @@ final class FailingDiskTest {
     disk.heal();
     try (EscrowNode node = start()) {
       assertThat(node.health().canSend()).isTrue();
-      assertThat(node.messageBroker().offsets().bounds(new QueueId(SampleSend.TOPIC, 0)).max())
+      assertThat(node.broker().offsets().bounds(new QueueId(SampleSend.TOPIC, 0)).max())
           .isGreaterThanOrEqualTo(ACKNOWLEDGED);
-      SampleSend.send(node.messageBroker()).get(60, TimeUnit.SECONDS);
+      SampleSend.send(node.broker()).get(60, TimeUnit.SECONDS);
     }
   }
 

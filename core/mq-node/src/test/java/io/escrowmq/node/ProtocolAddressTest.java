@@ -37,7 +37,7 @@ final class ProtocolAddressTest {
     for (List<ProtocolProvider> protocols :
         List.of(List.of(FIRST, SECOND), List.of(SECOND, FIRST))) {
       try (EscrowNode node = start(NodeSettings.defaults(directory), protocols)) {
-        BrokerIdentity broker = node.messageBroker().identity();
+        BrokerIdentity broker = node.broker().identity();
         assertThat(broker.address()).isEqualTo(CLASSIC);
         assertThat(broker.address("classic")).contains(CLASSIC);
         assertThat(broker.address("light")).contains(LIGHT);
@@ -53,7 +53,7 @@ final class ProtocolAddressTest {
             .withMoreBrokerNames(List.of("second"))
             .withProtocol("classic@second", Map.of());
     try (EscrowNode node = start(settings, List.of(FIRST, SECOND))) {
-      assertThat(node.messageBroker().identity().addresses())
+      assertThat(node.broker().identity().addresses())
           .containsOnly(Map.entry("classic", CLASSIC), Map.entry("light", LIGHT));
     }
   }
@@ -68,7 +68,7 @@ final class ProtocolAddressTest {
     try (EscrowNode node =
         parts.start(
             () -> storage, List.of(FIRST, SECOND), Optional.of(new NoRoutes()), () -> true)) {
-      assertThat(node.messageBroker().identity().address()).isEqualTo(CLASSIC);
+      assertThat(node.broker().identity().address()).isEqualTo(CLASSIC);
       assertThat(StoredAddresses.read(storage.tables(), CLASSIC))
           .containsOnly(Map.entry("classic", CLASSIC), Map.entry("light", LIGHT));
       assertThat(StoredAddresses.read(storage.tables(), at(10912)))

@@ -51,7 +51,7 @@ final class PushSubscriptionTest {
 
   @Test
   void aMessageArrivesAsItWasSentAndOnlyWhereThereIsRoom() throws Exception {
-    Consumer consumer = new Consumer(node.messageBroker(), "readers");
+    Consumer consumer = new Consumer(node.broker(), "readers");
     consumer.subscription.request(1);
     PlainMessage sent =
         PlainMessage.of("orders", "first".getBytes(UTF_8))
@@ -74,7 +74,7 @@ final class PushSubscriptionTest {
 
   @Test
   void whatIsGivenBackComesAgainAndWhatIsGivenUpDoesNot() throws Exception {
-    Consumer consumer = new Consumer(node.messageBroker(), "readers");
+    Consumer consumer = new Consumer(node.broker(), "readers");
     consumer.subscription.request(10);
     send(PlainMessage.of("orders", "again".getBytes(UTF_8)));
     PushedMessage first = consumer.next();
@@ -83,19 +83,19 @@ final class PushSubscriptionTest {
     assertThat(second.attempt()).isEqualTo(2);
     assertThat(first.ack().toCompletableFuture().join()).isEqualTo(Delivery.Outcome.STALE);
     assertThat(second.dead().toCompletableFuture().join()).isEqualTo(Delivery.Outcome.DONE);
-    assertThat(node.messageBroker().topics().route("%DLQ%readers")).isPresent();
+    assertThat(node.broker().topics().route("%DLQ%readers")).isPresent();
   }
 
   @Test
   void whatComesAfterACloseIsForOthersAtOnce() throws Exception {
     send(PlainMessage.of("orders", "warm-up".getBytes(UTF_8)));
-    Consumer gone = new Consumer(node.messageBroker(), "readers");
+    Consumer gone = new Consumer(node.broker(), "readers");
     gone.subscription.request(1);
     gone.next().ack().toCompletableFuture().join();
     gone.subscription.request(1);
     gone.subscription.close();
     send(PlainMessage.of("orders", "left".getBytes(UTF_8)));
-    Consumer other = new Consumer(node.messageBroker(), "readers");
+    Consumer other = new Consumer(node.broker(), "readers");
     other.subscription.request(1);
     assertThat(UTF_8.decode(other.next().message().body()).toString()).isEqualTo("left");
     assertThat(gone.got).isEmpty();
@@ -103,7 +103,7 @@ final class PushSubscriptionTest {
 
   @Test
   void aWishThatCannotBeMetEndsTheSubscription() throws Exception {
-    Consumer consumer = new Consumer(node.messageBroker(), "not a name");
+    Consumer consumer = new Consumer(node.broker(), "not a name");
     consumer.subscription.request(1);
     BrokerException reason = consumer.failures.poll(60, TimeUnit.SECONDS);
     assertThat(reason).isNotNull();
@@ -111,7 +111,7 @@ final class PushSubscriptionTest {
   }
 
   private void send(PlainMessage message) {
-    node.messageBroker()
+    node.broker()
         .sending()
         .send(message.request("senders", "s1", HERE, 1))
         .toCompletableFuture()

@@ -146,7 +146,7 @@ final class ShardLeaseManagerTest {
     ShardLeaseManager a = start("a");
     OwnedShard shard = a.owned(0);
     EscrowNode node = shard.node();
-    assertThat(SampleSend.send(node.messageBroker())).succeedsWithin(PATIENCE);
+    assertThat(SampleSend.send(node.broker())).succeedsWithin(PATIENCE);
 
     // Its owner may renew the lease in between.
     Awaitility.await()
@@ -179,12 +179,11 @@ final class ShardLeaseManagerTest {
                     }));
     a.start("a:9876");
     EscrowNode former = a.owned(0).node();
-    assertThat(SampleSend.send(former.messageBroker())).succeedsWithin(PATIENCE);
+    assertThat(SampleSend.send(former.broker())).succeedsWithin(PATIENCE);
     opened.getFirst().hang();
     QueueId queue = new QueueId(SampleSend.TOPIC, 0);
     Thread _ =
-        Thread.ofVirtual()
-            .start(() -> former.messageBroker().offsets().commit("consumers", queue, 1));
+        Thread.ofVirtual().start(() -> former.broker().offsets().commit("consumers", queue, 1));
     Awaitility.await().atMost(PATIENCE).until(() -> opened.getFirst().waiting() > 0);
 
     store.lose(0);
@@ -194,8 +193,8 @@ final class ShardLeaseManagerTest {
         .until(
             () -> a.owned(0) != null && a.owned(0).node() != null && a.owned(0).node() != former);
     assertThat(opened.getFirst().isClosed()).as("the former broker has ended").isFalse();
-    assertThat(SampleSend.send(a.owned(0).node().messageBroker())).succeedsWithin(PATIENCE);
-    assertThat(SampleSend.send(former.messageBroker())).failsWithin(PATIENCE);
+    assertThat(SampleSend.send(a.owned(0).node().broker())).succeedsWithin(PATIENCE);
+    assertThat(SampleSend.send(former.broker())).failsWithin(PATIENCE);
   }
 
   @Test
@@ -207,8 +206,7 @@ final class ShardLeaseManagerTest {
     Awaitility.await()
         .atMost(PATIENCE)
         .untilAsserted(() ->
-            assertThatThrownBy(
-                    () -> SampleSend.send(node.messageBroker()).get(30, TimeUnit.SECONDS))
+            assertThatThrownBy(() -> SampleSend.send(node.broker()).get(30, TimeUnit.SECONDS))
                 .isInstanceOf(ExecutionException.class)
                 .cause()
                 .isInstanceOfSatisfying(
@@ -225,7 +223,7 @@ final class ShardLeaseManagerTest {
     Awaitility.await()
         .atMost(PATIENCE)
         .ignoreExceptions()
-        .until(() -> SampleSend.send(node.messageBroker()).get(30, TimeUnit.SECONDS) != null);
+        .until(() -> SampleSend.send(node.broker()).get(30, TimeUnit.SECONDS) != null);
   }
 
   @Test

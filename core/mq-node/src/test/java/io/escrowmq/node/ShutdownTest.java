@@ -35,16 +35,16 @@ final class ShutdownTest {
   @Test
   void acceptedSendsAreFinished() throws Exception {
     EscrowNode node = start(SlowStorage::new, NodeSettings.DEFAULT_SHUTDOWN_GRACE);
-    SampleSend.send(node.messageBroker()).get(60, TimeUnit.SECONDS);
+    SampleSend.send(node.broker()).get(60, TimeUnit.SECONDS);
     List<CompletableFuture<SendReceipt>> accepted = new ArrayList<>();
     for (int i = 0; i < SENDS; i++) {
-      accepted.add(SampleSend.send(node.messageBroker()));
+      accepted.add(SampleSend.send(node.broker()));
     }
     node.close();
     for (CompletableFuture<SendReceipt> send : accepted) {
       assertThat(send).isCompletedWithValueMatching(receipt -> receipt.queueOffset() >= 0);
     }
-    assertThatThrownBy(() -> SampleSend.send(node.messageBroker()).get(60, TimeUnit.SECONDS))
+    assertThatThrownBy(() -> SampleSend.send(node.broker()).get(60, TimeUnit.SECONDS))
         .isInstanceOf(ExecutionException.class)
         .cause()
         .isInstanceOfSatisfying(

@@ -96,11 +96,11 @@ final class StorageCopyTest {
     StoreLocation to = side("rocksdb", "to");
     fill(from);
     try (EscrowNode node = EscrowNode.start(settings(to))) {
-      send(node.messageBroker(), 0, Map.of(), "its own");
+      send(node.broker(), 0, Map.of(), "its own");
     }
     refused(from, to, Reason.NOT_USABLE, "is not empty", "Copy into a new directory");
     try (EscrowNode node = EscrowNode.start(settings(to))) {
-      assertThat(node.messageBroker().offsets().bounds(QUEUE)).isEqualTo(new QueueBounds(0, 1));
+      assertThat(node.broker().offsets().bounds(QUEUE)).isEqualTo(new QueueBounds(0, 1));
     }
   }
 
@@ -190,7 +190,7 @@ final class StorageCopyTest {
   private Known fill(StoreLocation storeLocation) throws Exception {
     Known known;
     try (EscrowNode node = EscrowNode.start(settings(storeLocation))) {
-      BrokerServices door = node.messageBroker();
+      BrokerServices door = node.broker();
       for (int i = 0; i < PLAIN; i++) {
         send(door, 0, Map.of(MessageProperties.KEYS, "key-" + i), "plain " + i);
       }
@@ -217,7 +217,7 @@ final class StorageCopyTest {
 
   private void goesOn(StoreLocation storeLocation, Known known) throws Exception {
     try (EscrowNode node = EscrowNode.start(settings(storeLocation))) {
-      BrokerServices door = node.messageBroker();
+      BrokerServices door = node.broker();
       assertThat(door.offsets().bounds(QUEUE)).isEqualTo(new QueueBounds(TRIMMED, PLAIN + 1L));
       assertThat(door.offsets().bounds(OTHER)).isEqualTo(new QueueBounds(0, 1));
       assertThat(door.offsets().committed("consumers", QUEUE, true)).isEqualTo(OptionalLong.of(23));

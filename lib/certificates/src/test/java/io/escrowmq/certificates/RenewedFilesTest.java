@@ -124,11 +124,11 @@ final class RenewedFilesTest {
   @Test
   void anAuthorityVouchesForWhatItSigned() throws Exception {
     X509Bundle signed = new CertificateBuilder().subject("CN=a").buildIssuedBy(first);
-    TlsIdentity tlsIdentity =
+    TlsIdentity identity =
         new TlsIdentity(signed.getKeyPair().getPrivate(), List.of(signed.getCertificatePath()));
-    tlsIdentity.requireSignedBy(List.of(first.getCertificate()));
+    identity.requireSignedBy(List.of(first.getCertificate()));
     X509Bundle stranger = made("first", Algorithm.ecp256);
-    assertThatThrownBy(() -> tlsIdentity.requireSignedBy(List.of(stranger.getCertificate())))
+    assertThatThrownBy(() -> identity.requireSignedBy(List.of(stranger.getCertificate())))
         .isInstanceOf(GeneralSecurityException.class);
   }
 }

@@ -62,25 +62,25 @@ public final class BrokerInspection {
       List<CertificateState> certificates,
       long nowMs,
       Optional<String> name) {
-    BrokerInspection brokerInspection = new BrokerInspection(broker, nowMs, name);
-    brokerInspection.health(health);
-    certificates.forEach(brokerInspection::certificate);
+    BrokerInspection inspection = new BrokerInspection(broker, nowMs, name);
+    inspection.health(health);
+    certificates.forEach(inspection::certificate);
     Map<String, Long> statistics = broker.operations().statistics();
-    long transactions = brokerInspection.transactions(statistics);
-    brokerInspection.sagas(statistics);
+    long transactions = inspection.transactions(statistics);
+    inspection.sagas(statistics);
     List<BrokerStreamSnapshot> applications = BrokerStreamSnapshot.all(broker, nowMs);
-    long streams = brokerInspection.streams(applications);
+    long streams = inspection.streams(applications);
     long groups =
-        brokerInspection.groups(
+        inspection.groups(
             applications.stream().map(BrokerStreamSnapshot::name).collect(Collectors.toSet()));
-    long deadLetters = brokerInspection.deadLetters();
-    brokerInspection.devices();
-    brokerInspection.retention();
-    brokerInspection.load();
-    brokerInspection.findings.sort(Comparator.comparing(Finding::severity));
+    long deadLetters = inspection.deadLetters();
+    inspection.devices();
+    inspection.retention();
+    inspection.load();
+    inspection.findings.sort(Comparator.comparing(Finding::severity));
     return new Overview(
-        brokerInspection.findings.stream().noneMatch(it -> it.severity() == Finding.Severity.ACT),
-        List.copyOf(brokerInspection.findings),
+        inspection.findings.stream().noneMatch(it -> it.severity() == Finding.Severity.ACT),
+        List.copyOf(inspection.findings),
         new Overview.Counts(transactions, groups, deadLetters, streams));
   }
 

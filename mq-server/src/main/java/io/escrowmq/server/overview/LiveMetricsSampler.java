@@ -52,7 +52,7 @@ public final class LiveMetricsSampler implements SmartLifecycle {
 
   /** The sampling state of one broker. Only the timer thread accesses the mutable fields. */
   private static final class BrokerSamples {
-    private final LivePointHistory livePointHistory = new LivePointHistory();
+    private final LivePointHistory history = new LivePointHistory();
     private Flow.@Nullable Totals before;
     private long beforeNanos;
     private Map<String, Long> stored = Map.of();
@@ -67,11 +67,11 @@ public final class LiveMetricsSampler implements SmartLifecycle {
    * Returns the history of a broker, which receives new points while this server serves the broker.
    */
   public LivePointHistory of(String broker) {
-    LivePointHistory livePointHistory = samplesOf(broker).livePointHistory;
+    LivePointHistory history = samplesOf(broker).history;
     if (timer == null) {
-      livePointHistory.close(); // otherwise a client that connects during shutdown would delay it
+      history.close(); // otherwise a client that connects during shutdown would delay it
     }
-    return livePointHistory;
+    return history;
   }
 
   private BrokerSamples samplesOf(String broker) {
@@ -96,7 +96,7 @@ public final class LiveMetricsSampler implements SmartLifecycle {
       running.shutdownNow();
       timer = null;
     }
-    brokers.values().forEach(brokerSamples -> brokerSamples.livePointHistory.close());
+    brokers.values().forEach(brokerSamples -> brokerSamples.history.close());
   }
 
   @Override
@@ -118,7 +118,7 @@ public final class LiveMetricsSampler implements SmartLifecycle {
       brokers.forEach((name, brokerSamples) -> {
         if (!localBrokers.contains(name)) {
           brokers.remove(name);
-          brokerSamples.livePointHistory.close();
+          brokerSamples.history.close();
         }
       });
     } catch (RuntimeException e) { // top of the thread: the next sample may succeed
@@ -141,7 +141,7 @@ public final class LiveMetricsSampler implements SmartLifecycle {
     Flow.Totals before = brokerSamples.before;
     if (before != null) {
       double seconds = (nanos - brokerSamples.beforeNanos) / NANOS;
-      brokerSamples.livePointHistory.add(
+      brokerSamples.history.add(
           new LivePoint(
               Instant.ofEpochMilli(time.nowMs()),
               (now.sent() - before.sent()) / seconds,

@@ -38,12 +38,12 @@ record ClientController(BrokerResolver brokers) {
   @GetMapping
   Clients list(ClientQuery query) {
     int limit = query.limit() == null ? DEFAULT_LIMIT : query.limit();
-    ResultPage<ClientView> resultPage =
+    ResultPage<ClientView> page =
         ResultPage.of(
             ClientView.all(brokers.current().operations().groups()),
             ResultPage.PageRequest.of(limit, query.cursor(), query.search()),
             ClientView::clientId,
             client -> client.clientId() + " " + client.address());
-    return new Clients(resultPage.entries(), resultPage.total(), resultPage.nextCursor());
+    return new Clients(page.entries(), page.total(), page.nextCursor());
   }
 }

@@ -125,14 +125,14 @@ record GroupController(BrokerResolver brokers) {
         ResultPage.PageRequest.of(query.limit(), query.cursor(), query.search());
     GroupLags lags =
         byLag ? GroupLags.ofAll(brokers.current()) : GroupLags.ofSome(brokers.current());
-    ResultPage<String> resultPage =
+    ResultPage<String> page =
         ResultPage.of(
             names, pageRequest, name -> name, name -> byLag ? lagKey(lags.lag(name), name) : name);
     long nowMs = TimeSource.system().nowMs();
     return new Groups(
-        resultPage.entries().stream().map(name -> view(lags, name, nowMs)).toList(),
-        resultPage.total(),
-        resultPage.nextCursor());
+        page.entries().stream().map(name -> view(lags, name, nowMs)).toList(),
+        page.total(),
+        page.nextCursor());
   }
 
   /** Returns a key that sorts larger lags first. */

@@ -61,11 +61,11 @@ final class LiveController {
           "Close some pages, or read /actuator/prometheus.");
     }
     try {
-      LivePointHistory livePointHistory = sampler.of(brokerResolver.current().identity().name());
+      LivePointHistory history = sampler.of(brokerResolver.current().identity().name());
       response.setContentType(MediaType.TEXT_EVENT_STREAM_VALUE);
       response.setHeader(HttpHeaders.CACHE_CONTROL, "no-store, no-transform");
       response.setHeader(BUFFERING, "no");
-      new LiveEventWriter(livePointHistory, response.getOutputStream())
+      new LiveEventWriter(history, response.getOutputStream())
           .write(MAX_STREAM_DURATION, KEEP_ALIVE_INTERVAL);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -177,13 +177,13 @@ final class TopicController {
           null,
           null);
     }
-    ResultPage<TopicConfig> resultPage =
+    ResultPage<TopicConfig> page =
         ResultPage.of(
             all,
             ResultPage.PageRequest.of(query.limit(), query.cursor(), query.search()),
             TopicConfig::name,
             TopicConfig::name);
-    return new Topics(views(resultPage.entries()), resultPage.total(), resultPage.nextCursor());
+    return new Topics(views(page.entries()), page.total(), page.nextCursor());
   }
 
   /** Whether the topic is internal, and was not created for an application's messages. */

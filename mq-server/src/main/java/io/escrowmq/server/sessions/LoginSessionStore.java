@@ -97,9 +97,9 @@ public final class LoginSessionStore {
       sessions.remove(sessions.keySet().iterator().next());
     }
     String id = token();
-    LoginSession loginSession = new LoginSession(user, secret, token());
-    sessions.put(hash(id), new StoredSession(loginSession, now, now));
-    return new Opened(id, loginSession);
+    LoginSession session = new LoginSession(user, secret, token());
+    sessions.put(hash(id), new StoredSession(session, now, now));
+    return new Opened(id, session);
   }
 
   /**

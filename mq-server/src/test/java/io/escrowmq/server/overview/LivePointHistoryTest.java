@@ -17,23 +17,23 @@ final class LivePointHistoryTest {
 
   @Test
   void theOldestPointsMakeRoomAndReadersGoOnWhereTheyWere() throws Exception {
-    LivePointHistory livePointHistory = new LivePointHistory();
+    LivePointHistory history = new LivePointHistory();
     for (int number = 0; number < LivePointHistory.MAX_POINTS + 5; number++) {
-      livePointHistory.add(point(number));
+      history.add(point(number));
     }
-    LivePointHistory.Slice all = livePointHistory.all();
+    LivePointHistory.Slice all = history.all();
     assertThat(all.points()).hasSize(LivePointHistory.MAX_POINTS).startsWith(point(5));
-    livePointHistory.add(point(1_000));
-    LivePointHistory.Slice next = livePointHistory.after(all.until(), LONG);
+    history.add(point(1_000));
+    LivePointHistory.Slice next = history.after(all.until(), LONG);
     assertThat(next.points()).containsExactly(point(1_000));
-    assertThat(livePointHistory.after(0, LONG).points())
+    assertThat(history.after(0, LONG).points())
         .as("who was away for too long gets what there is")
         .hasSize(LivePointHistory.MAX_POINTS);
-    assertThat(livePointHistory.after(next.until(), Duration.ofMillis(1)))
+    assertThat(history.after(next.until(), Duration.ofMillis(1)))
         .as("nothing came in this time")
         .isEqualTo(new LivePointHistory.Slice(List.of(), next.until(), false));
-    livePointHistory.close();
-    assertThat(livePointHistory.after(next.until(), LONG))
+    history.close();
+    assertThat(history.after(next.until(), LONG))
         .as("nothing comes any more")
         .isEqualTo(new LivePointHistory.Slice(List.of(), next.until(), true));
   }

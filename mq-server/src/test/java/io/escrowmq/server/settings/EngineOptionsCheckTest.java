@@ -115,11 +115,11 @@ final class EngineOptionsCheckTest {
 
   private static List<String> problems(Map<String, Object> written) {
     StandardEnvironment environment = environment(written);
-    SettingsProblems settingsProblems = new SettingsProblems();
-    EngineOptionsCheck.check(environment, SettingsBinder.bind(environment), settingsProblems);
+    SettingsProblems problems = new SettingsProblems();
+    EngineOptionsCheck.check(environment, SettingsBinder.bind(environment), problems);
     NodeStartException refused =
         assertThatExceptionOfType(NodeStartException.class)
-            .isThrownBy(settingsProblems::throwIfAny)
+            .isThrownBy(problems::throwIfAny)
             .actual();
     return Stream.concat(Stream.of(refused), Stream.of(refused.getSuppressed()))
         .map(Throwable::toString)

@@ -88,9 +88,9 @@ final class InstalledSettingsTest {
         .addFirst(new MapPropertySource("test", Map.of("spring.config.location", "file:" + file)));
     ConfigDataEnvironmentPostProcessor.applyTo(environment);
     ConfigurationPropertySources.attach(environment);
-    SettingsProblems settingsProblems = new SettingsProblems();
-    new UnknownKeyCheck(SettingsCatalog.instance()).check(environment, settingsProblems);
-    settingsProblems.throwIfAny();
+    SettingsProblems problems = new SettingsProblems();
+    new UnknownKeyCheck(SettingsCatalog.instance()).check(environment, problems);
+    problems.throwIfAny();
     return SettingsBinder.bind(environment);
   }
 

@@ -19,9 +19,9 @@ final class ProtocolSettingsTest {
 
   private static Map<String, String> remoting(StandardEnvironment environment) {
     ConfigurationPropertySources.attach(environment);
-    SettingsProblems settingsProblems = new SettingsProblems();
-    EscrowSettings settings = SettingsBinder.bind(environment, settingsProblems);
-    settingsProblems.throwIfAny();
+    SettingsProblems problems = new SettingsProblems();
+    EscrowSettings settings = SettingsBinder.bind(environment, problems);
+    problems.throwIfAny();
     return settings.protocols().get("remoting");
   }
 

@@ -99,11 +99,10 @@ final class UnknownKeyCheckTest {
     }
     StandardEnvironment environment = with(variables(links));
     KubernetesServiceLinks.hide(environment, SettingsCatalog.instance());
-    SettingsProblems settingsProblems = new SettingsProblems();
-    check.check(environment, settingsProblems);
-    assertThat(SettingsBinder.bind(environment, settingsProblems).protocols().get("remoting"))
-        .isEmpty();
-    settingsProblems.throwIfAny();
+    SettingsProblems problems = new SettingsProblems();
+    check.check(environment, problems);
+    assertThat(SettingsBinder.bind(environment, problems).protocols().get("remoting")).isEmpty();
+    problems.throwIfAny();
     assertThatThrownBy(() -> check(variables(Map.of("ESCROWMQ_PORT", "9876"))))
         .as("a misspelt setting stays one")
         .isInstanceOf(NodeStartException.class);
@@ -115,9 +114,9 @@ final class UnknownKeyCheckTest {
   }
 
   private void check(PropertySource<?> source) {
-    SettingsProblems settingsProblems = new SettingsProblems();
-    check.check(with(source), settingsProblems);
-    settingsProblems.throwIfAny();
+    SettingsProblems problems = new SettingsProblems();
+    check.check(with(source), problems);
+    problems.throwIfAny();
   }
 
   private static StandardEnvironment with(PropertySource<?> source) {

@@ -43,7 +43,7 @@ public final class RetentionClock {
   private final Function<WriteBatch, CompletionStage<WriteReceipt>> writer;
   private final long openedMs;
   private volatile long reachedMs;
-  private List<TimeMark> timeMarks;
+  private List<TimeMark> marks;
   private long seenMs;
   private long seenAtNanos;
   private long version = VERSION_NOT_LOADED;
@@ -81,7 +81,7 @@ public final class RetentionClock {
     this.writer = writer;
     this.openedMs = storeMs > 0 ? storeMs : time.nowMs();
     this.reachedMs = openedMs;
-    this.timeMarks = List.of(new TimeMark(0, openedMs));
+    this.marks = List.of(new TimeMark(0, openedMs));
     this.seenAtNanos = time.nanos();
   }
 
@@ -92,7 +92,7 @@ public final class RetentionClock {
   public synchronized void look() {
     read();
     TimeMark now = now();
-    TimeMark last = timeMarks.getLast();
+    TimeMark last = marks.getLast();
     if (version != VERSION_NOT_LOADED && now.seenMs == last.seenMs && now.storeMs == last.storeMs) {
       return;
     }
@@ -112,7 +112,7 @@ public final class RetentionClock {
   }
 
   private void warnIfAhead(TimeMark now) {
-    TimeMark last = timeMarks.getLast();
+    TimeMark last = marks.getLast();
     Duration unseen = Duration.ofMillis(now.storeMs - last.storeMs - (now.seenMs - last.seenMs));
     if (unseen.compareTo(SKEW_WARNING_THRESHOLD) > 0) {
       LOG.warn(
@@ -141,19 +141,19 @@ public final class RetentionClock {
     read();
     TimeMark now = now();
     long wantedMs = now.seenMs - age.toMillis();
-    TimeMark before = timeMarks.getFirst();
+    TimeMark before = marks.getFirst();
     if (wantedMs < before.seenMs) {
       // Before the first mark, no elapsed time was measured, so the age is derived from the
       // timestamps.
       return before.storeMs - (before.seenMs - wantedMs);
     }
     TimeMark after = now;
-    for (TimeMark timeMark : timeMarks) {
-      if (timeMark.seenMs > wantedMs) {
-        after = timeMark;
+    for (TimeMark mark : marks) {
+      if (mark.seenMs > wantedMs) {
+        after = mark;
         break;
       }
-      before = timeMark;
+      before = mark;
     }
     return before.agreesWith(after)
         ? Math.min(after.storeMs, before.storeMs + wantedMs - before.seenMs)
@@ -168,7 +168,7 @@ public final class RetentionClock {
   /** Estimates the current mark without a write. */
   private TimeMark now() {
     long passedMs = TimeUnit.NANOSECONDS.toMillis(time.nanos() - seenAtNanos);
-    return new TimeMark(seenMs + passedMs, Math.max(timeMarks.getLast().storeMs, time.nowMs()));
+    return new TimeMark(seenMs + passedMs, Math.max(marks.getLast().storeMs, time.nowMs()));
   }
 
   /** Loads the state persisted by another server, or by this server before the store was closed. */
@@ -185,29 +185,28 @@ public final class RetentionClock {
     version = row.get().version();
     ByteBuffer value = ByteBuffer.wrap(row.get().value().toArray());
     seenMs = value.getLong();
-    timeMarks = new ArrayList<>();
+    marks = new ArrayList<>();
     while (value.hasRemaining()) {
-      timeMarks.add(new TimeMark(value.getLong(), value.getLong()));
+      marks.add(new TimeMark(value.getLong(), value.getLong()));
     }
-    add(new TimeMark(seenMs, Math.max(openedMs, timeMarks.getLast().storeMs)));
+    add(new TimeMark(seenMs, Math.max(openedMs, marks.getLast().storeMs)));
   }
 
   private Bytes encode(long untilMs) {
-    ByteBuffer value =
-        ByteBuffer.allocate(Long.BYTES * (1 + 2 * timeMarks.size())).putLong(untilMs);
-    timeMarks.forEach(timeMark -> value.putLong(timeMark.seenMs).putLong(timeMark.storeMs));
+    ByteBuffer value = ByteBuffer.allocate(Long.BYTES * (1 + 2 * marks.size())).putLong(untilMs);
+    marks.forEach(mark -> value.putLong(mark.seenMs).putLong(mark.storeMs));
     return Bytes.wrap(value.array());
   }
 
-  private void add(TimeMark timeMark) {
-    List<TimeMark> kept = new ArrayList<>(timeMarks);
+  private void add(TimeMark mark) {
+    List<TimeMark> kept = new ArrayList<>(marks);
     // The wall clock was set back: drop the marks whose store time is later than that of the new
     // mark.
-    kept.removeIf(earlier -> earlier.storeMs > timeMark.storeMs);
-    while (kept.size() > 1 && isRedundant(kept.get(kept.size() - 2), kept.getLast(), timeMark)) {
+    kept.removeIf(earlier -> earlier.storeMs > mark.storeMs);
+    while (kept.size() > 1 && isRedundant(kept.get(kept.size() - 2), kept.getLast(), mark)) {
       kept.removeLast();
     }
-    kept.add(timeMark);
+    kept.add(mark);
     if (kept.size() > MAX_MARKS) {
       // Drop every second mark of the older half. Data between the remaining marks may then count
       // as younger than it is.
@@ -215,8 +214,8 @@ public final class RetentionClock {
         kept.remove(i);
       }
     }
-    timeMarks = kept;
-    reachedMs = timeMark.storeMs;
+    marks = kept;
+    reachedMs = mark.storeMs;
   }
 
   /** Whether the middle mark adds no information to the other two. */

@@ -21,7 +21,7 @@ final class BatchCommitter {
   private static final int MAX_BATCHES_PER_ROUND = 2048;
 
   private final LogOutput output;
-  private final LogViews logViews;
+  private final LogViews views;
   private final MutationRules rules;
   private final AppendListeners listeners;
   private final ArrayDeque<PendingBatch> waiting = new ArrayDeque<>();
@@ -31,16 +31,16 @@ final class BatchCommitter {
 
   BatchCommitter(
       LogOutput output,
-      LogViews logViews,
+      LogViews views,
       MutationRules rules,
       AppendListeners listeners,
       long applied) {
     this.output = output;
-    this.logViews = logViews;
+    this.views = views;
     this.rules = rules;
     this.listeners = listeners;
     this.applied = applied;
-    this.appliedEntry = logViews.lastCheckpoint().appliedEntry();
+    this.appliedEntry = views.lastCheckpoint().appliedEntry();
   }
 
   /** Returns the output whose progress this committer waits for. */
@@ -147,7 +147,7 @@ final class BatchCommitter {
   private void apply(List<PendingBatch> ready) {
     boolean done = false;
     try {
-      ready.forEach(pendingBatch -> pendingBatch.viewEffects().forEach(logViews::stage));
+      ready.forEach(pendingBatch -> pendingBatch.effects().forEach(views::stage));
       complete(ready);
       done = true;
     } finally {
@@ -158,7 +158,7 @@ final class BatchCommitter {
   }
 
   private void complete(List<PendingBatch> ready) {
-    var grown = logViews.publish();
+    var grown = views.publish();
     PendingBatch last = ready.getLast();
     applied = last.end();
     for (PendingBatch pendingBatch : ready) {
@@ -179,7 +179,7 @@ final class BatchCommitter {
    * write proves that.
    */
   private void complete(PendingBatch pendingBatch) {
-    if (pendingBatch.viewEffects().isEmpty()) {
+    if (pendingBatch.effects().isEmpty()) {
       Optional<StorageException> staleness = output.staleness();
       if (staleness.isPresent()) {
         pendingBatch.fail(staleness.get());

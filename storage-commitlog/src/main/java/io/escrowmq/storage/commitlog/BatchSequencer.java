@@ -38,7 +38,7 @@ final class BatchSequencer {
   private LogTail tail;
   private final LogOutput output;
   private final MutationRules rules;
-  private final BatchCommitter batchCommitter;
+  private final BatchCommitter committer;
   private final StoreClock clock;
   private FrameSealer ringSealer;
   private final WriteAdmissionControl admission;
@@ -53,23 +53,23 @@ final class BatchSequencer {
       RecoveredLog files,
       FrameRingBuffer<SubmittedBatch> frameRingBuffer,
       LogTail tail,
-      BatchCommitter batchCommitter,
+      BatchCommitter committer,
       WriteAdmissionControl admission,
       TimeSource time) {
     this.frameRingBuffer = frameRingBuffer;
     this.tail = tail;
-    this.output = batchCommitter.output();
+    this.output = committer.output();
     this.rules = files.rules();
-    this.batchCommitter = batchCommitter;
+    this.committer = committer;
     this.admission = admission;
     this.clock = new StoreClock(frameRingBuffer, time, files.end().storeTimeMs());
-    this.ringSealer = new FrameSealer(frameRingBuffer.view(), files.logSegments().storeId());
+    this.ringSealer = new FrameSealer(frameRingBuffer.view(), files.segments().storeId());
     this.syncScheduler = new SyncScheduler(frameRingBuffer, output);
     this.end = output.written();
   }
 
-  BatchCommitter batchCommitter() {
-    return batchCommitter;
+  BatchCommitter committer() {
+    return committer;
   }
 
   /** Returns the store time of the last frame, in milliseconds since the epoch. */
@@ -189,8 +189,8 @@ final class BatchSequencer {
       return tail.roll(
           frameBytes,
           clock.nowMs(),
-          (logSegment, position, frame) ->
-              syncScheduler.submit(logSegment, position, frame, 0, frame.capacity(), true));
+          (segment, position, frame) ->
+              syncScheduler.submit(segment, position, frame, 0, frame.capacity(), true));
     } catch (IOException e) {
       throw StorageException.retriable(
           "cannot roll to the next segment: " + e.getMessage(),
@@ -208,7 +208,7 @@ final class BatchSequencer {
 
   private void drop(SubmittedBatch dropped, StorageException cause) {
     frameRingBuffer.advance(dropped.claimBytes());
-    batchCommitter.add(PendingBatch.failed(dropped.receipt(), cause, end, required));
+    committer.add(PendingBatch.failed(dropped.receipt(), cause, end, required));
   }
 
   private void decide(SubmittedBatch batch) {
@@ -219,20 +219,20 @@ final class BatchSequencer {
       frameRingBuffer.advance(batch.claimBytes());
       syncScheduler.onBatchWithoutEffect(batch);
       WriteReceipt receipt = new WriteReceipt(false, clock.nowMs(), rejected.get());
-      batchCommitter.add(
+      committer.add(
           PendingBatch.done(batch.receipt(), receipt, List.of(), number).at(end, required));
       return;
     }
     ByteBuffer external = batch.external();
     int frameAt = external == null ? frameRingBuffer.offset(frameRingBuffer.head()) : 0;
     FrameSealer sealer = external == null ? ringSealer : ringSealer.over(external.duplicate());
-    List<ViewEffect> viewEffects = new ArrayList<>(batch.logOps().size());
-    List<Outcome> outcomes = decideOps(batch, sealer, frameAt, viewEffects);
-    boolean stored = !viewEffects.isEmpty();
+    List<ViewEffect> effects = new ArrayList<>(batch.ops().size());
+    List<Outcome> outcomes = decideOps(batch, sealer, frameAt, effects);
+    boolean stored = !effects.isEmpty();
     frameRingBuffer.advance(batch.claimBytes());
     if (stored) {
       sealer.seal(
-          frameAt, batch.logOps().size(), position, frameTimeMs(batch), output.provenDurable());
+          frameAt, batch.ops().size(), position, frameTimeMs(batch), output.provenDurable());
       syncScheduler.submit(
           tail.active(),
           position,
@@ -247,8 +247,7 @@ final class BatchSequencer {
       syncScheduler.onBatchWithoutEffect(batch);
     }
     WriteReceipt receipt = new WriteReceipt(true, clock.nowMs(), outcomes);
-    batchCommitter.add(
-        PendingBatch.done(batch.receipt(), receipt, viewEffects, number).at(end, required));
+    committer.add(PendingBatch.done(batch.receipt(), receipt, effects, number).at(end, required));
   }
 
   /**
@@ -256,53 +255,52 @@ final class BatchSequencer {
    * time, so that retention expires its segment by the age of the messages.
    */
   private long frameTimeMs(SubmittedBatch batch) {
-    return isRestored(batch.logOps().getFirst())
-            && batch.logOps().stream().allMatch(BatchSequencer::isRestored)
-            && batch.logOps().getLast() instanceof LogOp.Append last
+    return isRestored(batch.ops().getFirst())
+            && batch.ops().stream().allMatch(BatchSequencer::isRestored)
+            && batch.ops().getLast() instanceof LogOp.Append last
         ? last.storeTimeMs()
         : clock.nowMs();
   }
 
-  private static boolean isRestored(LogOp logOp) {
-    return logOp instanceof LogOp.Append append && append.isRestored();
+  private static boolean isRestored(LogOp op) {
+    return op instanceof LogOp.Append append && append.isRestored();
   }
 
   /** Decides the records in order, and returns one outcome per mutation. */
   private List<Outcome> decideOps(
-      SubmittedBatch batch, FrameSealer sealer, int frameAt, List<ViewEffect> viewEffects) {
+      SubmittedBatch batch, FrameSealer sealer, int frameAt, List<ViewEffect> effects) {
     List<Outcome> outcomes = new ArrayList<>(Math.max(batch.mutations().size(), 1));
-    List<LogOp> logOps = batch.logOps();
+    List<LogOp> ops = batch.ops();
     int mutation = 0;
-    for (int i = 0; i < logOps.size(); i++) {
+    for (int i = 0; i < ops.size(); i++) {
       mutation = OutcomeCodes.skipPreconditions(batch.mutations(), mutation, outcomes);
-      MutationRules.RecordResult recordResult = rules.decide(logOps.get(i));
+      MutationRules.RecordResult recordResult = rules.decide(ops.get(i));
       outcomes.add(recordResult.outcome());
       mutation++;
       long offset = Math.max(recordResult.outcome().queueOffset(), 0);
-      int code =
-          recordResult.viewEffect().isPresent() ? OutcomeCodes.APPLIED : OutcomeCodes.NO_EFFECT;
+      int code = recordResult.effect().isPresent() ? OutcomeCodes.APPLIED : OutcomeCodes.NO_EFFECT;
       sealer.decide(frameAt, i, code, offset);
-      stamp(sealer, frameAt, logOps.get(i), recordResult);
-      recordResult.viewEffect().ifPresent(viewEffects::add);
+      stamp(sealer, frameAt, ops.get(i), recordResult);
+      recordResult.effect().ifPresent(effects::add);
     }
     OutcomeCodes.skipPreconditions(batch.mutations(), mutation, outcomes);
     return outcomes;
   }
 
   private void stamp(
-      FrameSealer sealer, int frameAt, LogOp logOp, MutationRules.RecordResult recordResult) {
-    if (logOp instanceof LogOp.Append append) {
+      FrameSealer sealer, int frameAt, LogOp op, MutationRules.RecordResult recordResult) {
+    if (op instanceof LogOp.Append append) {
       sealer.stampAppend(
-          frameAt + logOp.recordAt(),
+          frameAt + op.recordAt(),
           recordResult.outcome().queueOffset(),
           recordResult.outcome().position(),
           append.isRestored() ? append.storeTimeMs() : clock.nowMs());
-    } else if (logOp instanceof LogOp.Release) {
+    } else if (op instanceof LogOp.Release) {
       long uid =
-          recordResult.viewEffect().orElse(null) instanceof ViewEffect.Released released
+          recordResult.effect().orElse(null) instanceof ViewEffect.Released released
               ? released.visible().queue().uid()
               : 0;
-      sealer.stampRelease(frameAt + logOp.recordAt(), uid, recordResult.outcome().queueOffset());
+      sealer.stampRelease(frameAt + op.recordAt(), uid, recordResult.outcome().queueOffset());
     }
   }
 }

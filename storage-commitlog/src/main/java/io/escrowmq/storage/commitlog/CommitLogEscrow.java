@@ -53,11 +53,9 @@ record CommitLogEscrow(HoldsView holdsView, RecordReader records, WriteAdmission
       if (holdsView.find(id).isPresent()) {
         return HoldStatus.HELD;
       }
-      Optional<HoldDecision> holdDecision = holdsView.decision(id);
-      if (holdDecision.isPresent()) {
-        return holdsView.isExpired(holdDecision.get())
-            ? HoldStatus.UNKNOWN
-            : holdDecision.get().status();
+      Optional<HoldDecision> decision = holdsView.decision(id);
+      if (decision.isPresent()) {
+        return holdsView.isExpired(decision.get()) ? HoldStatus.UNKNOWN : decision.get().status();
       }
     }
     return HoldStatus.UNKNOWN;

@@ -24,7 +24,7 @@ record CommitLogMaintenance(
     EngineThread thread,
     FrameRingBuffer<SubmittedBatch> frameRingBuffer,
     WriteAdmissionControl admission,
-    SegmentRetention segmentRetention)
+    SegmentRetention retention)
     implements Maintenance {
 
   private static final Logger LOG = LoggerFactory.getLogger(CommitLogMaintenance.class);
@@ -38,7 +38,7 @@ record CommitLogMaintenance(
   public void retain() {
     admission.checkOpen();
     try {
-      segmentRetention.run();
+      retention.run();
     } catch (IOException e) {
       throw unreadable("expiring old segments", e);
     }
@@ -46,18 +46,18 @@ record CommitLogMaintenance(
 
   @Override
   public Registration readBy(QueueReaders readers) {
-    return segmentRetention.readers().tell(readers);
+    return retention.readers().tell(readers);
   }
 
   @Override
   public Optional<RetentionClock> clock() {
-    return Optional.of(segmentRetention.clock());
+    return Optional.of(retention.clock());
   }
 
   /** Runs the work while no segment can be deleted. */
   <T> T withoutRetention(FileOperation<T> work) throws IOException {
     admission.checkOpen();
-    synchronized (segmentRetention) {
+    synchronized (retention) {
       return work.run();
     }
   }
@@ -84,19 +84,19 @@ record CommitLogMaintenance(
   @Override
   public Verification verify() {
     admission.checkOpen();
-    synchronized (segmentRetention) {
+    synchronized (retention) {
       return verifyLog();
     }
   }
 
   private Verification verifyLog() {
     long[] records = new long[1];
-    long first = files.logSegments().firstPosition();
-    long from = files.logSegments().at(first).map(LogSegment::firstFrame).orElse(first);
-    long end = thread.batchCommitter().applied();
-    LogScanner scanner = new LogScanner(files.logSegments(), from);
+    long first = files.segments().firstPosition();
+    long from = files.segments().at(first).map(LogSegment::firstFrame).orElse(first);
+    long end = thread.committer().applied();
+    LogScanner scanner = new LogScanner(files.segments(), from);
     try {
-      if (!scanner.scan(end, logFrame -> records[0] += logFrame.logOps().size())) {
+      if (!scanner.scan(end, frame -> records[0] += frame.ops().size())) {
         throw scanner.damage();
       }
     } catch (IOException e) {
@@ -108,17 +108,17 @@ record CommitLogMaintenance(
   @Override
   public Map<String, Long> statistics() {
     admission.checkOpen();
-    Map<String, Long> statistics = new HashMap<>(files.logViews().statistics());
-    LogSegments logSegments = files.logSegments();
-    long logBytes = logSegments.sizeBytes();
+    Map<String, Long> statistics = new HashMap<>(files.views().statistics());
+    LogSegments segments = files.segments();
+    long logBytes = segments.sizeBytes();
     statistics.put("log-bytes", logBytes);
     statistics.put("used-bytes", logBytes + statistics.getOrDefault("views-file-bytes", 0L));
-    statistics.put("segments", (long) logSegments.all().size());
+    statistics.put("segments", (long) segments.all().size());
     statistics.put("durable-position", thread.device().durable());
-    statistics.put("applied-position", thread.batchCommitter().applied());
+    statistics.put("applied-position", thread.committer().applied());
     statistics.put("checkpoint-position", thread.checkpointed());
     statistics.put("syncs", thread.device().syncs());
-    statistics.put("batches", thread.batchCommitter().batches());
+    statistics.put("batches", thread.committer().batches());
     statistics.put("ring-used-bytes", frameRingBuffer.usedBytes());
     DiskUse disk = files.pressure().use();
     statistics.put("disk-used-percent", (long) disk.percent());

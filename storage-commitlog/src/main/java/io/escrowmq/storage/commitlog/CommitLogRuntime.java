@@ -58,37 +58,33 @@ final class CommitLogRuntime implements AutoCloseable {
     }
   }
 
-  private CommitLogRuntime(StorageSettings settings, StorageContext context, EngineKind engineKind)
+  private CommitLogRuntime(StorageSettings settings, StorageContext context, EngineKind kind)
       throws IOException {
     Signal signal = new Signal();
     try {
-      files = RecoveredLog.open(settings, context, engineKind, signal, opened);
+      files = RecoveredLog.open(settings, context, kind, signal, opened);
       CommitLogOptions options = files.options();
-      records = new RecordReader(files.logSegments());
+      records = new RecordReader(files.segments());
       frameRingBuffer = new FrameRingBuffer<>(options.ringBytes(), SubmittedBatch.PADDING);
       LogDevice device = new LogDevice(files.mark(), files.end().end(), signal::raise);
       LogOutput output =
           opened.add(
-              engineKind
-                  .outputs()
-                  .open(frameRingBuffer, device, options.groupBytes(), signal::raise));
+              kind.outputs().open(frameRingBuffer, device, options.groupBytes(), signal::raise));
       AppendListeners listeners = new AppendListeners();
       admission = new WriteAdmissionControl(files.pressure(), output);
-      BatchSequencer batchSequencer = sequencer(context.time(), output, listeners);
-      thread = new EngineThread(files, batchSequencer, device, admission, context.time(), signal);
+      BatchSequencer sequencer = sequencer(context.time(), output, listeners);
+      thread = new EngineThread(files, sequencer, device, admission, context.time(), signal);
       batchSubmitter =
-          new BatchSubmitter(
-              frameRingBuffer, signal, output, admission, engineKind.durability(settings));
-      log = new CommitLogReader(files.logViews().queuesView(), records, listeners, admission);
-      SegmentRetention segmentRetention = retention(settings, context, output);
-      maintenance =
-          new CommitLogMaintenance(files, thread, frameRingBuffer, admission, segmentRetention);
+          new BatchSubmitter(frameRingBuffer, signal, output, admission, kind.durability(settings));
+      log = new CommitLogReader(files.views().queuesView(), records, listeners, admission);
+      SegmentRetention retention = retention(settings, context, output);
+      maintenance = new CommitLogMaintenance(files, thread, frameRingBuffer, admission, retention);
       snapshots = new CommitLogSnapshots(files, thread, maintenance);
       thread.start();
       scheduler.repeat(
           "checking the disk",
           DiskMonitor.POLL_INTERVAL_MS,
-          new DiskMonitor(device, files.pressure(), files.logViews()));
+          new DiskMonitor(device, files.pressure(), files.views()));
       scheduler.repeat(
           "the retention run", options.retentionIntervalMs(), maintenance::retainQuietly);
     } catch (IOException | RuntimeException | Error e) {
@@ -97,10 +93,9 @@ final class CommitLogRuntime implements AutoCloseable {
     }
   }
 
-  static CommitLogRuntime open(
-      StorageSettings settings, StorageContext context, EngineKind engineKind) {
+  static CommitLogRuntime open(StorageSettings settings, StorageContext context, EngineKind kind) {
     try {
-      return new CommitLogRuntime(settings, context, engineKind);
+      return new CommitLogRuntime(settings, context, kind);
     } catch (IOException e) {
       throw StorageException.fatal(
           "cannot open the store in " + settings.directory() + ": " + e,
@@ -126,12 +121,12 @@ final class CommitLogRuntime implements AutoCloseable {
   }
 
   AssembledStorage.Parts parts() {
-    LogViews logViews = files.logViews();
+    LogViews views = files.views();
     return new AssembledStorage.Parts(
         log,
-        new CommitLogEscrow(logViews.holdsView(), records, admission),
-        logViews.tables(),
-        new CommitLogIndex(logViews.keys(), log, records),
+        new CommitLogEscrow(views.holdsView(), records, admission),
+        views.tables(),
+        new CommitLogIndex(views.keys(), log, records),
         maintenance,
         snapshots);
   }
@@ -157,24 +152,24 @@ final class CommitLogRuntime implements AutoCloseable {
     return new BatchSequencer(
         files,
         frameRingBuffer,
-        new LogTail(files.logSegments(), files.preallocator(), end, files.options().segmentBytes()),
-        new BatchCommitter(output, files.logViews(), files.rules(), listeners, end),
+        new LogTail(files.segments(), files.preallocator(), end, files.options().segmentBytes()),
+        new BatchCommitter(output, files.views(), files.rules(), listeners, end),
         admission,
         time);
   }
 
   private SegmentRetention retention(
       StorageSettings settings, StorageContext context, LogOutput output) {
-    LogViews logViews = files.logViews();
-    LocalLogCleaner local = new LocalLogCleaner(files.logSegments(), logViews.viewExpiry(), thread);
+    LogViews views = files.views();
+    LocalLogCleaner local = new LocalLogCleaner(files.segments(), views.expiry(), thread);
     LogCleaner logCleaner =
-        files.logSegments().kind() == LogKind.REPLICATED
-            ? new ReplicatedLogCleaner(logViews, thread, batchSubmitter, output, local)
+        files.segments().kind() == LogKind.REPLICATED
+            ? new ReplicatedLogCleaner(views, thread, batchSubmitter, output, local)
             : local;
     RetentionClock clock =
         new RetentionClock(
-            context.time(), files.end().storeTimeMs(), logViews.tables(), batchSubmitter::write);
+            context.time(), files.end().storeTimeMs(), views.tables(), batchSubmitter::write);
     return new SegmentRetention(
-        files, thread.batchCommitter(), batchSubmitter, clock, logCleaner, settings);
+        files, thread.committer(), batchSubmitter, clock, logCleaner, settings);
   }
 }

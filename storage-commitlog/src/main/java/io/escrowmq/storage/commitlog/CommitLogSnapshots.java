@@ -21,11 +21,11 @@ record CommitLogSnapshots(RecoveredLog files, EngineThread thread, CommitLogMain
     return maintenance.withoutRetention(() -> {
       // The views are copied first: a log that extends beyond them is replayed, whereas a shorter
       // log is corruption.
-      files.logViews().store().linkFiles(directory.resolve(RecoveredLog.VIEWS));
-      long end = thread.batchCommitter().applied();
+      files.views().store().linkFiles(directory.resolve(RecoveredLog.VIEWS));
+      long end = thread.committer().applied();
       sync(end);
-      DurableMark.create(directory.resolve(RecoveredLog.MARK), files.logSegments().storeId(), end);
-      return new LogCopy(files.logSegments(), files.pressure())
+      DurableMark.create(directory.resolve(RecoveredLog.MARK), files.segments().storeId(), end);
+      return new LogCopy(files.segments(), files.pressure())
           .write(end, directory.resolve(RecoveredLog.LOG));
     });
   }

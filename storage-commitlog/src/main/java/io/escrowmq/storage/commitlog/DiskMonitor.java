@@ -8,7 +8,7 @@ import io.escrowmq.storage.commitlog.views.LogViews;
 import java.io.IOException;
 
 /** A background task that syncs written but unsynced data, and samples the free disk space. */
-record DiskMonitor(LogDevice device, DiskPressure pressure, LogViews logViews)
+record DiskMonitor(LogDevice device, DiskPressure pressure, LogViews views)
     implements BackgroundScheduler.PeriodicTask {
 
   static final long POLL_INTERVAL_MS = 500;
@@ -19,7 +19,7 @@ record DiskMonitor(LogDevice device, DiskPressure pressure, LogViews logViews)
       device.force();
     }
     pressure.sample();
-    logViews.store().setUsableBytes(pressure.use().usableBytes());
+    views.store().setUsableBytes(pressure.use().usableBytes());
     checkViews();
   }
 
@@ -28,7 +28,7 @@ record DiskMonitor(LogDevice device, DiskPressure pressure, LogViews logViews)
    */
   private void checkViews() {
     try {
-      logViews.store().checkWritable();
+      views.store().checkWritable();
     } catch (StorageException.Unavailable e) {
       device.fail(e);
     }

@@ -39,9 +39,9 @@ final class EngineThread implements AutoCloseable {
   private static final int FIRST_CHECKPOINT_DIVISOR = 6;
 
   private final RecoveredLog files;
-  private final LogViews logViews;
-  private final BatchSequencer batchSequencer;
-  private final BatchCommitter batchCommitter;
+  private final LogViews views;
+  private final BatchSequencer sequencer;
+  private final BatchCommitter committer;
   private final LogDevice device;
   private final WriteAdmissionControl admission;
   private final TimeSource time;
@@ -53,20 +53,20 @@ final class EngineThread implements AutoCloseable {
 
   EngineThread(
       RecoveredLog files,
-      BatchSequencer batchSequencer,
+      BatchSequencer sequencer,
       LogDevice device,
       WriteAdmissionControl admission,
       TimeSource time,
       Signal signal) {
     this.files = files;
-    this.logViews = files.logViews();
-    this.batchSequencer = batchSequencer;
-    this.batchCommitter = batchSequencer.batchCommitter();
+    this.views = files.views();
+    this.sequencer = sequencer;
+    this.committer = sequencer.committer();
     this.device = device;
     this.admission = admission;
     this.time = time;
     this.signal = signal;
-    this.checkpointed = logViews.lastCheckpoint().position();
+    this.checkpointed = views.lastCheckpoint().position();
     long intervalNanos = files.options().checkpointIntervalMs() * NANOS_PER_MS;
     this.checkpointNanos = time.nanos() - intervalNanos + intervalNanos / FIRST_CHECKPOINT_DIVISOR;
     this.thread = Thread.ofPlatform().name("commitlog-sequencer").unstarted(this::run);
@@ -76,16 +76,16 @@ final class EngineThread implements AutoCloseable {
     thread.start();
   }
 
-  BatchCommitter batchCommitter() {
-    return batchCommitter;
+  BatchCommitter committer() {
+    return committer;
   }
 
   LogDevice device() {
     return device;
   }
 
-  BatchSequencer batchSequencer() {
-    return batchSequencer;
+  BatchSequencer sequencer() {
+    return sequencer;
   }
 
   /** Runs a task asynchronously on the engine thread. */
@@ -125,8 +125,8 @@ final class EngineThread implements AutoCloseable {
    *     running out of space during a checkpoint would fail the store until it is reopened
    */
   boolean checkpointNow(boolean wait) {
-    long position = batchCommitter.applied();
-    boolean changed = position != checkpointed || logViews.isChanged() || wait;
+    long position = committer.applied();
+    boolean changed = position != checkpointed || views.isChanged() || wait;
     if (!changed || position == 0) {
       return false;
     }
@@ -140,12 +140,12 @@ final class EngineThread implements AutoCloseable {
     if (device.failure().isPresent()) {
       return false;
     }
-    logViews.checkpoint(
+    views.checkpoint(
         new LogViews.Checkpoint(
-            files.logSegments().storeId(),
+            files.segments().storeId(),
             position,
-            batchSequencer.storeTimeMs(),
-            batchCommitter.appliedEntry()),
+            sequencer.storeTimeMs(),
+            committer.appliedEntry()),
         wait);
     checkpointed = position;
     checkpointNanos = time.nanos();
@@ -165,10 +165,10 @@ final class EngineThread implements AutoCloseable {
       // Otherwise the caller would wait forever for files that could not be written.
       throw failure.get();
     }
-    if (logViews.store().isFlushing() || !logViews.isReadyForCheckpoint()) {
+    if (views.store().isFlushing() || !views.isReadyForCheckpoint()) {
       return false;
     }
-    boolean needed = batchCommitter.applied() != checkpointed || logViews.isChanged();
+    boolean needed = committer.applied() != checkpointed || views.isChanged();
     if (needed && !checkpointNow(false)) {
       throw device.failure().orElseGet(files.pressure()::noRoomForCheckpoint);
     }
@@ -185,14 +185,14 @@ final class EngineThread implements AutoCloseable {
   private void run() {
     try {
       while (!isFinished()) {
-        boolean worked = batchSequencer.takeReady();
-        worked |= batchCommitter.commitReady();
+        boolean worked = sequencer.takeReady();
+        worked |= committer.commitReady();
         worked |= runTasks();
         checkpointIfDue();
         if (!worked) {
-          signal.await(this::hasWork, batchSequencer.idleNanos());
+          signal.await(this::hasWork, sequencer.idleNanos());
           if (!hasWork()) {
-            batchSequencer.onIdle();
+            sequencer.onIdle();
           }
           admission.retry();
         }
@@ -205,18 +205,18 @@ final class EngineThread implements AutoCloseable {
   }
 
   private boolean isFinished() {
-    return batchSequencer.isDrained() && batchCommitter.isIdle() && tasks.isEmpty();
+    return sequencer.isDrained() && committer.isIdle() && tasks.isEmpty();
   }
 
   private boolean hasWork() {
-    return batchSequencer.hasWork() || batchCommitter.hasWork() || !tasks.isEmpty() || isFinished();
+    return sequencer.hasWork() || committer.hasWork() || !tasks.isEmpty() || isFinished();
   }
 
   /** Fails all pending and future batches after an engine failure, until the engine is closed. */
   private void failAll() {
     while (!isFinished()) {
-      boolean worked = batchSequencer.takeReady();
-      worked |= batchCommitter.failAll();
+      boolean worked = sequencer.takeReady();
+      worked |= committer.failAll();
       worked |= runTasks();
       if (!worked) {
         signal.await(this::hasWork, IDLE_NANOS);
@@ -237,32 +237,32 @@ final class EngineThread implements AutoCloseable {
   private boolean hasRoom() {
     try {
       files.pressure().sample();
-      logViews.store().setUsableBytes(files.pressure().use().usableBytes());
+      views.store().setUsableBytes(files.pressure().use().usableBytes());
     } catch (IOException e) {
       LOG.warn("cannot determine the free space of the file system: {}", e.toString());
     }
-    return logViews.store().hasRoomForFlush();
+    return views.store().hasRoomForFlush();
   }
 
   private void checkpointIfDue() {
     boolean overdue =
-        batchCommitter.applied() - checkpointed >= files.options().checkpointLogBytes()
-            || logViews.needsCheckpoint();
+        committer.applied() - checkpointed >= files.options().checkpointLogBytes()
+            || views.needsCheckpoint();
     if (!overdue && !isIntervalElapsed()
         || device.failure().isPresent()
-        || logViews.store().isFlushing()) {
+        || views.store().isFlushing()) {
       return;
     }
-    boolean room = logViews.store().hasRoomForFlush();
+    boolean room = views.store().hasRoomForFlush();
     admission.setCheckpointsKeepUp(room || !overdue);
-    if (room && logViews.isReadyForCheckpoint()) {
+    if (room && views.isReadyForCheckpoint()) {
       checkpointNow(false);
     }
   }
 
   /** Returns whether the checkpoint interval has elapsed and the store has changed. */
   private boolean isIntervalElapsed() {
-    boolean changed = batchCommitter.applied() > checkpointed || logViews.isChanged();
+    boolean changed = committer.applied() > checkpointed || views.isChanged();
     return changed
         && time.nanos() - checkpointNanos >= files.options().checkpointIntervalMs() * NANOS_PER_MS;
   }

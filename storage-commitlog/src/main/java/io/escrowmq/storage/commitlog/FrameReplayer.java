@@ -14,15 +14,15 @@ import java.util.Map;
  */
 final class FrameReplayer {
 
-  private final LogViews logViews;
+  private final LogViews views;
   private final MutationRules rules;
   private long storeTimeMs;
   private long frames;
   private long number;
   private boolean inconsistent;
 
-  FrameReplayer(LogViews logViews, MutationRules rules, long storeTimeMs) {
-    this.logViews = logViews;
+  FrameReplayer(LogViews views, MutationRules rules, long storeTimeMs) {
+    this.views = views;
     this.rules = rules;
     this.storeTimeMs = storeTimeMs;
   }
@@ -46,16 +46,16 @@ final class FrameReplayer {
    *
    * @throws StorageException.Corrupt if the frame is inconsistent with the preceding state
    */
-  void frame(LogFrame logFrame) {
-    if (logFrame.pad()) {
+  void frame(LogFrame frame) {
+    if (frame.pad()) {
       return;
     }
-    storeTimeMs = Math.max(storeTimeMs, logFrame.storeTimeMs());
-    number = rules.begin(logFrame.storeTimeMs(), logFrame.position());
-    for (int i = 0; i < logFrame.logOps().size(); i++) {
-      LogFrame.Decision recorded = logFrame.decisions().get(i);
+    storeTimeMs = Math.max(storeTimeMs, frame.storeTimeMs());
+    number = rules.begin(frame.storeTimeMs(), frame.position());
+    for (int i = 0; i < frame.ops().size(); i++) {
+      LogFrame.Decision recorded = frame.decisions().get(i);
       if (recorded.outcomeCode() == OutcomeCodes.APPLIED) {
-        record(logFrame, logFrame.logOps().get(i), recorded);
+        record(frame, frame.ops().get(i), recorded);
       }
     }
     frames++;
@@ -65,20 +65,20 @@ final class FrameReplayer {
    * Makes the replayed frames visible to readers, and returns the queues that have new messages.
    */
   Map<QueueId, Long> publish() {
-    Map<QueueId, Long> grown = logViews.publish();
+    Map<QueueId, Long> grown = views.publish();
     rules.applied(number);
     return grown;
   }
 
-  private void record(LogFrame logFrame, LogOp logOp, LogFrame.Decision recorded) {
-    MutationRules.RecordResult recordResult = rules.replay(logOp);
+  private void record(LogFrame frame, LogOp op, LogFrame.Decision recorded) {
+    MutationRules.RecordResult recordResult = rules.replay(op);
     long offset = Math.max(recordResult.outcome().queueOffset(), 0);
-    if (recordResult.viewEffect().isEmpty() || offset != recorded.queueOffset()) {
+    if (recordResult.effect().isEmpty() || offset != recorded.queueOffset()) {
       inconsistent = true;
       throw new StorageException.Corrupt(
           "the frame at log position %s is inconsistent with the preceding state: %s"
-              .formatted(logFrame.position(), logOp));
+              .formatted(frame.position(), op));
     }
-    logViews.stage(recordResult.viewEffect().get());
+    views.stage(recordResult.effect().get());
   }
 }

@@ -14,7 +14,7 @@ import java.util.Optional;
  * The cleaner of a single node. It raises the minimum offsets of the queues, and deletes the files
  * only after a checkpoint has recorded that.
  */
-record LocalLogCleaner(LogSegments logSegments, ViewExpiry viewExpiry, EngineThread thread)
+record LocalLogCleaner(LogSegments segments, ViewExpiry expiry, EngineThread thread)
     implements LogCleaner {
 
   private static final int DECISIONS_PER_STEP = 1000;
@@ -29,16 +29,16 @@ record LocalLogCleaner(LogSegments logSegments, ViewExpiry viewExpiry, EngineThr
     Optional<Bytes> next = Optional.of(Bytes.EMPTY);
     while (next.isPresent()) {
       Bytes from = next.get();
-      next = thread.call(() -> viewExpiry.deleteDecisions(beforeMs, DECISIONS_PER_STEP, from));
+      next = thread.call(() -> expiry.deleteDecisions(beforeMs, DECISIONS_PER_STEP, from));
     }
   }
 
   @Override
   public int deleteLogBefore(long boundary, long firstTimeMs) throws IOException {
-    Map<QueueId, Long> minimums = viewExpiry.minimums(boundary);
+    Map<QueueId, Long> minimums = expiry.minimums(boundary);
     boolean safe =
         thread.call(() -> {
-          viewExpiry.apply(minimums, boundary, firstTimeMs);
+          expiry.apply(minimums, boundary, firstTimeMs);
           return thread.checkpointNow(true);
         });
     return safe ? delete(boundary) : 0;
@@ -52,9 +52,9 @@ record LocalLogCleaner(LogSegments logSegments, ViewExpiry viewExpiry, EngineThr
   /** Deletes the segments before the boundary, which the last checkpoint must not need. */
   int delete(long boundary) throws IOException {
     int deleted = 0;
-    for (LogSegment logSegment : List.copyOf(logSegments.all())) {
-      if (logSegment.end() <= boundary) {
-        logSegments.delete(logSegment);
+    for (LogSegment segment : List.copyOf(segments.all())) {
+      if (segment.end() <= boundary) {
+        segments.delete(segment);
         deleted++;
       }
     }

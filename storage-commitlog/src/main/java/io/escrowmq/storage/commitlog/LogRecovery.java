@@ -19,18 +19,17 @@ final class LogRecovery {
   private static final Logger LOG = LoggerFactory.getLogger(LogRecovery.class);
   private static final long APPLY_BYTES = 4L << 20;
 
-  private final LogSegments logSegments;
-  private final LogViews logViews;
+  private final LogSegments segments;
+  private final LogViews views;
   private final long durableMark;
   private final FrameReplayer frameReplayer;
   private long appliedTo;
 
-  LogRecovery(LogSegments logSegments, LogViews logViews, MutationRules rules, long durableMark) {
-    this.logSegments = logSegments;
-    this.logViews = logViews;
+  LogRecovery(LogSegments segments, LogViews views, MutationRules rules, long durableMark) {
+    this.segments = segments;
+    this.views = views;
     this.durableMark = durableMark;
-    this.frameReplayer =
-        new FrameReplayer(logViews, rules, logViews.lastCheckpoint().storeTimeMs());
+    this.frameReplayer = new FrameReplayer(views, rules, views.lastCheckpoint().storeTimeMs());
   }
 
   /**
@@ -43,17 +42,17 @@ final class LogRecovery {
      * Returns the result with the end position as replicas count it, without the header of an empty
      * segment.
      */
-    RecoveryResult endBefore(LogSegments logSegments) {
-      return new RecoveryResult(logSegments.endBefore(end), storeTimeMs, frames);
+    RecoveryResult endBefore(LogSegments segments) {
+      return new RecoveryResult(segments.endBefore(end), storeTimeMs, frames);
     }
   }
 
   /** Replays the log; throws {@code Corrupt} if acknowledged data is damaged or missing. */
   RecoveryResult run() throws IOException {
-    LogViews.Checkpoint checkpoint = logViews.lastCheckpoint();
+    LogViews.Checkpoint checkpoint = views.lastCheckpoint();
     long from = start(checkpoint);
     appliedTo = from;
-    LogScanner scanner = new LogScanner(logSegments, from);
+    LogScanner scanner = new LogScanner(segments, from);
     scanner.scan(Long.MAX_VALUE, this::replay);
     var _ = frameReplayer.publish();
     long end = scanner.position();
@@ -90,29 +89,29 @@ final class LogRecovery {
 
   private long start(LogViews.Checkpoint checkpoint) {
     if (checkpoint.storeId() == 0) {
-      if (logSegments.first().base() != 0) {
+      if (segments.first().base() != 0) {
         throw new StorageException.Corrupt(
             "the views are missing and cannot be rebuilt, because the oldest log segments"
                 + " have been deleted");
       }
-      return logSegments.first().firstFrame();
+      return segments.first().firstFrame();
     }
-    if (checkpoint.storeId() != logSegments.storeId()) {
+    if (checkpoint.storeId() != segments.storeId()) {
       throw new StorageException.Corrupt("the views and the log belong to different stores");
     }
-    if (checkpoint.position() > logSegments.last().end()) {
+    if (checkpoint.position() > segments.last().end()) {
       throw new StorageException.Corrupt(
           "the log ends at %s, before the last checkpoint at %s"
-              .formatted(logSegments.last().end(), checkpoint.position()));
+              .formatted(segments.last().end(), checkpoint.position()));
     }
     return checkpoint.position();
   }
 
-  private void replay(LogFrame logFrame) {
-    frameReplayer.frame(logFrame);
-    if (logFrame.end() - appliedTo >= APPLY_BYTES) {
+  private void replay(LogFrame frame) {
+    frameReplayer.frame(frame);
+    if (frame.end() - appliedTo >= APPLY_BYTES) {
       var _ = frameReplayer.publish();
-      appliedTo = logFrame.end();
+      appliedTo = frame.end();
     }
   }
 }

@@ -26,25 +26,25 @@ import java.util.Optional;
 final class MutationRules implements Preconditions.Known {
 
   /** The outcome of one record, and its effect if it changes anything. */
-  record RecordResult(Outcome outcome, Optional<ViewEffect> viewEffect) {
+  record RecordResult(Outcome outcome, Optional<ViewEffect> effect) {
 
     static RecordResult nothing(Outcome outcome) {
       return new RecordResult(outcome, Optional.empty());
     }
 
-    static RecordResult applied(ViewEffect viewEffect) {
-      return new RecordResult(Outcome.APPLIED, Optional.of(viewEffect));
+    static RecordResult applied(ViewEffect effect) {
+      return new RecordResult(Outcome.APPLIED, Optional.of(effect));
     }
   }
 
-  private final LogViews logViews;
-  private PendingStateOverlay pendingStateOverlay = new PendingStateOverlay();
+  private final LogViews views;
+  private PendingStateOverlay overlay = new PendingStateOverlay();
   private long sequence;
   private long storeTimeMs;
   private long framePosition;
 
-  MutationRules(LogViews logViews) {
-    this.logViews = logViews;
+  MutationRules(LogViews views) {
+    this.views = views;
   }
 
   /**
@@ -59,18 +59,18 @@ final class MutationRules implements Preconditions.Known {
 
   /** Records that the views contain all batches up to this sequence number. */
   void applied(long number) {
-    pendingStateOverlay.removeUpTo(number);
+    overlay.removeUpTo(number);
   }
 
   /** Discards all decisions whose effects are not in the views. */
   void resetToApplied() {
-    pendingStateOverlay = new PendingStateOverlay();
-    logViews.queuesView().resetToApplied();
+    overlay = new PendingStateOverlay();
+    views.queuesView().resetToApplied();
   }
 
   /** Decides one record against the state that results from all earlier records. */
-  RecordResult decide(LogOp logOp) {
-    return switch (logOp) {
+  RecordResult decide(LogOp op) {
+    return switch (op) {
       case LogOp.Append append -> append(append);
       case LogOp.Hold hold -> hold(hold.entry().id(), rowOf(hold));
       case LogOp.Release release -> release(release);
@@ -78,11 +78,11 @@ final class MutationRules implements Preconditions.Known {
       case LogOp.Reschedule change -> reschedule(change);
       case LogOp.Put put -> put(put);
       case LogOp.Delete delete -> {
-        pendingStateOverlay.put(delete.table(), delete.key(), Optional.empty(), sequence);
+        overlay.put(delete.table(), delete.key(), Optional.empty(), sequence);
         yield RecordResult.applied(new ViewEffect.RowDeleted(delete.table(), delete.key()));
       }
       case LogOp.Trim trim ->
-          logViews
+          views
               .queuesView()
               .findForUpdate(trim.queue())
               .map(
@@ -103,18 +103,18 @@ final class MutationRules implements Preconditions.Known {
    * Like {@link #decide}, but a recorded hold or restored decision always takes effect, and
    * replaces any earlier decision that is still stored for its id.
    */
-  RecordResult replay(LogOp logOp) {
-    return switch (logOp) {
+  RecordResult replay(LogOp op) {
+    return switch (op) {
       case LogOp.Hold hold ->
-          held(hold.entry().id(), rowOf(hold), stateOf(hold.entry().id()).holdDecision());
-      case LogOp.Decided decided -> restoreDecision(decided, stateOf(decided.id()).holdDecision());
-      default -> decide(logOp);
+          held(hold.entry().id(), rowOf(hold), stateOf(hold.entry().id()).decision());
+      case LogOp.Decided decided -> restoreDecision(decided, stateOf(decided.id()).decision());
+      default -> decide(op);
     };
   }
 
   private RecordResult append(LogOp.Append append) {
     long position = framePosition + append.recordAt();
-    QueueState queue = logViews.queuesView().findOrCreate(append.queue(), position);
+    QueueState queue = views.queuesView().findOrCreate(append.queue(), position);
     BodyRef body = bodyOf(append, append.body());
     long timeMs = append.isRestored() ? append.storeTimeMs() : storeTimeMs;
     ViewEffect.Visible visible = visible(queue, position, body, timeMs, append.keys());
@@ -124,12 +124,11 @@ final class MutationRules implements Preconditions.Known {
   private RecordResult begin(LogOp.Begin begin) {
     if (begin.firstOffset() == 0) {
       boolean begun =
-          logViews.queuesView().findForUpdate(begin.queue()).stream()
-              .anyMatch(QueueState::hasBegun);
+          views.queuesView().findForUpdate(begin.queue()).stream().anyMatch(QueueState::hasBegun);
       return RecordResult.nothing(begun ? Outcome.NOT_APPLIED : Outcome.APPLIED);
     }
     QueueState queue =
-        logViews.queuesView().findOrCreate(begin.queue(), framePosition + begin.recordAt());
+        views.queuesView().findOrCreate(begin.queue(), framePosition + begin.recordAt());
     if (queue.hasBegun()) {
       return RecordResult.nothing(Outcome.NOT_APPLIED);
     }
@@ -141,12 +140,12 @@ final class MutationRules implements Preconditions.Known {
     HoldState holdState = stateOf(id);
     HoldStatus status = status(holdState);
     return status.equals(HoldStatus.UNKNOWN)
-        ? held(id, row, holdState.holdDecision())
+        ? held(id, row, holdState.decision())
         : RecordResult.nothing(Outcome.of(status));
   }
 
   private RecordResult held(HoldId id, HoldRow row, Optional<HoldDecision> expired) {
-    pendingStateOverlay.put(id, new HoldState(Optional.of(row), Optional.empty()), sequence);
+    overlay.put(id, new HoldState(Optional.of(row), Optional.empty()), sequence);
     return RecordResult.applied(new ViewEffect.Held(id, row, expired));
   }
 
@@ -169,16 +168,14 @@ final class MutationRules implements Preconditions.Known {
     HoldState holdState = stateOf(restored.id());
     HoldStatus status = status(holdState);
     return status.equals(HoldStatus.UNKNOWN)
-        ? restoreDecision(restored, holdState.holdDecision())
+        ? restoreDecision(restored, holdState.decision())
         : RecordResult.nothing(Outcome.of(status));
   }
 
   private RecordResult restoreDecision(LogOp.Decided restored, Optional<HoldDecision> expired) {
-    HoldDecision holdDecision = HoldDecision.of(restored.status());
-    pendingStateOverlay.put(
-        restored.id(), new HoldState(Optional.empty(), Optional.of(holdDecision)), sequence);
-    return RecordResult.applied(
-        new ViewEffect.DecisionRestored(restored.id(), holdDecision, expired));
+    HoldDecision decision = HoldDecision.of(restored.status());
+    overlay.put(restored.id(), new HoldState(Optional.empty(), Optional.of(decision)), sequence);
+    return RecordResult.applied(new ViewEffect.DecisionRestored(restored.id(), decision, expired));
   }
 
   private RecordResult release(LogOp.Release release) {
@@ -188,14 +185,13 @@ final class MutationRules implements Preconditions.Known {
     }
     HoldRow row = holdState.row().get();
     long position = framePosition + release.recordAt();
-    QueueState queue = logViews.queuesView().findOrCreate(row.entry().queue(), position);
+    QueueState queue = views.queuesView().findOrCreate(row.entry().queue(), position);
     ViewEffect.Visible visible = visible(queue, position, row.body(), storeTimeMs, row.keys());
-    HoldDecision holdDecision = new HoldDecision(true, visible.offset(), position, storeTimeMs);
-    pendingStateOverlay.put(
-        release.id(), new HoldState(Optional.empty(), Optional.of(holdDecision)), sequence);
+    HoldDecision decision = new HoldDecision(true, visible.offset(), position, storeTimeMs);
+    overlay.put(release.id(), new HoldState(Optional.empty(), Optional.of(decision)), sequence);
     return new RecordResult(
         Outcome.appended(visible.offset(), position),
-        Optional.of(new ViewEffect.Released(release.id(), row, holdDecision, visible)));
+        Optional.of(new ViewEffect.Released(release.id(), row, decision, visible)));
   }
 
   private RecordResult discard(LogOp.Discard discard) {
@@ -203,11 +199,10 @@ final class MutationRules implements Preconditions.Known {
     if (holdState.row().isEmpty()) {
       return RecordResult.nothing(Outcome.of(status(holdState)));
     }
-    HoldDecision holdDecision = HoldDecision.discard(storeTimeMs);
-    pendingStateOverlay.put(
-        discard.id(), new HoldState(Optional.empty(), Optional.of(holdDecision)), sequence);
+    HoldDecision decision = HoldDecision.discard(storeTimeMs);
+    overlay.put(discard.id(), new HoldState(Optional.empty(), Optional.of(decision)), sequence);
     return RecordResult.applied(
-        new ViewEffect.Discarded(discard.id(), holdState.row().get(), holdDecision));
+        new ViewEffect.Discarded(discard.id(), holdState.row().get(), decision));
   }
 
   private RecordResult reschedule(LogOp.Reschedule change) {
@@ -224,7 +219,7 @@ final class MutationRules implements Preconditions.Known {
   private RecordResult put(LogOp.Put put) {
     long version = framePosition + put.recordAt();
     TableRow row = new TableRow(put.key(), put.value(), version);
-    pendingStateOverlay.put(put.table(), put.key(), Optional.of(row), sequence);
+    overlay.put(put.table(), put.key(), Optional.of(row), sequence);
     return RecordResult.applied(
         new ViewEffect.RowPut(put.table(), put.key(), version, put.value()));
   }
@@ -240,7 +235,7 @@ final class MutationRules implements Preconditions.Known {
   }
 
   private RecordResult moveVisible(LogOp.MoveVisible move) {
-    Optional<QueueState> queue = logViews.queuesView().find(move.queueUid());
+    Optional<QueueState> queue = views.queuesView().find(move.queueUid());
     if (queue.isEmpty()) {
       return RecordResult.nothing(Outcome.of(Outcome.Result.UNKNOWN));
     }
@@ -250,7 +245,7 @@ final class MutationRules implements Preconditions.Known {
   }
 
   private RecordResult changed(HoldId id, HoldRow before, HoldRow after) {
-    pendingStateOverlay.put(id, new HoldState(Optional.of(after), Optional.empty()), sequence);
+    overlay.put(id, new HoldState(Optional.of(after), Optional.empty()), sequence);
     return RecordResult.applied(new ViewEffect.HoldChanged(id, before, after));
   }
 
@@ -259,29 +254,27 @@ final class MutationRules implements Preconditions.Known {
     return new ViewEffect.Visible(queue, queue.takeOffset(), position, body, timeMs, keys);
   }
 
-  private BodyRef bodyOf(LogOp logOp, LogOp.Body body) {
-    return new BodyRef(framePosition + logOp.recordAt(), body.offset(), body.size());
+  private BodyRef bodyOf(LogOp op, LogOp.Body body) {
+    return new BodyRef(framePosition + op.recordAt(), body.offset(), body.size());
   }
 
   private HoldState stateOf(HoldId id) {
-    HoldState recent = pendingStateOverlay.hold(id);
+    HoldState recent = overlay.hold(id);
     if (recent != null) {
       return recent;
     }
-    Optional<HoldRow> row = logViews.holdsView().find(id);
+    Optional<HoldRow> row = views.holdsView().find(id);
     if (row.isPresent()) {
       return new HoldState(row, Optional.empty());
     }
-    Optional<HoldDecision> holdDecision = logViews.holdsView().decision(id);
-    return holdDecision.isPresent()
-        ? new HoldState(Optional.empty(), holdDecision)
-        : HoldState.NOTHING;
+    Optional<HoldDecision> decision = views.holdsView().decision(id);
+    return decision.isPresent() ? new HoldState(Optional.empty(), decision) : HoldState.NOTHING;
   }
 
   @Override
   public Optional<TableRow> row(String table, Bytes key) {
-    PendingStateOverlay.RowState recent = pendingStateOverlay.row(table, key);
-    return recent != null ? recent.row() : logViews.tables().get(table, key);
+    PendingStateOverlay.RowState recent = overlay.row(table, key);
+    return recent != null ? recent.row() : views.tables().get(table, key);
   }
 
   @Override
@@ -293,9 +286,9 @@ final class MutationRules implements Preconditions.Known {
     if (holdState.row().isPresent()) {
       return HoldStatus.HELD;
     }
-    Optional<HoldDecision> holdDecision = holdState.holdDecision();
-    return holdDecision.isEmpty() || logViews.holdsView().isExpired(holdDecision.get())
+    Optional<HoldDecision> decision = holdState.decision();
+    return decision.isEmpty() || views.holdsView().isExpired(decision.get())
         ? HoldStatus.UNKNOWN
-        : holdDecision.get().status();
+        : decision.get().status();
   }
 }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param result the value of the receipt, or null if the batch fails
  * @param failure the cause of the failure, or null
- * @param viewEffects the changes to the views
+ * @param effects the changes to the views
  * @param number the sequence number assigned by {@link MutationRules}; 0 if the batch was not
  *     decided
  * @param end the log position that must be written before the batch completes
@@ -22,7 +22,7 @@ record PendingBatch(
     CompletableFuture<WriteReceipt> receipt,
     @Nullable WriteReceipt result,
     @Nullable StorageException failure,
-    List<ViewEffect> viewEffects,
+    List<ViewEffect> effects,
     long number,
     long end,
     long required) {
@@ -30,9 +30,9 @@ record PendingBatch(
   static PendingBatch done(
       CompletableFuture<WriteReceipt> receipt,
       WriteReceipt result,
-      List<ViewEffect> viewEffects,
+      List<ViewEffect> effects,
       long number) {
-    return new PendingBatch(receipt, result, null, viewEffects, number, 0, 0);
+    return new PendingBatch(receipt, result, null, effects, number, 0, 0);
   }
 
   static PendingBatch failed(
@@ -41,7 +41,7 @@ record PendingBatch(
   }
 
   PendingBatch at(long newEnd, long newRequired) {
-    return new PendingBatch(receipt, result, failure, viewEffects, number, newEnd, newRequired);
+    return new PendingBatch(receipt, result, failure, effects, number, newEnd, newRequired);
   }
 
   void complete() {

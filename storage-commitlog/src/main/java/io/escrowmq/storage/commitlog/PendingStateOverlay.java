@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class PendingStateOverlay {
 
   /** The state of a hold id: held, decided, or neither. */
-  record HoldState(Optional<HoldRow> row, Optional<HoldDecision> holdDecision) {
+  record HoldState(Optional<HoldRow> row, Optional<HoldDecision> decision) {
     static final HoldState NOTHING = new HoldState(Optional.empty(), Optional.empty());
   }
 

@@ -20,10 +20,10 @@ import java.nio.file.Path;
  */
 record RecoveredLog(
     CommitLogOptions options,
-    LogSegments logSegments,
+    LogSegments segments,
     SegmentPreallocator preallocator,
     DiskPressure pressure,
-    LogViews logViews,
+    LogViews views,
     MutationRules rules,
     DurableMark mark,
     LogRecovery.RecoveryResult end) {
@@ -38,7 +38,7 @@ record RecoveredLog(
   static RecoveredLog open(
       StorageSettings settings,
       StorageContext context,
-      CommitLogRuntime.EngineKind engineKind,
+      CommitLogRuntime.EngineKind kind,
       Signal signal,
       CloseableStack closeableStack)
       throws IOException {
@@ -46,32 +46,30 @@ record RecoveredLog(
     Path directory = settings.directory();
     Disk disk = context.disk();
     closeableStack.add(DirectoryLock.take(directory));
-    LogSegments logSegments =
-        closeableStack.add(LogSegments.open(disk, directory.resolve(LOG), engineKind.log()));
+    LogSegments segments =
+        closeableStack.add(LogSegments.open(disk, directory.resolve(LOG), kind.log()));
     DiskPressure pressure = new DiskPressure(disk, directory, options.disk());
     pressure.sample();
     SegmentPreallocator supply =
         closeableStack.add(
-            new SegmentPreallocator(logSegments, context.time(), pressure, signal::raise));
-    if (logSegments.isEmpty()) {
-      logSegments.add(supply.createNow(0, options.firstSegmentBytes()));
+            new SegmentPreallocator(segments, context.time(), pressure, signal::raise));
+    if (segments.isEmpty()) {
+      segments.add(supply.createNow(0, options.firstSegmentBytes()));
     }
     DurableMark mark =
-        closeableStack.add(new DurableMark(disk, directory.resolve(MARK), logSegments::storeId));
+        closeableStack.add(new DurableMark(disk, directory.resolve(MARK), segments::storeId));
     disk.forceDirectory(directory);
     RecoveredViews recovered =
         RecoveredViews.open(
-            new RecoveredViews.RecoveryInputs(directory, logSegments, pressure, mark.read()));
+            new RecoveredViews.RecoveryInputs(directory, segments, pressure, mark.read()));
     return new RecoveredLog(
         options,
-        logSegments,
+        segments,
         supply,
         pressure,
         closeableStack.add(recovered.logViews()),
         recovered.rules(),
         mark,
-        engineKind.log() == LogKind.REPLICATED
-            ? recovered.end().endBefore(logSegments)
-            : recovered.end());
+        kind.log() == LogKind.REPLICATED ? recovered.end().endBefore(segments) : recovered.end());
   }
 }

@@ -30,7 +30,7 @@ record RecoveredViews(LogViews logViews, MutationRules rules, LogRecovery.Recove
 
   /** The inputs of the recovery. The log before the position {@code durableMark} was synced. */
   record RecoveryInputs(
-      Path directory, LogSegments logSegments, DiskPressure pressure, long durableMark) {}
+      Path directory, LogSegments segments, DiskPressure pressure, long durableMark) {}
 
   /**
    * Opens the views. Views that are ahead of their recorded log position, which a full disk can
@@ -51,7 +51,7 @@ record RecoveredViews(LogViews logViews, MutationRules rules, LogRecovery.Recove
     try {
       return open(recoveryInputs, views);
     } catch (ViewsMismatchException e) {
-      if (recoveryInputs.logSegments().first().base() != 0) {
+      if (recoveryInputs.segments().first().base() != 0) {
         throw e.corrupt;
       }
       LOG.warn("rebuilding the views from the log: {}", e.corrupt.getMessage());
@@ -76,31 +76,30 @@ record RecoveredViews(LogViews logViews, MutationRules rules, LogRecovery.Recove
 
   private static RecoveredViews open(RecoveryInputs recoveryInputs, Path directory)
       throws IOException, ViewsMismatchException {
-    LogSegments logSegments = recoveryInputs.logSegments();
-    LogViews logViews =
-        LogViews.open(directory, at -> logSegments.at(at).map(LogSegment::base).orElse(0L));
+    LogSegments segments = recoveryInputs.segments();
+    LogViews views =
+        LogViews.open(directory, at -> segments.at(at).map(LogSegment::base).orElse(0L));
     boolean done = false;
     try {
-      logViews.store().setUsableBytes(recoveryInputs.pressure().use().usableBytes());
-      MutationRules rules = new MutationRules(logViews);
-      LogRecovery logRecovery =
-          new LogRecovery(logSegments, logViews, rules, recoveryInputs.durableMark());
-      RecoveredViews recovered = new RecoveredViews(logViews, rules, recovered(logRecovery));
+      views.store().setUsableBytes(recoveryInputs.pressure().use().usableBytes());
+      MutationRules rules = new MutationRules(views);
+      LogRecovery recovery = new LogRecovery(segments, views, rules, recoveryInputs.durableMark());
+      RecoveredViews recovered = new RecoveredViews(views, rules, recovered(recovery));
       done = true;
       return recovered;
     } finally {
       if (!done) {
-        logViews.close();
+        views.close();
       }
     }
   }
 
-  private static LogRecovery.RecoveryResult recovered(LogRecovery logRecovery)
+  private static LogRecovery.RecoveryResult recovered(LogRecovery recovery)
       throws IOException, ViewsMismatchException {
     try {
-      return logRecovery.run();
+      return recovery.run();
     } catch (StorageException.Corrupt e) {
-      if (logRecovery.isInconsistent()) {
+      if (recovery.isInconsistent()) {
         throw new ViewsMismatchException(e);
       }
       throw e;

@@ -52,13 +52,12 @@ public final class ReplicaEngine implements AutoCloseable {
     RecoveredLog files = commitLogRuntime.files();
     this.log =
         new ReplicaLog(
-            files.logSegments(),
+            files.segments(),
             files.preallocator(),
             commitLogRuntime.thread().device(),
             segmentBytes,
             MAX_UNSYNCED_BYTES);
-    this.frameReplayer =
-        new FrameReplayer(files.logViews(), files.rules(), files.end().storeTimeMs());
+    this.frameReplayer = new FrameReplayer(files.views(), files.rules(), files.end().storeTimeMs());
   }
 
   /** Opens a member's directory and replays its log. Fails in the same ways as opening a store. */
@@ -75,23 +74,23 @@ public final class ReplicaEngine implements AutoCloseable {
     return log;
   }
 
-  public LogSegments logSegments() {
-    return commitLogRuntime.files().logSegments();
+  public LogSegments segments() {
+    return commitLogRuntime.files().segments();
   }
 
   /** Returns a reader that serves the log to other members. */
   public FrameReader frames() {
-    return new FrameReader(logSegments());
+    return new FrameReader(segments());
   }
 
   /** Returns the last durable checkpoint at the time the engine was opened. */
   public LogViews.Checkpoint opened() {
-    return commitLogRuntime.files().logViews().lastCheckpoint();
+    return commitLogRuntime.files().views().lastCheckpoint();
   }
 
   /** Returns the log position up to which the views are up to date. */
   public long applied() {
-    return commitLogRuntime.thread().batchCommitter().applied();
+    return commitLogRuntime.thread().committer().applied();
   }
 
   /**
@@ -148,11 +147,11 @@ public final class ReplicaEngine implements AutoCloseable {
    * Applies and completes the locally decided batches that have been written. Engine thread only.
    */
   public void commit(LogViews.AppliedEntry entry) {
-    BatchCommitter batchCommitter = commitLogRuntime.thread().batchCommitter();
-    while (batchCommitter.commitReady()) {
+    BatchCommitter committer = commitLogRuntime.thread().committer();
+    while (committer.commitReady()) {
       // Each call commits at most one round of batches.
     }
-    batchCommitter.recordAppliedEntry(entry);
+    committer.recordAppliedEntry(entry);
   }
 
   /**
@@ -162,12 +161,12 @@ public final class ReplicaEngine implements AutoCloseable {
    * @param end the log position after the frames
    * @throws StorageException.Corrupt if the frames are inconsistent with the local state
    */
-  public void replay(List<LogFrame> logFrames, long end, LogViews.AppliedEntry entry) {
-    logFrames.forEach(frameReplayer::frame);
-    BatchCommitter batchCommitter = commitLogRuntime.thread().batchCommitter();
-    batchCommitter.replayed(end, frameReplayer.publish());
-    batchCommitter.recordAppliedEntry(entry);
-    commitLogRuntime.thread().batchSequencer().advanceStoreTime(frameReplayer.storeTimeMs());
+  public void replay(List<LogFrame> frames, long end, LogViews.AppliedEntry entry) {
+    frames.forEach(frameReplayer::frame);
+    BatchCommitter committer = commitLogRuntime.thread().committer();
+    committer.replayed(end, frameReplayer.publish());
+    committer.recordAppliedEntry(entry);
+    commitLogRuntime.thread().sequencer().advanceStoreTime(frameReplayer.storeTimeMs());
   }
 
   /**
@@ -175,12 +174,12 @@ public final class ReplicaEngine implements AutoCloseable {
    * thread only.
    */
   public void dropAfter(long position, StorageException cause) {
-    commitLogRuntime.thread().batchCommitter().dropAfter(position, cause);
+    commitLogRuntime.thread().committer().dropAfter(position, cause);
   }
 
   /** Fails the receipts of the pending batches, whose outcome is unknown. Engine thread only. */
   public void failWithUnknownOutcome(StorageException cause) {
-    commitLogRuntime.thread().batchCommitter().failWithUnknownOutcome(cause);
+    commitLogRuntime.thread().committer().failWithUnknownOutcome(cause);
   }
 
   /**
@@ -191,10 +190,10 @@ public final class ReplicaEngine implements AutoCloseable {
     RecoveredLog files = commitLogRuntime.files();
     commitLogRuntime
         .thread()
-        .batchSequencer()
+        .sequencer()
         .resetToApplied(
-            new LogTail(files.logSegments(), files.preallocator(), log.end(), segmentBytes),
-            files.logSegments().storeId());
+            new LogTail(files.segments(), files.preallocator(), log.end(), segmentBytes),
+            files.segments().storeId());
   }
 
   /**
@@ -205,14 +204,14 @@ public final class ReplicaEngine implements AutoCloseable {
    */
   public LogViews.AppliedEntry checkpoint() {
     EngineThread thread = commitLogRuntime.thread();
-    ViewStore views = commitLogRuntime.files().logViews().store();
+    ViewStore views = commitLogRuntime.files().views().store();
     long errors = views.backgroundErrors();
     Optional<LogViews.AppliedEntry> begun = Optional.empty();
     while (begun.isEmpty()) {
       begun =
           thread.call(() ->
               thread.beginCheckpoint()
-                  ? Optional.of(thread.batchCommitter().appliedEntry())
+                  ? Optional.of(thread.committer().appliedEntry())
                   : Optional.empty());
       pause();
     }

@@ -21,7 +21,7 @@ final class ReplicatedLogCleaner implements LogCleaner {
 
   private static final int TRIMS_PER_BATCH = 500;
 
-  private final LogViews logViews;
+  private final LogViews views;
   private final EngineThread thread;
   private final BatchSubmitter batchSubmitter;
   private final LogOutput output;
@@ -29,12 +29,12 @@ final class ReplicatedLogCleaner implements LogCleaner {
   private long decisionsDeletedBeforeMs;
 
   ReplicatedLogCleaner(
-      LogViews logViews,
+      LogViews views,
       EngineThread thread,
       BatchSubmitter batchSubmitter,
       LogOutput output,
       LocalLogCleaner local) {
-    this.logViews = logViews;
+    this.views = views;
     this.thread = thread;
     this.batchSubmitter = batchSubmitter;
     this.output = output;
@@ -48,7 +48,7 @@ final class ReplicatedLogCleaner implements LogCleaner {
 
   @Override
   public void deleteDecisionsBefore(long beforeMs) {
-    if (logViews.viewExpiry().hasDecisionsBefore(beforeMs)) {
+    if (views.expiry().hasDecisionsBefore(beforeMs)) {
       replicate(new ViewEffect.Expired(0, 0, beforeMs));
     }
     followDecisions();
@@ -57,7 +57,7 @@ final class ReplicatedLogCleaner implements LogCleaner {
   @Override
   public int deleteLogBefore(long boundary, long firstTimeMs) throws IOException {
     List<Mutation> trims = new ArrayList<>();
-    for (Map.Entry<QueueId, Long> queue : logViews.viewExpiry().minimums(boundary).entrySet()) {
+    for (Map.Entry<QueueId, Long> queue : views.expiry().minimums(boundary).entrySet()) {
       trims.add(new Mutation.Trim(queue.getKey(), queue.getValue()));
       if (trims.size() == TRIMS_PER_BATCH) {
         write(trims);
@@ -78,7 +78,7 @@ final class ReplicatedLogCleaner implements LogCleaner {
   }
 
   private void followDecisions() {
-    long beforeMs = logViews.lastExpired().decisionsBeforeMs();
+    long beforeMs = views.lastExpired().decisionsBeforeMs();
     if (beforeMs > decisionsDeletedBeforeMs) {
       local.deleteDecisionsBefore(beforeMs);
       decisionsDeletedBeforeMs = beforeMs;
@@ -86,8 +86,8 @@ final class ReplicatedLogCleaner implements LogCleaner {
   }
 
   private int followLog() throws IOException {
-    long boundary = logViews.lastExpired().boundary();
-    boolean due = local.logSegments().firstPosition() < boundary;
+    long boundary = views.lastExpired().boundary();
+    boolean due = local.segments().firstPosition() < boundary;
     return due && thread.call(() -> thread.checkpointNow(true)) ? local.delete(boundary) : 0;
   }
 

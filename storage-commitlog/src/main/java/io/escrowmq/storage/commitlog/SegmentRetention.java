@@ -42,8 +42,8 @@ final class SegmentRetention {
 
   private final RecoveredLog files;
   private final RecordReader records;
-  private final ViewExpiry viewExpiry;
-  private final BatchCommitter batchCommitter;
+  private final ViewExpiry expiry;
+  private final BatchCommitter committer;
   private final BatchSubmitter batchSubmitter;
   private final RetentionClock clock;
   private final ToldReaders readers = new ToldReaders();
@@ -53,21 +53,21 @@ final class SegmentRetention {
 
   SegmentRetention(
       RecoveredLog files,
-      BatchCommitter batchCommitter,
+      BatchCommitter committer,
       BatchSubmitter batchSubmitter,
       RetentionClock clock,
       LogCleaner logCleaner,
       StorageSettings settings) {
     this.files = files;
-    this.records = new RecordReader(files.logSegments());
-    this.viewExpiry = files.logViews().viewExpiry();
-    this.batchCommitter = batchCommitter;
+    this.records = new RecordReader(files.segments());
+    this.expiry = files.views().expiry();
+    this.committer = committer;
     this.batchSubmitter = batchSubmitter;
     this.clock = clock;
     this.logCleaner = logCleaner;
     this.settings = settings;
     // Decisions that expired before a restart may still be in the log.
-    viewExpiry.expireDecisions(clock.storedBefore(settings.decisionRetention()));
+    expiry.expireDecisions(clock.storedBefore(settings.decisionRetention()));
   }
 
   RetentionClock clock() {
@@ -86,7 +86,7 @@ final class SegmentRetention {
     }
     clock.look();
     long decisionCutoffMs = clock.storedBefore(settings.decisionRetention());
-    viewExpiry.expireDecisions(decisionCutoffMs);
+    expiry.expireDecisions(decisionCutoffMs);
     logCleaner.deleteDecisionsBefore(decisionCutoffMs);
     List<LogSegment> deletable = deletableSegments();
     if (deletable.isEmpty()) {
@@ -99,8 +99,8 @@ final class SegmentRetention {
       copied += moved;
       moved = moveBodies(boundary);
     }
-    long firstTimeMs = firstTime(files.logSegments().at(boundary)).orElse(0L);
-    Map<QueueId, QueueBounds> expired = viewExpiry.before(boundary);
+    long firstTimeMs = firstTime(files.segments().at(boundary)).orElse(0L);
+    Map<QueueId, QueueBounds> expired = expiry.before(boundary);
     int deleted = logCleaner.deleteLogBefore(boundary, firstTimeMs);
     readers.forgotten(expired);
     LOG.info(
@@ -116,8 +116,8 @@ final class SegmentRetention {
    * included.
    */
   private List<LogSegment> deletableSegments() throws IOException {
-    List<LogSegment> candidates = new ArrayList<>(files.logSegments().all());
-    long applied = batchCommitter.applied();
+    List<LogSegment> candidates = new ArrayList<>(files.segments().all());
+    long applied = committer.applied();
     long size = Math.max(applied - candidates.getFirst().base(), 0);
     boolean diskPressure =
         files.pressure().level() != DiskPressure.Level.NORMAL
@@ -147,7 +147,7 @@ final class SegmentRetention {
    */
   private boolean mayDeleteEarly(LogSegment oldest) throws IOException {
     Map<QueueId, Long> next = new HashMap<>();
-    viewExpiry.before(oldest.end()).forEach((queue, expired) -> next.put(queue, expired.max()));
+    expiry.before(oldest.end()).forEach((queue, expired) -> next.put(queue, expired.max()));
     boolean unread = !readers.haveRead(next);
     if (unread && !blockedByConsumers) {
       LOG.warn(
@@ -183,11 +183,11 @@ final class SegmentRetention {
     return firstMs.isPresent() && firstMs.get() < timeMs;
   }
 
-  private Optional<Long> firstTime(Optional<LogSegment> logSegment) throws IOException {
-    if (logSegment.isEmpty()) {
+  private Optional<Long> firstTime(Optional<LogSegment> segment) throws IOException {
+    if (segment.isEmpty()) {
       return Optional.empty();
     }
-    LogFrame first = LogScanner.firstFrame(files.logSegments(), logSegment.get());
+    LogFrame first = LogScanner.firstFrame(files.segments(), segment.get());
     return first == null ? Optional.empty() : Optional.of(first.storeTimeMs());
   }
 
@@ -197,16 +197,16 @@ final class SegmentRetention {
   private int moveBodies(long boundary) {
     List<CompletableFuture<WriteReceipt>> pending = new ArrayList<>();
     int[] moved = new int[1];
-    viewExpiry.heldBefore(
+    expiry.heldBefore(
         boundary,
         (id, body) -> {
           moved[0] += move(moveHeld(id, body), body, pending);
         });
-    viewExpiry.releasedBefore(
+    expiry.releasedBefore(
         boundary,
         (uid, offset, body) -> {
-          LogOp logOp = new LogOp.MoveVisible(0, body.position(), uid, offset, noBody());
-          moved[0] += move(logOp, body, pending);
+          LogOp op = new LogOp.MoveVisible(0, body.position(), uid, offset, noBody());
+          moved[0] += move(op, body, pending);
         });
     await(pending);
     return moved[0];
@@ -220,16 +220,16 @@ final class SegmentRetention {
     return new LogOp.Body(0, 0);
   }
 
-  private int move(LogOp logOp, BodyRef body, List<CompletableFuture<WriteReceipt>> pending) {
+  private int move(LogOp op, BodyRef body, List<CompletableFuture<WriteReceipt>> pending) {
     Message message =
         records
             .message(body.position(), body.offset(), body.size())
             .map(Message::wrap)
             .orElseThrow(() ->
                 new StorageException.Corrupt(
-                    "the log has no data at position " + body.position() + " for " + logOp));
+                    "the log has no data at position " + body.position() + " for " + op));
     CompletableFuture<WriteReceipt> receipt = new CompletableFuture<>();
-    batchSubmitter.submitMove(logOp, message, receipt);
+    batchSubmitter.submitMove(op, message, receipt);
     pending.add(receipt);
     if (pending.size() >= MOVES_IN_FLIGHT) {
       await(pending);

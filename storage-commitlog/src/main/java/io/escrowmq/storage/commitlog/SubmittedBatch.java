@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * A batch that is passing through the ring.
  *
  * @param mutations the caller's mutations; empty for a frame of the cleaner
- * @param logOps the records of the frame
+ * @param ops the records of the frame
  * @param claimBytes the space claimed in the ring
  * @param frameBytes the size of the frame
  * @param external the frame, if it is stored outside the ring
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 record SubmittedBatch(
     CompletableFuture<WriteReceipt> receipt,
     List<Mutation> mutations,
-    List<LogOp> logOps,
+    List<LogOp> ops,
     int claimBytes,
     int frameBytes,
     @Nullable ByteBuffer external,
@@ -40,6 +40,6 @@ record SubmittedBatch(
   }
 
   boolean isEmpty() {
-    return logOps.isEmpty() && mutations.isEmpty();
+    return ops.isEmpty() && mutations.isEmpty();
   }
 }

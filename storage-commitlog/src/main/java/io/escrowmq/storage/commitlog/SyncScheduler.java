@@ -42,7 +42,7 @@ final class SyncScheduler {
 
   /** Passes a log chunk to the writer. The chunk covers all ring space before the ring's head. */
   void submit(
-      LogSegment logSegment,
+      LogSegment segment,
       long position,
       @Nullable ByteBuffer external,
       int offset,
@@ -50,8 +50,7 @@ final class SyncScheduler {
       boolean sync) {
     handedOver = frameRingBuffer.head();
     output.submit(
-        new LogWriter.WriteRequest(
-            logSegment, position, external, offset, length, handedOver, sync));
+        new LogWriter.WriteRequest(segment, position, external, offset, length, handedOver, sync));
   }
 
   /** Returns whether the batch triggers a sync of its own. */

@@ -66,7 +66,7 @@ final class JdbcEngine implements AutoCloseable {
   private final JobQueue jobs;
   private final ReceiptDispatcher receiptDispatcher;
   private final StoreHealthTracker condition;
-  private final WriteDeadlineWatchdog writeDeadlineWatchdog;
+  private final WriteDeadlineWatchdog watchdog;
   private final TimeSource time;
   private final JdbcMaintenance maintenance;
   private final Thread writer;
@@ -86,15 +86,15 @@ final class JdbcEngine implements AutoCloseable {
     this.jobs = new JobQueue(options);
     this.receiptDispatcher = new ReceiptDispatcher();
     this.readerPool = new ReaderPool(connectionFactory);
-    this.condition = new StoreHealthTracker(session.durability(), session.storeCounters());
+    this.condition = new StoreHealthTracker(session.durability(), session.counters());
     this.time = context.time();
-    this.writeDeadlineWatchdog =
+    this.watchdog =
         new WriteDeadlineWatchdog(
             jobs, receiptDispatcher, condition, time, options.writeDeadlineMs());
     RetentionClock clock =
         new RetentionClock(
             time,
-            session.storeCounters().storeMs,
+            session.counters().storeMs,
             new JdbcTables(readerPool, "mq_row"),
             batch -> write(batch, settings.durability()));
     JdbcRetentionTask retentionTask =
@@ -107,7 +107,7 @@ final class JdbcEngine implements AutoCloseable {
             clock);
     this.maintenance = new JdbcMaintenance(readerPool, cache, jobs, condition, retentionTask);
     GroupCommitWriter.WriterDependencies writerContext =
-        new GroupCommitWriter.WriterDependencies(condition, writeDeadlineWatchdog, time);
+        new GroupCommitWriter.WriterDependencies(condition, watchdog, time);
     GroupCommitWriter work =
         new GroupCommitWriter(claim, session, cache, jobs, receiptDispatcher, writerContext);
     this.writer = Thread.ofPlatform().daemon().name("jdbc-storage-writer").unstarted(work);
@@ -136,10 +136,10 @@ final class JdbcEngine implements AutoCloseable {
         new SchemaManager(connectionFactory, SchemaManager.STORE).prepare(handle);
       }
       StoreClaim claim = new StoreClaim(connectionFactory);
-      JdbcEngine jdbcEngine =
+      JdbcEngine engine =
           new JdbcEngine(settings, context, claim, lock, cache, acquireOwnership(claim, cache));
-      jdbcEngine.start(options.retentionIntervalMs());
-      return jdbcEngine;
+      engine.start(options.retentionIntervalMs());
+      return engine;
     } catch (SQLException | RuntimeException e) {
       if (lock != null) {
         lock.close();
@@ -162,20 +162,17 @@ final class JdbcEngine implements AutoCloseable {
         new JdbcIndex(readerPool, cache.queueHeadCache()),
         maintenance,
         new JdbcSnapshots(
-            connectionFactory, cache.bucketRegistry(), cache.storedDecisions(), receiptDispatcher));
+            connectionFactory, cache.bucketRegistry(), cache.decisions(), receiptDispatcher));
   }
 
   /** Returns the intake table in the store's own database, if the dialect supports one. */
   Optional<StoreIntake> intake(IntakeScope scope) {
-    if (!connectionFactory.sqlDialect().intake().inStore()) {
+    if (!connectionFactory.dialect().intake().inStore()) {
       return Optional.empty();
     }
     // All shards of a cluster move rows from the same table, each its own part.
     String owner =
-        connectionFactory
-            .leasedShard()
-            .map(leasedShard -> IntakeRows.ownerIn(leasedShard.cluster()))
-            .orElse("");
+        connectionFactory.shard().map(shard -> IntakeRows.ownerIn(shard.cluster())).orElse("");
     IntakeRows rows = new IntakeRows(readerPool, scope, owner, time);
     return Optional.of(
         new JdbcStoreIntake(this::submit, rows, new IntakeNotifier(rows, connectionFactory)));
@@ -208,7 +205,7 @@ final class JdbcEngine implements AutoCloseable {
     boolean interrupted = Thread.interrupted();
     if (first) {
       retentionExecutor.shutdownNow();
-      writeDeadlineWatchdog.close();
+      watchdog.close();
       receiptDispatcher.close();
       condition.close();
       readerPool.close();
@@ -223,7 +220,7 @@ final class JdbcEngine implements AutoCloseable {
 
   private void start(long retentionIntervalMs) {
     writer.start();
-    writeDeadlineWatchdog.start();
+    watchdog.start();
     if (retentionIntervalMs > 0) {
       var _ =
           retentionExecutor.scheduleWithFixedDelay(

@@ -69,7 +69,7 @@ record JdbcEscrow(SqlReads readers, OwnerCache cache) implements Escrow {
                     readers.id(id))
                 .map((row, _) -> StoredDecisions.read(row))
                 .findFirst())
-        .map(cache.storedDecisions()::remembered)
+        .map(cache.decisions()::remembered)
         .orElse(HoldStatus.UNKNOWN);
   }
 
@@ -167,7 +167,7 @@ record JdbcEscrow(SqlReads readers, OwnerCache cache) implements Escrow {
     return page(
         "select hold_id, state, queue_offset, position, decided_ms from mq_decision"
             + " where decided_ms >= ? ",
-        cache.storedDecisions().sinceMs(),
+        cache.decisions().sinceMs(),
         after,
         limit,
         (row, _) -> new DecidedHold(HoldIdCodec.read(row, "hold_id"), StoredDecisions.read(row)));

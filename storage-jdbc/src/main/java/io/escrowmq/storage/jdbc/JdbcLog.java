@@ -152,9 +152,9 @@ final class JdbcLog implements MessageLog {
    * messages, from the others.
    */
   private List<Message> read(QueueId queue, QueueHead head, long from, ReadLimits limits) {
-    Optional<JdbcBucket> jdbcBucket = finder.of(queue, from);
-    if (jdbcBucket.isPresent()) {
-      String one = PAGE.formatted(jdbcBucket.get().messages(), "");
+    Optional<JdbcBucket> bucket = finder.of(queue, from);
+    if (bucket.isPresent()) {
+      String one = PAGE.formatted(bucket.get().messages(), "");
       try {
         List<Message> found = read(one, queue, head, from, limits);
         if (!found.isEmpty()) {
@@ -167,7 +167,7 @@ final class JdbcLog implements MessageLog {
         }
       }
     }
-    String after = jdbcBucket.map(known -> " and position >= " + known.end()).orElse("");
+    String after = bucket.map(known -> " and position >= " + known.end()).orElse("");
     List<Message> found = read(PAGE.formatted("mq_message", after), queue, head, from, limits);
     if (!found.isEmpty()) {
       Message first = found.getFirst();

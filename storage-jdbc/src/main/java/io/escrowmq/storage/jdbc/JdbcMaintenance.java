@@ -80,14 +80,14 @@ record JdbcMaintenance(
 
   @Override
   public Map<String, Long> statistics() {
-    StoreCounters storeCounters = condition.storeCounters();
+    StoreCounters counters = condition.counters();
     Map<String, Long> statistics = new HashMap<>();
-    statistics.put("visible-messages", storeCounters.visibleMessages);
-    statistics.put("visible-bytes", storeCounters.visibleBytes);
-    statistics.put("used-bytes", storeCounters.visibleBytes);
-    statistics.put("holds", storeCounters.holds);
+    statistics.put("visible-messages", counters.visibleMessages);
+    statistics.put("visible-bytes", counters.visibleBytes);
+    statistics.put("used-bytes", counters.visibleBytes);
+    statistics.put("holds", counters.holds);
     statistics.put("queues", (long) cache.queueHeadCache().size());
-    statistics.put("groups-written", storeCounters.lastGroup);
+    statistics.put("groups-written", counters.lastGroup);
     statistics.put("pending-bytes", jobs.pendingBytes());
     statistics.put("tail-cache-bytes", cache.tail().bytes());
     statistics.put("tail-cache-hits-total", cache.tail().hits());

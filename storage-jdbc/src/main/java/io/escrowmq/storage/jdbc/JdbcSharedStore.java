@@ -58,7 +58,7 @@ final class JdbcSharedStore implements SharedStore, ShardLeases, ServerRegister 
     this.context = context;
     this.connectionFactory = connectionFactory;
     this.schema = schema;
-    this.clockMs = connectionFactory.sqlDialect().clockMs().orElseThrow();
+    this.clockMs = connectionFactory.dialect().clockMs().orElseThrow();
     this.shared = new ReaderPool(connectionFactory);
   }
 
@@ -81,8 +81,8 @@ final class JdbcSharedStore implements SharedStore, ShardLeases, ServerRegister 
       if (schema == null) {
         throw new SQLException("the schema of the database URL does not exist", "3F000");
       }
-      connectionFactory.sqlDialect().requireSupported(handle);
-      Optional<SessionLocks> locks = connectionFactory.sqlDialect().locks();
+      connectionFactory.dialect().requireSupported(handle);
+      Optional<SessionLocks> locks = connectionFactory.dialect().locks();
       if (locks.isPresent()) {
         acquireSetupLock(handle, locks.get(), context.time());
       }
@@ -292,9 +292,8 @@ final class JdbcSharedStore implements SharedStore, ShardLeases, ServerRegister 
 
   @Override
   public Storage open(ShardLease lease) {
-    LeasedShard leasedShard =
-        new LeasedShard(SchemaNames.ofShard(schema, lease.shard()), schema, lease);
-    return JdbcStorage.open(settings, context, connectionFactory.forShard(leasedShard));
+    LeasedShard shard = new LeasedShard(SchemaNames.ofShard(schema, lease.shard()), schema, lease);
+    return JdbcStorage.open(settings, context, connectionFactory.forShard(shard));
   }
 
   @Override

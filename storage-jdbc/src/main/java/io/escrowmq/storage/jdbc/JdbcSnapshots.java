@@ -21,7 +21,7 @@ import java.util.function.Function;
 record JdbcSnapshots(
     ConnectionFactory connectionFactory,
     BucketRegistry bucketRegistry,
-    StoredDecisions storedDecisions,
+    StoredDecisions decisions,
     ReceiptDispatcher receiptDispatcher)
     implements Snapshots.OfReads {
 
@@ -36,10 +36,10 @@ record JdbcSnapshots(
               new TailCache(0),
               new DueTimeLowerBounds(),
               new BucketRegistry(bucketRegistry.limits()),
-              storedDecisions);
+              decisions);
       boolean _ =
           reads.read(handle -> {
-            QueueHeadLoader.publish(handle, connectionFactory.sqlDialect(), cache);
+            QueueHeadLoader.publish(handle, connectionFactory.dialect(), cache);
             return true;
           });
       JdbcEscrow escrow = new JdbcEscrow(reads, cache);

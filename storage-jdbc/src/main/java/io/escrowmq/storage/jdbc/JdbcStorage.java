@@ -22,12 +22,12 @@ import java.util.concurrent.CompletionStage;
 /** An open store in a database. Thread-safe. */
 public final class JdbcStorage extends AssembledStorage {
 
-  private final JdbcEngine jdbcEngine;
+  private final JdbcEngine engine;
   private final Durability durability;
 
-  private JdbcStorage(JdbcEngine jdbcEngine, StorageSettings settings, StorageContext context) {
-    super(jdbcEngine.parts(), context.time());
-    this.jdbcEngine = jdbcEngine;
+  private JdbcStorage(JdbcEngine engine, StorageSettings settings, StorageContext context) {
+    super(engine.parts(), context.time());
+    this.engine = engine;
     this.durability = settings.durability();
   }
 
@@ -59,21 +59,21 @@ public final class JdbcStorage extends AssembledStorage {
 
   @Override
   public Set<Mishap> survives(Durability durability) {
-    return jdbcEngine.condition().durability().survives(durability);
+    return engine.condition().durability().survives(durability);
   }
 
   @Override
   public CompletionStage<WriteReceipt> write(WriteBatch batch) {
-    return jdbcEngine.write(batch, durability);
+    return engine.write(batch, durability);
   }
 
   @Override
   public Optional<StoreIntake> intake(IntakeScope scope) {
-    return jdbcEngine.intake(scope);
+    return engine.intake(scope);
   }
 
   @Override
   public void close() {
-    jdbcEngine.close();
+    engine.close();
   }
 }

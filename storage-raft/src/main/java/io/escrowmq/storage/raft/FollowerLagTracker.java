@@ -66,7 +66,7 @@ final class FollowerLagTracker {
       if (part.shard() >= 0 && part.shard() < groups.size()) {
         ShardGroup group = groups.get(part.shard());
         group
-            .leaderProposer()
+            .proposer()
             .ifPresent(leading ->
                 progressByFollower.compute(
                     new Key(part.shard(), other.member()),
@@ -86,7 +86,7 @@ final class FollowerLagTracker {
     Progress last = progressByFollower.get(new Key(group.settings().shard(), member.toString()));
     return last != null
         && last.end() != UNKNOWN
-        && group.leaderProposer().filter(leading -> leading.epoch() == last.epoch()).isPresent()
+        && group.proposer().filter(leading -> leading.epoch() == last.epoch()).isPresent()
         && clock.nanos() - last.caughtUpNanos() < within.toNanos();
   }
 
@@ -95,7 +95,7 @@ final class FollowerLagTracker {
     List<MemberState.LedShard> all = new ArrayList<>();
     for (ShardGroup group : groups) {
       Optional<ShardMember> open = group.member();
-      Optional<LeaderProposer> leading = group.leaderProposer();
+      Optional<LeaderProposer> leading = group.proposer();
       if (open.isPresent() && leading.isPresent()) {
         List<PeerId> voters = open.get().voterManager().current();
         long epoch = leading.get().epoch();

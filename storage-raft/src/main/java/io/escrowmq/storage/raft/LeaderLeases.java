@@ -75,7 +75,7 @@ final class LeaderLeases implements ShardLeases {
     boolean since =
         groups
             .get(state.shard())
-            .leaderProposer()
+            .proposer()
             .filter(leading -> leading.epoch() > state.epoch())
             .isPresent();
     return since ? new ShardState(state.shard(), "", state.epoch(), "", false) : state;
@@ -84,7 +84,7 @@ final class LeaderLeases implements ShardLeases {
   @Override
   public Optional<ShardLease> acquire(int shard, String server, Duration timeToLive) {
     Optional<LeaderProposer> leading =
-        groups.get(shard).leaderProposer().filter(begun -> begun.awaitCurrent(majorityTimeout));
+        groups.get(shard).proposer().filter(begun -> begun.awaitCurrent(majorityTimeout));
     if (leading.isEmpty()) {
       return Optional.empty();
     }
@@ -108,7 +108,7 @@ final class LeaderLeases implements ShardLeases {
     ShardGroup group = groups.get(lease.shard());
     boolean leads =
         group
-            .leaderProposer()
+            .proposer()
             .filter(leading ->
                 leading.epoch() == lease.epoch() && leading.awaitCurrent(majorityTimeout))
             .isPresent();
@@ -152,15 +152,15 @@ final class LeaderLeases implements ShardLeases {
                   mine.address(),
                   end,
                   MemberState.ReplicaKind.STORE,
-                  group.leaderFitness())
+                  group.fitness())
               : new MemberState.ShardStatus(
-                  shard, 0, "", end, group.replicaKind(), group.leaderFitness()));
+                  shard, 0, "", end, group.replicaKind(), group.fitness()));
     }
     return all;
   }
 
   private static boolean leads(ShardGroup group, HeldLease mine) {
     return !mine.released()
-        && group.leaderProposer().filter(now -> now.epoch() == mine.lease().epoch()).isPresent();
+        && group.proposer().filter(now -> now.epoch() == mine.lease().epoch()).isPresent();
   }
 }

@@ -31,7 +31,7 @@ final class MemberHeartbeats implements ServerRegister, AutoCloseable {
   private static final Duration WARN_AFTER = Duration.ofSeconds(15);
   private static final ServerState NO_SERVER = new ServerState("", "", "", false);
 
-  private final MemberTransport memberTransport;
+  private final MemberTransport transport;
   private final TimeSource clock;
   private final Supplier<List<MemberState.ShardStatus>> shards;
   private final FollowerLagTracker followerLagTracker;
@@ -54,13 +54,13 @@ final class MemberHeartbeats implements ServerRegister, AutoCloseable {
    * publish the change. It must not block.
    */
   MemberHeartbeats(
-      MemberTransport memberTransport,
+      MemberTransport transport,
       MemberList list,
       TimeSource clock,
       Supplier<List<MemberState.ShardStatus>> shards,
       FollowerLagTracker followerLagTracker,
       Runnable onMove) {
-    this.memberTransport = memberTransport;
+    this.transport = transport;
     this.clock = clock;
     this.shards = shards;
     this.followerLagTracker = followerLagTracker;
@@ -84,7 +84,7 @@ final class MemberHeartbeats implements ServerRegister, AutoCloseable {
       }
     });
     for (Endpoint member : targets) {
-      if (!member.equals(memberTransport.self()) && !senders.containsKey(member)) {
+      if (!member.equals(transport.self()) && !senders.containsKey(member)) {
         HeartbeatSender heartbeatSender = new HeartbeatSender(member);
         senders.put(member, heartbeatSender);
         Thread _ = Thread.ofVirtual().name("greeter").start(heartbeatSender);
@@ -125,7 +125,7 @@ final class MemberHeartbeats implements ServerRegister, AutoCloseable {
   }
 
   byte[] onHeartbeatRequest(MemberState other) throws IOException {
-    if (other.member().equals(memberTransport.self().toString())) {
+    if (other.member().equals(transport.self().toString())) {
       return own()
           .encode(); // the sender claims this member's address; the response lets it detect the
       // conflict
@@ -158,7 +158,7 @@ final class MemberHeartbeats implements ServerRegister, AutoCloseable {
     List<Endpoint> all = list.current().members();
     long reachable =
         all.stream()
-            .filter(member -> member.equals(memberTransport.self()) || isReachable(member, now))
+            .filter(member -> member.equals(transport.self()) || isReachable(member, now))
             .count();
     return 2 * reachable <= all.size();
   }
@@ -204,7 +204,7 @@ final class MemberHeartbeats implements ServerRegister, AutoCloseable {
     ServerState server = self;
     MemberState own =
         new MemberState(
-            memberTransport.self().toString(),
+            transport.self().toString(),
             server,
             shards.get(),
             followerLagTracker.ledShards(),
@@ -278,7 +278,7 @@ final class MemberHeartbeats implements ServerRegister, AutoCloseable {
     private void sendHeartbeat() {
       try {
         byte[] answer =
-            memberTransport.request(member, new MemberCall.Heartbeat(own()), HEARTBEAT_TIMEOUT);
+            transport.request(member, new MemberCall.Heartbeat(own()), HEARTBEAT_TIMEOUT);
         recordState(MemberState.decode(answer));
         lastResponseNanos = clock.nanos();
         if (warned) {

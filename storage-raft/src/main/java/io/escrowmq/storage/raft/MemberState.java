@@ -36,7 +36,7 @@ record MemberState(
       String address,
       long end,
       ReplicaKind replicaKind,
-      LeaderFitness leaderFitness) {
+      LeaderFitness fitness) {
 
     /** Creates the status of a member with a store. */
     ShardStatus(int shard, long epoch, String address, long end) {
@@ -44,7 +44,7 @@ record MemberState(
     }
 
     private ShardStatus with(ReplicaKind kept) {
-      return new ShardStatus(shard, epoch, address, end, kept, leaderFitness);
+      return new ShardStatus(shard, epoch, address, end, kept, fitness);
     }
 
     private ShardStatus with(LeaderFitness reported) {
@@ -123,7 +123,7 @@ record MemberState(
     }
     out.modifiedUtf8(members.text());
     shards.forEach(shard -> out.int8(shard.replicaKind().code));
-    shards.forEach(shard -> shard.leaderFitness().write(out));
+    shards.forEach(shard -> shard.fitness().write(out));
     return out.toArray();
   }
 

@@ -46,14 +46,14 @@ final class MembershipManager implements StoreMembers {
   MembershipManager(
       MemberList list,
       List<ShardGroup> groups,
-      MemberTransport memberTransport,
+      MemberTransport transport,
       Supplier<List<MemberState>> states,
       Path directory) {
     this.directory = directory;
     this.list = list;
     this.groups = groups;
     this.states = states;
-    this.probe = new Probe(memberTransport, groups.size());
+    this.probe = new Probe(transport, groups.size());
   }
 
   @Override
@@ -296,10 +296,10 @@ final class MembershipManager implements StoreMembers {
   }
 
   /** Queries other servers. */
-  private record Probe(MemberTransport memberTransport, int shards) {
+  private record Probe(MemberTransport transport, int shards) {
 
     Endpoint self() {
-      return memberTransport.self();
+      return transport.self();
     }
 
     /**
@@ -320,7 +320,7 @@ final class MembershipManager implements StoreMembers {
       try {
         MemberState state =
             MemberState.decode(
-                memberTransport.request(added, new MemberCall.Heartbeat(own), REQUEST_TIMEOUT));
+                transport.request(added, new MemberCall.Heartbeat(own), REQUEST_TIMEOUT));
         if (!state.member().equals(added.toString())) {
           throw StorageException.refused(
               "the server at " + added + " identifies itself as " + state.member(),
@@ -368,8 +368,7 @@ final class MembershipManager implements StoreMembers {
       Endpoint address = address(member);
       try {
         return address.equals(self())
-            || memberTransport.request(address, new MemberCall.Heartbeat(own), HEARTBEAT_TIMEOUT)
-                    .length
+            || transport.request(address, new MemberCall.Heartbeat(own), HEARTBEAT_TIMEOUT).length
                 > 0;
       } catch (IOException e) {
         return false;
@@ -379,7 +378,7 @@ final class MembershipManager implements StoreMembers {
     private boolean hasStore(Endpoint added) throws IOException {
       for (int shard = 0; shard < shards; shard++) {
         MemberCall request = new MemberCall.GetHistory(shard);
-        History history = History.decode(memberTransport.request(added, request, REQUEST_TIMEOUT));
+        History history = History.decode(transport.request(added, request, REQUEST_TIMEOUT));
         if (history.entries() || history.ready()) {
           return true;
         }

@@ -14,10 +14,7 @@ import org.jspecify.annotations.Nullable;
  * Requests missing data from the other members of a shard's group, until this member is stopped.
  */
 record PeerDataClient(
-    GroupSettings settings,
-    MemberTransport memberTransport,
-    BooleanSupplier stopped,
-    TimeSource clock) {
+    GroupSettings settings, MemberTransport transport, BooleanSupplier stopped, TimeSource clock) {
 
   /**
    * The timeout of a request. It is short because a disconnected member never responds, and another
@@ -30,15 +27,13 @@ record PeerDataClient(
 
   /** Returns all other members, with or without a store. */
   List<Endpoint> all() {
-    return settings.members().stream()
-        .filter(member -> !member.equals(memberTransport.self()))
-        .toList();
+    return settings.members().stream().filter(member -> !member.equals(transport.self())).toList();
   }
 
   /** Returns the other members that have a store, with the leader last if it is known. */
   List<Endpoint> leaderLast(@Nullable PeerId leader) {
     List<Endpoint> others = new ArrayList<>(settings.list().stores());
-    others.remove(memberTransport.self());
+    others.remove(transport.self());
     if (leader != null && others.remove(leader.getEndpoint())) {
       others.addLast(leader.getEndpoint());
     }
@@ -53,7 +48,7 @@ record PeerDataClient(
       throw new IOException("this member is being closed");
     }
     boolean copies = call instanceof MemberCall.BeginCopy;
-    return memberTransport.request(member, call, copies ? COPY_TIMEOUT : REQUEST_TIMEOUT);
+    return transport.request(member, call, copies ? COPY_TIMEOUT : REQUEST_TIMEOUT);
   }
 
   /** Requests one part of a large transfer, and adjusts the size of the next part. */

@@ -20,8 +20,7 @@ import java.util.function.Supplier;
  * Detects another server that claims this member's address, in which case both would vote as this
  * member, or that has different values for settings that must be equal on all servers.
  */
-record PeerSettingsCheck(
-    MemberTransport memberTransport, MemberList list, Supplier<MemberState> own) {
+record PeerSettingsCheck(MemberTransport transport, MemberList list, Supplier<MemberState> own) {
 
   /**
    * The timeout of a query, which is long enough for a running server. Servers that are not running
@@ -50,7 +49,7 @@ record PeerSettingsCheck(
   private List<PeerResponse> queryMembers() {
     List<Callable<Optional<PeerResponse>>> requests =
         list.current().members().stream()
-            .filter(member -> !member.equals(memberTransport.self()))
+            .filter(member -> !member.equals(transport.self()))
             .<Callable<Optional<PeerResponse>>>map(member -> () -> query(member))
             .toList();
     List<PeerResponse> responses = new ArrayList<>();
@@ -67,7 +66,7 @@ record PeerSettingsCheck(
   private Optional<PeerResponse> query(Endpoint member) {
     try {
       byte[] answer =
-          memberTransport.request(member, new MemberCall.Heartbeat(own.get()), REQUEST_TIMEOUT);
+          transport.request(member, new MemberCall.Heartbeat(own.get()), REQUEST_TIMEOUT);
       return Optional.of(new PeerResponse(member, MemberState.decode(answer)));
     } catch (IOException e) {
       return Optional.empty(); // not running yet
@@ -76,7 +75,7 @@ record PeerSettingsCheck(
 
   private Optional<Warning> duplicateAddress(PeerResponse peerResponse) {
     String name = peerResponse.state().member();
-    if (!name.equals(memberTransport.self().toString())) {
+    if (!name.equals(transport.self().toString())) {
       return Optional.empty();
     }
     return Optional.of(

@@ -33,7 +33,7 @@ import java.util.stream.IntStream;
 final class RaftCluster implements SharedStore {
 
   private final boolean witness;
-  private final MemberTransport memberTransport;
+  private final MemberTransport transport;
   private final MemberList list;
   private final ConfiguredMembers configured;
   private final MembershipManager changes;
@@ -49,7 +49,7 @@ final class RaftCluster implements SharedStore {
     TimeSource clock = TimeSource.system();
     this.witness = options.witness();
     this.list = MemberList.open(options.members(), settings.directory().resolve("members"));
-    this.memberTransport =
+    this.transport =
         new MemberTransport(
             options.self(), Optional.of(authentication(options, settings.directory(), list)));
     this.configured = new ConfiguredMembers(options.members(), options.self(), list);
@@ -57,7 +57,7 @@ final class RaftCluster implements SharedStore {
     this.groups =
         IntStream.range(0, shards)
             .mapToObj(shard -> group(options, settings, shard, shards))
-            .map(group -> new ShardGroup(group, memberTransport, context, clock, this::changed))
+            .map(group -> new ShardGroup(group, transport, context, clock, this::changed))
             .toList();
     this.leases =
         new LeaderLeases(
@@ -70,7 +70,7 @@ final class RaftCluster implements SharedStore {
         new FollowerLagTracker(groups, list, options.self(), clock);
     this.memberHeartbeats =
         new MemberHeartbeats(
-            memberTransport,
+            transport,
             list,
             clock,
             leases::shardStatuses,
@@ -78,7 +78,7 @@ final class RaftCluster implements SharedStore {
             () -> listener.get().run());
     this.changes =
         new MembershipManager(
-            list, groups, memberTransport, memberHeartbeats::states, settings.directory());
+            list, groups, transport, memberHeartbeats::states, settings.directory());
     this.successorSelector =
         new SuccessorSelector(
             memberHeartbeats, followerLagTracker, clock, GroupSettings.peer(options.self()));
@@ -100,13 +100,13 @@ final class RaftCluster implements SharedStore {
         new RaftCluster(RaftOptions.of(settings.options()), settings, context, shards);
     boolean open = false;
     try {
-      cluster.memberTransport.listen(cluster::handle);
-      new PeerSettingsCheck(cluster.memberTransport, cluster.list, cluster.memberHeartbeats::own)
+      cluster.transport.listen(cluster::handle);
+      new PeerSettingsCheck(cluster.transport, cluster.list, cluster.memberHeartbeats::own)
           .check(cluster.memberHeartbeats::recordState);
       open = true;
     } finally {
       if (!open) {
-        cluster.memberTransport.close();
+        cluster.transport.close();
       }
     }
     cluster.memberHeartbeats.start();
@@ -217,7 +217,7 @@ final class RaftCluster implements SharedStore {
     ShardGroup group = groups.get(lease.shard());
     return group
         .member()
-        .filter(_ -> group.leaderProposer().filter(now -> now.epoch() == lease.epoch()).isPresent())
+        .filter(_ -> group.proposer().filter(now -> now.epoch() == lease.epoch()).isPresent())
         .map(open -> open.store().storage(lease.epoch()))
         .orElseThrow(() ->
             StorageException.retriable(
@@ -228,7 +228,7 @@ final class RaftCluster implements SharedStore {
   @Override
   public Tables tables(int shard) {
     if (witness) {
-      return new RemoteTables(shard, list, memberTransport);
+      return new RemoteTables(shard, list, transport);
     }
     return groups
         .get(shard)
@@ -295,6 +295,6 @@ final class RaftCluster implements SharedStore {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    memberTransport.close();
+    transport.close();
   }
 }

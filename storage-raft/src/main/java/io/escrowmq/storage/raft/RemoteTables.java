@@ -15,8 +15,7 @@ import java.util.Optional;
  * Reads a shard's tables from the members that have stores, so that a witness can serve topic
  * routes like any other server. Blocks for responses.
  */
-record RemoteTables(int shard, MemberList members, MemberTransport memberTransport)
-    implements Tables {
+record RemoteTables(int shard, MemberList members, MemberTransport transport) implements Tables {
 
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(2);
 
@@ -54,7 +53,7 @@ record RemoteTables(int shard, MemberList members, MemberTransport memberTranspo
     List<String> reasons = new ArrayList<>();
     for (Endpoint store : members.stores()) {
       try {
-        return RowPage.decode(memberTransport.request(store, call, REQUEST_TIMEOUT));
+        return RowPage.decode(transport.request(store, call, REQUEST_TIMEOUT));
       } catch (IOException e) {
         reasons.add(e.getMessage());
       }

@@ -55,8 +55,8 @@ record ReplicaReport(
     return states.values().stream()
         .flatMap(state ->
             state.shards().stream()
-                .filter(part -> part.shard() == shard && !part.leaderFitness().acceptsMessages())
-                .map(part -> Map.entry(state.member(), part.leaderFitness().refusalReason())))
+                .filter(part -> part.shard() == shard && !part.fitness().acceptsMessages())
+                .map(part -> Map.entry(state.member(), part.fitness().refusalReason())))
         .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
   }
 

@@ -33,11 +33,11 @@ final class ShardGroup implements AutoCloseable {
   private static final int ROUNDS_PER_ELECTION_TIMEOUT = 8;
 
   private final GroupSettings settings;
-  private final MemberTransport memberTransport;
+  private final MemberTransport transport;
   private final StorageContext context;
   private final TimeSource clock;
   private final Runnable onChange;
-  private final VoterAdmission voterAdmission;
+  private final VoterAdmission admission;
   private final CatchUpSource catchUpSource;
   private final Semaphore wakeUp = new Semaphore(0);
   private final Thread thread;
@@ -56,16 +56,16 @@ final class ShardGroup implements AutoCloseable {
    */
   ShardGroup(
       GroupSettings settings,
-      MemberTransport memberTransport,
+      MemberTransport transport,
       StorageContext context,
       TimeSource clock,
       Runnable onChange) {
     this.settings = settings;
-    this.memberTransport = memberTransport;
+    this.transport = transport;
     this.context = context;
     this.clock = clock;
     this.onChange = onChange;
-    this.voterAdmission = new VoterAdmission(settings, memberTransport, clock);
+    this.admission = new VoterAdmission(settings, transport, clock);
     this.catchUpSource = new CatchUpSource(MemberStore.outgoing(settings), clock);
     this.thread = Thread.ofPlatform().daemon().name(settings.group()).unstarted(this::run);
   }
@@ -107,13 +107,13 @@ final class ShardGroup implements AutoCloseable {
   }
 
   /** Returns the proposer if this member believes that it is the leader. */
-  Optional<LeaderProposer> leaderProposer() {
-    return member().flatMap(open -> Optional.ofNullable(open.leaderProposer()));
+  Optional<LeaderProposer> proposer() {
+    return member().flatMap(open -> Optional.ofNullable(open.proposer()));
   }
 
   /** Returns the proposer if a majority has just confirmed this member's leadership. */
   Optional<LeaderProposer> leadership() {
-    return leaderProposer().filter(LeaderProposer::isCurrent);
+    return proposer().filter(LeaderProposer::isCurrent);
   }
 
   /**
@@ -122,17 +122,17 @@ final class ShardGroup implements AutoCloseable {
    */
   void transferLeadership(long epoch, Optional<PeerId> to) {
     member()
-        .filter(open -> leaderProposer().filter(leading -> leading.epoch() == epoch).isPresent())
+        .filter(open -> proposer().filter(leading -> leading.epoch() == epoch).isPresent())
         .ifPresent(open -> open.transferLeadership(to.orElse(PeerId.ANY_PEER)));
   }
 
   /** Returns false while this member has no vote, because it has no data or recently had none. */
   boolean isVoter() {
-    return voterAdmission.hasMemberFile() && !voterAdmission.isJoining() && exclusion().isEmpty();
+    return admission.hasMemberFile() && !admission.isJoining() && exclusion().isEmpty();
   }
 
   Optional<VoterAdmission.Exclusion> exclusion() {
-    return voterAdmission.exclusion();
+    return admission.exclusion();
   }
 
   /** Returns the reason why the member is not open, if opening it failed. */
@@ -148,8 +148,8 @@ final class ShardGroup implements AutoCloseable {
     return member().flatMap(ShardMember::diskFull);
   }
 
-  LeaderFitness leaderFitness() {
-    return member().map(ShardMember::leaderFitness).orElse(LeaderFitness.GOOD);
+  LeaderFitness fitness() {
+    return member().map(ShardMember::fitness).orElse(LeaderFitness.GOOD);
   }
 
   byte[] handle(MemberCall call) throws IOException {
@@ -186,9 +186,8 @@ final class ShardGroup implements AutoCloseable {
       boolean former = exclusion().get() == VoterAdmission.Exclusion.REMOVED;
       return new History(former, former, witness);
     }
-    if (!voterAdmission.hasMemberFile()) {
-      return new History(
-          StoreBootstrapper.storeExists(settings), voterAdmission.isReady(), witness);
+    if (!admission.hasMemberFile()) {
+      return new History(StoreBootstrapper.storeExists(settings), admission.isReady(), witness);
     }
     OpenMember open = phase.open();
     if (open == null) {
@@ -221,19 +220,18 @@ final class ShardGroup implements AutoCloseable {
 
   /** Opens the member and runs it until it stops. */
   private void serve(long began) throws IOException {
-    boolean isNew = !voterAdmission.hasMemberFile();
+    boolean isNew = !admission.hasMemberFile();
     Optional<Configuration> voters = admit();
     if (voters.isEmpty()) {
       return;
     }
     var memberContext = new ShardMember.MemberContext(clock, this::wakeUp);
-    settings.list().recordWitnessFlag(memberTransport.self().toString(), settings.isWitness());
+    settings.list().recordWitnessFlag(transport.self().toString(), settings.isWitness());
     if (settings.isWitness()) {
       if (!isNew) {
         awaitOldLeaseExpiry(began);
       }
-      runMaintenanceLoop(
-          WitnessMember.open(settings, voters.get(), memberTransport, memberContext));
+      runMaintenanceLoop(WitnessMember.open(settings, voters.get(), transport, memberContext));
       return;
     }
     try (MemberStore store = MemberStore.open(settings, context, () -> closing)) {
@@ -241,8 +239,7 @@ final class ShardGroup implements AutoCloseable {
         awaitOldLeaseExpiry(began);
       }
       phase = new Phase(null, store);
-      runMaintenanceLoop(
-          ShardMember.open(settings, voters.get(), store, memberTransport, memberContext));
+      runMaintenanceLoop(ShardMember.open(settings, voters.get(), store, transport, memberContext));
     } finally {
       phase = Phase.CLOSED;
     }
@@ -256,10 +253,10 @@ final class ShardGroup implements AutoCloseable {
       long lateMs = 0;
       while (!closing && opened.failure() == null) {
         opened.maintain(lateMs);
-        if (voterAdmission.isJoining()) {
-          voterAdmission.requestVoterStatus();
+        if (admission.isJoining()) {
+          admission.requestVoterStatus();
         }
-        if (!opened.leads() && voterAdmission.isRemoved()) {
+        if (!opened.leads() && admission.isRemoved()) {
           return;
         }
         catchUpSource.deleteIfIdle();
@@ -284,16 +281,16 @@ final class ShardGroup implements AutoCloseable {
    */
   private void bootstrapFromData() throws IOException {
     StoreBootstrapper store =
-        new StoreBootstrapper(new PeerDataClient(settings, memberTransport, () -> closing, clock));
+        new StoreBootstrapper(new PeerDataClient(settings, transport, () -> closing, clock));
     String reason = store.waitsFor();
     while (!reason.isEmpty() && !closing) {
-      voterAdmission.waitFor(reason);
+      admission.waitFor(reason);
       pause(Duration.ofMillis(200));
       reason = store.waitsFor();
     }
     if (!closing) {
       store.bootstrap(context);
-      voterAdmission.markBootstrapped();
+      admission.markBootstrapped();
     }
   }
 
@@ -302,11 +299,11 @@ final class ShardGroup implements AutoCloseable {
     while (voters.isEmpty() && !closing) {
       // An operator may have placed the store there while this member was waiting.
       if (!settings.isWitness()
-          && !voterAdmission.hasMemberFile()
+          && !admission.hasMemberFile()
           && StoreBootstrapper.storeExists(settings)) {
         bootstrapFromData();
       } else {
-        voters = voterAdmission.tryAdmit();
+        voters = admission.tryAdmit();
         if (voters.isEmpty()) {
           pause(Duration.ofMillis(200));
         }
@@ -348,9 +345,9 @@ final class ShardGroup implements AutoCloseable {
     OpenMember open = phase.open();
     return settings.group()
         + " at "
-        + memberTransport.self()
+        + transport.self()
         + ": "
-        + (open != null ? open.describe() : "not open; waits for " + voterAdmission.waitsFor())
+        + (open != null ? open.describe() : "not open; waits for " + admission.waitsFor())
         + (failure == null ? "" : "; failed before: " + failure);
   }
 

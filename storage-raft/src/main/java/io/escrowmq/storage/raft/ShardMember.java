@@ -63,19 +63,18 @@ final class ShardMember implements OpenMember {
       GroupSettings settings,
       Configuration founders,
       MemberStore store,
-      MemberTransport memberTransport,
+      MemberTransport transport,
       MemberContext memberContext)
       throws IOException {
-    PeerId self = GroupSettings.peer(memberTransport.self());
+    PeerId self = GroupSettings.peer(transport.self());
     LeaderStickyNode node = new LeaderStickyNode(settings.group(), self, memberContext.clock());
     CatchUpFetcher catchUpFetcher =
         new CatchUpFetcher(
-            store,
-            new PeerDataClient(settings, memberTransport, store::isEnding, memberContext.clock()));
+            store, new PeerDataClient(settings, transport, store::isEnding, memberContext.clock()));
     ShardStateMachine machine =
         new ShardStateMachine(
             settings, node, catchUpFetcher, memberContext.clock(), memberContext.wakeUp());
-    MemberOptions options = memberTransport.nodeOptions();
+    MemberOptions options = transport.nodeOptions();
     SyncLatencyTracker syncs = new SyncLatencyTracker(memberContext.clock());
     RaftNodeLifecycle.apply(options, settings, syncs);
     var electionTuner = new ElectionTimeoutTuner(node, options, syncs);
@@ -96,13 +95,13 @@ final class ShardMember implements OpenMember {
   }
 
   /** Returns the proposer if this member leads. The leadership may not be confirmed yet. */
-  @Nullable LeaderProposer leaderProposer() {
-    return machine.leaderProposer();
+  @Nullable LeaderProposer proposer() {
+    return machine.proposer();
   }
 
   @Override
   public boolean leads() {
-    return machine.leaderProposer() != null;
+    return machine.proposer() != null;
   }
 
   @Override
@@ -118,7 +117,7 @@ final class ShardMember implements OpenMember {
     return store.diskFull();
   }
 
-  LeaderFitness leaderFitness() {
+  LeaderFitness fitness() {
     return fitness.current();
   }
 
@@ -143,7 +142,7 @@ final class ShardMember implements OpenMember {
 
   @Override
   public void maintain(long lateMs) {
-    LeaderProposer leading = machine.leaderProposer();
+    LeaderProposer leading = machine.proposer();
     if (leading != null) {
       leading.maintain();
       voterManager.removeFormer();
@@ -155,7 +154,7 @@ final class ShardMember implements OpenMember {
     }
     stepDownIfDiskFull();
     fitness.update(diskFull().<StorageException>map(it -> it).or(store.current()::full));
-    electionTuner.adapt(lateMs, leaderFitness().acceptsMessages());
+    electionTuner.adapt(lateMs, fitness().acceptsMessages());
     checkpointScheduler.writeIfDue(machine.bytesApplied());
   }
 
@@ -166,7 +165,7 @@ final class ShardMember implements OpenMember {
    */
   private void stepDownIfDiskFull() {
     if (settings.list().stores().size() > 1
-        && machine.leaderProposer() == null
+        && machine.proposer() == null
         && node.isLeader(false)
         && diskFull().isPresent()) {
       log.info(
@@ -212,7 +211,7 @@ final class ShardMember implements OpenMember {
 
   /** Transfers the leadership. If no member can take it, this member starts a new epoch. */
   void transferLeadership(PeerId to) {
-    LeaderProposer leading = machine.leaderProposer();
+    LeaderProposer leading = machine.proposer();
     if (leading != null) {
       leading.end(); // the new leader may start before this member notices
     }
@@ -248,7 +247,7 @@ final class ShardMember implements OpenMember {
       return;
     }
     closing = true;
-    LeaderProposer leading = machine.leaderProposer();
+    LeaderProposer leading = machine.proposer();
     if (leading != null) {
       leading.end();
     }

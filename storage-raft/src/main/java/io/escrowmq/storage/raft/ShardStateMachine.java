@@ -37,7 +37,7 @@ final class ShardStateMachine extends MemberStateMachine {
   private final CatchUpFetcher catchUpFetcher;
   private final TimeSource clock;
   private final AtomicLong bytesApplied = new AtomicLong();
-  private volatile @Nullable LeaderProposer leaderProposer;
+  private volatile @Nullable LeaderProposer proposer;
   private volatile Activity activity;
   private volatile boolean resigning;
   private volatile long lastLeaderEpoch;
@@ -61,8 +61,8 @@ final class ShardStateMachine extends MemberStateMachine {
   }
 
   /** Returns the proposer of the current leadership, or null while another member leads. */
-  @Nullable LeaderProposer leaderProposer() {
-    return leaderProposer;
+  @Nullable LeaderProposer proposer() {
+    return proposer;
   }
 
   /** Returns the size of the entries applied since the member was opened, in bytes. */
@@ -122,7 +122,7 @@ final class ShardStateMachine extends MemberStateMachine {
       fail(e); // JRaft would only log the exception
       return;
     }
-    leaderProposer = next;
+    proposer = next;
     lease.extend();
     log.info("{} leads, epoch {}", settings.group(), epoch);
     setActivity("nothing");
@@ -132,8 +132,8 @@ final class ShardStateMachine extends MemberStateMachine {
   @Override
   public void onLeaderStop(Status status) {
     setActivity("stepping down");
-    LeaderProposer last = leaderProposer;
-    leaderProposer = null;
+    LeaderProposer last = proposer;
+    proposer = null;
     if (last != null) {
       last.end();
       log.info(
@@ -231,7 +231,7 @@ final class ShardStateMachine extends MemberStateMachine {
   /** Describes the state machine's activity, for diagnostics. */
   String describe() {
     Activity now = activity;
-    LeaderProposer leading = leaderProposer;
+    LeaderProposer leading = proposer;
     return "state machine activity: "
         + now.description()
         + " for "

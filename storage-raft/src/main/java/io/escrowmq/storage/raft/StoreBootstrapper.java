@@ -61,8 +61,7 @@ record StoreBootstrapper(PeerDataClient others) {
     for (Endpoint member : others.all()) {
       try {
         MemberCall call = new MemberCall.GetHistory(others.settings().shard());
-        History history =
-            History.decode(others.memberTransport().request(member, call, REQUEST_TIMEOUT));
+        History history = History.decode(others.transport().request(member, call, REQUEST_TIMEOUT));
         if (history.entries()) {
           throw twoStores(member);
         }
@@ -136,7 +135,7 @@ record StoreBootstrapper(PeerDataClient others) {
    * anything before they have the store.
    */
   private void writeSnapshot(ReplicaCheckpoint state) throws IOException {
-    NodeOptions options = others.memberTransport().nodeOptions();
+    NodeOptions options = others.transport().nodeOptions();
     RaftNodeLifecycle.apply(
         options, others.settings(), new SyncLatencyTracker(TimeSource.system()));
     SnapshotStorage snapshots = options.getServiceFactory().createSnapshotStorage(options);
@@ -149,7 +148,7 @@ record StoreBootstrapper(PeerDataClient others) {
           SnapshotMeta.newBuilder()
               .setLastIncludedIndex(FIRST_INDEX)
               .setLastIncludedTerm(FIRST_TERM)
-              .addPeers(GroupSettings.peer(others.memberTransport().self()).toString())
+              .addPeers(GroupSettings.peer(others.transport().self()).toString())
               .build();
       if (!writer.addFile(SnapshotFile.NAME) || !writer.saveMeta(meta)) {
         throw new IOException("the snapshot in " + writer.getPath() + " is incomplete");

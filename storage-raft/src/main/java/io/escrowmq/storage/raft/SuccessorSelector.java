@@ -47,7 +47,7 @@ final class SuccessorSelector {
   /** By shard, the time since which another member has been a fitter leader. */
   private final Map<Integer, Long> worseSince = new ConcurrentHashMap<>();
 
-  private record Candidate(PeerId member, LeaderFitness leaderFitness) {}
+  private record Candidate(PeerId member, LeaderFitness fitness) {}
 
   SuccessorSelector(
       MemberHeartbeats memberHeartbeats,
@@ -77,11 +77,11 @@ final class SuccessorSelector {
   /** Whether this member rejects messages or has a slow disk, and another member is fitter. */
   private boolean hasFitterMember(ShardGroup group) {
     int shard = group.settings().shard();
-    LeaderFitness own = group.leaderFitness();
+    LeaderFitness own = group.fitness();
     Optional<PeerId> better =
         own.mayBeWorse()
             ? candidates(group, Duration.ZERO)
-                .filter(other -> own.isWorseThan(other.leaderFitness()))
+                .filter(other -> own.isWorseThan(other.fitness()))
                 .map(Candidate::member)
                 .findFirst()
             : Optional.empty();
@@ -113,13 +113,10 @@ final class SuccessorSelector {
     boolean transfer =
         !preferred.equals(self)
             && (last == null || now - last > RETRY_INTERVAL.toNanos())
-            && group
-                .leaderProposer()
-                .filter(leading -> leading.hasLasted(STABLE_PERIOD))
-                .isPresent()
+            && group.proposer().filter(leading -> leading.hasLasted(STABLE_PERIOD)).isPresent()
             && candidates(group, STABLE_PERIOD)
                 .filter(other -> other.member().equals(preferred))
-                .anyMatch(other -> other.leaderFitness().isSteadilyAsGoodAs(group.leaderFitness()));
+                .anyMatch(other -> other.fitness().isSteadilyAsGoodAs(group.fitness()));
     if (transfer) {
       attempts.put(shard, now);
       log.info("{} is moving back to its preferred leader {}", group.settings().group(), preferred);
@@ -144,9 +141,9 @@ final class SuccessorSelector {
         .filter(member -> !member.equals(self))
         .flatMap(member ->
             eligibleStatus(group, member, steady)
-                .map(part -> new Candidate(member, part.leaderFitness()))
+                .map(part -> new Candidate(member, part.fitness()))
                 .stream())
-        .sorted(Comparator.comparingInt(candidate -> candidate.leaderFitness().rank()));
+        .sorted(Comparator.comparingInt(candidate -> candidate.fitness().rank()));
   }
 
   /** Returns a member's status in the shard if the member can lead immediately. */

@@ -32,7 +32,7 @@ final class VoterAdmission {
   private static final Duration REMOVAL_TIMEOUT = Duration.ofSeconds(15);
 
   private final GroupSettings settings;
-  private final MemberTransport memberTransport;
+  private final MemberTransport transport;
   private final TimeSource clock;
   private final Path file;
   private long lastRequestNanos;
@@ -65,10 +65,10 @@ final class VoterAdmission {
     REMOVED
   }
 
-  VoterAdmission(GroupSettings settings, MemberTransport memberTransport, TimeSource clock) {
+  VoterAdmission(GroupSettings settings, MemberTransport transport, TimeSource clock) {
     this.settings = settings;
     this.clock = clock;
-    this.memberTransport = memberTransport;
+    this.transport = transport;
     this.file = settings.directory().resolve("member");
   }
 
@@ -132,7 +132,7 @@ final class VoterAdmission {
     settings
         .list()
         .witness()
-        .filter(other -> !other.equals(memberTransport.self()))
+        .filter(other -> !other.equals(transport.self()))
         .ifPresent(other -> {
           throw StorageException.refused(
               "member " + other + " is already a witness, and a store can have only one",
@@ -178,7 +178,7 @@ final class VoterAdmission {
   }
 
   private boolean includesSelf() {
-    return settings.list().includes(memberTransport.self());
+    return settings.list().includes(transport.self());
   }
 
   private boolean isRequestDue() {
@@ -239,10 +239,10 @@ final class VoterAdmission {
   private List<History> histories(List<String> unreachable) {
     List<History> histories = new ArrayList<>();
     for (Endpoint member : settings.members()) {
-      if (!member.equals(memberTransport.self())) {
+      if (!member.equals(transport.self())) {
         try {
           MemberCall call = new MemberCall.GetHistory(settings.shard());
-          History history = History.decode(memberTransport.request(member, call, REQUEST_TIMEOUT));
+          History history = History.decode(transport.request(member, call, REQUEST_TIMEOUT));
           settings.list().recordWitnessFlag(member.toString(), history.witness());
           histories.add(history);
         } catch (IOException e) {
@@ -285,7 +285,7 @@ final class VoterAdmission {
           OwnCommand.in(
               "this server is waiting to be added as a member: run './mq cluster member add"
                   + " {}' on a server that is a member"),
-          memberTransport.self());
+          transport.self());
     }
   }
 
@@ -294,13 +294,12 @@ final class VoterAdmission {
    * none does.
    */
   private VoterManager.@Nullable JoinResponse sendJoin(boolean empty) {
-    String self = GroupSettings.peer(memberTransport.self()).toString();
+    String self = GroupSettings.peer(transport.self()).toString();
     MemberCall call = new MemberCall.Join(settings.shard(), self, empty);
     for (Endpoint member : settings.members()) {
-      if (!member.equals(memberTransport.self())) {
+      if (!member.equals(transport.self())) {
         try {
-          return VoterManager.JoinResponse.decode(
-              memberTransport.request(member, call, REMOVAL_TIMEOUT));
+          return VoterManager.JoinResponse.decode(transport.request(member, call, REMOVAL_TIMEOUT));
         } catch (IOException e) {
           log.debug("a join request failed; the member is unreachable or not the leader", e);
         }

@@ -73,14 +73,14 @@ final class WitnessMember implements OpenMember {
   static WitnessMember open(
       GroupSettings settings,
       Configuration founders,
-      MemberTransport memberTransport,
+      MemberTransport transport,
       ShardMember.MemberContext memberContext)
       throws IOException {
     LeaderStickyNode node =
         new LeaderStickyNode(
-            settings.group(), GroupSettings.peer(memberTransport.self()), memberContext.clock());
+            settings.group(), GroupSettings.peer(transport.self()), memberContext.clock());
     WitnessStateMachine machine = new WitnessStateMachine(settings.list(), memberContext.wakeUp());
-    MemberOptions options = memberTransport.nodeOptions();
+    MemberOptions options = transport.nodeOptions();
     SyncLatencyTracker syncs = new SyncLatencyTracker(memberContext.clock());
     RaftNodeLifecycle.apply(options, settings, syncs);
     var electionTuner = new ElectionTimeoutTuner(node, options, syncs);

@@ -100,9 +100,7 @@ final class MemberCallTest {
     byte[] old = Arrays.copyOf(call.encode(), fourthVersionLength(call));
     MemberState state = ((MemberCall.Heartbeat) MemberCall.decode(old)).state();
     assertThat(state.isWitness()).isTrue();
-    assertThat(state.shards())
-        .extracting(it -> it.leaderFitness())
-        .containsOnly(LeaderFitness.GOOD);
+    assertThat(state.shards()).extracting(it -> it.fitness()).containsOnly(LeaderFitness.GOOD);
   }
 
   private static MemberCall.Heartbeat of(
@@ -145,8 +143,8 @@ final class MemberCallTest {
     return call instanceof MemberCall.Heartbeat heartbeat
         ? heartbeat.encode().length
             - heartbeat.state().shards().stream()
-                .mapToInt(it ->
-                    Short.BYTES + it.leaderFitness().refusalReason().length() + 1 + Integer.BYTES)
+                .mapToInt(
+                    it -> Short.BYTES + it.fitness().refusalReason().length() + 1 + Integer.BYTES)
                 .sum()
         : -1;
   }

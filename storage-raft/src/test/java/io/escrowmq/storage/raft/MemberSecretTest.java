@@ -48,12 +48,12 @@ final class MemberSecretTest {
   }
 
   private MemberTransport listening(int member, Optional<MemberSecret> secret) {
-    MemberTransport memberTransport = new MemberTransport(addresses.get(member), secret);
-    memberTransport.listen(call -> {
+    MemberTransport transport = new MemberTransport(addresses.get(member), secret);
+    transport.listen(call -> {
       calls.incrementAndGet();
       return new byte[] {4, 2};
     });
-    return memberTransport;
+    return transport;
   }
 
   /** It shows and asks nothing, as members did before there were secrets. */

@@ -38,8 +38,8 @@ final class BucketRetention {
   private static final int DECISIONS_PER_STEP = 1000;
   private static final int QUEUES_PER_STEP = 1000;
 
-  private final RocksDbDatabase rocksDbDatabase;
-  private final GroupCommitter groupCommitter;
+  private final RocksDbDatabase database;
+  private final GroupCommitter committer;
   private final MutationApplier mutationApplier;
   private final RocksDbClock rocksDbClock;
   private final RetentionClock clock;
@@ -53,14 +53,14 @@ final class BucketRetention {
   private record BucketQueue(int uid, QueueId queue, long firstOffset) {}
 
   BucketRetention(
-      RocksDbDatabase rocksDbDatabase,
-      GroupCommitter groupCommitter,
+      RocksDbDatabase database,
+      GroupCommitter committer,
       MutationApplier mutationApplier,
       RetentionClock clock,
       RocksDbDiskPressure pressure,
       Limits limits) {
-    this.rocksDbDatabase = rocksDbDatabase;
-    this.groupCommitter = groupCommitter;
+    this.database = database;
+    this.committer = committer;
     this.mutationApplier = mutationApplier;
     this.rocksDbClock = mutationApplier.clock();
     this.clock = clock;
@@ -85,18 +85,18 @@ final class BucketRetention {
     Optional<Bytes> next = Optional.of(Bytes.EMPTY);
     while (next.isPresent()) {
       Bytes from = next.get();
-      next = groupCommitter.call(() -> deleteDecisions(decisionCutoffMs, from));
+      next = committer.call(() -> deleteDecisions(decisionCutoffMs, from));
     }
-    List<MessageBucket> messageBuckets = rocksDbDatabase.messageBuckets();
+    List<MessageBucket> buckets = database.buckets();
     boolean diskPressure =
-        pressure.isHigh() && !messageBuckets.isEmpty() && mayDropEarly(messageBuckets.getFirst());
+        pressure.isHigh() && !buckets.isEmpty() && mayDropEarly(buckets.getFirst());
     long oldMs = clock.storedBefore(limits.policy().maxAge());
-    for (MessageBucket messageBucket : messageBuckets) {
-      if (!mayDrop(messageBucket, oldMs, diskPressure)) {
+    for (MessageBucket bucket : buckets) {
+      if (!mayDrop(bucket, oldMs, diskPressure)) {
         return;
       }
       diskPressure = false;
-      drop(messageBucket, oldMs);
+      drop(bucket, oldMs);
     }
   }
 
@@ -119,7 +119,7 @@ final class BucketRetention {
 
   /** Returns the readable offset ranges in the oldest bucket, by queue. */
   private Map<QueueId, QueueBounds> messagesIn(MessageBucket oldest) {
-    QueueReader queues = new QueueReader(rocksDbDatabase);
+    QueueReader queues = new QueueReader(database);
     Map<QueueId, QueueBounds> messages = new HashMap<>();
     Optional<Bytes> cursor = Optional.of(Bytes.wrap(RocksDbKeys.queuesInBucket()));
     while (cursor.isPresent()) {
@@ -143,7 +143,7 @@ final class BucketRetention {
    */
   private boolean freesSpace(MessageBucket oldest) {
     try {
-      for (LiveFileMetaData file : rocksDbDatabase.withBucketLock(RocksDB::getLiveFilesMetaData)) {
+      for (LiveFileMetaData file : database.withBucketLock(RocksDB::getLiveFilesMetaData)) {
         Path path = Path.of(file.path(), file.fileName());
         if (MessageBucket.ordinalOf(new String(file.columnFamilyName(), UTF_8)) == oldest.ordinal()
             && HardLinks.isShared(path)) {
@@ -165,70 +165,63 @@ final class BucketRetention {
   private Optional<Bytes> deleteDecisions(long beforeMs, Bytes from) throws RocksDBException {
     Optional<Bytes> next =
         mutationApplier.holdWriter().deleteDecision(beforeMs, DECISIONS_PER_STEP, from);
-    groupCommitter.commitTask(false);
+    committer.commitTask(false);
     return next;
   }
 
-  private boolean mayDrop(MessageBucket messageBucket, long oldMs, boolean diskPressure) {
-    if (messageBucket.stats().lastMs() < oldMs) {
+  private boolean mayDrop(MessageBucket bucket, long oldMs, boolean diskPressure) {
+    if (bucket.stats().lastMs() < oldMs) {
       return true;
     }
-    boolean isLast = messageBucket.equals(rocksDbDatabase.messageBuckets().getLast());
+    boolean isLast = bucket.equals(database.buckets().getLast());
     return !isLast && (diskPressure || totalBytes() > limits.policy().maxBytes());
   }
 
   private long totalBytes() {
-    return rocksDbDatabase.messageBuckets().stream()
-        .mapToLong(messageBucket -> messageBucket.stats().bytes())
-        .sum();
+    return database.buckets().stream().mapToLong(bucket -> bucket.stats().bytes()).sum();
   }
 
-  private void drop(MessageBucket messageBucket, long oldMs) {
-    if (!groupCommitter.call(() -> begin(messageBucket, oldMs))) {
+  private void drop(MessageBucket bucket, long oldMs) {
+    if (!committer.call(() -> begin(bucket, oldMs))) {
       return;
     }
-    Map<QueueId, QueueBounds> expired = messagesIn(messageBucket);
+    Map<QueueId, QueueBounds> expired = messagesIn(bucket);
     Optional<Bytes> cursor = Optional.of(Bytes.wrap(RocksDbKeys.queuesInBucket()));
     while (cursor.isPresent()) {
       byte[] from = cursor.get().toArray();
-      cursor = groupCommitter.call(() -> trimQueues(messageBucket, from));
+      cursor = committer.call(() -> trimQueues(bucket, from));
     }
-    groupCommitter.call(() -> finish(messageBucket));
+    committer.call(() -> finish(bucket));
     readers.forgotten(expired);
     LOG.info(
         "dropped bucket {}: {} messages, {} bytes",
-        messageBucket.ordinal(),
-        messageBucket.stats().messages(),
-        messageBucket.stats().bytes());
+        bucket.ordinal(),
+        bucket.stats().messages(),
+        bucket.stats().bytes());
   }
 
   /**
    * Stops appending to the bucket. Returns false if the bucket has meanwhile received unexpired
    * messages.
    */
-  private boolean begin(MessageBucket messageBucket, long oldMs) {
-    if (mutationApplier.bucketRoller().isActive(messageBucket)
-        && !mayDrop(messageBucket, oldMs, false)) {
+  private boolean begin(MessageBucket bucket, long oldMs) {
+    if (mutationApplier.bucketRoller().isActive(bucket) && !mayDrop(bucket, oldMs, false)) {
       return false;
     }
-    mutationApplier.bucketRoller().retire(messageBucket);
+    mutationApplier.bucketRoller().retire(bucket);
     return true;
   }
 
   /** Raises the minimum offsets of some queues past the bucket, and returns where to continue. */
-  private Optional<Bytes> trimQueues(MessageBucket messageBucket, byte[] from)
-      throws RocksDBException {
-    List<BucketQueue> bucketQueues = members(messageBucket, from);
+  private Optional<Bytes> trimQueues(MessageBucket bucket, byte[] from) throws RocksDBException {
+    List<BucketQueue> bucketQueues = members(bucket, from);
     for (BucketQueue bucketQueue : bucketQueues) {
       mutationApplier
           .queueAppender()
           .leaveBucket(
-              bucketQueue.queue(),
-              bucketQueue.uid(),
-              bucketQueue.firstOffset(),
-              messageBucket.ordinal());
+              bucketQueue.queue(), bucketQueue.uid(), bucketQueue.firstOffset(), bucket.ordinal());
     }
-    groupCommitter.commitTask(false);
+    committer.commitTask(false);
     return after(bucketQueues);
   }
 
@@ -239,10 +232,10 @@ final class BucketRetention {
             Bytes.wrap(RowKeys.after(RocksDbKeys.queueInBucket(bucketQueues.getLast().uid()))));
   }
 
-  private List<BucketQueue> members(MessageBucket messageBucket, byte[] from) {
+  private List<BucketQueue> members(MessageBucket bucket, byte[] from) {
     List<BucketQueue> bucketQueues = new ArrayList<>();
-    rocksDbDatabase.scan(
-        messageBucket,
+    database.scan(
+        bucket,
         from,
         (key, value) -> {
           if (!RowKeys.startsWith(key, RocksDbKeys.queuesInBucket())) {
@@ -259,13 +252,12 @@ final class BucketRetention {
     return bucketQueues;
   }
 
-  private boolean finish(MessageBucket messageBucket) throws RocksDBException {
+  private boolean finish(MessageBucket bucket) throws RocksDBException {
     mutationApplier
         .out()
-        .delete(
-            rocksDbDatabase.number(StoreFamily.STORE), RocksDbKeys.bucket(messageBucket.ordinal()));
-    groupCommitter.commitTask(true);
-    rocksDbDatabase.dropBucket(messageBucket);
+        .delete(database.number(StoreFamily.STORE), RocksDbKeys.bucket(bucket.ordinal()));
+    committer.commitTask(true);
+    database.dropBucket(bucket);
     return true;
   }
 }

@@ -14,7 +14,7 @@ import org.rocksdb.RocksDBException;
  */
 final class BucketRoller {
 
-  private final RocksDbDatabase rocksDbDatabase;
+  private final RocksDbDatabase database;
   private final RocksDbCounters state;
   private final RocksDbOptions options;
   private final Set<MessageBucket> changed = new LinkedHashSet<>();
@@ -27,11 +27,11 @@ final class BucketRoller {
   private long newBytes;
   private long newestMs;
 
-  BucketRoller(RocksDbDatabase rocksDbDatabase, RocksDbCounters state, RocksDbOptions options) {
-    this.rocksDbDatabase = rocksDbDatabase;
+  BucketRoller(RocksDbDatabase database, RocksDbCounters state, RocksDbOptions options) {
+    this.database = database;
     this.state = state;
     this.options = options;
-    List<MessageBucket> existing = rocksDbDatabase.messageBuckets();
+    List<MessageBucket> existing = database.buckets();
     this.active = existing.isEmpty() ? null : existing.getLast();
   }
 
@@ -40,16 +40,16 @@ final class BucketRoller {
    * or old.
    */
   MessageBucket current(long storeTimeMs) throws RocksDBException {
-    MessageBucket messageBucket = active;
-    if (messageBucket != null && !isFinished(messageBucket.stats(), storeTimeMs)) {
-      return messageBucket;
+    MessageBucket bucket = active;
+    if (bucket != null && !isFinished(bucket.stats(), storeTimeMs)) {
+      return bucket;
     }
-    if (messageBucket != null) {
-      update(messageBucket);
-      finished.add(messageBucket);
+    if (bucket != null) {
+      update(bucket);
+      finished.add(bucket);
     }
     MessageBucket.Stats none = new MessageBucket.Stats(storeTimeMs, storeTimeMs, 0, 0);
-    MessageBucket created = rocksDbDatabase.createBucket(state.nextBucket(), none);
+    MessageBucket created = database.createBucket(state.nextBucket(), none);
     active = created;
     return created;
   }
@@ -62,17 +62,17 @@ final class BucketRoller {
   }
 
   /** Returns whether new messages go into this bucket. */
-  boolean isActive(MessageBucket messageBucket) {
-    return messageBucket == active;
+  boolean isActive(MessageBucket bucket) {
+    return bucket == active;
   }
 
   /** Stops using a bucket that is about to be dropped. */
-  void retire(MessageBucket messageBucket) {
-    if (messageBucket == active) {
+  void retire(MessageBucket bucket) {
+    if (bucket == active) {
       active = null;
     }
-    changed.remove(messageBucket);
-    finished.remove(messageBucket);
+    changed.remove(bucket);
+    finished.remove(bucket);
   }
 
   /** Adds the changed rows to a group. */
@@ -80,27 +80,27 @@ final class BucketRoller {
     if (active != null) {
       update(active);
     }
-    for (MessageBucket messageBucket : changed) {
+    for (MessageBucket bucket : changed) {
       out.put(
-          rocksDbDatabase.number(StoreFamily.STORE),
-          RocksDbKeys.bucket(messageBucket.ordinal()),
-          messageBucket.stats().encode());
+          database.number(StoreFamily.STORE),
+          RocksDbKeys.bucket(bucket.ordinal()),
+          bucket.stats().encode());
     }
     changed.clear();
   }
 
   /** Starts flushing the finished buckets. Called after each group. */
   void flushFinished() throws RocksDBException {
-    for (MessageBucket messageBucket : finished) {
-      rocksDbDatabase.startFlush(messageBucket);
+    for (MessageBucket bucket : finished) {
+      database.startFlush(bucket);
     }
     finished.clear();
   }
 
-  private void update(MessageBucket messageBucket) {
+  private void update(MessageBucket bucket) {
     if (newMessages > 0) {
-      messageBucket.stats(messageBucket.stats().with(newestMs, newMessages, newBytes));
-      changed.add(messageBucket);
+      bucket.stats(bucket.stats().with(newestMs, newMessages, newBytes));
+      changed.add(bucket);
       newMessages = 0;
       newBytes = 0;
     }

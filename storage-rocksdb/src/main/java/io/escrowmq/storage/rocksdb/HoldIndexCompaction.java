@@ -10,7 +10,7 @@ import org.slf4j.LoggerFactory;
  * where every scan starts, so tombstones would slow all scans down; RocksDB itself triggers
  * compaction only by size.
  */
-record HoldIndexCompaction(RocksDbDatabase rocksDbDatabase, HoldWriter holdWriter) {
+record HoldIndexCompaction(RocksDbDatabase database, HoldWriter holdWriter) {
 
   private static final Logger LOG = LoggerFactory.getLogger(HoldIndexCompaction.class);
   private static final long MAX_DELETIONS = 50_000;
@@ -24,8 +24,8 @@ record HoldIndexCompaction(RocksDbDatabase rocksDbDatabase, HoldWriter holdWrite
     }
     holdWriter.resetDeletions();
     try {
-      for (StoreFamily storeFamily : ORDERED) {
-        rocksDbDatabase.compact(storeFamily);
+      for (StoreFamily family : ORDERED) {
+        database.compact(family);
       }
     } catch (RocksDBException e) {
       LOG.warn("compacting the hold indexes failed and will be retried", e);

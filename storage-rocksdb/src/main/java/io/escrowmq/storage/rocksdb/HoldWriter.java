@@ -32,7 +32,7 @@ final class HoldWriter {
   /** The stored code of a discard decision. */
   private static final int DISCARDED = 2;
 
-  private final RocksDbDatabase rocksDbDatabase;
+  private final RocksDbDatabase database;
   private final QueueAppender queueAppender;
   private final RocksDbClock clock;
   private final BatchBuffer out;
@@ -53,28 +53,25 @@ final class HoldWriter {
      */
     record Live(RocksDbHoldRow row, @Nullable Message message) implements HoldState {}
 
-    record Decided(HoldDecision holdDecision) implements HoldState {}
+    record Decided(HoldDecision decision) implements HoldState {}
 
     record Nothing() implements HoldState {}
   }
 
   HoldWriter(
-      RocksDbDatabase rocksDbDatabase,
-      QueueAppender queueAppender,
-      RocksDbClock clock,
-      BatchBuffer out) {
-    this.rocksDbDatabase = rocksDbDatabase;
+      RocksDbDatabase database, QueueAppender queueAppender, RocksDbClock clock, BatchBuffer out) {
+    this.database = database;
     this.queueAppender = queueAppender;
     this.clock = clock;
     this.out = out;
-    this.counts = new HashMap<>(counts(rocksDbDatabase));
+    this.counts = new HashMap<>(counts(database));
   }
 
   /** Returns the stored counts of live holds, from one consistent scan. */
-  static Map<HoldGroup, Long> counts(RocksDbDatabase rocksDbDatabase) {
+  static Map<HoldGroup, Long> counts(RocksDbDatabase database) {
     Map<HoldGroup, Long> counts = new HashMap<>();
     byte[] prefix = RocksDbKeys.counts();
-    rocksDbDatabase.scan(
+    database.scan(
         StoreFamily.STORE,
         prefix,
         (key, value) -> {
@@ -99,8 +96,8 @@ final class HoldWriter {
   HoldStatus status(HoldId id) {
     return switch (find(id)) {
       case HoldState.Live ignored -> HoldStatus.HELD;
-      case HoldState.Decided(HoldDecision holdDecision) ->
-          clock.isExpired(holdDecision) ? HoldStatus.UNKNOWN : holdDecision.status();
+      case HoldState.Decided(HoldDecision decision) ->
+          clock.isExpired(decision) ? HoldStatus.UNKNOWN : decision.status();
       case HoldState.Nothing ignored -> HoldStatus.UNKNOWN;
     };
   }
@@ -128,7 +125,7 @@ final class HoldWriter {
       return now;
     }
     deleteExpired(id);
-    var _ = out.put(rocksDbDatabase.number(StoreFamily.BODIES), RowKeys.id(id), message.bytes());
+    var _ = out.put(database.number(StoreFamily.BODIES), RowKeys.id(id), message.bytes());
     put(new RocksDbHoldRow(entry, message.size()), message);
     return Outcome.APPLIED;
   }
@@ -141,9 +138,9 @@ final class HoldWriter {
     QueueId queue = live.row().entry().queue();
     long[] hashes = KeyHashes.of(queue.topic(), message);
     Outcome visible = queueAppender.append(queue, message.bytes(), hashes, clock.lastMs());
-    HoldDecision holdDecision =
+    HoldDecision decision =
         new HoldDecision(true, visible.queueOffset(), visible.position(), clock.lastMs());
-    decide(live.row().entry(), holdDecision);
+    decide(live.row().entry(), decision);
     return visible;
   }
 
@@ -176,7 +173,7 @@ final class HoldWriter {
   Optional<Bytes> deleteDecision(long beforeMs, int limit, Bytes from) {
     int[] left = {limit};
     byte[][] last = {new byte[0]};
-    rocksDbDatabase.scan(
+    database.scan(
         StoreFamily.DECIDED_AT,
         from.toArray(),
         (key, value) -> {
@@ -194,7 +191,7 @@ final class HoldWriter {
 
   /** Adds the changed counts to a group. */
   void stage() {
-    int family = rocksDbDatabase.number(StoreFamily.STORE);
+    int family = database.number(StoreFamily.STORE);
     for (HoldGroup group : recounted) {
       byte[] key = RocksDbKeys.count(group.kind(), group.topic());
       long count = counts.getOrDefault(group, 0L);
@@ -219,46 +216,41 @@ final class HoldWriter {
     deletions.set(0);
   }
 
-  private void decide(HoldEntry entry, HoldDecision holdDecision) {
+  private void decide(HoldEntry entry, HoldDecision decision) {
     remove(entry);
-    out.delete(rocksDbDatabase.number(StoreFamily.HOLDS), RowKeys.id(entry.id()));
-    out.delete(rocksDbDatabase.number(StoreFamily.BODIES), RowKeys.id(entry.id()));
-    storeDecision(entry.id(), holdDecision);
+    out.delete(database.number(StoreFamily.HOLDS), RowKeys.id(entry.id()));
+    out.delete(database.number(StoreFamily.BODIES), RowKeys.id(entry.id()));
+    storeDecision(entry.id(), decision);
   }
 
-  private void storeDecision(HoldId id, HoldDecision holdDecision) {
-    out.put(
-        rocksDbDatabase.number(StoreFamily.DECIDED),
-        RowKeys.id(id),
-        holdDecision.encode(DISCARDED));
+  private void storeDecision(HoldId id, HoldDecision decision) {
+    out.put(database.number(StoreFamily.DECIDED), RowKeys.id(id), decision.encode(DISCARDED));
     out.mark(
-        rocksDbDatabase.number(StoreFamily.DECIDED_AT),
-        RowKeys.decidedAt(holdDecision.decidedAtMs(), id));
-    holdState.put(id, new HoldState.Decided(holdDecision));
+        database.number(StoreFamily.DECIDED_AT), RowKeys.decidedAt(decision.decidedAtMs(), id));
+    holdState.put(id, new HoldState.Decided(decision));
   }
 
   /** Deletes the expired decision of an id that is being reused. */
   private void deleteExpired(HoldId id) {
     if (find(id) instanceof HoldState.Decided expired) {
-      deleteDecision(id, expired.holdDecision().decidedAtMs());
+      deleteDecision(id, expired.decision().decidedAtMs());
     }
   }
 
   private void deleteDecision(HoldId id, long decidedAtMs) {
     deletions.incrementAndGet();
-    out.delete(rocksDbDatabase.number(StoreFamily.DECIDED), RowKeys.id(id));
-    out.delete(rocksDbDatabase.number(StoreFamily.DECIDED_AT), RowKeys.decidedAt(decidedAtMs, id));
+    out.delete(database.number(StoreFamily.DECIDED), RowKeys.id(id));
+    out.delete(database.number(StoreFamily.DECIDED_AT), RowKeys.decidedAt(decidedAtMs, id));
   }
 
   /** Writes the row and its index entries. */
   private void put(RocksDbHoldRow row, @Nullable Message message) {
     HoldEntry entry = row.entry();
     HoldId id = entry.id();
-    out.put(rocksDbDatabase.number(StoreFamily.HOLDS), RowKeys.id(id), row.encode());
-    out.mark(rocksDbDatabase.number(StoreFamily.KINDS), RowKeys.ofKind(entry.kind(), id));
+    out.put(database.number(StoreFamily.HOLDS), RowKeys.id(id), row.encode());
+    out.mark(database.number(StoreFamily.KINDS), RowKeys.ofKind(entry.kind(), id));
     if (entry.wakeAtMs() != Mutation.Hold.NEVER) {
-      out.mark(
-          rocksDbDatabase.number(StoreFamily.DUE), RowKeys.due(entry.kind(), entry.wakeAtMs(), id));
+      out.mark(database.number(StoreFamily.DUE), RowKeys.due(entry.kind(), entry.wakeAtMs(), id));
     }
     holdState.put(id, new HoldState.Live(row, message));
     count(entry, 1);
@@ -268,10 +260,9 @@ final class HoldWriter {
   private void remove(HoldEntry entry) {
     HoldId id = entry.id();
     deletions.incrementAndGet();
-    out.delete(rocksDbDatabase.number(StoreFamily.KINDS), RowKeys.ofKind(entry.kind(), id));
+    out.delete(database.number(StoreFamily.KINDS), RowKeys.ofKind(entry.kind(), id));
     if (entry.wakeAtMs() != Mutation.Hold.NEVER) {
-      out.delete(
-          rocksDbDatabase.number(StoreFamily.DUE), RowKeys.due(entry.kind(), entry.wakeAtMs(), id));
+      out.delete(database.number(StoreFamily.DUE), RowKeys.due(entry.kind(), entry.wakeAtMs(), id));
     }
     count(entry, -1);
   }
@@ -283,7 +274,7 @@ final class HoldWriter {
   }
 
   private Message body(HoldId id) {
-    byte[] body = rocksDbDatabase.get(StoreFamily.BODIES, RowKeys.id(id));
+    byte[] body = database.get(StoreFamily.BODIES, RowKeys.id(id));
     if (body == null) {
       throw new StorageException.Corrupt("hold " + id + " has no stored message body");
     }
@@ -301,11 +292,11 @@ final class HoldWriter {
 
   private HoldState load(HoldId id) {
     byte[] key = RowKeys.id(id);
-    byte[] row = rocksDbDatabase.get(StoreFamily.HOLDS, key);
+    byte[] row = database.get(StoreFamily.HOLDS, key);
     if (row != null) {
       return new HoldState.Live(RocksDbHoldRow.decode(id, row), null);
     }
-    byte[] decided = rocksDbDatabase.get(StoreFamily.DECIDED, key);
+    byte[] decided = database.get(StoreFamily.DECIDED, key);
     return decided == null
         ? new HoldState.Nothing()
         : new HoldState.Decided(HoldDecision.decode(decided));

@@ -35,15 +35,15 @@ final class MutationApplier implements Preconditions.Known {
   private final TableRowWriter tableRowWriter;
 
   MutationApplier(
-      RocksDbDatabase rocksDbDatabase, GroupSink sink, RocksDbClock clock, RocksDbOptions options) {
+      RocksDbDatabase database, GroupSink sink, RocksDbClock clock, RocksDbOptions options) {
     this.sink = sink;
     this.clock = clock;
     this.maxReleasedBytes = options.releaseBytes();
-    this.state = new RocksDbCounters(rocksDbDatabase, clock);
-    this.bucketRoller = new BucketRoller(rocksDbDatabase, state, options);
-    this.queueAppender = new QueueAppender(rocksDbDatabase, state, bucketRoller, out);
-    this.holdWriter = new HoldWriter(rocksDbDatabase, queueAppender, clock, out);
-    this.tableRowWriter = new TableRowWriter(rocksDbDatabase, state, out);
+    this.state = new RocksDbCounters(database, clock);
+    this.bucketRoller = new BucketRoller(database, state, options);
+    this.queueAppender = new QueueAppender(database, state, bucketRoller, out);
+    this.holdWriter = new HoldWriter(database, queueAppender, clock, out);
+    this.tableRowWriter = new TableRowWriter(database, state, out);
   }
 
   RocksDbClock clock() {

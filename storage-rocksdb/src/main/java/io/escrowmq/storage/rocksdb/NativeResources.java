@@ -97,11 +97,11 @@ final class NativeResources implements AutoCloseable {
     return database;
   }
 
-  ColumnFamilyOptions of(StoreFamily storeFamily) {
-    return switch (storeFamily) {
+  ColumnFamilyOptions of(StoreFamily family) {
+    return switch (family) {
       case STORE -> counters;
       case BODIES -> bodies;
-      default -> storeFamily.pointReads() ? points : ranges;
+      default -> family.pointReads() ? points : ranges;
     };
   }
 

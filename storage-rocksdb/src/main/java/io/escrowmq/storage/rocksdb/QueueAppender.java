@@ -19,7 +19,7 @@ final class QueueAppender {
 
   private static final int MAX_CACHED = 100_000;
 
-  private final RocksDbDatabase rocksDbDatabase;
+  private final RocksDbDatabase database;
   private final RocksDbCounters state;
   private final BucketRoller bucketRoller;
   private final BatchBuffer out;
@@ -45,11 +45,8 @@ final class QueueAppender {
   }
 
   QueueAppender(
-      RocksDbDatabase rocksDbDatabase,
-      RocksDbCounters state,
-      BucketRoller bucketRoller,
-      BatchBuffer out) {
-    this.rocksDbDatabase = rocksDbDatabase;
+      RocksDbDatabase database, RocksDbCounters state, BucketRoller bucketRoller, BatchBuffer out) {
+    this.database = database;
     this.state = state;
     this.bucketRoller = bucketRoller;
     this.out = out;
@@ -58,11 +55,11 @@ final class QueueAppender {
   Outcome append(QueueId id, ByteBuffer message, long[] hashes, long storeTimeMs)
       throws RocksDBException {
     Entry entry = entry(id);
-    MessageBucket messageBucket = bucketRoller.current(storeTimeMs);
-    QueueHead head = prepare(entry, messageBucket);
+    MessageBucket bucket = bucketRoller.current(storeTimeMs);
+    QueueHead head = prepare(entry, bucket);
     long offset = head.max();
     long position = MessagePositions.of(head.run(), offset - head.runStart());
-    int family = messageBucket.number();
+    int family = bucket.number();
     int size = message.remaining();
     ByteBuffer stored = out.put(family, RocksDbKeys.message(head.uid(), offset), message);
     Message.stamp(stored, offset, position, storeTimeMs);
@@ -102,13 +99,13 @@ final class QueueAppender {
 
   /** Raises a queue's minimum offset past a bucket that is about to be dropped. */
   void leaveBucket(QueueId id, int uid, long firstInBucket, long bucket) {
-    trim(id, new QueueReader(rocksDbDatabase).endInBucket(uid, firstInBucket));
+    trim(id, new QueueReader(database).endInBucket(uid, firstInBucket));
     Entry entry = entry(id);
     QueueHead head = entry.head;
     if (head != null && head.bucket() == bucket) {
       change(entry, head.in(QueueHead.NO_BUCKET));
     }
-    out.delete(rocksDbDatabase.number(StoreFamily.SPANS), RocksDbKeys.span(uid, firstInBucket));
+    out.delete(database.number(StoreFamily.SPANS), RocksDbKeys.span(uid, firstInBucket));
   }
 
   /** Adds the changed heads to a group. */
@@ -116,7 +113,7 @@ final class QueueAppender {
     for (Entry entry : changed) {
       QueueHead head = entry.head;
       if (head != null) {
-        out.put(rocksDbDatabase.number(StoreFamily.QUEUES), entry.key, head.encode());
+        out.put(database.number(StoreFamily.QUEUES), entry.key, head.encode());
       }
       if (head != null && entry.isGrown) {
         grown.put(entry.id, head.max());
@@ -139,7 +136,7 @@ final class QueueAppender {
    * Returns the head of the queue, after ensuring that the queue has a span in the bucket and space
    * in a run.
    */
-  private QueueHead prepare(Entry entry, MessageBucket messageBucket) {
+  private QueueHead prepare(Entry entry, MessageBucket bucket) {
     QueueHead head = entry.head;
     if (head == null) {
       head = newHead(0);
@@ -149,7 +146,7 @@ final class QueueAppender {
     if (needsRun) {
       head = withRun(head);
     }
-    return head.bucket() == messageBucket.ordinal() ? head : withBucket(entry, head, messageBucket);
+    return head.bucket() == bucket.ordinal() ? head : withBucket(entry, head, bucket);
   }
 
   private QueueHead newHead(long firstOffset) {
@@ -163,23 +160,20 @@ final class QueueAppender {
             .putInt(head.uid())
             .putLong(head.max())
             .array();
-    out.put(rocksDbDatabase.number(StoreFamily.RUNS), RocksDbKeys.run(run), row);
+    out.put(database.number(StoreFamily.RUNS), RocksDbKeys.run(run), row);
     return head.inRun(run);
   }
 
-  private QueueHead withBucket(Entry entry, QueueHead head, MessageBucket messageBucket) {
-    byte[] ordinal = ByteBuffer.allocate(Long.BYTES).putLong(messageBucket.ordinal()).array();
-    out.put(
-        rocksDbDatabase.number(StoreFamily.SPANS),
-        RocksDbKeys.span(head.uid(), head.max()),
-        ordinal);
+  private QueueHead withBucket(Entry entry, QueueHead head, MessageBucket bucket) {
+    byte[] ordinal = ByteBuffer.allocate(Long.BYTES).putLong(bucket.ordinal()).array();
+    out.put(database.number(StoreFamily.SPANS), RocksDbKeys.span(head.uid(), head.max()), ordinal);
     byte[] member =
         ByteBuffer.allocate(Long.BYTES + entry.key.length)
             .putLong(head.max())
             .put(entry.key)
             .array();
-    out.put(messageBucket.number(), RocksDbKeys.queueInBucket(head.uid()), member);
-    return head.in(messageBucket.ordinal());
+    out.put(bucket.number(), RocksDbKeys.queueInBucket(head.uid()), member);
+    return head.in(bucket.ordinal());
   }
 
   private void change(Entry entry, QueueHead head) {
@@ -196,7 +190,7 @@ final class QueueAppender {
       return known;
     }
     byte[] key = RocksDbKeys.queue(id);
-    byte[] row = rocksDbDatabase.get(StoreFamily.QUEUES, key);
+    byte[] row = database.get(StoreFamily.QUEUES, key);
     Entry loaded = new Entry(id, key, row == null ? null : QueueHead.decode(row));
     cache.put(id, loaded);
     return loaded;

@@ -8,10 +8,10 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Looks up queues and the buckets of their messages. Thread-safe. */
-record QueueReader(RocksDbDatabase rocksDbDatabase) {
+record QueueReader(RocksDbDatabase database) {
   /** Returns the head of the queue, if the queue has ever had a message. */
   Optional<QueueHead> head(QueueId queue) {
-    return Optional.ofNullable(rocksDbDatabase.get(StoreFamily.QUEUES, RocksDbKeys.queue(queue)))
+    return Optional.ofNullable(database.get(StoreFamily.QUEUES, RocksDbKeys.queue(queue)))
         .map(QueueHead::decode);
   }
 
@@ -21,7 +21,7 @@ record QueueReader(RocksDbDatabase rocksDbDatabase) {
    */
   @Nullable MessageBucket bucketOf(QueueHead head, long offset) {
     return offset >= head.bucketStart()
-        ? rocksDbDatabase.bucket(head.bucket())
+        ? database.bucket(head.bucket())
         : bucketOf(head.uid(), offset);
   }
 
@@ -31,7 +31,7 @@ record QueueReader(RocksDbDatabase rocksDbDatabase) {
    */
   long endInBucket(int uid, long firstInBucket) {
     long[] end = {Long.MAX_VALUE};
-    rocksDbDatabase.scan(
+    database.scan(
         StoreFamily.SPANS,
         RowKeys.after(RocksDbKeys.span(uid, firstInBucket)),
         (key, value) -> {
@@ -46,10 +46,10 @@ record QueueReader(RocksDbDatabase rocksDbDatabase) {
 
   @Nullable MessageBucket bucketOf(int uid, long offset) {
     Map.Entry<byte[], byte[]> span =
-        rocksDbDatabase.floor(StoreFamily.SPANS, RocksDbKeys.span(uid, offset));
+        database.floor(StoreFamily.SPANS, RocksDbKeys.span(uid, offset));
     if (span == null || RocksDbKeys.uidOfSpan(span.getKey()) != uid) {
       return null;
     }
-    return rocksDbDatabase.bucket(ByteBuffer.wrap(span.getValue()).getLong());
+    return database.bucket(ByteBuffer.wrap(span.getValue()).getLong());
   }
 }

@@ -27,14 +27,14 @@ final class RocksDbBatchSubmitter {
   private static final Duration RETRY_AFTER = Duration.ofMillis(10);
   private static final long[] NO_HASHES = new long[0];
 
-  private final GroupCommitter groupCommitter;
+  private final GroupCommitter committer;
   private final RocksDbAdmissionControl admission;
   private final Durability durability;
   private final AtomicLong pendingBytes = new AtomicLong();
 
   RocksDbBatchSubmitter(
-      GroupCommitter groupCommitter, RocksDbAdmissionControl admission, Durability durability) {
-    this.groupCommitter = groupCommitter;
+      GroupCommitter committer, RocksDbAdmissionControl admission, Durability durability) {
+    this.committer = committer;
     this.admission = admission;
     this.durability = durability;
   }
@@ -57,7 +57,7 @@ final class RocksDbBatchSubmitter {
     Durability level = batch.durability().orElse(durability);
     AssembledStorage.requireLocal("rocksdb", level);
     reserve(bytes, receipt);
-    groupCommitter.submit(copy(batch, bytes, level != Durability.WRITTEN, receipt));
+    committer.submit(copy(batch, bytes, level != Durability.WRITTEN, receipt));
   }
 
   /** Returns the size of the batches that wait for the committer. */

@@ -32,8 +32,8 @@ final class RocksDbClock {
   }
 
   /** Returns whether the decision has expired, although it may still be stored. */
-  boolean isExpired(HoldDecision holdDecision) {
-    return holdDecision.decidedAtMs() < expiredBeforeMs;
+  boolean isExpired(HoldDecision decision) {
+    return decision.decidedAtMs() < expiredBeforeMs;
   }
 
   /** Treats all decisions made before the time as expired. */

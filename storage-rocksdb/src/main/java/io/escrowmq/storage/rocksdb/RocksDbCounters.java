@@ -8,17 +8,17 @@ final class RocksDbCounters {
 
   private static final int BYTES = 3 * Long.BYTES + 2 * Integer.BYTES;
 
-  private final RocksDbDatabase rocksDbDatabase;
+  private final RocksDbDatabase database;
   private final RocksDbClock clock;
   private long lastVersion;
   private long lastBucket;
   private int lastUid;
   private int lastRun;
 
-  RocksDbCounters(RocksDbDatabase rocksDbDatabase, RocksDbClock clock) {
-    this.rocksDbDatabase = rocksDbDatabase;
+  RocksDbCounters(RocksDbDatabase database, RocksDbClock clock) {
+    this.database = database;
     this.clock = clock;
-    byte[] row = rocksDbDatabase.get(StoreFamily.STORE, RocksDbKeys.state());
+    byte[] row = database.get(StoreFamily.STORE, RocksDbKeys.state());
     if (row != null) {
       ByteBuffer fields = ByteBuffer.wrap(row);
       clock.advanceTo(fields.getLong());
@@ -57,6 +57,6 @@ final class RocksDbCounters {
             .putInt(lastUid)
             .putInt(lastRun)
             .array();
-    out.put(rocksDbDatabase.number(StoreFamily.STORE), RocksDbKeys.state(), row);
+    out.put(database.number(StoreFamily.STORE), RocksDbKeys.state(), row);
   }
 }

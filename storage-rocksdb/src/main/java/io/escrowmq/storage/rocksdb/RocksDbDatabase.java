@@ -42,8 +42,7 @@ final class RocksDbDatabase implements GroupSink, AutoCloseable {
   private final NativeResources nativeResources;
   private final RocksDB rocks;
   private final ColumnFamilyHandles<StoreFamily> families;
-  private final ConcurrentSkipListMap<Long, MessageBucket> messageBuckets =
-      new ConcurrentSkipListMap<>();
+  private final ConcurrentSkipListMap<Long, MessageBucket> buckets = new ConcurrentSkipListMap<>();
 
   /** Held while a bucket is created or dropped, and during operations on all buckets. */
   private final ReentrantLock bucketLock = new ReentrantLock();
@@ -51,9 +50,8 @@ final class RocksDbDatabase implements GroupSink, AutoCloseable {
   private RocksDbDatabase(NativeResources nativeResources, Path directory) throws RocksDBException {
     this.nativeResources = nativeResources;
     List<ColumnFamilyDescriptor> descriptors = new ArrayList<>();
-    for (StoreFamily storeFamily : StoreFamily.values()) {
-      descriptors.add(
-          new ColumnFamilyDescriptor(storeFamily.storedName(), nativeResources.of(storeFamily)));
+    for (StoreFamily family : StoreFamily.values()) {
+      descriptors.add(new ColumnFamilyDescriptor(family.storedName(), nativeResources.of(family)));
     }
     for (String name : MessageBucket.namesIn(directory)) {
       descriptors.add(new ColumnFamilyDescriptor(name.getBytes(UTF_8), nativeResources.ofBucket()));
@@ -95,54 +93,52 @@ final class RocksDbDatabase implements GroupSink, AutoCloseable {
   }
 
   /** Returns the value, or null if there is none. */
-  byte @Nullable [] get(StoreFamily storeFamily, byte[] key) {
-    return families.get(storeFamily, key);
+  byte @Nullable [] get(StoreFamily family, byte[] key) {
+    return families.get(family, key);
   }
 
   /** Returns the value in the bucket, or null if there is none or the bucket was dropped. */
-  byte @Nullable [] get(MessageBucket messageBucket, byte[] key) {
-    return inBucket(
-        messageBucket, () -> families.get(messageBucket.handle(), nativeResources.reading(), key));
+  byte @Nullable [] get(MessageBucket bucket, byte[] key) {
+    return inBucket(bucket, () -> families.get(bucket.handle(), nativeResources.reading(), key));
   }
 
   /** Visits rows in key order, starting at the given key. */
-  void scan(StoreFamily storeFamily, byte[] from, RowVisitor visitor) {
-    families.scan(storeFamily, from, visitor);
+  void scan(StoreFamily family, byte[] from, RowVisitor visitor) {
+    families.scan(family, from, visitor);
   }
 
   /** Visits rows of the bucket; none if the bucket was dropped. */
-  void scan(MessageBucket messageBucket, byte[] from, RowVisitor visitor) {
-    scan(messageBucket, nativeResources.reading(), from, visitor);
+  void scan(MessageBucket bucket, byte[] from, RowVisitor visitor) {
+    scan(bucket, nativeResources.reading(), from, visitor);
   }
 
   /** Visits rows of the bucket, verifying checksums and without filling the cache. */
-  void scanUncached(MessageBucket messageBucket, byte[] from, RowVisitor visitor) {
-    scan(messageBucket, nativeResources.uncachedReading(), from, visitor);
+  void scanUncached(MessageBucket bucket, byte[] from, RowVisitor visitor) {
+    scan(bucket, nativeResources.uncachedReading(), from, visitor);
   }
 
-  private void scan(
-      MessageBucket messageBucket, ReadOptions options, byte[] from, RowVisitor visitor) {
+  private void scan(MessageBucket bucket, ReadOptions options, byte[] from, RowVisitor visitor) {
     var _ =
         inBucket(
-            messageBucket,
+            bucket,
             () -> {
-              families.scan(messageBucket.handle(), options, from, visitor);
-              return messageBucket;
+              families.scan(bucket.handle(), options, from, visitor);
+              return bucket;
             });
   }
 
   /**
    * Returns the entry with the greatest key that is less than or equal to the given key, or null.
    */
-  Map.@Nullable Entry<byte[], byte[]> floor(StoreFamily storeFamily, byte[] key) {
+  Map.@Nullable Entry<byte[], byte[]> floor(StoreFamily family, byte[] key) {
     try (Access _ = families.enter();
         RocksIterator rows =
-            rocks.newIterator(families.handle(storeFamily), nativeResources.reading())) {
+            rocks.newIterator(families.handle(family), nativeResources.reading())) {
       rows.seekForPrev(key);
       rows.status();
       return rows.isValid() ? Map.entry(rows.key(), rows.value()) : null;
     } catch (RocksDBException e) {
-      throw RocksDbFailures.reading("a lookup in " + storeFamily, e);
+      throw RocksDbFailures.reading("a lookup in " + family, e);
     }
   }
 
@@ -167,12 +163,12 @@ final class RocksDbDatabase implements GroupSink, AutoCloseable {
       this.options = options;
     }
 
-    byte @Nullable [] get(StoreFamily storeFamily, byte[] key) {
-      return families.get(families.handle(storeFamily), options, key);
+    byte @Nullable [] get(StoreFamily family, byte[] key) {
+      return families.get(families.handle(family), options, key);
     }
 
-    void scan(StoreFamily storeFamily, byte[] from, RowVisitor visitor) {
-      families.scan(families.handle(storeFamily), options, from, visitor);
+    void scan(StoreFamily family, byte[] from, RowVisitor visitor) {
+      families.scan(families.handle(family), options, from, visitor);
     }
   }
 
@@ -214,17 +210,17 @@ final class RocksDbDatabase implements GroupSink, AutoCloseable {
 
   /** Returns the bucket, or null if it does not exist. */
   @Nullable MessageBucket bucket(long ordinal) {
-    return messageBuckets.get(ordinal);
+    return buckets.get(ordinal);
   }
 
   /** Returns all buckets, oldest first. */
-  List<MessageBucket> messageBuckets() {
-    return List.copyOf(messageBuckets.values());
+  List<MessageBucket> buckets() {
+    return List.copyOf(buckets.values());
   }
 
   /** Returns the id of a family in a write batch. */
-  int number(StoreFamily storeFamily) {
-    return families.number(storeFamily);
+  int number(StoreFamily family) {
+    return families.number(family);
   }
 
   MessageBucket createBucket(long ordinal, MessageBucket.Stats stats) throws RocksDBException {
@@ -232,21 +228,21 @@ final class RocksDbDatabase implements GroupSink, AutoCloseable {
       byte[] name = MessageBucket.nameOf(ordinal).getBytes(UTF_8);
       ColumnFamilyHandle handle =
           rocks.createColumnFamily(new ColumnFamilyDescriptor(name, nativeResources.ofBucket()));
-      MessageBucket messageBucket = new MessageBucket(ordinal, handle, stats);
-      messageBuckets.put(ordinal, messageBucket);
-      return messageBucket;
+      MessageBucket bucket = new MessageBucket(ordinal, handle, stats);
+      buckets.put(ordinal, bucket);
+      return bucket;
     });
   }
 
   /** Drops a bucket with all its contents; reads in progress may finish. */
-  void dropBucket(MessageBucket messageBucket) throws RocksDBException {
+  void dropBucket(MessageBucket bucket) throws RocksDBException {
     var _ =
         withBucketLock(_ -> {
-          if (messageBuckets.remove(messageBucket.ordinal(), messageBucket)) {
-            rocks.dropColumnFamily(messageBucket.handle());
-            messageBucket.release();
+          if (buckets.remove(bucket.ordinal(), bucket)) {
+            rocks.dropColumnFamily(bucket.handle());
+            bucket.release();
           }
-          return messageBucket;
+          return bucket;
         });
   }
 
@@ -272,10 +268,10 @@ final class RocksDbDatabase implements GroupSink, AutoCloseable {
    * Starts flushing a bucket's memtable, so that it does not prevent the truncation of the
    * write-ahead log.
    */
-  void startFlush(MessageBucket messageBucket) throws RocksDBException {
+  void startFlush(MessageBucket bucket) throws RocksDBException {
     try (Access _ = families.enter();
         FlushOptions options = new FlushOptions().setWaitForFlush(false).setAllowWriteStall(true)) {
-      rocks.flush(options, messageBucket.handle());
+      rocks.flush(options, bucket.handle());
     }
   }
 
@@ -286,9 +282,9 @@ final class RocksDbDatabase implements GroupSink, AutoCloseable {
   }
 
   /** Compacts a family, so that scans need not skip its tombstones. */
-  void compact(StoreFamily storeFamily) throws RocksDBException {
+  void compact(StoreFamily family) throws RocksDBException {
     try (Access _ = families.enter()) {
-      rocks.compactRange(families.handle(storeFamily));
+      rocks.compactRange(families.handle(family));
     }
   }
 
@@ -312,7 +308,7 @@ final class RocksDbDatabase implements GroupSink, AutoCloseable {
       statistics.put("compactions-pending-bytes", sum("rocksdb.estimate-pending-compaction-bytes"));
       statistics.put("background-errors", rocks.getLongProperty("rocksdb.background-errors"));
       statistics.put("open-reads", (long) openReads() - 1);
-      statistics.put("buckets", (long) messageBuckets.size());
+      statistics.put("buckets", (long) buckets.size());
       return statistics;
     } catch (RocksDBException e) {
       throw RocksDbFailures.reading("reading the statistics of RocksDB", e);
@@ -333,7 +329,7 @@ final class RocksDbDatabase implements GroupSink, AutoCloseable {
     families.close(
         this::flushLast,
         () -> {
-          messageBuckets.values().forEach(MessageBucket::release);
+          buckets.values().forEach(MessageBucket::release);
           rocks.close();
           nativeResources.close();
         });
@@ -350,8 +346,8 @@ final class RocksDbDatabase implements GroupSink, AutoCloseable {
 
   private void flushLocked() {
     List<ColumnFamilyHandle> all = new ArrayList<>(families.all());
-    List<MessageBucket> held = messageBuckets().stream().filter(MessageBucket::acquire).toList();
-    held.forEach(messageBucket -> all.add(messageBucket.handle()));
+    List<MessageBucket> held = buckets().stream().filter(MessageBucket::acquire).toList();
+    held.forEach(bucket -> all.add(bucket.handle()));
     try (FlushOptions options = new FlushOptions().setAllowWriteStall(true)) {
       rocks.flush(options, all);
     } catch (RocksDBException e) {
@@ -374,22 +370,21 @@ final class RocksDbDatabase implements GroupSink, AutoCloseable {
         rocks.dropColumnFamily(handle);
         handle.close();
       } else {
-        messageBuckets.put(
-            ordinal, new MessageBucket(ordinal, handle, MessageBucket.Stats.decode(row)));
+        buckets.put(ordinal, new MessageBucket(ordinal, handle, MessageBucket.Stats.decode(row)));
       }
     }
   }
 
   private <T> @Nullable T inBucket(
-      MessageBucket messageBucket, java.util.function.Supplier<@Nullable T> action) {
+      MessageBucket bucket, java.util.function.Supplier<@Nullable T> action) {
     try (Access _ = families.enter()) {
-      if (!messageBucket.acquire()) {
+      if (!bucket.acquire()) {
         return null;
       }
       try {
         return action.get();
       } finally {
-        messageBucket.release();
+        bucket.release();
       }
     }
   }
@@ -400,12 +395,12 @@ final class RocksDbDatabase implements GroupSink, AutoCloseable {
 
   private long blobBytes() throws RocksDBException {
     long total = 0;
-    for (MessageBucket messageBucket : messageBuckets.values()) {
-      if (messageBucket.acquire()) {
+    for (MessageBucket bucket : buckets.values()) {
+      if (bucket.acquire()) {
         try {
-          total += rocks.getLongProperty(messageBucket.handle(), "rocksdb.total-blob-file-size");
+          total += rocks.getLongProperty(bucket.handle(), "rocksdb.total-blob-file-size");
         } finally {
-          messageBucket.release();
+          bucket.release();
         }
       }
     }

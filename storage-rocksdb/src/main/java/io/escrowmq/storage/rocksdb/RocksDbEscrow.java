@@ -18,14 +18,14 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Reads held messages, from one snapshot where several rows must be consistent. Thread-safe. */
-record RocksDbEscrow(RocksDbDatabase rocksDbDatabase, RocksDbClock clock) implements Escrow {
+record RocksDbEscrow(RocksDbDatabase database, RocksDbClock clock) implements Escrow {
 
   private static final HoldId FIRST_ID = new HoldId(0, 0);
 
   @Override
   public Optional<HeldMessage> get(HoldId id) {
     byte[] key = RowKeys.id(id);
-    return rocksDbDatabase.withSnapshot(snapshotView -> {
+    return database.withSnapshot(snapshotView -> {
       byte[] row = snapshotView.get(StoreFamily.HOLDS, key);
       byte[] body = row == null ? null : snapshotView.get(StoreFamily.BODIES, key);
       if (row == null || body == null) {
@@ -40,13 +40,13 @@ record RocksDbEscrow(RocksDbDatabase rocksDbDatabase, RocksDbClock clock) implem
   @Override
   public HoldStatus status(HoldId id) {
     byte[] key = RowKeys.id(id);
-    return rocksDbDatabase.withSnapshot(snapshotView -> {
+    return database.withSnapshot(snapshotView -> {
       if (snapshotView.get(StoreFamily.HOLDS, key) != null) {
         return HoldStatus.HELD;
       }
       return Optional.ofNullable(snapshotView.get(StoreFamily.DECIDED, key))
           .map(HoldDecision::decode)
-          .filter(holdDecision -> !clock.isExpired(holdDecision))
+          .filter(decision -> !clock.isExpired(decision))
           .map(HoldDecision::status)
           .orElse(HoldStatus.UNKNOWN);
     });
@@ -75,13 +75,13 @@ record RocksDbEscrow(RocksDbDatabase rocksDbDatabase, RocksDbClock clock) implem
   public List<DecidedHold> decided(Optional<HoldId> after, int limit) {
     byte[] from = after.map(last -> RowKeys.after(RowKeys.id(last))).orElseGet(() -> new byte[0]);
     List<DecidedHold> found = new ArrayList<>();
-    rocksDbDatabase.scan(
+    database.scan(
         StoreFamily.DECIDED,
         from,
         (key, value) -> {
-          HoldDecision holdDecision = HoldDecision.decode(value);
-          if (!clock.isExpired(holdDecision)) {
-            found.add(new DecidedHold(RowKeys.lastId(key), holdDecision.status()));
+          HoldDecision decision = HoldDecision.decode(value);
+          if (!clock.isExpired(decision)) {
+            found.add(new DecidedHold(RowKeys.lastId(key), decision.status()));
           }
           return found.size() < limit;
         });
@@ -90,13 +90,13 @@ record RocksDbEscrow(RocksDbDatabase rocksDbDatabase, RocksDbClock clock) implem
 
   @Override
   public Map<HoldGroup, Long> counts() {
-    return HoldWriter.counts(rocksDbDatabase);
+    return HoldWriter.counts(database);
   }
 
   /** Scans an index whose keys end with hold ids, and returns those holds. */
   private List<HoldEntry> entries(
       StoreFamily index, byte[] from, int limit, java.util.function.Predicate<byte[]> wanted) {
-    return rocksDbDatabase.withSnapshot(snapshotView -> {
+    return database.withSnapshot(snapshotView -> {
       List<HoldEntry> found = new ArrayList<>();
       snapshotView.scan(
           index,

@@ -13,20 +13,20 @@ import java.util.Optional;
  * Looks up messages by key, bucket by bucket, newest first. Every candidate is verified against the
  * message itself. Thread-safe.
  */
-record RocksDbIndex(RocksDbDatabase rocksDbDatabase, RocksDbLog log) implements MessageIndex {
+record RocksDbIndex(RocksDbDatabase database, RocksDbLog log) implements MessageIndex {
   @Override
   public Answer find(Query query) {
     Search search = new Search(query);
-    for (MessageBucket messageBucket : rocksDbDatabase.messageBuckets().reversed()) {
-      if (!search.mayBeIn(messageBucket)) {
+    for (MessageBucket bucket : database.buckets().reversed()) {
+      if (!search.mayBeIn(bucket)) {
         continue;
       }
-      search.in(messageBucket);
+      search.in(bucket);
       if (search.isFinished) {
         break;
       }
     }
-    rocksDbDatabase.checkOpen();
+    database.checkOpen();
     return search.answer();
   }
 
@@ -49,25 +49,25 @@ record RocksDbIndex(RocksDbDatabase rocksDbDatabase, RocksDbLog log) implements 
       this.isFinished = toMs < 0;
     }
 
-    private boolean mayBeIn(MessageBucket messageBucket) {
-      boolean isLater = after.isPresent() && messageBucket.ordinal() > after.get().bucket();
-      return !isFinished && !isLater && messageBucket.stats().firstMs() <= toMs;
+    private boolean mayBeIn(MessageBucket bucket) {
+      boolean isLater = after.isPresent() && bucket.ordinal() > after.get().bucket();
+      return !isFinished && !isLater && bucket.stats().firstMs() <= toMs;
     }
 
-    private void in(MessageBucket messageBucket) {
+    private void in(MessageBucket bucket) {
       byte[] from =
           after
-              .filter(cursor -> cursor.bucket() == messageBucket.ordinal())
+              .filter(cursor -> cursor.bucket() == bucket.ordinal())
               .map(cursor -> RowKeys.after(cursor.key().toArray()))
               .orElseGet(this::start);
-      rocksDbDatabase.scan(messageBucket, from, (key, value) -> candidate(messageBucket, key));
+      database.scan(bucket, from, (key, value) -> candidate(bucket, key));
     }
 
     private byte[] start() {
       return ByteBuffer.allocate(prefix.length + Long.BYTES).put(prefix).putLong(~toMs).array();
     }
 
-    private boolean candidate(MessageBucket messageBucket, byte[] key) {
+    private boolean candidate(MessageBucket bucket, byte[] key) {
       if (!RowKeys.startsWith(key, prefix)) {
         return false;
       }
@@ -76,7 +76,7 @@ record RocksDbIndex(RocksDbDatabase rocksDbDatabase, RocksDbLog log) implements 
         return false;
       }
       Optional<Message> message =
-          log.at(messageBucket, RocksDbKeys.uidOfIndex(key), RocksDbKeys.offsetOfIndex(key))
+          log.at(bucket, RocksDbKeys.uidOfIndex(key), RocksDbKeys.offsetOfIndex(key))
               .filter(query::matches);
       if (message.isEmpty()) {
         return true;
@@ -87,7 +87,7 @@ record RocksDbIndex(RocksDbDatabase rocksDbDatabase, RocksDbLog log) implements 
         return false;
       }
       found.add(message.get());
-      last = Optional.of(new Cursor(messageBucket.ordinal(), Bytes.wrap(key)).encode());
+      last = Optional.of(new Cursor(bucket.ordinal(), Bytes.wrap(key)).encode());
       return true;
     }
 

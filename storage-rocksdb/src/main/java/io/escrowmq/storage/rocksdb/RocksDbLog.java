@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * database until retention raises the minimum, so a missing message means that the head must be
  * read again. Reads call into RocksDB, which blocks the platform thread on a cold file.
  */
-record RocksDbLog(RocksDbDatabase rocksDbDatabase, QueueReader queues, AppendListeners listeners)
+record RocksDbLog(RocksDbDatabase database, QueueReader queues, AppendListeners listeners)
     implements MessageLog {
 
   private static final int MAX_ATTEMPTS = 100;
@@ -68,8 +68,7 @@ record RocksDbLog(RocksDbDatabase rocksDbDatabase, QueueReader queues, AppendLis
 
   @Override
   public Optional<Message> at(long position) {
-    byte[] run =
-        rocksDbDatabase.get(StoreFamily.RUNS, RocksDbKeys.run(MessagePositions.run(position)));
+    byte[] run = database.get(StoreFamily.RUNS, RocksDbKeys.run(MessagePositions.run(position)));
     if (run == null || position < 0) {
       return Optional.empty();
     }
@@ -77,12 +76,12 @@ record RocksDbLog(RocksDbDatabase rocksDbDatabase, QueueReader queues, AppendLis
     int uid = fields.getInt();
     long offset = fields.getLong() + MessagePositions.index(position);
     return Optional.ofNullable(queues.bucketOf(uid, offset))
-        .flatMap(messageBucket -> at(messageBucket, uid, offset));
+        .flatMap(bucket -> at(bucket, uid, offset));
   }
 
   /** Returns the message in the bucket, unless it is below its queue's minimum offset. */
-  Optional<Message> at(MessageBucket messageBucket, int uid, long offset) {
-    return Optional.ofNullable(message(messageBucket, uid, offset))
+  Optional<Message> at(MessageBucket bucket, int uid, long offset) {
+    return Optional.ofNullable(message(bucket, uid, offset))
         .filter(message -> offset >= bounds(message.queueId()).min());
   }
 
@@ -91,7 +90,7 @@ record RocksDbLog(RocksDbDatabase rocksDbDatabase, QueueReader queues, AppendLis
     byte[] from =
         after.map(last -> RowKeys.after(RocksDbKeys.queue(last))).orElseGet(() -> new byte[0]);
     List<QueueId> found = new ArrayList<>();
-    rocksDbDatabase.scan(
+    database.scan(
         StoreFamily.QUEUES,
         from,
         (key, value) -> {
@@ -108,17 +107,17 @@ record RocksDbLog(RocksDbDatabase rocksDbDatabase, QueueReader queues, AppendLis
 
   private List<Message> take(QueueHead head, long from, ReadLimits limits) {
     List<Message> taken = new ArrayList<>();
-    MessageBucket messageBucket = queues.bucketOf(head, from);
-    if (messageBucket == null) {
+    MessageBucket bucket = queues.bucketOf(head, from);
+    if (bucket == null) {
       return taken;
     }
     if (limits.maxMessages() == 1) {
-      Message only = message(messageBucket, head.uid(), from);
+      Message only = message(bucket, head.uid(), from);
       return only == null ? taken : List.of(only);
     }
     long[] bytes = {0};
-    rocksDbDatabase.scan(
-        messageBucket,
+    database.scan(
+        bucket,
         RocksDbKeys.message(head.uid(), from),
         (key, value) -> {
           boolean next =
@@ -144,8 +143,8 @@ record RocksDbLog(RocksDbDatabase rocksDbDatabase, QueueReader queues, AppendLis
     long high = head.max();
     while (low < high) {
       long middle = low + (high - low) / 2;
-      MessageBucket messageBucket = queues.bucketOf(head, middle);
-      Message message = messageBucket == null ? null : message(messageBucket, head.uid(), middle);
+      MessageBucket bucket = queues.bucketOf(head, middle);
+      Message message = bucket == null ? null : message(bucket, head.uid(), middle);
       if (message == null) {
         return -1;
       }
@@ -158,8 +157,8 @@ record RocksDbLog(RocksDbDatabase rocksDbDatabase, QueueReader queues, AppendLis
     return low;
   }
 
-  private @Nullable Message message(MessageBucket messageBucket, int uid, long offset) {
-    byte[] value = rocksDbDatabase.get(messageBucket, RocksDbKeys.message(uid, offset));
+  private @Nullable Message message(MessageBucket bucket, int uid, long offset) {
+    byte[] value = database.get(bucket, RocksDbKeys.message(uid, offset));
     return value == null ? null : wrap(value);
   }
 

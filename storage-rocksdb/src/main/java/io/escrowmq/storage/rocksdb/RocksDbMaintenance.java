@@ -17,12 +17,12 @@ import org.slf4j.LoggerFactory;
 
 /** The maintenance operations of an open store. Thread-safe. */
 record RocksDbMaintenance(
-    RocksDbDatabase rocksDbDatabase,
-    GroupCommitter groupCommitter,
+    RocksDbDatabase database,
+    GroupCommitter committer,
     RocksDbBatchSubmitter rocksDbBatchSubmitter,
     RocksDbAdmissionControl admission,
     RocksDbDiskPressure pressure,
-    BucketRetention bucketRetention)
+    BucketRetention retention)
     implements Maintenance {
 
   private static final Logger LOG = LoggerFactory.getLogger(RocksDbMaintenance.class);
@@ -30,17 +30,17 @@ record RocksDbMaintenance(
   @Override
   public void retain() {
     admission.checkOpen();
-    bucketRetention.run();
+    retention.run();
   }
 
   @Override
   public Registration readBy(QueueReaders readers) {
-    return bucketRetention.readers().tell(readers);
+    return retention.readers().tell(readers);
   }
 
   @Override
   public Optional<RetentionClock> clock() {
-    return Optional.of(bucketRetention.clock());
+    return Optional.of(retention.clock());
   }
 
   /** Runs {@link #retain()} as a background task: a failure is logged, and the next run retries. */
@@ -59,24 +59,24 @@ record RocksDbMaintenance(
   @Override
   public void checkpoint() {
     admission.checkOpen();
-    rocksDbDatabase.flush();
+    database.flush();
   }
 
   @Override
   public Verification verify() {
     admission.checkOpen();
-    rocksDbDatabase.verifyFiles();
+    database.verifyFiles();
     long[] statistics = new long[2];
-    for (MessageBucket messageBucket : rocksDbDatabase.messageBuckets()) {
-      rocksDbDatabase.scanUncached(
-          messageBucket,
+    for (MessageBucket bucket : database.buckets()) {
+      database.scanUncached(
+          bucket,
           new byte[] {RocksDbKeys.MESSAGE},
           (key, value) -> {
             admission.checkOpen();
             if (key[0] != RocksDbKeys.MESSAGE) {
               return false;
             }
-            check(messageBucket, key, value);
+            check(bucket, key, value);
             statistics[0]++;
             statistics[1] += value.length;
             return true;
@@ -88,21 +88,20 @@ record RocksDbMaintenance(
   @Override
   public Map<String, Long> statistics() {
     admission.checkOpen();
-    Map<String, Long> statistics = new HashMap<>(rocksDbDatabase.statistics());
+    Map<String, Long> statistics = new HashMap<>(database.statistics());
     long messages = 0;
     long bytes = 0;
-    for (MessageBucket messageBucket : rocksDbDatabase.messageBuckets()) {
-      messages += messageBucket.stats().messages();
-      bytes += messageBucket.stats().bytes();
+    for (MessageBucket bucket : database.buckets()) {
+      messages += bucket.stats().messages();
+      bytes += bucket.stats().bytes();
     }
     statistics.put("used-bytes", statistics.getOrDefault("files-bytes", 0L));
     statistics.put("messages", messages);
     statistics.put("messages-bytes", bytes);
-    statistics.put(
-        "holds", HoldWriter.counts(rocksDbDatabase).values().stream().mapToLong(n -> n).sum());
-    statistics.put("groups", groupCommitter.counters().groups());
-    statistics.put("syncs", groupCommitter.counters().syncs());
-    statistics.put("batches", groupCommitter.counters().batches());
+    statistics.put("holds", HoldWriter.counts(database).values().stream().mapToLong(n -> n).sum());
+    statistics.put("groups", committer.counters().groups());
+    statistics.put("syncs", committer.counters().syncs());
+    statistics.put("batches", committer.counters().batches());
     statistics.put("pending-bytes", rocksDbBatchSubmitter.pendingBytes());
     DiskUse disk = pressure.use();
     statistics.put("disk-used-percent", (long) disk.percent());
@@ -121,9 +120,9 @@ record RocksDbMaintenance(
    * RocksDB has verified its blocks; this method verifies the checksum of the body that the client
    * sent.
    */
-  private static void check(MessageBucket messageBucket, byte[] key, byte[] value) {
+  private static void check(MessageBucket bucket, byte[] key, byte[] value) {
     String description =
-        "message " + RocksDbKeys.offsetOfMessage(key) + " in bucket " + messageBucket.ordinal();
+        "message " + RocksDbKeys.offsetOfMessage(key) + " in bucket " + bucket.ordinal();
     try {
       Message message = Message.wrap(ByteBuffer.wrap(value));
       boolean isRight =

@@ -31,7 +31,7 @@ final class RocksDbRuntime implements AutoCloseable {
 
   private final AtomicBoolean closed = new AtomicBoolean();
   private final OpenedResources openedResources;
-  private final GroupCommitter groupCommitter;
+  private final GroupCommitter committer;
   private final RocksDbBatchSubmitter rocksDbBatchSubmitter;
   private final AssembledStorage.Parts parts;
   private final BackgroundScheduler scheduler = new BackgroundScheduler("rocksdb", 3);
@@ -42,22 +42,21 @@ final class RocksDbRuntime implements AutoCloseable {
       StorageContext context,
       RocksDbOptions options) {
     this.openedResources = openedResources;
-    RocksDbDatabase rocksDbDatabase = openedResources.rocksDbDatabase();
+    RocksDbDatabase database = openedResources.database();
     RocksDbClock clock = new RocksDbClock(context.time());
     RocksDbDiskPressure pressure = openedResources.pressure();
     RocksDbAdmissionControl admission = openedResources.admission();
     MutationApplier mutationApplier =
-        new MutationApplier(rocksDbDatabase, openedResources.sink(), clock, options);
+        new MutationApplier(database, openedResources.sink(), clock, options);
     AppendListeners listeners = new AppendListeners();
-    groupCommitter = new GroupCommitter(mutationApplier, admission, listeners, options);
-    rocksDbBatchSubmitter =
-        new RocksDbBatchSubmitter(groupCommitter, admission, settings.durability());
-    RocksDbLog log = new RocksDbLog(rocksDbDatabase, new QueueReader(rocksDbDatabase), listeners);
-    Tables tables = rocksDbDatabase.tables();
-    BucketRetention bucketRetention =
+    committer = new GroupCommitter(mutationApplier, admission, listeners, options);
+    rocksDbBatchSubmitter = new RocksDbBatchSubmitter(committer, admission, settings.durability());
+    RocksDbLog log = new RocksDbLog(database, new QueueReader(database), listeners);
+    Tables tables = database.tables();
+    BucketRetention retention =
         new BucketRetention(
-            rocksDbDatabase,
-            groupCommitter,
+            database,
+            committer,
             mutationApplier,
             new RetentionClock(
                 context.time(), clock.lastMs(), tables, rocksDbBatchSubmitter::write),
@@ -65,23 +64,18 @@ final class RocksDbRuntime implements AutoCloseable {
             new BucketRetention.Limits(settings.retention(), settings.decisionRetention()));
     RocksDbMaintenance maintenance =
         new RocksDbMaintenance(
-            rocksDbDatabase,
-            groupCommitter,
-            rocksDbBatchSubmitter,
-            admission,
-            pressure,
-            bucketRetention);
+            database, committer, rocksDbBatchSubmitter, admission, pressure, retention);
     parts =
         new AssembledStorage.Parts(
             log,
-            new RocksDbEscrow(rocksDbDatabase, clock),
+            new RocksDbEscrow(database, clock),
             tables,
-            new RocksDbIndex(rocksDbDatabase, log),
+            new RocksDbIndex(database, log),
             maintenance,
-            new RocksDbSnapshots(rocksDbDatabase, pressure));
-    groupCommitter.start();
-    HoldIndexCompaction holdIndexCompaction =
-        new HoldIndexCompaction(rocksDbDatabase, mutationApplier.holdWriter());
+            new RocksDbSnapshots(database, pressure));
+    committer.start();
+    HoldIndexCompaction compaction =
+        new HoldIndexCompaction(database, mutationApplier.holdWriter());
     scheduler.repeat(
         "checking the disk",
         POLL_INTERVAL_MS,
@@ -89,7 +83,7 @@ final class RocksDbRuntime implements AutoCloseable {
           openedResources.sink().syncWritten();
           pressure.sample();
         });
-    scheduler.repeat("compacting", POLL_INTERVAL_MS, holdIndexCompaction::runIfDue);
+    scheduler.repeat("compacting", POLL_INTERVAL_MS, compaction::runIfDue);
     scheduler.repeat(
         "the retention run", options.retentionIntervalMs(), maintenance::retainQuietly);
   }
@@ -100,7 +94,7 @@ final class RocksDbRuntime implements AutoCloseable {
    */
   private record OpenedResources(
       DirectoryLock lock,
-      RocksDbDatabase rocksDbDatabase,
+      RocksDbDatabase database,
       SyncedSequenceMark mark,
       SyncTrackingSink sink,
       RocksDbAdmissionControl admission,
@@ -108,7 +102,7 @@ final class RocksDbRuntime implements AutoCloseable {
     void close() throws IOException {
       try (lock;
           mark) {
-        rocksDbDatabase.close();
+        database.close();
       }
     }
   }
@@ -125,7 +119,7 @@ final class RocksDbRuntime implements AutoCloseable {
       pressure.sample();
       OpenedResources openedResources = locked(directory, options, pressure, sinkDecorator);
       try {
-        openedResources.mark().check(openedResources.rocksDbDatabase().sequence());
+        openedResources.mark().check(openedResources.database().sequence());
         return new RocksDbRuntime(openedResources, settings, context, options);
       } catch (IOException | RuntimeException e) {
         openedResources.close();
@@ -163,22 +157,21 @@ final class RocksDbRuntime implements AutoCloseable {
       throws IOException {
     Path files = directory.resolve(DATABASE);
     new RecycledRecordRepair(files).repair();
-    RocksDbDatabase rocksDbDatabase = RocksDbDatabase.open(files, options);
+    RocksDbDatabase database = RocksDbDatabase.open(files, options);
     try {
       SyncedSequenceMark mark = SyncedSequenceMark.open(directory.resolve(MARK));
       RocksDbAdmissionControl admission = new RocksDbAdmissionControl(pressure);
       SyncTrackingSink sink =
-          new SyncTrackingSink(
-              sinkDecorator.apply(rocksDbDatabase), rocksDbDatabase, mark, admission::fail);
-      return new OpenedResources(lock, rocksDbDatabase, mark, sink, admission, pressure);
+          new SyncTrackingSink(sinkDecorator.apply(database), database, mark, admission::fail);
+      return new OpenedResources(lock, database, mark, sink, admission, pressure);
     } catch (IOException | RuntimeException e) {
-      rocksDbDatabase.close();
+      database.close();
       throw e;
     }
   }
 
-  RocksDbDatabase rocksDbDatabase() {
-    return openedResources.rocksDbDatabase();
+  RocksDbDatabase database() {
+    return openedResources.database();
   }
 
   RocksDbBatchSubmitter rocksDbBatchSubmitter() {
@@ -197,7 +190,7 @@ final class RocksDbRuntime implements AutoCloseable {
     }
     openedResources.admission().close();
     scheduler.close();
-    groupCommitter.close();
+    committer.close();
     try {
       openedResources.close();
     } catch (IOException e) {

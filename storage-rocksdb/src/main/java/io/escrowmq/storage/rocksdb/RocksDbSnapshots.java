@@ -16,14 +16,14 @@ import org.rocksdb.RocksDBException;
  * Takes snapshots of an open store as RocksDB checkpoints: hard links to the table files, and the
  * tail of the write-ahead log, which contains only complete groups.
  */
-record RocksDbSnapshots(RocksDbDatabase rocksDbDatabase, RocksDbDiskPressure pressure)
+record RocksDbSnapshots(RocksDbDatabase database, RocksDbDiskPressure pressure)
     implements Snapshots.OfFiles {
 
   private static final String TABLE = ".sst";
 
   @Override
   public Set<Path> write(Path directory) throws IOException {
-    rocksDbDatabase.checkOpen();
+    database.checkOpen();
     Optional<StorageException> full = pressure.refusal();
     if (full.isPresent()) {
       // RocksDB flushes its memtables first, and must not run out of space doing so.
@@ -34,7 +34,7 @@ record RocksDbSnapshots(RocksDbDatabase rocksDbDatabase, RocksDbDiskPressure pre
     Path files = directory.resolve(RocksDbRuntime.DATABASE);
     try {
       boolean _ =
-          rocksDbDatabase.withBucketLock(rocks -> {
+          database.withBucketLock(rocks -> {
             // No bucket may be created or dropped meanwhile, because the write-ahead log does not
             // record that.
             try (Checkpoint checkpoint = Checkpoint.create(rocks)) {

@@ -12,7 +12,7 @@ import org.rocksdb.RocksDBException;
 final class SyncTrackingSink implements GroupSink {
 
   private final GroupSink sink;
-  private final RocksDbDatabase rocksDbDatabase;
+  private final RocksDbDatabase database;
   private final SyncedSequenceMark mark;
   private final Consumer<StorageException> onFailure;
   private volatile boolean isSyncDue;
@@ -20,11 +20,11 @@ final class SyncTrackingSink implements GroupSink {
 
   SyncTrackingSink(
       GroupSink sink,
-      RocksDbDatabase rocksDbDatabase,
+      RocksDbDatabase database,
       SyncedSequenceMark mark,
       Consumer<StorageException> onFailure) {
     this.sink = sink;
-    this.rocksDbDatabase = rocksDbDatabase;
+    this.database = database;
     this.mark = mark;
     this.onFailure = onFailure;
   }
@@ -33,7 +33,7 @@ final class SyncTrackingSink implements GroupSink {
   public void write(byte[] serialized, boolean sync) throws RocksDBException {
     sink.write(serialized, sync);
     if (sync) {
-      mark.advance(rocksDbDatabase.sequence());
+      mark.advance(database.sequence());
     } else {
       isSyncDue = true;
     }
@@ -44,7 +44,7 @@ final class SyncTrackingSink implements GroupSink {
     try {
       if (isSyncDue) {
         isSyncDue = false;
-        rocksDbDatabase.syncWritten();
+        database.syncWritten();
       }
       checkBackground();
     } catch (RocksDBException e) {
@@ -57,11 +57,11 @@ final class SyncTrackingSink implements GroupSink {
    * error.
    */
   private void checkBackground() throws RocksDBException {
-    long errors = rocksDbDatabase.backgroundErrors();
+    long errors = database.backgroundErrors();
     if (errors != backgroundErrors) {
       backgroundErrors = errors;
       // An empty write changes nothing, but fails whenever any other write would.
-      rocksDbDatabase.write(new BatchBuffer().take(), false);
+      database.write(new BatchBuffer().take(), false);
     }
   }
 }

@@ -13,7 +13,7 @@ import java.util.Optional;
 /** Applies the changes of a group's batches to table rows. Confined to the committer. */
 final class TableRowWriter {
 
-  private final RocksDbDatabase rocksDbDatabase;
+  private final RocksDbDatabase database;
   private final RocksDbCounters state;
   private final BatchBuffer out;
 
@@ -22,8 +22,8 @@ final class TableRowWriter {
 
   private record Name(String table, Bytes key) {}
 
-  TableRowWriter(RocksDbDatabase rocksDbDatabase, RocksDbCounters state, BatchBuffer out) {
-    this.rocksDbDatabase = rocksDbDatabase;
+  TableRowWriter(RocksDbDatabase database, RocksDbCounters state, BatchBuffer out) {
+    this.database = database;
     this.state = state;
     this.out = out;
   }
@@ -32,14 +32,14 @@ final class TableRowWriter {
     TableRow row = new TableRow(put.key(), put.value(), state.nextVersion());
     known.put(new Name(put.table(), put.key()), Optional.of(row));
     out.put(
-        rocksDbDatabase.number(StoreFamily.ROWS),
+        database.number(StoreFamily.ROWS),
         RowKeys.row(put.table(), put.key()),
         StoredTables.encode(row.version(), row.value()));
   }
 
   void delete(Mutation.Delete delete) {
     known.put(new Name(delete.table(), delete.key()), Optional.empty());
-    out.delete(rocksDbDatabase.number(StoreFamily.ROWS), RowKeys.row(delete.table(), delete.key()));
+    out.delete(database.number(StoreFamily.ROWS), RowKeys.row(delete.table(), delete.key()));
   }
 
   /** Clears the cached rows at the end of a group. */
@@ -52,7 +52,7 @@ final class TableRowWriter {
     return known.computeIfAbsent(
         new Name(table, key),
         name ->
-            Optional.ofNullable(rocksDbDatabase.get(StoreFamily.ROWS, RowKeys.row(table, key)))
+            Optional.ofNullable(database.get(StoreFamily.ROWS, RowKeys.row(table, key)))
                 .map(stored -> StoredTables.decode(key, stored)));
   }
 }

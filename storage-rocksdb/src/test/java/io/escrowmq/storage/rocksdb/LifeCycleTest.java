@@ -44,14 +44,12 @@ class LifeCycleTest extends StorageContract {
   @Test
   void everyNativeObjectIsClosedHoweverOftenAStoreIsOpened() throws IOException {
     for (int round = 0; round < 20; round++) {
-      RocksDbDatabase rocksDbDatabase = database();
+      RocksDbDatabase database = database();
       useEverything(round);
-      assertThat(rocksDbDatabase.openReads())
-          .as("iterators and snapshots in round %s", round)
-          .isZero();
-      assertThat(rocksDbDatabase.isEverythingClosed()).isFalse();
+      assertThat(database.openReads()).as("iterators and snapshots in round %s", round).isZero();
+      assertThat(database.isEverythingClosed()).isFalse();
       fixture().reopen();
-      assertThat(rocksDbDatabase.isEverythingClosed()).as("round %s", round).isTrue();
+      assertThat(database.isEverythingClosed()).as("round %s", round).isTrue();
     }
     fixture().close();
     assertThat(openFiles()).as("files of the store that are still open").isZero();
@@ -72,7 +70,7 @@ class LifeCycleTest extends StorageContract {
     for (int i = 0; i < 40; i++) {
       apply(new Mutation.Append(ORDERS, SampleMessages.sized(ORDERS, 32 * 1024)));
     }
-    RocksDbDatabase rocksDbDatabase = database();
+    RocksDbDatabase database = database();
     try (ExecutorService threads = Executors.newFixedThreadPool(4)) {
       List<Future<?>> readers = new ArrayList<>();
       for (int i = 0; i < 3; i++) {
@@ -86,7 +84,7 @@ class LifeCycleTest extends StorageContract {
         assertThat(reader).succeedsWithin(Duration.ofMinutes(1));
       }
     }
-    assertThat(rocksDbDatabase.isEverythingClosed()).isTrue();
+    assertThat(database.isEverythingClosed()).isTrue();
   }
 
   @Test
@@ -210,7 +208,7 @@ class LifeCycleTest extends StorageContract {
   }
 
   private RocksDbDatabase database() {
-    return ((RocksDbStorage) storage()).rocksDbRuntime().rocksDbDatabase();
+    return ((RocksDbStorage) storage()).rocksDbRuntime().database();
   }
 
   private long openFiles() throws IOException {

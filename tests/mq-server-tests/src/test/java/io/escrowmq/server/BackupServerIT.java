@@ -64,7 +64,7 @@ final class BackupServerIT {
     assertThat(restored.out())
         .contains("restored and read back: ", "start the server on commitlog:" + next);
     try (RunningServer server = start(next)) {
-      assertThat(server.node().messageBroker().offsets().bounds(QUEUE).max()).isEqualTo(1);
+      assertThat(server.node().broker().offsets().bounds(QUEUE).max()).isEqualTo(1);
       send(server, "goes on");
     }
     assertThat(CliRun.of("restore", "--from", "x", "--to", ":").code()).isEqualTo(2);
@@ -82,7 +82,6 @@ final class BackupServerIT {
   }
 
   private static void send(RunningServer server, String key) throws Exception {
-    SampleSend.send(server.node().messageBroker(), QUEUE.topic(), key, "b")
-        .get(60, TimeUnit.SECONDS);
+    SampleSend.send(server.node().broker(), QUEUE.topic(), key, "b").get(60, TimeUnit.SECONDS);
   }
 }

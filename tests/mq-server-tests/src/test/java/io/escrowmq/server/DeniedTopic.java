@@ -75,7 +75,7 @@ final class DeniedTopic {
 
   DeniedTopic(RunningServer server) {
     this.server = server;
-    this.broker = server.node().messageBroker();
+    this.broker = server.node().broker();
     broker.topics().createOrUpdate(TopicConfig.of(TOPIC, 1));
     broker.operations().groups().createOrUpdate(GroupConfig.of(GROUP, 16));
     for (int delayLevel : new int[] {-1, 1, 18}) {

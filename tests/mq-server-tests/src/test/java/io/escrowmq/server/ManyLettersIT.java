@@ -50,7 +50,7 @@ final class ManyLettersIT {
   void manyTopicsAndAMillionDeadLettersAreNoReasonToWait(@TempDir Path directory) throws Exception {
     try (RunningServer server =
         RunningServer.start(directory, "--escrowmq.storage.type=commitlog")) {
-      fill(server.node().messageBroker());
+      fill(server.node().broker());
       String letters = "/api/v1/dead-letters/crowd";
       assertThat(server.json(letters).path("total").asLong()).isEqualTo(LETTERS);
       int middle = LETTERS / 2;

@@ -329,7 +329,7 @@ final class MessagesIT {
   }
 
   private static BrokerServices broker() {
-    return server.node().messageBroker();
+    return server.node().broker();
   }
 
   private static void topic(String name, int queues) throws Exception {

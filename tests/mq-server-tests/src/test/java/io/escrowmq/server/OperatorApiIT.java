@@ -47,7 +47,7 @@ final class OperatorApiIT {
   @BeforeAll
   static void start() {
     server = RunningServer.start(directory);
-    broker = server.node().messageBroker();
+    broker = server.node().broker();
   }
 
   @AfterAll

@@ -82,7 +82,7 @@ final class OperatorsIT {
   }
 
   private static void normalUser(String name) {
-    Authority authority = server.node().messageBroker().authority();
+    Authority authority = server.node().broker().authority();
     authority
         .users()
         .create(new User(name, new Secret(name + "-pw"), User.Type.NORMAL, User.Status.ENABLED));

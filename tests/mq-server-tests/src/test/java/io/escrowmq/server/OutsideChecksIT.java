@@ -242,6 +242,6 @@ final class OutsideChecksIT {
   }
 
   private static BrokerServices door() {
-    return server.node().messageBroker();
+    return server.node().broker();
   }
 }

@@ -57,9 +57,8 @@ final class ReplicatedStoreServerIT {
             .orElseThrow();
   }
 
-  private static void send(MessageBroker messageBroker, String key) throws Exception {
-    SampleSend.send(messageBroker, QUEUE.topic(), key, "b")
-        .get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+  private static void send(MessageBroker broker, String key) throws Exception {
+    SampleSend.send(broker, QUEUE.topic(), key, "b").get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
   }
 
   private static CliRun run(String... command) {
@@ -85,7 +84,7 @@ final class ReplicatedStoreServerIT {
   void dataGoesToServersThatReplicateIntoABackupAndBack() throws Exception {
     Path data = directory.resolve("data");
     try (RunningServer single = RunningServer.start(data, "--escrowmq.storage.type=commitlog")) {
-      send(single.node().messageBroker(), "alone");
+      send(single.node().broker(), "alone");
     }
     CliRun copied = run("storage", "copy", "--from", "commitlog:" + data, "--to", "raft:" + data);
     assertThat(copied.out()).contains(" 1 messages ", "start this server on raft:" + data);

@@ -68,7 +68,7 @@ final class RestRightsTableIT {
             "--escrowmq.security.enabled=true",
             "--escrowmq.security.admin-user=admin",
             "--escrowmq.security.admin-secret=admin-secret")) {
-      Authority authority = server.node().messageBroker().authority();
+      Authority authority = server.node().broker().authority();
       user(authority, "none");
       user(authority, "sub", Action.SUB);
       user(authority, "pub", Action.PUB);
@@ -112,7 +112,7 @@ final class RestRightsTableIT {
   private String row(RunningServer server, String route) throws IOException, InterruptedException {
     StringBuilder row = new StringBuilder("| " + route + " |");
     for (String user : USERS) {
-      String handle = SampleSend.half(server.node().messageBroker(), GROUP, TOPIC, route + user);
+      String handle = SampleSend.half(server.node().broker(), GROUP, TOPIC, route + user);
       int status = status(server, route, handle, user);
       row.append(status == 401 || status == 403 ? " |" : " yes |");
     }

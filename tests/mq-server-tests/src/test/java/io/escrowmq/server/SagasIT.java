@@ -63,7 +63,7 @@ final class SagasIT {
   }
 
   private BrokerServices broker() {
-    return server.node().messageBroker();
+    return server.node().broker();
   }
 
   private void user(

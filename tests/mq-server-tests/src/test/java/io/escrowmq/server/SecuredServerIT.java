@@ -56,7 +56,7 @@ final class SecuredServerIT {
             "--escrowmq.security.admin-user=admin",
             "--escrowmq.security.admin-secret-file=" + secret,
             "--escrowmq.transactions.four-eyes=true");
-    Authority authority = server.node().messageBroker().authority();
+    Authority authority = server.node().broker().authority();
     authority
         .users()
         .create(new User("second", new Secret("second-pw"), User.Type.SUPER, User.Status.ENABLED));
@@ -208,9 +208,9 @@ final class SecuredServerIT {
     String handles =
         "[\"%s\",\"%s\"]"
             .formatted(
-                SampleSend.half(server.node().messageBroker(), "jointly", "1"),
-                SampleSend.half(server.node().messageBroker(), "jointly", "2"));
-    SampleSend.half(server.node().messageBroker(), "jointly", "3");
+                SampleSend.half(server.node().broker(), "jointly", "1"),
+                SampleSend.half(server.node().broker(), "jointly", "2"));
+    SampleSend.half(server.node().broker(), "jointly", "3");
     String path = "/api/v1/transactions/decisions";
     String wish = "{\"decision\":\"rollback\",\"reason\":\"ticket 7\",\"handles\":" + handles + "}";
     assertThat(post(path, "admin:admin-secret", wish).body()).contains("\"proposed\":2");
@@ -227,7 +227,7 @@ final class SecuredServerIT {
 
   @Test
   void decisionsByHandTakeTwoOperatorsAndTheirRealNames() throws Exception {
-    String handle = SampleSend.half(server.node().messageBroker(), "four-eyes", "k");
+    String handle = SampleSend.half(server.node().broker(), "four-eyes", "k");
     String path = "/api/v1/transactions/" + handle + "/decision";
     String wish = "{\"decision\":\"commit\",\"reason\":\"ticket 7\"}";
     String pretended = "{\"decision\":\"commit\",\"reason\":\"r\",\"operator\":\"second\"}";
@@ -250,7 +250,7 @@ final class SecuredServerIT {
 
   @Test
   void aProposalIsTakenBackWithAReason() throws Exception {
-    String handle = SampleSend.half(server.node().messageBroker(), "taken-back", "k");
+    String handle = SampleSend.half(server.node().broker(), "taken-back", "k");
     String path = "/api/v1/transactions/" + handle;
     String wish = "{\"decision\":\"commit\",\"reason\":\"ticket 9\"}";
     String why = "{\"reason\":\"wrong one\"}";
@@ -267,7 +267,7 @@ final class SecuredServerIT {
 
   @Test
   void oneOperatorDoesNotDecideAsTheProducerInstead() throws Exception {
-    String handle = SampleSend.half(server.node().messageBroker(), "billing", "alone", "a");
+    String handle = SampleSend.half(server.node().broker(), "billing", "alone", "a");
     producer("payer", "Group:payments", "Topic:payments");
     String payments = "/api/v1/transactions";
     String opening = "{\"group\":\"payments\",\"key\":\"p-1\"}";
@@ -292,7 +292,7 @@ final class SecuredServerIT {
 
   @Test
   void whoHasTheRoleToSettleIsAnOperatorAndNoProducer() throws Exception {
-    String handle = SampleSend.half(server.node().messageBroker(), "settled", "settling", "s");
+    String handle = SampleSend.half(server.node().broker(), "settled", "settling", "s");
     producer("settler", "Topic:settling");
     String settler = "settler:settler-pw";
     String path = "/api/v1/transactions/" + handle + "/decision";
@@ -361,7 +361,7 @@ final class SecuredServerIT {
 
   /** A user with the password NAME-pw that may send to these. */
   private static void producer(String name, String... resources) {
-    Authority authority = server.node().messageBroker().authority();
+    Authority authority = server.node().broker().authority();
     authority
         .users()
         .create(new User(name, new Secret(name + "-pw"), User.Type.NORMAL, User.Status.ENABLED));
@@ -380,8 +380,8 @@ final class SecuredServerIT {
   @Test
   void whoMaySendToATopicMayAnswerForItsTransactionsAndNoOthers() throws Exception {
     producer("batch", "Topic:pull-mine");
-    String mine = SampleSend.half(server.node().messageBroker(), "pulling", "pull-mine", "m");
-    String others = SampleSend.half(server.node().messageBroker(), "pulling", "pull-others", "o");
+    String mine = SampleSend.half(server.node().broker(), "pulling", "pull-mine", "m");
+    String others = SampleSend.half(server.node().broker(), "pulling", "pull-others", "o");
     String checks = "/api/v1/checks/pulling";
     String wish = "{\"decision\":\"commit\"}";
 

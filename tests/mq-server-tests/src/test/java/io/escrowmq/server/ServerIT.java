@@ -73,7 +73,7 @@ final class ServerIT {
 
   @Test
   void metricsHaveTheNodeAndTheJvm() throws Exception {
-    SampleSend.send(server.node().messageBroker(), "metrics", "k", "b").get(60, TimeUnit.SECONDS);
+    SampleSend.send(server.node().broker(), "metrics", "k", "b").get(60, TimeUnit.SECONDS);
     assertThat(server.get("/actuator/prometheus").body())
         .contains("escrowmq_up 1.0")
         .contains("# TYPE escrowmq_broker_sent_messages_total counter")
@@ -101,8 +101,8 @@ final class ServerIT {
 
   @Test
   void metricsHaveTheDiskOfTheMessagesAndTheLagOfGroups() throws Exception {
-    SampleSend.send(server.node().messageBroker(), "lagging", "k", "b").get(60, TimeUnit.SECONDS);
-    server.node().messageBroker().offsets().commit("slow", new QueueId("lagging", 0), 0);
+    SampleSend.send(server.node().broker(), "lagging", "k", "b").get(60, TimeUnit.SECONDS);
+    server.node().broker().offsets().commit("slow", new QueueId("lagging", 0), 0);
     assertThat(server.get("/actuator/prometheus").body())
         .contains("disk_free_bytes{path=\"" + directory + "\"}")
         .contains("rocketmq_consumer_lag_messages{consumer_group=\"slow\",topic=\"lagging\"} 1.0")
@@ -137,7 +137,7 @@ final class ServerIT {
     assertThat(created.statusCode()).isEqualTo(201);
     assertThat(server.request("POST", "/api/v1/topics", "{\"name\":\"orders\"}").statusCode())
         .isEqualTo(409);
-    SampleSend.send(server.node().messageBroker(), "orders", "k1", "b").get(60, TimeUnit.SECONDS);
+    SampleSend.send(server.node().broker(), "orders", "k1", "b").get(60, TimeUnit.SECONDS);
     JsonNode described = server.json("/api/v1/topics/orders");
     assertThat(described.path("messages").asLong()).isEqualTo(1);
     assertThat(described.path("queues").size()).isEqualTo(2);
@@ -153,7 +153,7 @@ final class ServerIT {
   @Test
   void fewerQueuesHideNoUnreadMessage() throws Exception {
     server.request("POST", "/api/v1/topics", "{\"name\":\"shrinks\",\"queues\":8}");
-    BrokerServices broker = server.node().messageBroker();
+    BrokerServices broker = server.node().broker();
     SampleSend.send(broker, "shrinks", 5, "k", "b").get(60, TimeUnit.SECONDS);
     String fewer = "{\"queues\":1}";
     assertThat(server.request("PUT", "/api/v1/topics/shrinks", fewer).body())
@@ -171,7 +171,7 @@ final class ServerIT {
 
   @Test
   void groupsSayHowFarTheyAreBehind() throws Exception {
-    BrokerServices broker = server.node().messageBroker();
+    BrokerServices broker = server.node().broker();
     broker.operations().groups().createOrUpdate(GroupConfig.of("failing", 16));
     for (String key : List.of("a", "b", "c")) {
       SampleSend.send(broker, "failures", key, "b").get(60, TimeUnit.SECONDS);
@@ -195,8 +195,7 @@ final class ServerIT {
 
   @Test
   void messagesAreFoundByKeyAndIds() throws Exception {
-    SampleSend.send(server.node().messageBroker(), "found", "key-1", "héllo")
-        .get(60, TimeUnit.SECONDS);
+    SampleSend.send(server.node().broker(), "found", "key-1", "héllo").get(60, TimeUnit.SECONDS);
     JsonNode byKey = server.json("/api/v1/messages?topic=found&key=key-1");
     assertThat(byKey.path("complete").asBoolean()).isTrue();
     JsonNode message = byKey.path("messages").get(0);

@@ -374,6 +374,6 @@ final class TransactionsIT {
   }
 
   private static BrokerServices door() {
-    return server.node().messageBroker();
+    return server.node().broker();
   }
 }

@@ -26,7 +26,7 @@ final class WaitingPopsIT {
                         .of(server.node())
                         .get("remoting"))
                 .start()) {
-      server.node().messageBroker().topics().createOrUpdate(TopicConfig.of("quiet", 1));
+      server.node().broker().topics().createOrUpdate(TopicConfig.of("quiet", 1));
       client.listen(Listening.to("quiet", "patient"), _ -> {});
 
       await()

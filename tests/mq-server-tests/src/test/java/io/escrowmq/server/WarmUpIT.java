@@ -17,7 +17,7 @@ final class WarmUpIT {
     try (RunningServer server = RunningServer.start(directory)) {
       WarmUp.runOn(server.node());
 
-      BrokerServices door = server.node().messageBroker();
+      BrokerServices door = server.node().broker();
       assertThat(IntStream.range(0, 4).mapToObj(queue -> new QueueId("rehearsal", queue)))
           .flatMap(queue -> door.offsets().look(queue, 0, 10))
           .extracting(message -> message.uniqueKey().orElse(""))

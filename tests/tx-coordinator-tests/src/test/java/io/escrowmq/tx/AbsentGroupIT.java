@@ -44,11 +44,11 @@ final class AbsentGroupIT {
 
   @Test
   void aGroupAwayForADayCountsNoAttemptAndIsSettledWhenOneInstanceReturns() {
-    List<TxHandle> txHandles =
+    List<TxHandle> handles =
         IntStream.range(0, COUNT).mapToObj(i -> scene.prepared("away-" + i)).toList();
     writes.set(0);
     passADay();
-    assertThat(txHandles).allMatch(txHandle -> scene.attributes(txHandle).attempts() == 0);
+    assertThat(handles).allMatch(handle -> scene.attributes(handle).attempts() == 0);
     assertThat(writes).as("a group that is away costs no writes").hasValue(0);
 
     scene.producers.join(Scene.GROUP, "returned");
@@ -62,7 +62,7 @@ final class AbsentGroupIT {
           .forEach(this::commit);
     }
 
-    assertThat(answered).containsExactlyInAnyOrderElementsOf(txHandles);
+    assertThat(answered).containsExactlyInAnyOrderElementsOf(handles);
     assertThat(scene.audits("DECIDED"))
         .as("one question counted for each, and one decision")
         .hasSize(COUNT)
@@ -82,8 +82,8 @@ final class AbsentGroupIT {
     }
   }
 
-  private void commit(TxHandle txHandle) {
-    scene.end(txHandle, Scene.GROUP, Decision.COMMIT, DecisionMaker.member("returned", "", true));
+  private void commit(TxHandle handle) {
+    scene.end(handle, Scene.GROUP, Decision.COMMIT, DecisionMaker.member("returned", "", true));
   }
 
   private Storage counted(Storage store) {

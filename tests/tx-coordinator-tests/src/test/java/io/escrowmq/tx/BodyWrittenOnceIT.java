@@ -53,7 +53,7 @@ final class BodyWrittenOnceIT {
     byte[] body = body();
     String text = new String(body, ISO_8859_1);
     double before = scene.written(body);
-    TxHandle txHandle =
+    TxHandle handle =
         ((HalfOutcome.Prepared)
                 scene.prepare(scene.half(Scene.GROUP, "sender", Scene.QUEUE, "k", 0, text)))
             .handle();
@@ -62,9 +62,9 @@ final class BodyWrittenOnceIT {
     for (int i = 0; i < CHECKS; i++) {
       scene.pass(Duration.ofSeconds(30));
     }
-    assertThat(scene.attributes(txHandle).attempts()).isEqualTo(CHECKS);
+    assertThat(scene.attributes(handle).attempts()).isEqualTo(CHECKS);
     double asked = scene.written(body);
-    scene.end(txHandle, Decision.COMMIT);
+    scene.end(handle, Decision.COMMIT);
     double committed = scene.written(body);
 
     System.out.printf(

@@ -61,16 +61,16 @@ final class InvariantsIT {
 
   @Test
   void i1_visibleIffCommitted() {
-    Map<String, TxHandle> txHandles = prepare(30);
-    txHandles.forEach((key, txHandle) -> {
+    Map<String, TxHandle> handles = prepare(30);
+    handles.forEach((key, handle) -> {
       switch (key.hashCode() % 3) {
-        case 0 -> scene.end(txHandle, Decision.COMMIT);
-        case 1 -> scene.end(txHandle, Decision.ROLLBACK);
-        default -> assertThat(scene.hold(txHandle)).isNotNull();
+        case 0 -> scene.end(handle, Decision.COMMIT);
+        case 1 -> scene.end(handle, Decision.ROLLBACK);
+        default -> assertThat(scene.hold(handle)).isNotNull();
       }
     });
     List<String> committed =
-        txHandles.keySet().stream().filter(key -> key.hashCode() % 3 == 0).toList();
+        handles.keySet().stream().filter(key -> key.hashCode() % 3 == 0).toList();
 
     assertThat(scene.visibleKeys(Scene.QUEUE)).containsExactlyInAnyOrderElementsOf(committed);
     scene.restart();
@@ -79,9 +79,9 @@ final class InvariantsIT {
 
   @Test
   void i2_atMostOneVisibleCopyPerHold() {
-    TxHandle txHandle = scene.prepared("k");
+    TxHandle handle = scene.prepared("k");
     for (int i = 0; i < 5; i++) {
-      scene.end(txHandle, Decision.COMMIT);
+      scene.end(handle, Decision.COMMIT);
       scene.prepare(scene.half("k"));
       scene.restart();
     }
@@ -91,8 +91,8 @@ final class InvariantsIT {
 
   @Test
   void i3_aDecisionIsNeverReversedAndEveryReplyTellsTheSame() {
-    Map<String, TxHandle> txHandles = prepare(20);
-    txHandles.values().forEach(txHandle -> assertOneDecision(txHandle, 6));
+    Map<String, TxHandle> handles = prepare(20);
+    handles.values().forEach(handle -> assertOneDecision(handle, 6));
   }
 
   @Test
@@ -111,17 +111,17 @@ final class InvariantsIT {
 
   @Test
   void i5_anAcknowledgedHalfIsHeldOrDecidedAfterARestart() {
-    Map<String, TxHandle> txHandles = prepare(10);
-    scene.end(txHandles.get("key-3"), Decision.COMMIT);
+    Map<String, TxHandle> handles = prepare(10);
+    scene.end(handles.get("key-3"), Decision.COMMIT);
 
     scene.restart();
 
-    txHandles
+    handles
         .values()
-        .forEach(txHandle ->
-            assertThat(scene.storage().escrow().status(txHandle.holdId()).state())
+        .forEach(handle ->
+            assertThat(scene.storage().escrow().status(handle.holdId()).state())
                 .isNotEqualTo(HoldStatus.State.UNKNOWN));
-    assertThat(scene.end(txHandles.get("key-4"), Decision.COMMIT))
+    assertThat(scene.end(handles.get("key-4"), Decision.COMMIT))
         .isEqualTo(Scene.decided(Decision.COMMIT));
   }
 
@@ -197,13 +197,13 @@ final class InvariantsIT {
 
   @Test
   void i8_whereAMemberTellsTheTruthEverythingIsDecidedInTime() {
-    Map<String, TxHandle> txHandles = prepare(20);
+    Map<String, TxHandle> handles = prepare(20);
     scene.producers.join(Scene.GROUP, "deaf");
     scene.producers.makeDeaf(Scene.GROUP);
     scene.pass(Duration.ofMinutes(10));
     scene.restart();
     scene.producers.makeHear(Scene.GROUP);
-    Set<TxHandle> open = new HashSet<>(txHandles.values());
+    Set<TxHandle> open = new HashSet<>(handles.values());
     for (int round = 0; round < 20 && !open.isEmpty(); round++) {
       int answered = scene.producers.delivered().size();
       scene.pass(Duration.ofMinutes(1));
@@ -217,12 +217,12 @@ final class InvariantsIT {
 
     assertThat(open).isEmpty();
     assertThat(scene.visibleKeys(Scene.QUEUE))
-        .containsExactlyInAnyOrderElementsOf(txHandles.keySet());
+        .containsExactlyInAnyOrderElementsOf(handles.keySet());
   }
 
   @Test
   void i9_timeMembersAndClockStepsDecideNothing() {
-    TxHandle txHandle = scene.prepared("k");
+    TxHandle handle = scene.prepared("k");
     scene.pass(Duration.ofDays(30));
     scene.time.stepWallTo(scene.time.nowMs() - Duration.ofDays(60).toMillis());
     scene.producers.join(Scene.GROUP, "sender");
@@ -232,37 +232,37 @@ final class InvariantsIT {
     scene.restart();
     scene.runDue();
 
-    assertThat(scene.storage().escrow().status(txHandle.holdId())).isEqualTo(HoldStatus.HELD);
-    assertThat(scene.end(txHandle, Decision.COMMIT)).isEqualTo(Scene.decided(Decision.COMMIT));
+    assertThat(scene.storage().escrow().status(handle.holdId())).isEqualTo(HoldStatus.HELD);
+    assertThat(scene.end(handle, Decision.COMMIT)).isEqualTo(Scene.decided(Decision.COMMIT));
   }
 
   @Test
   void i10_attemptsAreQuestionsThatWereReallyDelivered() {
-    TxHandle txHandle = scene.prepared("k");
+    TxHandle handle = scene.prepared("k");
     scene.pass(Duration.ofMinutes(5));
     scene.producers.join(Scene.GROUP, "sender");
     scene.producers.makeDeaf(Scene.GROUP);
     scene.pass(Duration.ofMinutes(5));
     scene.pass(Duration.ofMinutes(5));
-    assertThat(scene.attributes(txHandle).attempts()).isZero();
+    assertThat(scene.attributes(handle).attempts()).isZero();
 
     scene.producers.makeHear(Scene.GROUP);
     scene.pass(Duration.ofMinutes(5));
     scene.pass(Duration.ofMinutes(5));
 
-    assertThat(scene.attributes(txHandle).attempts())
-        .isEqualTo((int) scene.producers.deliveredFor(txHandle))
+    assertThat(scene.attributes(handle).attempts())
+        .isEqualTo((int) scene.producers.deliveredFor(handle))
         .isPositive();
   }
 
   @Test
   void i11_offsetsAreDenseAndARestartMovesNothing() {
-    Map<String, TxHandle> txHandles = prepare(20);
-    txHandles.values().stream().skip(10).forEach(txHandle -> scene.end(txHandle, Decision.COMMIT));
+    Map<String, TxHandle> handles = prepare(20);
+    handles.values().stream().skip(10).forEach(handle -> scene.end(handle, Decision.COMMIT));
     List<String> seen = scene.visibleKeys(Scene.QUEUE);
 
     scene.restart();
-    txHandles.values().stream().limit(10).forEach(txHandle -> scene.end(txHandle, Decision.COMMIT));
+    handles.values().stream().limit(10).forEach(handle -> scene.end(handle, Decision.COMMIT));
 
     List<Message> all = scene.visible(Scene.QUEUE);
     assertThat(scene.visibleKeys(Scene.QUEUE)).hasSize(20).startsWith(seen.toArray(String[]::new));
@@ -272,23 +272,23 @@ final class InvariantsIT {
 
   @Test
   void i12_messagesOfAQueueBecomeVisibleInTheOrderOfTheirCommits() {
-    Map<String, TxHandle> txHandles = prepare(20);
-    List<String> order = new ArrayList<>(txHandles.keySet());
+    Map<String, TxHandle> handles = prepare(20);
+    List<String> order = new ArrayList<>(handles.keySet());
     Collections.shuffle(order, new Random(12));
-    order.forEach(key -> scene.end(txHandles.get(key), Decision.COMMIT));
+    order.forEach(key -> scene.end(handles.get(key), Decision.COMMIT));
 
     assertThat(scene.visibleKeys(Scene.QUEUE)).containsExactlyElementsOf(order);
   }
 
   @Test
   void i13_checksDoNotRewriteTheBody() {
-    TxHandle txHandle = scene.prepared("k");
-    Message before = scene.storage().escrow().get(txHandle.holdId()).orElseThrow().message();
+    TxHandle handle = scene.prepared("k");
+    Message before = scene.storage().escrow().get(handle.holdId()).orElseThrow().message();
     scene.producers.join(Scene.GROUP, "sender");
     for (int i = 0; i < 5; i++) {
       scene.pass(Duration.ofSeconds(30));
     }
-    scene.end(txHandle, Decision.COMMIT);
+    scene.end(handle, Decision.COMMIT);
 
     assertThat(scene.producers.delivered()).hasSize(5);
     Message visible = scene.visible(Scene.QUEUE).getFirst();
@@ -382,20 +382,20 @@ final class InvariantsIT {
   }
 
   private Map<String, TxHandle> prepare(int count) {
-    Map<String, TxHandle> txHandles = new HashMap<>();
+    Map<String, TxHandle> handles = new HashMap<>();
     IntStream.range(0, count)
         .mapToObj(i -> "key-" + i)
-        .forEach(key -> txHandles.put(key, scene.prepared(key)));
-    return txHandles;
+        .forEach(key -> handles.put(key, scene.prepared(key)));
+    return handles;
   }
 
   /** Real threads: everybody wants something, one wins, all are told the same. */
-  private void assertOneDecision(TxHandle txHandle, int deciders) {
+  private void assertOneDecision(TxHandle handle, int deciders) {
     List<CompletableFuture<Ended>> replies =
         IntStream.range(0, deciders)
             .mapToObj(i ->
                 CompletableFuture.supplyAsync(
-                    () -> scene.end(txHandle, i % 2 == 0 ? Decision.COMMIT : Decision.ROLLBACK)))
+                    () -> scene.end(handle, i % 2 == 0 ? Decision.COMMIT : Decision.ROLLBACK)))
             .toList();
     List<Ended> outcomes = replies.stream().map(CompletableFuture::join).toList();
     Decision decision =

@@ -268,8 +268,8 @@ final class AdminApiClient {
     return ExitCode.OK;
   }
 
-  int print(Object answer, ConsoleTable consoleTable) {
-    return print(answer, consoleTable::print);
+  int print(Object answer, ConsoleTable table) {
+    return print(answer, table::print);
   }
 
   int print(Object answer, String line) {

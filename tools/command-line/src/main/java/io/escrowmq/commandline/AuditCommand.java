@@ -67,10 +67,10 @@ final class AuditCommand implements Callable<Integer> {
     JsonNode answer =
         PagedQueries.fetchAll(adminApiClient, PATH, query, "entries", limit, MAX_PAGE);
     JsonNode found = answer.path("entries");
-    ConsoleTable consoleTable =
+    ConsoleTable table =
         new ConsoleTable("AT", "USER", "FROM", "ACTION", "SUBJECT", "CHANGE", "REASON");
     for (JsonNode it : found) {
-      consoleTable.row(
+      table.row(
           it.path("at").asString(),
           it.path("user").asString("-"),
           it.path("from").asString("-"),
@@ -82,7 +82,7 @@ final class AuditCommand implements Callable<Integer> {
     return adminApiClient.print(
         found,
         out -> {
-          consoleTable.print(out);
+          table.print(out);
           PagedQueries.printMoreHint(out, answer);
         });
   }

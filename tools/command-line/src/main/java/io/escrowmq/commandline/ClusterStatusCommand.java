@@ -29,21 +29,20 @@ final class ClusterStatusCommand implements Callable<Integer> {
   }
 
   private static void print(JsonNode answer, PrintWriter out) {
-    ConsoleTable consoleTable =
-        new ConsoleTable("SHARD", "BROKER", "SERVER", "MEMBER", "ROLE", "BEHIND");
+    ConsoleTable table = new ConsoleTable("SHARD", "BROKER", "SERVER", "MEMBER", "ROLE", "BEHIND");
     for (JsonNode shard : answer.path("shards")) {
       int number = shard.path("shard").asInt();
       String broker = shard.path("broker").asString();
       if (shard.path("replicas").isEmpty()) {
-        consoleTable.row(number, broker, server(shard, "nobody"), "-", "-", "-");
+        table.row(number, broker, server(shard, "nobody"), "-", "-", "-");
       }
       for (JsonNode it : shard.path("replicas")) {
         String member = it.path("member").asString();
-        consoleTable.row(number, broker, server(it, UNKNOWN), member, role(it), behind(it));
+        table.row(number, broker, server(it, UNKNOWN), member, role(it), behind(it));
       }
     }
     if (!answer.path("shards").isEmpty()) {
-      consoleTable.print(out);
+      table.print(out);
     }
     if (answer.path("drained").asBoolean()) {
       out.printf(

@@ -80,21 +80,21 @@ final class ConfigCommand extends ParentCommand {
   }
 
   private static void print(SettingsReport report, boolean all, PrintWriter out) {
-    ConsoleTable consoleTable = new ConsoleTable("SETTING", "VALUE", "FROM");
+    ConsoleTable table = new ConsoleTable("SETTING", "VALUE", "FROM");
     List<SettingsReport.Line> set = report.set().stream().map(ConfigCommand::redacted).toList();
-    set.forEach(line -> consoleTable.row(line.setting(), line.value(), line.origin()));
+    set.forEach(line -> table.row(line.setting(), line.value(), line.origin()));
     Set<String> known = set.stream().map(SettingsReport.Line::setting).collect(Collectors.toSet());
     long others = 0;
     for (var settingDescriptor : SettingsCatalog.instance().settings()) {
       if (!known.contains(settingDescriptor.key()) && !settingDescriptor.key().contains("<")) {
         others++;
         if (all) {
-          consoleTable.row(
+          table.row(
               settingDescriptor.key(), settingDescriptor.defaultText().replace("`", ""), "default");
         }
       }
     }
-    consoleTable.print(out);
+    table.print(out);
     if (!all) {
       out.println(others + " other settings have their defaults (--all shows them)");
     }

@@ -64,7 +64,7 @@ final class DoctorCommand implements Callable<Integer> {
   private final Disk disk;
   private final String account;
   private final HostNameDiagnostics names;
-  private final List<DoctorFinding> doctorFindings = new ArrayList<>();
+  private final List<DoctorFinding> findings = new ArrayList<>();
 
   /** Creates the command for this machine. */
   DoctorCommand() {
@@ -93,23 +93,22 @@ final class DoctorCommand implements Callable<Integer> {
   public Integer call() {
     checkJava();
     SettingsReport report = checkSettings();
-    doctorFindings.addAll(CertificateChecks.of(report, Instant.ofEpochMilli(time.nowMs())));
+    findings.addAll(CertificateChecks.of(report, Instant.ofEpochMilli(time.nowMs())));
     DataDirectoryChecks directory = new DataDirectoryChecks(adminApiClient.data, disk, time);
-    doctorFindings.addAll(directory.space());
+    findings.addAll(directory.space());
     if (!checkServer() && adminApiClient.server == null) {
-      directory.owner(account).ifPresent(doctorFindings::add);
-      directory.store(report.settings().storage().type()).ifPresent(doctorFindings::add);
+      directory.owner(account).ifPresent(findings::add);
+      directory.store(report.settings().storage().type()).ifPresent(findings::add);
       ports(report).forEach((role, port) -> checkPort(role, port, report.settings().bindAddress()));
     }
     print();
-    return doctorFindings.stream().allMatch(DoctorFinding::ok) ? ExitCode.OK : ExitCode.FAILED;
+    return findings.stream().allMatch(DoctorFinding::ok) ? ExitCode.OK : ExitCode.FAILED;
   }
 
   private void checkJava() {
     String version = Runtime.version().toString();
     boolean ok = Runtime.version().feature() >= MIN_JAVA_VERSION;
-    doctorFindings.add(
-        DoctorFinding.of("Java", ok, version, "Run with a JDK " + MIN_JAVA_VERSION + "."));
+    findings.add(DoctorFinding.of("Java", ok, version, "Run with a JDK " + MIN_JAVA_VERSION + "."));
   }
 
   private SettingsReport checkSettings() {
@@ -119,24 +118,24 @@ final class DoctorCommand implements Callable<Integer> {
     if (file != null
         && OwnerOnlyPermissions.isWorldReadable(file)
         && report.set().stream().anyMatch(ConfigCommand::isSecret)) {
-      doctorFindings.add(
+      findings.add(
           DoctorFinding.bad(
               "settings file",
               file + " holds a password, and every account of this machine can read it",
               "chmod o-r " + file));
     }
     for (NodeStartException problem : report.problems()) {
-      doctorFindings.add(
+      findings.add(
           DoctorFinding.bad(
               "settings",
               problem.what() + ": " + problem.where() + ": " + problem.why(),
               problem.remedy()));
     }
     if (report.problems().isEmpty()) {
-      doctorFindings.add(
+      findings.add(
           DoctorFinding.good("settings", report.set().size() + " are set, the rest by default"));
       for (NodeStartException trouble : names.findProblems(report.settings())) {
-        doctorFindings.add(
+        findings.add(
             DoctorFinding.bad(
                 "host names", trouble.where() + ": " + trouble.why(), trouble.remedy()));
       }
@@ -159,14 +158,13 @@ final class DoctorCommand implements Callable<Integer> {
       JsonNode health = adminApiClient.get("/api/v1/cluster").path("health");
       String value = adminApiClient.base() + " " + health.path("reason").asString("");
       boolean canSend = health.path("canSend").asBoolean();
-      doctorFindings.add(
-          DoctorFinding.of("server", canSend, value, health.path("remedy").asString("")));
+      findings.add(DoctorFinding.of("server", canSend, value, health.path("remedy").asString("")));
       checkHealth(canSend ? "" : health.path("reason").asString(""));
       return true;
     } catch (CliException e) {
       boolean silent = e.exitCode() == ExitCode.NO_CONNECTION;
       boolean expected = adminApiClient.server != null || adminApiClient.isAnnounced();
-      doctorFindings.add(
+      findings.add(
           silent && !expected
               ? DoctorFinding.good("server", "none is running")
               : DoctorFinding.bad("server", String.valueOf(e.getMessage()), e.hint()));
@@ -183,7 +181,7 @@ final class DoctorCommand implements Callable<Integer> {
     for (JsonNode trouble : adminApiClient.get("/api/v1/cluster/status").path("troubles")) {
       String text = trouble.path("text").asString("");
       if (!text.equals(known)) {
-        doctorFindings.add(DoctorFinding.bad("health", text, trouble.path("remedy").asString("")));
+        findings.add(DoctorFinding.bad("health", text, trouble.path("remedy").asString("")));
       }
     }
   }
@@ -196,7 +194,7 @@ final class DoctorCommand implements Callable<Integer> {
     Duration off = ahead.compareTo(behind) > 0 ? ahead : behind;
     String value =
         "the server's clock and this machine's are " + Math.max(0, off.toSeconds()) + " s apart";
-    doctorFindings.add(
+    findings.add(
         DoctorFinding.of(
             "clock",
             off.compareTo(CLOCK_TOLERANCE) <= 0,
@@ -221,9 +219,9 @@ final class DoctorCommand implements Callable<Integer> {
     String what = "port of " + role;
     try (ServerSocket probe = new ServerSocket()) {
       probe.bind(new InetSocketAddress(InetAddress.getByName(address), port));
-      doctorFindings.add(DoctorFinding.good(what, port + " is free"));
+      findings.add(DoctorFinding.good(what, port + " is free"));
     } catch (IOException e) {
-      doctorFindings.add(
+      findings.add(
           DoctorFinding.bad(
               what,
               port + " is taken by " + PortOwner.of(port).orElse("another process"),
@@ -233,20 +231,20 @@ final class DoctorCommand implements Callable<Integer> {
 
   private void print() {
     if (adminApiClient.json) {
-      adminApiClient.print(new JsonMapper().valueToTree(Map.of("findings", doctorFindings)));
+      adminApiClient.print(new JsonMapper().valueToTree(Map.of("findings", findings)));
       return;
     }
-    for (DoctorFinding doctorFinding : doctorFindings) {
+    for (DoctorFinding finding : findings) {
       adminApiClient
           .out()
           .printf(
               Locale.ROOT,
               "%-4s %-20s %s%n",
-              doctorFinding.ok() ? "ok" : "FIX",
-              doctorFinding.what(),
-              doctorFinding.value());
-      if (!doctorFinding.advice().isEmpty()) {
-        adminApiClient.out().printf(Locale.ROOT, "     %-20s %s%n", "", doctorFinding.advice());
+              finding.ok() ? "ok" : "FIX",
+              finding.what(),
+              finding.value());
+      if (!finding.advice().isEmpty()) {
+        adminApiClient.out().printf(Locale.ROOT, "     %-20s %s%n", "", finding.advice());
       }
     }
   }

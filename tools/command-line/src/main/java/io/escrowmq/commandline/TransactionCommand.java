@@ -132,43 +132,41 @@ final class TransactionCommand extends ParentCommand {
   }
 
   private static ConsoleTable facts(String handle, JsonNode answer) {
-    ConsoleTable consoleTable = new ConsoleTable(handle, "");
+    ConsoleTable table = new ConsoleTable(handle, "");
     answer
         .path("transaction")
         .properties()
         .forEach(field -> {
           if (field.getValue().isObject()) {
-            add(consoleTable, "  " + field.getKey() + " ", field.getValue());
+            add(table, "  " + field.getKey() + " ", field.getValue());
           } else {
-            consoleTable.row("  " + field.getKey(), plain(field.getValue()));
+            table.row("  " + field.getKey(), plain(field.getValue()));
           }
         });
-    add(consoleTable, "  proposal ", answer.path("proposal"));
-    return consoleTable;
+    add(table, "  proposal ", answer.path("proposal"));
+    return table;
   }
 
-  private static void add(ConsoleTable consoleTable, String begin, JsonNode facts) {
-    facts
-        .properties()
-        .forEach(fact -> consoleTable.row(begin + fact.getKey(), plain(fact.getValue())));
+  private static void add(ConsoleTable table, String begin, JsonNode facts) {
+    facts.properties().forEach(fact -> table.row(begin + fact.getKey(), plain(fact.getValue())));
   }
 
   /** Prints a message of an undecided transaction with its contents. */
   private static void print(JsonNode message, PrintWriter out) {
-    ConsoleTable consoleTable =
+    ConsoleTable table =
         new ConsoleTable(
             "  message " + message.path("sequence").asInt(),
             message.path("topic").asString() + ", queue " + message.path("queue").asInt());
     if (message.path("hidden").asBoolean()) {
-      consoleTable.row("    hidden", "you may not read this topic");
+      table.row("    hidden", "you may not read this topic");
     }
     if (message.has("bodyBytes")) {
-      consoleTable
+      table
           .row("    keys", MessageCommand.words(message.path("keys")))
           .row("    properties", message.path("properties"))
           .row("    body", message.path("bodyBytes") + " bytes");
     }
-    consoleTable.print(out);
+    table.print(out);
     MessageCommand.printBody(message.path("preview"), out);
   }
 

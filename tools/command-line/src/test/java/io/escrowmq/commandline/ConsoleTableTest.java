@@ -19,13 +19,13 @@ final class ConsoleTableTest {
   @Test
   @Timeout(20)
   void aLongTableTakesNoLongerForEachRow() {
-    ConsoleTable consoleTable = new ConsoleTable("TOPIC", "QUEUES");
+    ConsoleTable table = new ConsoleTable("TOPIC", "QUEUES");
     int rows = 100_000;
     for (int i = 0; i < rows; i++) {
-      consoleTable.row("topic" + i, i);
+      table.row("topic" + i, i);
     }
     StringWriter out = new StringWriter();
-    consoleTable.print(new PrintWriter(out, true));
+    table.print(new PrintWriter(out, true));
     assertThat(out.toString().lines()).hasSize(rows + 1);
   }
 }

@@ -135,8 +135,8 @@ record MigrationJob(
   }
 
   private MigrationPlan plan(SourceSnapshot snapshot, Collection<QueueProgress> earlier) {
-    MigrationPlanner migrationPlanner = new MigrationPlanner(snapshot, choice, earlier);
-    List<MigrationPlanner.Candidate> candidates = migrationPlanner.candidates();
+    MigrationPlanner planner = new MigrationPlanner(snapshot, choice, earlier);
+    List<MigrationPlanner.Candidate> candidates = planner.candidates();
     Map<SourceQueue, QueueBounds> bounds =
         queryAll(
             candidates.stream().flatMap(it -> it.mappings().stream()).toList(),
@@ -145,7 +145,7 @@ record MigrationJob(
                 new QueueBounds(
                     source.minOffset(queueMapping.broker(), queueMapping.source()),
                     source.maxOffset(queueMapping.broker(), queueMapping.source())));
-    return migrationPlanner.plan(
+    return planner.plan(
         candidates, queue -> Objects.requireNonNull(bounds.get(queue), queue::toString));
   }
 

@@ -13,12 +13,11 @@ import java.util.TreeMap;
 record MigrationPrinter(PrintWriter out) {
 
   void plan(MigrationPlan plan) {
-    ConsoleTable consoleTable = new ConsoleTable("TOPIC", "QUEUES", "TO COPY", "FROM");
+    ConsoleTable table = new ConsoleTable("TOPIC", "QUEUES", "TO COPY", "FROM");
     for (MigrationPlan.Topic topic : plan.topics()) {
-      consoleTable.row(
-          topic.config().name(), topic.queues().size(), topic.messages(), origins(topic));
+      table.row(topic.config().name(), topic.queues().size(), topic.messages(), origins(topic));
     }
-    consoleTable.print(out);
+    table.print(out);
     out.printf(
         Locale.ROOT,
         "to copy: %d topics, %d groups, %d offsets, %d messages%n",
@@ -68,10 +67,9 @@ record MigrationPrinter(PrintWriter out) {
     for (Map.Entry<QueueId, QueueProgress> queue : result.queues().entrySet()) {
       topics.merge(queue.getKey().topic(), Sums.of(queue.getValue()), Sums::plus);
     }
-    ConsoleTable consoleTable =
-        new ConsoleTable("TOPIC", "QUEUES", "MESSAGES", "BYTES", "COMPARED");
+    ConsoleTable table = new ConsoleTable("TOPIC", "QUEUES", "MESSAGES", "BYTES", "COMPARED");
     topics.forEach((topic, sums) ->
-        consoleTable.row(
+        table.row(
             topic,
             sums.queues(),
             sums.messages(),
@@ -81,10 +79,10 @@ record MigrationPrinter(PrintWriter out) {
         .differences()
         .forEach((what, difference) -> {
           if (!topics.containsKey(what)) {
-            consoleTable.row(what, "", "", "", difference);
+            table.row(what, "", "", "", difference);
           }
         });
-    consoleTable.print(out);
+    table.print(out);
     if (result.restamped() > 0) {
       out.printf(
           Locale.ROOT,

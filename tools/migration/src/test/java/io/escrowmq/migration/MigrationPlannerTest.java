@@ -139,16 +139,14 @@ final class MigrationPlannerTest {
   }
 
   private MigrationPlan plan(
-      MessageScope messageScope, List<QueueProgress> earlier, BrokerSnapshot... brokers) {
+      MessageScope scope, List<QueueProgress> earlier, BrokerSnapshot... brokers) {
     SourceSnapshot source = new SourceSnapshot(List.of("cluster"), List.of(brokers));
-    MigrationPlanner migrationPlanner =
+    MigrationPlanner planner =
         new MigrationPlanner(
             source,
-            new MigrationPlanner.Filters(
-                NameFilter.of(List.of()), NameFilter.of(List.of()), messageScope),
+            new MigrationPlanner.Filters(NameFilter.of(List.of()), NameFilter.of(List.of()), scope),
             earlier);
-    return migrationPlanner.plan(
-        migrationPlanner.candidates(), queue -> bounds.getOrDefault(queue, TEN));
+    return planner.plan(planner.candidates(), queue -> bounds.getOrDefault(queue, TEN));
   }
 
   private static QueueProgress done(

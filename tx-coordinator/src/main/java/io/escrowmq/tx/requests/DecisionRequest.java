@@ -35,9 +35,9 @@ public record DecisionRequest(
 
   /** Creates the request of a caller that may decide any transaction and waits for the outcome. */
   public DecisionRequest(
-      TxHandle txHandle, String producerGroup, Decision decision, DecisionMaker decider) {
+      TxHandle handle, String producerGroup, Decision decision, DecisionMaker decider) {
     this(
-        txHandle,
+        handle,
         producerGroup,
         Optional.of(decision),
         Optional.empty(),

@@ -229,7 +229,7 @@ public record ConsumerGroupSpec(
       properties.put("ORIGIN_MESSAGE_ID", message.offsetId());
     }
     properties.put("DELAY", Integer.toString(DelayLevels.numberOf(delayLevel, attempts)));
-    OutboundRequest outboundRequest =
+    OutboundRequest request =
         new OutboundRequest(ProtocolCodes.SEND)
             .withSendFields(name, retryTopic(), 0, message.bornMs(), message.compression())
             .with("reconsumeTimes", attempts)
@@ -237,8 +237,8 @@ public record ConsumerGroupSpec(
             .withBody(StoredMessage.decompress(message.body(), 0));
     OptionalInt limit =
         delayLevel == DelayLevels.NEVER ? OptionalInt.of(attempts - 1) : maxAttempts;
-    limit.ifPresent(it -> outboundRequest.with("maxReconsumeTimes", it));
-    return outboundRequest;
+    limit.ifPresent(it -> request.with("maxReconsumeTimes", it));
+    return request;
   }
 
   @Override

@@ -142,16 +142,16 @@ public record LeaseReceipt(PopCheckpoint popCheckpoint, long offset, long expiry
 
   /** Builds a batch acknowledgement for these receipts. */
   public static OutboundRequest acknowledgement(
-      String group, String topic, String broker, List<LeaseReceipt> leaseReceipts) {
+      String group, String topic, String broker, List<LeaseReceipt> receipts) {
     Map<PopCheckpoint, BitSet> bits = new LinkedHashMap<>();
-    for (LeaseReceipt leaseReceipt : leaseReceipts) {
-      long distance = leaseReceipt.offset() - leaseReceipt.popCheckpoint().start();
+    for (LeaseReceipt receipt : receipts) {
+      long distance = receipt.offset() - receipt.popCheckpoint().start();
       PopCheckpoint popCheckpoint =
           distance >= 0 && distance < MAX_BITSET_BITS
-              ? leaseReceipt.popCheckpoint()
-              : leaseReceipt.popCheckpoint().from(leaseReceipt.offset());
+              ? receipt.popCheckpoint()
+              : receipt.popCheckpoint().from(receipt.offset());
       bits.computeIfAbsent(popCheckpoint, unused -> new BitSet())
-          .set((int) (leaseReceipt.offset() - popCheckpoint.start()));
+          .set((int) (receipt.offset() - popCheckpoint.start()));
     }
     StringBuilder json = new StringBuilder("{\"brokerName\":").append(JsonElement.quote(broker));
     String separator = ",\"acks\":[";

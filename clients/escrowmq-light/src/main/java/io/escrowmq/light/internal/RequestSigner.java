@@ -29,8 +29,8 @@ public final class RequestSigner {
   }
 
   /** Returns the request's fields plus the user name and the signature. */
-  public List<String> fieldsOf(OutboundRequest outboundRequest) {
-    List<String> fields = new ArrayList<>(outboundRequest.fields());
+  public List<String> fieldsOf(OutboundRequest request) {
+    List<String> fields = new ArrayList<>(request.fields());
     Collections.addAll(fields, "AccessKey", user);
     Map<String, String> sorted = new TreeMap<>();
     for (int i = 0; i < fields.size(); i += 2) {
@@ -38,7 +38,7 @@ public final class RequestSigner {
     }
     Mac mac = mac();
     mac.update(String.join("", sorted.values()).getBytes(UTF_8));
-    String signature = Base64.getEncoder().encodeToString(mac.doFinal(outboundRequest.body()));
+    String signature = Base64.getEncoder().encodeToString(mac.doFinal(request.body()));
     Collections.addAll(fields, "Signature", signature);
     return fields;
   }

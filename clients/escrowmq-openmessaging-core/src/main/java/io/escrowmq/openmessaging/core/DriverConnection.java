@@ -56,19 +56,18 @@ public final class DriverConnection implements AutoCloseable {
               return driverCredentials.start(
                   SystemTls.isEnabled() ? builder.tls(SystemTls.context()) : builder);
             });
-    DriverConnection driverConnection = new DriverConnection(client, settings);
+    DriverConnection connection = new DriverConnection(client, settings);
     try {
       // Any topic will do: the lookup only checks that a server responds.
-      driverConnection.brokers(ProtocolCodes.TEMPLATE_TOPIC);
+      connection.brokers(ProtocolCodes.TEMPLATE_TOPIC);
       // The client's threads are daemons. This thread keeps the JVM alive for a program that only
       // answers check-backs.
-      Thread alive =
-          new Thread(driverConnection.closed::acquireUninterruptibly, "openmessaging-running");
+      Thread alive = new Thread(connection.closed::acquireUninterruptibly, "openmessaging-running");
       alive.setDaemon(false);
       alive.start();
-      return driverConnection;
+      return connection;
     } catch (DriverException e) {
-      driverConnection.close();
+      connection.close();
       throw e;
     }
   }
@@ -151,17 +150,16 @@ public final class DriverConnection implements AutoCloseable {
    * @param failureText the start of the error message on failure, such as "the queue was not
    *     created"
    */
-  public InboundFrame call(String failureText, String broker, OutboundRequest outboundRequest) {
-    return await(failureText, sendAsync(broker, outboundRequest, Set.of()));
+  public InboundFrame call(String failureText, String broker, OutboundRequest request) {
+    return await(failureText, sendAsync(broker, request, Set.of()));
   }
 
   /**
    * Sends a request to any name server and waits for the response. A "not found" response is not a
    * failure.
    */
-  public InboundFrame callNameServer(String failureText, OutboundRequest outboundRequest) {
-    return DriverErrors.translated(
-        failureText, () -> wire.askNameServer(outboundRequest, "asking"));
+  public InboundFrame callNameServer(String failureText, OutboundRequest request) {
+    return DriverErrors.translated(failureText, () -> wire.askNameServer(request, "asking"));
   }
 
   /** Waits for a request, which has its own timeout, and translates a failure. */
@@ -175,8 +173,8 @@ public final class DriverConnection implements AutoCloseable {
    * @param acceptedCodes response codes, besides success, that are not failures
    */
   CompletableFuture<InboundFrame> sendAsync(
-      String broker, OutboundRequest outboundRequest, Set<Integer> acceptedCodes) {
-    return wire.ask(broker, outboundRequest, "the request", acceptedCodes);
+      String broker, OutboundRequest request, Set<Integer> acceptedCodes) {
+    return wire.ask(broker, request, "the request", acceptedCodes);
   }
 
   @Override

@@ -38,15 +38,15 @@ public final class DriverSender implements AutoCloseable {
   /** Equals the client's limit on single messages in flight. */
   private static final int MAX_IN_FLIGHT_BATCHES = 8_192;
 
-  private final DriverConnection driverConnection;
+  private final DriverConnection connection;
   private final Wire wire;
   private final String group;
   private final String host = localAddress();
   private final Semaphore batches = new Semaphore(MAX_IN_FLIGHT_BATCHES);
 
-  private DriverSender(DriverConnection driverConnection, String group) {
-    this.driverConnection = driverConnection;
-    this.wire = driverConnection.wire();
+  private DriverSender(DriverConnection connection, String group) {
+    this.connection = connection;
+    this.wire = connection.wire();
     this.group = group;
   }
 
@@ -62,11 +62,11 @@ public final class DriverSender implements AutoCloseable {
       DriverCredentials driverCredentials,
       String group,
       @Nullable Function<FetchedMessage, Outcome> checks) {
-    DriverConnection driverConnection = DriverConnection.open(settings, driverCredentials, group);
+    DriverConnection connection = DriverConnection.open(settings, driverCredentials, group);
     if (checks != null) {
-      driverConnection.wire().answerFor(group, held -> checks.apply(new FetchedMessage(held, "")));
+      connection.wire().answerFor(group, held -> checks.apply(new FetchedMessage(held, "")));
     }
-    return new DriverSender(driverConnection, group);
+    return new DriverSender(connection, group);
   }
 
   private static String localAddress() {
@@ -84,8 +84,8 @@ public final class DriverSender implements AutoCloseable {
   }
 
   /** Returns the connection, for other requests. */
-  public DriverConnection driverConnection() {
-    return driverConnection;
+  public DriverConnection connection() {
+    return connection;
   }
 
   /** Returns an IP address of this machine. */
@@ -115,7 +115,7 @@ public final class DriverSender implements AutoCloseable {
    * @throws DriverException if the server has not confirmed that the messages are stored
    */
   public void send(List<DriverMessageDraft> messages) {
-    driverConnection.await(failureText(messages.get(0)), batch(messages));
+    connection.await(failureText(messages.get(0)), batch(messages));
   }
 
   /**
@@ -168,7 +168,7 @@ public final class DriverSender implements AutoCloseable {
     }
     return queueOf(messages.get(0), PartitionSelector.ANYWHERE)
         .thenCompose(queue ->
-            driverConnection.sendAsync(
+            connection.sendAsync(
                 queue.broker(),
                 request(queue, 0).with("batch", true).withBody(body.toByteArray()),
                 Set.of()))
@@ -185,18 +185,13 @@ public final class DriverSender implements AutoCloseable {
     message.put("TRAN_MSG", "true");
     message.put(PropertyCodec.PRODUCER_GROUP, group);
     String id = message.id(wire);
-    QueueName queue =
-        driverConnection.await(failureText(message), queueOf(message, partitionSelector));
+    QueueName queue = connection.await(failureText(message), queueOf(message, partitionSelector));
     OutboundRequest half =
         request(queue, HALF_MESSAGE_FLAG)
             .with("properties", message.propertiesText())
             .withBody(message.body());
     return new HeldMessage(
-        driverConnection,
-        group,
-        queue,
-        id,
-        driverConnection.call(failureText(message), queue.broker(), half));
+        connection, group, queue, id, connection.call(failureText(message), queue.broker(), half));
   }
 
   private CompletableFuture<QueueName> queueOf(
@@ -221,12 +216,12 @@ public final class DriverSender implements AutoCloseable {
   public void close() {
     try {
       if (batches.tryAcquire(
-          MAX_IN_FLIGHT_BATCHES, driverConnection.timeoutMs(), TimeUnit.MILLISECONDS)) {
+          MAX_IN_FLIGHT_BATCHES, connection.timeoutMs(), TimeUnit.MILLISECONDS)) {
         batches.release(MAX_IN_FLIGHT_BATCHES);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    driverConnection.close();
+    connection.close();
   }
 }

@@ -12,19 +12,15 @@ import java.util.HexFormat;
  */
 public final class HeldMessage {
 
-  private final DriverConnection driverConnection;
+  private final DriverConnection connection;
   private final String group;
   private final QueueName queue;
   private final String id;
   private final InboundFrame stored;
 
   HeldMessage(
-      DriverConnection driverConnection,
-      String group,
-      QueueName queue,
-      String id,
-      InboundFrame stored) {
-    this.driverConnection = driverConnection;
+      DriverConnection connection, String group, QueueName queue, String id, InboundFrame stored) {
+    this.connection = connection;
     this.group = group;
     this.queue = queue;
     this.id = id;
@@ -59,7 +55,7 @@ public final class HeldMessage {
   private void decide(int decision, String decisionText) {
     String failureText = "transaction " + id + " could not be " + decisionText;
     try {
-      driverConnection.call(failureText, queue.broker(), request(decision));
+      connection.call(failureText, queue.broker(), request(decision));
     } catch (DriverException e) {
       boolean unknown =
           e.driverErrorCode() == DriverErrorCode.TIMED_OUT

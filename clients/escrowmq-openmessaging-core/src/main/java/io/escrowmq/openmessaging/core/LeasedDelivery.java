@@ -21,19 +21,16 @@ public final class LeasedDelivery {
   private static final int MAX_DOUBLINGS = 20;
   private static final long MAX_DELAY_MS = TimeUnit.HOURS.toMillis(2);
 
-  private final DriverConnection driverConnection;
+  private final DriverConnection connection;
   private final String group;
   private final FetchedMessage message;
-  private final LeaseReceipt leaseReceipt;
+  private final LeaseReceipt receipt;
   private volatile boolean settled;
 
   LeasedDelivery(
-      DriverConnection driverConnection,
-      String group,
-      FetchedMessage message,
-      LeaseReceipt leaseReceipt) {
-    this.driverConnection = driverConnection;
-    this.leaseReceipt = leaseReceipt;
+      DriverConnection connection, String group, FetchedMessage message, LeaseReceipt receipt) {
+    this.connection = connection;
+    this.receipt = receipt;
     this.group = group;
     this.message = message;
   }
@@ -71,22 +68,22 @@ public final class LeasedDelivery {
   /** Sends the acknowledgement and returns a task that waits for the response. */
   private Runnable sendAck() {
     CompletableFuture<InboundFrame> request =
-        driverConnection.sendAsync(
+        connection.sendAsync(
             message.broker(),
-            leaseReceipt.request(
+            receipt.request(
                 ProtocolCodes.ACKNOWLEDGE_ONE, group, message.topic(), message.broker()),
             Set.of());
     return () -> {
-      driverConnection.await(failureText("acknowledged"), request);
+      connection.await(failureText("acknowledged"), request);
       settled = true;
     };
   }
 
   private void redeliverAfter(long delayMs) {
-    driverConnection.call(
+    connection.call(
         failureText("returned for redelivery"),
         message.broker(),
-        leaseReceipt.change(group, message.topic(), message.broker(), delayMs));
+        receipt.change(group, message.topic(), message.broker(), delayMs));
     settled = true;
   }
 

@@ -23,7 +23,7 @@ public final class ListenerDispatcher implements AutoCloseable {
   private static final long NANOS_PER_MS = 1_000_000;
   private static final long DRAIN_SECONDS = 20;
 
-  private final PopReceiver popReceiver;
+  private final PopReceiver receiver;
   private final DispatchOptions dispatchOptions;
   private final Consumer<List<LeasedDelivery>> listener;
   private final Semaphore freeCalls;
@@ -47,10 +47,10 @@ public final class ListenerDispatcher implements AutoCloseable {
   public record DispatchOptions(String name, int concurrency, int batch, int retryDelayMs) {}
 
   private ListenerDispatcher(
-      PopReceiver popReceiver,
+      PopReceiver receiver,
       DispatchOptions dispatchOptions,
       Consumer<List<LeasedDelivery>> listener) {
-    this.popReceiver = popReceiver;
+    this.receiver = receiver;
     this.dispatchOptions = dispatchOptions;
     this.listener = listener;
     this.freeCalls = new Semaphore(dispatchOptions.concurrency());
@@ -65,11 +65,11 @@ public final class ListenerDispatcher implements AutoCloseable {
    *     expires
    */
   public static ListenerDispatcher start(
-      PopReceiver popReceiver,
+      PopReceiver receiver,
       DispatchOptions dispatchOptions,
       Consumer<List<LeasedDelivery>> listener) {
     ListenerDispatcher listenerDispatcher =
-        new ListenerDispatcher(popReceiver, dispatchOptions, listener);
+        new ListenerDispatcher(receiver, dispatchOptions, listener);
     listenerDispatcher.pollThread.start();
     return listenerDispatcher;
   }
@@ -106,7 +106,7 @@ public final class ListenerDispatcher implements AutoCloseable {
       closing = true;
       notifyAll();
     }
-    popReceiver.close();
+    receiver.close();
     // The polling thread may be waiting for a permit held by the listener that calls this method.
     freeCalls.release();
     boolean fromListener =
@@ -163,7 +163,7 @@ public final class ListenerDispatcher implements AutoCloseable {
       if (closing || isSuspended()) {
         return true;
       }
-      List<LeasedDelivery> found = popReceiver.poll(calls * dispatchOptions.batch());
+      List<LeasedDelivery> found = receiver.poll(calls * dispatchOptions.batch());
       succeeded();
       for (int i = 0; i < found.size(); i += dispatchOptions.batch()) {
         List<LeasedDelivery> batch =
@@ -182,7 +182,7 @@ public final class ListenerDispatcher implements AutoCloseable {
 
   private void awaitNotification() throws InterruptedException {
     try {
-      popReceiver.awaitNotification(NOTIFICATION_TIMEOUT_MS);
+      receiver.awaitNotification(NOTIFICATION_TIMEOUT_MS);
     } catch (RuntimeException e) {
       failed(e);
     }

@@ -34,7 +34,7 @@ public final class PartitionReader {
   private static final long COMMIT_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
   private static final Duration RETRY_BACKOFF = Duration.ofSeconds(1);
 
-  private final DriverConnection driverConnection;
+  private final DriverConnection connection;
   private final Object lock = new Object();
 
   /** The cursors in round-robin order. This field and all below are guarded by the lock. */
@@ -65,8 +65,8 @@ public final class PartitionReader {
   }
 
   /** Creates a reader without partitions. The caller still owns the connection. */
-  public PartitionReader(DriverConnection driverConnection, String consumerId) {
-    this.driverConnection = driverConnection;
+  public PartitionReader(DriverConnection connection, String consumerId) {
+    this.connection = connection;
     this.consumerGroupSpec =
         new ConsumerGroupSpec(consumerId, ConsumerGroupSpec.ConsumeMode.POLL, List.of());
   }
@@ -84,7 +84,7 @@ public final class PartitionReader {
           new ConsumerGroupSpec(consumerGroupSpec.name(), ConsumerGroupSpec.ConsumeMode.POLL, all);
       // Discards prefetched messages, which may have been pulled with a different filter.
       cursors.replaceAll((queue, cursor) -> moved(cursor, cursor.next));
-      return driverConnection.wire().join(consumerGroupSpec, shares);
+      return connection.wire().join(consumerGroupSpec, shares);
     }
   }
 
@@ -195,7 +195,7 @@ public final class PartitionReader {
             : CompletableFuture.completedFuture(cursor.next);
     CompletableFuture<?> unused =
         from.thenCompose(offset ->
-                driverConnection.sendAsync(
+                connection.sendAsync(
                     queue.broker(),
                     of.pull(
                         queue,
@@ -208,7 +208,7 @@ public final class PartitionReader {
                 pulled(cursor, response);
               } else {
                 failed(queue, failure);
-                driverConnection.wire().later(RETRY_BACKOFF, () -> pulled(cursor, null));
+                connection.wire().later(RETRY_BACKOFF, () -> pulled(cursor, null));
               }
             });
   }
@@ -296,22 +296,22 @@ public final class PartitionReader {
         consumerGroupSpec().request(ProtocolCodes.OFFSET_AT_TIME, queue).with("timestamp", timeMs));
   }
 
-  private long queryOffset(QueueName queue, OutboundRequest outboundRequest) {
-    driverConnection.partitions(queue.topic());
-    return driverConnection
-        .call("cannot query the offset of " + queue, queue.broker(), outboundRequest)
+  private long queryOffset(QueueName queue, OutboundRequest request) {
+    connection.partitions(queue.topic());
+    return connection
+        .call("cannot query the offset of " + queue, queue.broker(), request)
         .number("offset");
   }
 
   /** Returns the group's committed offset from the server, or -1 if there is none. */
   public long committed(QueueName queue) {
-    driverConnection.partitions(queue.topic());
-    return driverConnection.await(
+    connection.partitions(queue.topic());
+    return connection.await(
         "cannot query the committed offset of " + queue, committedOffset(queue));
   }
 
   private CompletableFuture<Long> committedOffset(QueueName queue) {
-    return driverConnection
+    return connection
         .sendAsync(
             queue.broker(),
             consumerGroupSpec().request(ProtocolCodes.COMMITTED_OFFSET, queue),
@@ -330,7 +330,7 @@ public final class PartitionReader {
       cursors.forEach((queue, cursor) -> responses.add(commit(queue, cursor.processed)));
     }
     DriverException.forEach(
-        responses, response -> driverConnection.await("the offsets were not committed", response));
+        responses, response -> connection.await("the offsets were not committed", response));
   }
 
   /**
@@ -345,8 +345,7 @@ public final class PartitionReader {
     }
     try {
       DriverException.forEach(
-          responses,
-          response -> driverConnection.await("the last offsets were not committed", response));
+          responses, response -> connection.await("the last offsets were not committed", response));
     } catch (DriverException e) {
       log.warn("Messages will be redelivered: {}", e.getMessage());
     }
@@ -367,8 +366,7 @@ public final class PartitionReader {
   private CompletableFuture<?> commit(QueueName queue, long offset) {
     return offset == ConsumerGroupSpec.NO_OFFSET
         ? CompletableFuture.completedFuture(true)
-        : driverConnection.sendAsync(
-            queue.broker(), consumerGroupSpec.commit(queue, offset), Set.of());
+        : connection.sendAsync(queue.broker(), consumerGroupSpec.commit(queue, offset), Set.of());
   }
 
   private ConsumerGroupSpec consumerGroupSpec() {

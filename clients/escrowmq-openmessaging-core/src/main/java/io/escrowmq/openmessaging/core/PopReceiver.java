@@ -40,12 +40,12 @@ public final class PopReceiver implements AutoCloseable {
   /** The interval between route lookups for a queue that does not exist yet. */
   private static final long MISSING_QUEUE_RETRY_MS = 1_000;
 
-  private final DriverConnection driverConnection;
+  private final DriverConnection connection;
   private final Subscription subscription;
   private final ConsumerGroupSpec consumerGroupSpec;
   private final Map<String, CompletableFuture<Boolean>> notifications = new ConcurrentHashMap<>();
   private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
-  private volatile CachedBrokers cachedBrokers = new CachedBrokers(List.of(), System.nanoTime());
+  private volatile CachedBrokers brokers = new CachedBrokers(List.of(), System.nanoTime());
 
   /**
    * Describes the messages to receive.
@@ -60,8 +60,8 @@ public final class PopReceiver implements AutoCloseable {
   private record CachedBrokers(List<String> all, long untilNanos) {}
 
   /** Creates a receiver. The caller still owns the connection. */
-  public PopReceiver(DriverConnection driverConnection, Subscription subscription) {
-    this.driverConnection = driverConnection;
+  public PopReceiver(DriverConnection connection, Subscription subscription) {
+    this.connection = connection;
     this.subscription = subscription;
     this.consumerGroupSpec =
         new ConsumerGroupSpec(subscription.group(), ConsumerGroupSpec.ConsumeMode.POP, List.of());
@@ -151,22 +151,22 @@ public final class PopReceiver implements AutoCloseable {
                 ClientClock.SYSTEM.nowMs()));
     List<StoredMessage> messages =
         response.code() == ProtocolCodes.SUCCESS ? StoredMessage.allOf(response.body()) : List.of();
-    List<LeaseReceipt> leaseReceipts =
+    List<LeaseReceipt> receipts =
         messages.isEmpty()
             ? List.of()
             : LeaseReceipt.allOf(response, messages, ClientClock.SYSTEM.nanos());
     List<LeasedDelivery> wanted = new ArrayList<>();
     for (int i = 0; i < messages.size(); i++) {
-      LeasedDelivery leasedDelivery =
+      LeasedDelivery delivery =
           new LeasedDelivery(
-              driverConnection,
+              connection,
               consumerGroupSpec.name(),
               new FetchedMessage(messages.get(i), broker),
-              leaseReceipts.get(i));
+              receipts.get(i));
       if (subscriptionFilter.accepts(messages.get(i))) {
-        wanted.add(leasedDelivery);
+        wanted.add(delivery);
       } else {
-        leasedDelivery.acknowledge();
+        delivery.acknowledge();
       }
     }
     return wanted;
@@ -174,33 +174,31 @@ public final class PopReceiver implements AutoCloseable {
 
   private InboundFrame sendPop(String broker, OutboundRequest pop) {
     try {
-      return driverConnection.await(
+      return connection.await(
           failureText(),
-          driverConnection.sendAsync(
+          connection.sendAsync(
               broker,
               pop.withTimeout(OutboundRequest.DEFAULT_TIMEOUT_MS),
               ProtocolCodes.NOTHING_POPPED));
     } catch (DriverException e) {
       if (e.driverErrorCode() != DriverErrorCode.NO_GROUP) {
         // Expires the cached route, because the broker may no longer host the queue.
-        cachedBrokers = new CachedBrokers(cachedBrokers.all(), System.nanoTime());
+        brokers = new CachedBrokers(brokers.all(), System.nanoTime());
         throw e;
       }
-      driverConnection.createGroup(broker, consumerGroupSpec.name());
-      return driverConnection.await(
-          failureText(), driverConnection.sendAsync(broker, pop, ProtocolCodes.NOTHING_POPPED));
+      connection.createGroup(broker, consumerGroupSpec.name());
+      return connection.await(
+          failureText(), connection.sendAsync(broker, pop, ProtocolCodes.NOTHING_POPPED));
     }
   }
 
   private CompletableFuture<Boolean> requestNotification(String broker, long pollMs) {
-    OutboundRequest outboundRequest =
+    OutboundRequest request =
         consumerGroupSpec.notification(
             subscription.consumerFilter().get().of(subscription.topic()),
             pollMs,
             ClientClock.SYSTEM.nowMs());
-    return driverConnection
-        .sendAsync(broker, outboundRequest, Set.of())
-        .thenApply(PopReceiver::hasMessages);
+    return connection.sendAsync(broker, request, Set.of()).thenApply(PopReceiver::hasMessages);
   }
 
   private static boolean hasMessages(InboundFrame response) {
@@ -212,12 +210,12 @@ public final class PopReceiver implements AutoCloseable {
   }
 
   private List<String> brokers() {
-    CachedBrokers known = cachedBrokers;
+    CachedBrokers known = brokers;
     if (System.nanoTime() - known.untilNanos() >= 0) {
-      List<String> all = driverConnection.brokers(subscription.topic());
+      List<String> all = connection.brokers(subscription.topic());
       long ageMs = all.isEmpty() ? MISSING_QUEUE_RETRY_MS : ROUTE_REFRESH_MS;
       known = new CachedBrokers(all, System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(ageMs));
-      cachedBrokers = known;
+      brokers = known;
     }
     return known.all();
   }

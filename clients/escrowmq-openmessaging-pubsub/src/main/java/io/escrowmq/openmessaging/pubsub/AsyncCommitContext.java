@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  */
 final class AsyncCommitContext extends AsyncConsumeContext {
 
-  private final LeasedDelivery leasedDelivery;
+  private final LeasedDelivery delivery;
   private final ListenerConsumerBase.DeliverySettler deliverySettler;
   private final UncommittedLimiter uncommitted;
   private final AtomicBoolean done = new AtomicBoolean();
@@ -22,10 +22,10 @@ final class AsyncCommitContext extends AsyncConsumeContext {
    * @param uncommitted the message is released from this limiter when the result arrives
    */
   AsyncCommitContext(
-      LeasedDelivery leasedDelivery,
+      LeasedDelivery delivery,
       ListenerConsumerBase.DeliverySettler deliverySettler,
       UncommittedLimiter uncommitted) {
-    this.leasedDelivery = leasedDelivery;
+    this.delivery = delivery;
     this.deliverySettler = deliverySettler;
     this.uncommitted = uncommitted;
   }
@@ -33,8 +33,8 @@ final class AsyncCommitContext extends AsyncConsumeContext {
   @Override
   public void commit(Action action) {
     if (done.compareAndSet(false, true)) {
-      uncommitted.release(leasedDelivery);
-      PubSubExceptions.run(() -> deliverySettler.settle(List.of(leasedDelivery), action));
+      uncommitted.release(delivery);
+      PubSubExceptions.run(() -> deliverySettler.settle(List.of(delivery), action));
     }
   }
 }

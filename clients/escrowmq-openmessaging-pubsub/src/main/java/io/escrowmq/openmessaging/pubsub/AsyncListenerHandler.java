@@ -36,9 +36,9 @@ final class AsyncListenerHandler implements ListenerConsumerBase.DeliveryHandler
 
   @Override
   public void handle(List<LeasedDelivery> deliveries, DeliverySettler deliverySettler) {
-    LeasedDelivery leasedDelivery = deliveries.get(0);
+    LeasedDelivery delivery = deliveries.get(0);
     try {
-      if (!uncommitted.admit(leasedDelivery, ackTimeoutMs)) {
+      if (!uncommitted.admit(delivery, ackTimeoutMs)) {
         log.warn(
             "{} messages of {} were not committed in time, and are delivered again: check"
                 + " that every path through the listener calls commit",
@@ -49,8 +49,7 @@ final class AsyncListenerHandler implements ListenerConsumerBase.DeliveryHandler
       Thread.currentThread().interrupt();
       return;
     }
-    listener.accept(
-        leasedDelivery, new AsyncCommitContext(leasedDelivery, deliverySettler, uncommitted));
+    listener.accept(delivery, new AsyncCommitContext(delivery, deliverySettler, uncommitted));
   }
 
   @Override

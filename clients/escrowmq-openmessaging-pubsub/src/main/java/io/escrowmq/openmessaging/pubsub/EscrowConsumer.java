@@ -96,8 +96,8 @@ final class EscrowConsumer extends ListenerConsumerBase implements Consumer {
     listenAsync(
         topic,
         consumerFilter,
-        (leasedDelivery, context) ->
-            listener.consume(MessageMapping.received(leasedDelivery.message()), context));
+        (delivery, context) ->
+            listener.consume(MessageMapping.received(delivery.message()), context));
   }
 
   private <T> void subscribe(
@@ -105,10 +105,10 @@ final class EscrowConsumer extends ListenerConsumerBase implements Consumer {
     listenAsync(
         topic,
         consumerFilter,
-        (leasedDelivery, context) ->
+        (delivery, context) ->
             listener.consume(
                 MessageMapping.received(
-                    leasedDelivery.message(), driverPayloadCodec(), listener.payloadClass()),
+                    delivery.message(), driverPayloadCodec(), listener.payloadClass()),
                 context));
   }
 

@@ -150,7 +150,7 @@ final class EscrowOrderConsumer extends PubSubClientBase<DriverConnection>
     }
   }
 
-  private void startListening(DriverConnection driverConnection) {
+  private void startListening(DriverConnection connection) {
     if (!subscriptions.isEmpty()) {
       var subscriptionFilters =
           subscriptions.entrySet().stream()
@@ -160,7 +160,7 @@ final class EscrowOrderConsumer extends PubSubClientBase<DriverConnection>
           Verdict.retryAfter(
               Duration.ofMillis(Math.min(MAX_RETRY_DELAY_MS, settings().retryDelayMs())));
       listening =
-          driverConnection
+          connection
               .client()
               .listen(
                   Wire.listening(

@@ -60,7 +60,7 @@ final class EscrowPullConsumer extends PubSubClientBase<EscrowPullConsumer.PullR
    * @param partitions the last known partitions of each topic
    */
   record PullResources(
-      DriverConnection driverConnection,
+      DriverConnection connection,
       PartitionReader reader,
       ScheduledExecutorService listenerExecutor,
       Map<String, List<QueueName>> assignments,
@@ -72,11 +72,11 @@ final class EscrowPullConsumer extends PubSubClientBase<EscrowPullConsumer.PullR
 
   @Override
   synchronized PullResources open() {
-    DriverConnection driverConnection = DriverConnection.open(settings(), driverCredentials());
+    DriverConnection connection = DriverConnection.open(settings(), driverCredentials());
     PullResources starting =
         new PullResources(
-            driverConnection,
-            new PartitionReader(driverConnection, settings().consumerId()),
+            connection,
+            new PartitionReader(connection, settings().consumerId()),
             new ScheduledThreadPoolExecutor(
                 1, EscrowPullConsumer::daemon, new ThreadPoolExecutor.DiscardPolicy()),
             new ConcurrentHashMap<>(),
@@ -84,7 +84,7 @@ final class EscrowPullConsumer extends PubSubClientBase<EscrowPullConsumer.PullR
     try {
       topics()
           .keySet()
-          .forEach(topic -> driverConnection.ensureConsumerGroup(topic, settings().consumerId()));
+          .forEach(topic -> connection.ensureConsumerGroup(topic, settings().consumerId()));
       topicListeners.keySet().forEach(topic -> refreshPartitions(starting, topic));
       join(starting);
     } catch (DriverException e) {
@@ -118,7 +118,7 @@ final class EscrowPullConsumer extends PubSubClientBase<EscrowPullConsumer.PullR
     ending.reader().close();
     leave.run();
     leave = () -> {};
-    ending.driverConnection().close();
+    ending.connection().close();
   }
 
   private Map<String, ConsumerFilter> topics() {
@@ -157,7 +157,7 @@ final class EscrowPullConsumer extends PubSubClientBase<EscrowPullConsumer.PullR
   }
 
   private void refreshPartitions(PullResources now, String topic) {
-    List<QueueName> all = now.driverConnection().partitions(topic);
+    List<QueueName> all = now.connection().partitions(topic);
     List<QueueName> before = now.partitions().put(topic, all);
     TopicPartitionChangeListener listener = topicListeners.get(topic);
     if (before != null && !before.equals(all) && listener != null) {
@@ -175,8 +175,7 @@ final class EscrowPullConsumer extends PubSubClientBase<EscrowPullConsumer.PullR
 
   @Override
   public Set<TopicPartition> topicPartitions(String topic) {
-    return PubSubExceptions.translated(
-        () -> partitions(running().driverConnection().partitions(topic)));
+    return PubSubExceptions.translated(() -> partitions(running().connection().partitions(topic)));
   }
 
   @Override
@@ -213,7 +212,7 @@ final class EscrowPullConsumer extends PubSubClientBase<EscrowPullConsumer.PullR
       PullResources now = runningOrNull();
       if (now != null) {
         topics.forEach(
-            topic -> now.driverConnection().ensureConsumerGroup(topic, settings().consumerId()));
+            topic -> now.connection().ensureConsumerGroup(topic, settings().consumerId()));
       }
       change.run();
       if (now != null) {
@@ -227,8 +226,7 @@ final class EscrowPullConsumer extends PubSubClientBase<EscrowPullConsumer.PullR
       String topic, TopicPartitionChangeListener callback) {
     PullResources now = runningOrNull();
     if (now != null) {
-      PubSubExceptions.run(
-          () -> now.partitions().put(topic, now.driverConnection().partitions(topic)));
+      PubSubExceptions.run(() -> now.partitions().put(topic, now.connection().partitions(topic)));
     }
     topicListeners.put(topic, callback);
   }

@@ -125,7 +125,7 @@ abstract class ListenerConsumerBase extends PubSubClientBase<DriverConnection>
       DriverConnection open, String topic, Subscription subscription) {
     // A consumer without permission gets an exception here, rather than only a log entry later.
     open.ensureConsumerGroup(topic, settings().consumerId());
-    PopReceiver popReceiver =
+    PopReceiver receiver =
         new PopReceiver(
             open,
             new PopReceiver.Subscription(
@@ -135,7 +135,7 @@ abstract class ListenerConsumerBase extends PubSubClientBase<DriverConnection>
                 settings().ackTimeoutMs()));
     DeliverySettler deliverySettler = new DeliverySettler(settings().retryDelayMs());
     return ListenerDispatcher.start(
-        popReceiver,
+        receiver,
         new ListenerDispatcher.DispatchOptions(
             topic, settings().concurrency(), batch, settings().retryDelayMs()),
         deliveries -> subscription.deliveryHandler().handle(deliveries, deliverySettler));

@@ -49,17 +49,17 @@ final class OrdinaryUserIT {
                 Kit.SECRET,
                 "OPERATION_TIMEOUT",
                 Kit.CALL_TIMEOUT_MS));
-    try (DriverConnection driverConnection =
+    try (DriverConnection connection =
         DriverConnection.open(settings, new DriverCredentials(settings))) {
-      for (String broker : driverConnection.brokers(topic)) {
+      for (String broker : connection.brokers(topic)) {
         String user =
             "{'username':'%s','password':'%s','userType':'Normal'}".formatted(name, secret);
-        driverConnection.call(
+        connection.call(
             "no user",
             broker,
             new OutboundRequest(CREATE_USER).with("username", name).withBody(user));
-        driverConnection.call("no right", broker, right(name, "Topic:" + topic, "'Pub','Sub'"));
-        driverConnection.call("no right", broker, right(name, "Group:" + group, "'All'"));
+        connection.call("no right", broker, right(name, "Topic:" + topic, "'Pub','Sub'"));
+        connection.call("no right", broker, right(name, "Group:" + group, "'All'"));
       }
     }
   }

@@ -31,7 +31,7 @@ final class EscrowConsumer extends StandardClientBase<EscrowConsumer.ConsumerRes
 
   /** The resources of a started consumer. */
   record ConsumerResources(
-      DriverConnection driverConnection, MessageMapping mapping, QueueRulesCache rules) {}
+      DriverConnection connection, MessageMapping mapping, QueueRulesCache rules) {}
 
   /**
    * A bound queue and its listener.
@@ -44,11 +44,11 @@ final class EscrowConsumer extends StandardClientBase<EscrowConsumer.ConsumerRes
 
   /** The receiver of a binding while the consumer runs, and its listener's dispatcher, if any. */
   private record ActiveBinding(
-      PopReceiver popReceiver, @Nullable ListenerDispatcher listenerDispatcher) {
+      PopReceiver receiver, @Nullable ListenerDispatcher listenerDispatcher) {
 
     void end() {
       if (listenerDispatcher == null) {
-        popReceiver.close();
+        receiver.close();
       } else {
         listenerDispatcher.close();
       }
@@ -62,13 +62,10 @@ final class EscrowConsumer extends StandardClientBase<EscrowConsumer.ConsumerRes
 
   @Override
   synchronized ConsumerResources open() {
-    DriverConnection driverConnection =
-        DriverConnection.open(settings, new DriverCredentials(settings));
+    DriverConnection connection = DriverConnection.open(settings, new DriverCredentials(settings));
     ConsumerResources starting =
         new ConsumerResources(
-            driverConnection,
-            new MessageMapping(names, driverConnection),
-            new QueueRulesCache(driverConnection));
+            connection, new MessageMapping(names, connection), new QueueRulesCache(connection));
     boolean complete = false;
     try {
       Binding wanted = binding;
@@ -79,7 +76,7 @@ final class EscrowConsumer extends StandardClientBase<EscrowConsumer.ConsumerRes
       return starting;
     } finally {
       if (!complete) {
-        driverConnection.close();
+        connection.close();
       }
     }
   }
@@ -91,12 +88,12 @@ final class EscrowConsumer extends StandardClientBase<EscrowConsumer.ConsumerRes
       ended.activeBinding().end();
       binding = new Binding(ended.queue(), ended.calls(), null);
     }
-    ending.driverConnection().close();
+    ending.connection().close();
   }
 
   @Override
-  DriverConnection driverConnection() {
-    return running().driverConnection();
+  DriverConnection connection() {
+    return running().connection();
   }
 
   @Override
@@ -238,7 +235,7 @@ final class EscrowConsumer extends StandardClientBase<EscrowConsumer.ConsumerRes
       List<Message> messages;
       do {
         long leftMs = TimeUnit.NANOSECONDS.toMillis(end - System.nanoTime());
-        found = activeBinding.popReceiver().receive(max, Math.max(0, leftMs));
+        found = activeBinding.receiver().receive(max, Math.max(0, leftMs));
         messages = mapping.received(found);
       } while (messages.isEmpty() && !found.isEmpty());
       return messages;
@@ -249,25 +246,25 @@ final class EscrowConsumer extends StandardClientBase<EscrowConsumer.ConsumerRes
   private Binding activate(Binding wanted, ConsumerResources now) {
     String topic = names.topic(wanted.queue());
     String id = settings.consumerId().isEmpty() ? DriverSettings.COMMON_ID : settings.consumerId();
-    now.driverConnection().partitions(topic);
+    now.connection().partitions(topic);
     // A consumer without permission gets an exception here, rather than only a log entry later.
-    now.driverConnection().ensureConsumerGroup(topic, id);
-    PopReceiver popReceiver =
+    now.connection().ensureConsumerGroup(topic, id);
+    PopReceiver receiver =
         new PopReceiver(
-            now.driverConnection(),
+            now.connection(),
             new PopReceiver.Subscription(
                 id, topic, () -> now.rules().filter(topic), settings.ackTimeoutMs()));
     InterceptedListener calls = wanted.calls();
     if (calls == null) {
-      return new Binding(wanted.queue(), null, new ActiveBinding(popReceiver, null));
+      return new Binding(wanted.queue(), null, new ActiveBinding(receiver, null));
     }
     ListenerDispatcher.DispatchOptions dispatchOptions =
         new ListenerDispatcher.DispatchOptions(
             wanted.queue(), settings.concurrency(), calls.batch(), settings.retryDelayMs());
     ListenerDispatcher listenerDispatcher =
         ListenerDispatcher.start(
-            popReceiver, dispatchOptions, batch -> calls.accept(now.mapping().received(batch)));
-    return new Binding(wanted.queue(), calls, new ActiveBinding(popReceiver, listenerDispatcher));
+            receiver, dispatchOptions, batch -> calls.accept(now.mapping().received(batch)));
+    return new Binding(wanted.queue(), calls, new ActiveBinding(receiver, listenerDispatcher));
   }
 
   private ListenerDispatcher listenerDispatcher() {

@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The receipt with which a message is acknowledged.
  *
- * @param leasedDelivery null if the message was not received by a consumer
+ * @param delivery null if the message was not received by a consumer
  */
-record EscrowMessageReceipt(@Nullable LeasedDelivery leasedDelivery) implements MessageReceipt {
+record EscrowMessageReceipt(@Nullable LeasedDelivery delivery) implements MessageReceipt {
 
   /** The receipt of messages that were not received by a consumer. */
   static final EscrowMessageReceipt NOT_RECEIVED = new EscrowMessageReceipt(null);
@@ -22,13 +22,13 @@ record EscrowMessageReceipt(@Nullable LeasedDelivery leasedDelivery) implements 
   static void acknowledge(List<MessageReceipt> receipts) {
     List<LeasedDelivery> deliveries = new ArrayList<>();
     for (MessageReceipt each : receipts) {
-      if (!(each instanceof EscrowMessageReceipt ours) || ours.leasedDelivery == null) {
+      if (!(each instanceof EscrowMessageReceipt ours) || ours.delivery == null) {
         throw new DriverException(
             DriverErrorCode.BAD_REQUEST,
             "this is not the receipt of a received message: pass getMessageReceipt() of a"
                 + " received message");
       }
-      deliveries.add(ours.leasedDelivery);
+      deliveries.add(ours.delivery);
     }
     LeasedDelivery.acknowledge(deliveries);
   }

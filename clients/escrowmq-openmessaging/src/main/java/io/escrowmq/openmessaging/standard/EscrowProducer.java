@@ -38,8 +38,7 @@ final class EscrowProducer extends StandardClientBase<EscrowProducer.ProducerRes
   private final List<ProducerInterceptor> interceptors = new CopyOnWriteArrayList<>();
 
   /** The resources of a started producer. */
-  record ProducerResources(
-      DriverSender driverSender, MessageMapping mapping, QueueRulesCache rules) {}
+  record ProducerResources(DriverSender sender, MessageMapping mapping, QueueRulesCache rules) {}
 
   /** The id of a sent message. */
   private record Sent(String messageId) implements SendResult {}
@@ -55,26 +54,26 @@ final class EscrowProducer extends StandardClientBase<EscrowProducer.ProducerRes
 
   @Override
   ProducerResources open() {
-    DriverSender driverSender =
+    DriverSender sender =
         DriverSender.start(
             settings,
             new DriverCredentials(settings),
             settings.producerGroup(checkListener),
             checkListener == null ? null : this::check);
     return new ProducerResources(
-        driverSender,
-        new MessageMapping(names, driverSender.driverConnection()),
-        new QueueRulesCache(driverSender.driverConnection()));
+        sender,
+        new MessageMapping(names, sender.connection()),
+        new QueueRulesCache(sender.connection()));
   }
 
   @Override
   void close(ProducerResources ending) {
-    ending.driverSender().close();
+    ending.sender().close();
   }
 
   @Override
-  DriverConnection driverConnection() {
-    return running().driverSender().driverConnection();
+  DriverConnection connection() {
+    return running().sender().connection();
   }
 
   @Override
@@ -93,7 +92,7 @@ final class EscrowProducer extends StandardClientBase<EscrowProducer.ProducerRes
       SendInterceptorChain sendInterceptorChain =
           new SendInterceptorChain(interceptors, List.of(message));
       for (AddressedMessage each : outgoing(message)) {
-        running().driverSender().send(each.message(), each.partitionSelector());
+        running().sender().send(each.message(), each.partitionSelector());
       }
       sendInterceptorChain.sent();
       return new Sent(message.header().getMessageId());
@@ -105,10 +104,10 @@ final class EscrowProducer extends StandardClientBase<EscrowProducer.ProducerRes
     StandardExceptions.run(() -> {
       SendInterceptorChain sendInterceptorChain = new SendInterceptorChain(interceptors, messages);
       SendPlan sendPlan = SendPlan.of(outgoing(messages));
-      sendPlan.batches().forEach(running().driverSender()::send);
+      sendPlan.batches().forEach(running().sender()::send);
       sendPlan
           .single()
-          .forEach(each -> running().driverSender().send(each.message(), each.partitionSelector()));
+          .forEach(each -> running().sender().send(each.message(), each.partitionSelector()));
       sendInterceptorChain.sent();
     });
   }
@@ -122,14 +121,13 @@ final class EscrowProducer extends StandardClientBase<EscrowProducer.ProducerRes
   public Future<SendResult> sendAsync(List<Message> messages) {
     try {
       SendInterceptorChain sendInterceptorChain = new SendInterceptorChain(interceptors, messages);
-      DriverSender driverSender = running().driverSender();
+      DriverSender sender = running().sender();
       SendPlan sendPlan = SendPlan.of(outgoing(messages));
       List<CompletableFuture<?>> results = new ArrayList<>();
-      sendPlan.batches().forEach(batch -> results.add(driverSender.sendAsync(batch)));
+      sendPlan.batches().forEach(batch -> results.add(sender.sendAsync(batch)));
       sendPlan
           .single()
-          .forEach(each ->
-              results.add(driverSender.sendAsync(each.message(), each.partitionSelector())));
+          .forEach(each -> results.add(sender.sendAsync(each.message(), each.partitionSelector())));
       String ids =
           messages.stream()
               .map(each -> each.header().getMessageId())
@@ -156,7 +154,7 @@ final class EscrowProducer extends StandardClientBase<EscrowProducer.ProducerRes
     try {
       SendInterceptorChain sendInterceptorChain = new SendInterceptorChain(interceptors, messages);
       for (AddressedMessage each : outgoing(messages)) {
-        running().driverSender().sendOneway(each.message(), each.partitionSelector());
+        running().sender().sendOneway(each.message(), each.partitionSelector());
       }
       sendInterceptorChain.sent();
     } catch (DriverException e) {
@@ -199,7 +197,7 @@ final class EscrowProducer extends StandardClientBase<EscrowProducer.ProducerRes
     try {
       for (AddressedMessage each : messages) {
         MessageMapping.inTransaction(each.message());
-        held.add(running().driverSender().hold(each.message(), each.partitionSelector()));
+        held.add(running().sender().hold(each.message(), each.partitionSelector()));
       }
       return List.copyOf(held);
     } catch (DriverException e) {
@@ -226,7 +224,7 @@ final class EscrowProducer extends StandardClientBase<EscrowProducer.ProducerRes
   private List<AddressedMessage> outgoing(Message message) {
     ProducerResources now = running();
     String topic = names.topic(message.header().getDestination());
-    stamp(message, now.driverSender());
+    stamp(message, now.sender());
     List<AddressedMessage> all = new ArrayList<>();
     for (String target : now.rules().targets(topic)) {
       all.add(
@@ -241,13 +239,13 @@ final class EscrowProducer extends StandardClientBase<EscrowProducer.ProducerRes
   }
 
   /** Sets the headers that the standard requires a message to have when the send returns. */
-  private static void stamp(Message message, DriverSender driverSender) {
+  private static void stamp(Message message, DriverSender sender) {
     Header header = message.header();
     if (header.getMessageId() == null) {
-      header.setMessageId(driverSender.newId());
+      header.setMessageId(sender.newId());
     }
     header.setBornTimestamp(System.currentTimeMillis());
-    header.setBornHost(driverSender.host());
+    header.setBornHost(sender.host());
   }
 
   private Outcome check(FetchedMessage message) {

@@ -12,10 +12,10 @@ record EscrowQueueMetaData(String queueName, List<Partition> partitions) impleme
   private record PartitionInfo(int partitionId, String partitonHost) implements Partition {}
 
   /** Reads the partitions from a name server. */
-  static EscrowQueueMetaData of(String queue, String topic, DriverConnection driverConnection) {
+  static EscrowQueueMetaData of(String queue, String topic, DriverConnection connection) {
     List<Partition> parts = new ArrayList<>();
-    for (QueueName each : driverConnection.partitions(topic)) {
-      parts.add(new PartitionInfo(parts.size(), driverConnection.address(each.broker())));
+    for (QueueName each : connection.partitions(topic)) {
+      parts.add(new PartitionInfo(parts.size(), connection.address(each.broker())));
     }
     return new EscrowQueueMetaData(queue, List.copyOf(parts));
   }

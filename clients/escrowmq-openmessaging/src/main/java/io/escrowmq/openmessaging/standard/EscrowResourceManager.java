@@ -48,20 +48,20 @@ final class EscrowResourceManager implements ResourceManager {
 
   @Override
   public void createNamespace(String namespace) {
-    run(driverConnection -> {
-      if (namespaces(driverConnection).contains(QueueNames.valid(namespace))) {
+    run(connection -> {
+      if (namespaces(connection).contains(QueueNames.valid(namespace))) {
         throw new DriverException(
             DriverErrorCode.NAMESPACE_EXISTS, "the namespace " + namespace + " already exists");
       }
-      put(driverConnection, QueueRulesCache.NAMESPACES, namespace, SET);
+      put(connection, QueueRulesCache.NAMESPACES, namespace, SET);
     });
   }
 
   @Override
   public void deleteNamespace(String namespace) {
-    run(driverConnection -> {
-      requireNamespace(driverConnection, namespace);
-      Set<String> queues = queues(driverConnection, namespace);
+    run(connection -> {
+      requireNamespace(connection, namespace);
+      Set<String> queues = queues(connection, namespace);
       if (!queues.isEmpty() || namespace.equals(QueueNames.DEFAULT)) {
         throw new DriverException(
             DriverErrorCode.BAD_REQUEST,
@@ -69,14 +69,14 @@ final class EscrowResourceManager implements ResourceManager {
                 ? "the default namespace cannot be deleted"
                 : "the namespace " + namespace + " still has queues; delete them first: " + queues);
       }
-      remove(driverConnection, QueueRulesCache.NAMESPACES, Set.of(namespace));
+      remove(connection, QueueRulesCache.NAMESPACES, Set.of(namespace));
     });
   }
 
   @Override
   public void switchNamespace(String namespace) {
-    run(driverConnection -> {
-      requireNamespace(driverConnection, namespace);
+    run(connection -> {
+      requireNamespace(connection, namespace);
       accessPoint.switchNamespace(namespace);
     });
   }
@@ -88,10 +88,10 @@ final class EscrowResourceManager implements ResourceManager {
 
   @Override
   public void createQueue(String queue) {
-    run(driverConnection -> {
+    run(connection -> {
       String topic = accessPoint.names().topic(queue);
-      requireNamespace(driverConnection, QueueNames.namespaceOf(topic));
-      if (!driverConnection.brokers(topic).isEmpty()) {
+      requireNamespace(connection, QueueNames.namespaceOf(topic));
+      if (!connection.brokers(topic).isEmpty()) {
         throw new DriverException(
             DriverErrorCode.QUEUE_EXISTS, "the queue " + queue + " already exists");
       }
@@ -101,28 +101,28 @@ final class EscrowResourceManager implements ResourceManager {
               .with("readQueueNums", PARTITIONS)
               .with("writeQueueNums", PARTITIONS)
               .with("perm", READ_AND_WRITE);
-      for (String broker : driverConnection.brokers(ProtocolCodes.TRANSACTION_TOPIC)) {
-        driverConnection.call("the queue " + queue + " was not created", broker, creation);
+      for (String broker : connection.brokers(ProtocolCodes.TRANSACTION_TOPIC)) {
+        connection.call("the queue " + queue + " was not created", broker, creation);
       }
     });
   }
 
   @Override
   public void deleteQueue(String queue) {
-    run(driverConnection -> {
+    run(connection -> {
       String topic = accessPoint.names().topic(queue);
-      driverConnection.partitions(topic);
-      for (String broker : driverConnection.brokers(topic)) {
-        driverConnection.call(
+      connection.partitions(topic);
+      for (String broker : connection.brokers(topic)) {
+        connection.call(
             "the queue " + queue + " was not deleted",
             broker,
             new OutboundRequest(DELETE_TOPIC).with("topic", topic));
       }
-      remove(driverConnection, QueueRulesCache.FILTERS, Set.of(topic));
+      remove(connection, QueueRulesCache.FILTERS, Set.of(topic));
       remove(
-          driverConnection,
+          connection,
           QueueRulesCache.ROUTES,
-          QueueRulesCache.values(driverConnection, QueueRulesCache.ROUTES).keySet().stream()
+          QueueRulesCache.values(connection, QueueRulesCache.ROUTES).keySet().stream()
               .filter(route -> QueueRulesCache.touches(route, topic))
               .collect(Collectors.toSet()));
     });
@@ -130,19 +130,19 @@ final class EscrowResourceManager implements ResourceManager {
 
   @Override
   public Set<String> listQueues(String namespace) {
-    return get(driverConnection -> {
-      requireNamespace(driverConnection, namespace);
-      return queues(driverConnection, namespace);
+    return get(connection -> {
+      requireNamespace(connection, namespace);
+      return queues(connection, namespace);
     });
   }
 
   @Override
   public void filter(String queue, @Nullable String condition) {
-    run(driverConnection -> {
+    run(connection -> {
       String topic = accessPoint.names().topic(queue);
-      driverConnection.partitions(topic);
+      connection.partitions(topic);
       if (condition == null || condition.isBlank()) {
-        remove(driverConnection, QueueRulesCache.FILTERS, Set.of(topic));
+        remove(connection, QueueRulesCache.FILTERS, Set.of(topic));
         return;
       }
       ConsumerGroupSpec any =
@@ -150,50 +150,49 @@ final class EscrowResourceManager implements ResourceManager {
               DriverSettings.COMMON_ID, ConsumerGroupSpec.ConsumeMode.POP, List.of());
       OutboundRequest check =
           any.check(ConsumerFilter.sql(condition).of(topic), DriverSettings.COMMON_ID);
-      driverConnection.brokers(topic).stream()
+      connection.brokers(topic).stream()
           .limit(1)
-          .forEach(broker ->
-              driverConnection.call("the filter of " + queue + " was not set", broker, check));
-      put(driverConnection, QueueRulesCache.FILTERS, topic, condition);
+          .forEach(
+              broker -> connection.call("the filter of " + queue + " was not set", broker, check));
+      put(connection, QueueRulesCache.FILTERS, topic, condition);
     });
   }
 
   @Override
   public void routing(String sourceQueue, String targetQueue) {
-    run(driverConnection -> {
+    run(connection -> {
       String source = accessPoint.names().topic(sourceQueue);
       String target = accessPoint.names().topic(targetQueue);
-      driverConnection.partitions(source);
-      driverConnection.partitions(target);
+      connection.partitions(source);
+      connection.partitions(target);
       if (source.equals(target)) {
         throw new DriverException(
             DriverErrorCode.BAD_REQUEST,
             "the queue " + sourceQueue + " cannot be routed to itself");
       }
-      put(driverConnection, QueueRulesCache.ROUTES, QueueRulesCache.route(source, target), SET);
+      put(connection, QueueRulesCache.ROUTES, QueueRulesCache.route(source, target), SET);
     });
   }
 
-  private static Set<String> namespaces(DriverConnection driverConnection) {
+  private static Set<String> namespaces(DriverConnection connection) {
     Set<String> all =
-        new TreeSet<>(
-            QueueRulesCache.values(driverConnection, QueueRulesCache.NAMESPACES).keySet());
+        new TreeSet<>(QueueRulesCache.values(connection, QueueRulesCache.NAMESPACES).keySet());
     all.add(QueueNames.DEFAULT);
     return all;
   }
 
-  private static void requireNamespace(DriverConnection driverConnection, String namespace) {
+  private static void requireNamespace(DriverConnection connection, String namespace) {
     if (!QueueNames.valid(namespace).equals(QueueNames.DEFAULT)
-        && !namespaces(driverConnection).contains(namespace)) {
+        && !namespaces(connection).contains(namespace)) {
       throw new DriverException(
           DriverErrorCode.NO_NAMESPACE,
           "there is no namespace " + namespace + ": create it with createNamespace");
     }
   }
 
-  private static Set<String> queues(DriverConnection driverConnection, String namespace) {
-    Set<String> topics = topics(driverConnection, TOPICS);
-    topics.removeAll(topics(driverConnection, SYSTEM_TOPICS));
+  private static Set<String> queues(DriverConnection connection, String namespace) {
+    Set<String> topics = topics(connection, TOPICS);
+    topics.removeAll(topics(connection, SYSTEM_TOPICS));
     return topics.stream()
         .filter(topic -> !topic.startsWith("%") && !topic.startsWith(SYSTEM_TOPIC_PREFIX))
         .filter(topic -> QueueNames.namespaceOf(topic).equals(namespace))
@@ -201,8 +200,8 @@ final class EscrowResourceManager implements ResourceManager {
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  private static Set<String> topics(DriverConnection driverConnection, int code) {
-    return driverConnection
+  private static Set<String> topics(DriverConnection connection, int code) {
+    return connection
         .callNameServer("the queues could not be listed", new OutboundRequest(code))
         .jsonElement()
         .get("topicList")
@@ -212,9 +211,8 @@ final class EscrowResourceManager implements ResourceManager {
         .collect(Collectors.toCollection(HashSet::new));
   }
 
-  private static void put(
-      DriverConnection driverConnection, String kind, String key, String value) {
-    driverConnection.callNameServer(
+  private static void put(DriverConnection connection, String kind, String key, String value) {
+    connection.callNameServer(
         "the server did not store " + key,
         new OutboundRequest(PUT_VALUE)
             .with("namespace", kind)
@@ -222,9 +220,9 @@ final class EscrowResourceManager implements ResourceManager {
             .with("value", value));
   }
 
-  private static void remove(DriverConnection driverConnection, String kind, Set<String> keys) {
+  private static void remove(DriverConnection connection, String kind, Set<String> keys) {
     for (String key : keys) {
-      driverConnection.callNameServer(
+      connection.callNameServer(
           "the server did not delete " + key,
           new OutboundRequest(DELETE_VALUE).with("namespace", kind).with("key", key));
     }
@@ -232,18 +230,18 @@ final class EscrowResourceManager implements ResourceManager {
 
   private void run(Consumer<DriverConnection> action) {
     StandardExceptions.run(() -> {
-      try (DriverConnection driverConnection =
+      try (DriverConnection connection =
           DriverConnection.open(settings, new DriverCredentials(settings))) {
-        action.accept(driverConnection);
+        action.accept(connection);
       }
     });
   }
 
   private <T> T get(Function<DriverConnection, T> query) {
     return StandardExceptions.translated(() -> {
-      try (DriverConnection driverConnection =
+      try (DriverConnection connection =
           DriverConnection.open(settings, new DriverCredentials(settings))) {
-        return query.apply(driverConnection);
+        return query.apply(connection);
       }
     });
   }

@@ -36,12 +36,12 @@ final class MessageMapping {
   private static final String EXPIRE_TIME = PREFIX + "EXPIRE_TIME";
 
   private final QueueNames names;
-  private final DriverConnection driverConnection;
+  private final DriverConnection connection;
   private final Map<String, List<QueueName>> partitions = new ConcurrentHashMap<>();
 
-  MessageMapping(QueueNames names, DriverConnection driverConnection) {
+  MessageMapping(QueueNames names, DriverConnection connection) {
     this.names = names;
-    this.driverConnection = driverConnection;
+    this.connection = connection;
   }
 
   /**
@@ -115,19 +115,19 @@ final class MessageMapping {
   /** Converts received messages. Expired messages are acknowledged and left out. */
   List<Message> received(List<LeasedDelivery> deliveries) {
     List<Message> messages = new ArrayList<>();
-    for (LeasedDelivery leasedDelivery : deliveries) {
-      if (isExpired(leasedDelivery.message())) {
-        leasedDelivery.acknowledge();
+    for (LeasedDelivery delivery : deliveries) {
+      if (isExpired(delivery.message())) {
+        delivery.acknowledge();
       } else {
-        messages.add(received(leasedDelivery));
+        messages.add(received(delivery));
       }
     }
     return messages;
   }
 
-  private EscrowMessage received(LeasedDelivery leasedDelivery) {
-    FetchedMessage message = leasedDelivery.message();
-    EscrowMessage mapped = fromServer(message, names, new EscrowMessageReceipt(leasedDelivery));
+  private EscrowMessage received(LeasedDelivery delivery) {
+    FetchedMessage message = delivery.message();
+    EscrowMessage mapped = fromServer(message, names, new EscrowMessageReceipt(delivery));
     mapped.extension().setPartition(partition(message)).setOffset(message.stored().offset());
     return mapped;
   }
@@ -145,8 +145,8 @@ final class MessageMapping {
   }
 
   private static EscrowMessage fromServer(
-      FetchedMessage message, QueueNames names, EscrowMessageReceipt escrowMessageReceipt) {
-    EscrowMessage mapped = new EscrowMessage(escrowMessageReceipt, message.body());
+      FetchedMessage message, QueueNames names, EscrowMessageReceipt receipt) {
+    EscrowMessage mapped = new EscrowMessage(receipt, message.body());
     UserProperties.of(message).forEach(mapped.properties()::put);
     String bornHost = message.property(BORN_HOST);
     mapped
@@ -179,13 +179,11 @@ final class MessageMapping {
   private int partition(FetchedMessage message) {
     String topic = message.topic();
     int number =
-        partitions
-            .computeIfAbsent(topic, driverConnection::partitions)
-            .indexOf(message.partition());
+        partitions.computeIfAbsent(topic, connection::partitions).indexOf(message.partition());
     if (number >= 0) {
       return number;
     }
-    List<QueueName> now = driverConnection.partitions(topic);
+    List<QueueName> now = connection.partitions(topic);
     partitions.put(topic, now);
     return now.indexOf(message.partition());
   }

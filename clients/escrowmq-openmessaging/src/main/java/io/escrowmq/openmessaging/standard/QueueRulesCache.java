@@ -42,8 +42,8 @@ final class QueueRulesCache {
   private boolean allowed = true;
   private boolean loaded;
 
-  QueueRulesCache(DriverConnection driverConnection) {
-    this(namespace -> values(driverConnection, namespace));
+  QueueRulesCache(DriverConnection connection) {
+    this(namespace -> values(connection, namespace));
   }
 
   /**
@@ -66,9 +66,9 @@ final class QueueRulesCache {
   }
 
   /** Returns the server's key-value settings in a namespace. */
-  static Map<String, String> values(DriverConnection driverConnection, String namespace) {
+  static Map<String, String> values(DriverConnection connection, String namespace) {
     InboundFrame answer =
-        driverConnection.callNameServer(
+        connection.callNameServer(
             "the queue rules could not be read",
             new OutboundRequest(VALUES).with("namespace", namespace));
     Map<String, String> values = new HashMap<>();

@@ -29,7 +29,7 @@ abstract class StandardClientBase<R> implements ServiceLifecycle, Client {
   abstract void close(R ending);
 
   /** Returns the open connection. */
-  abstract DriverConnection driverConnection();
+  abstract DriverConnection connection();
 
   /** Returns the mapping of queue names to topics. */
   abstract QueueNames names();
@@ -94,7 +94,7 @@ abstract class StandardClientBase<R> implements ServiceLifecycle, Client {
   public final QueueMetaData getQueueMetaData(String queue) {
     return StandardExceptions.translated(() -> {
       String topic = names().topic(queue);
-      return EscrowQueueMetaData.of(queue, topic, driverConnection());
+      return EscrowQueueMetaData.of(queue, topic, connection());
     });
   }
 

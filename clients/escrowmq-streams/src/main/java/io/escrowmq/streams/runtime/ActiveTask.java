@@ -25,7 +25,7 @@ final class ActiveTask {
   /** The inputs by topic or step. In each list, the task's own broker comes first. */
   final Map<String, List<InputQueue>> inputs = new LinkedHashMap<>();
 
-  final Map<StateStore, StorePartition> stateStores = new HashMap<>();
+  final Map<StateStore, StorePartition> stores = new HashMap<>();
 
   /** For each table, the arrival time up to which its messages have been applied here. */
   final Map<String, Long> tablesRead = new HashMap<>();
@@ -134,11 +134,11 @@ final class ActiveTask {
     return requireNonNull(inputs.get(name));
   }
 
-  StorePartition storePartition(StateStore stateStore) {
-    StorePartition part = stateStores.get(stateStore);
+  StorePartition storePartition(StateStore store) {
+    StorePartition part = stores.get(store);
     if (part == null) {
-      part = new StorePartition(stateStore, this, beganEmpty);
-      stateStores.put(stateStore, part);
+      part = new StorePartition(store, this, beganEmpty);
+      stores.put(store, part);
     }
     return part;
   }

@@ -83,7 +83,7 @@ final class CommitBatch {
     this.number = number;
     this.single = single;
     this.nowMs = nowMs;
-    this.latestMs = runnerContext.instanceSettings().latestMs();
+    this.latestMs = runnerContext.settings().latestMs();
     this.runnerContext = runnerContext;
     this.repartitionRouter = repartitionRouter;
     this.state = new StateChanges(number);
@@ -95,7 +95,7 @@ final class CommitBatch {
   }
 
   void repartition(String step, RepartitionedEvent event) {
-    int partition = event.stateKey().partition(runnerContext.layout().partitions());
+    int partition = event.key().partition(runnerContext.layout().partitions());
     if (repartitionRouter.isDirect(step, partition)) {
       currentEventOutputs.add(Map.entry(step, event));
     } else {
@@ -165,9 +165,9 @@ final class CommitBatch {
   }
 
   /** Marks the task as changed, so that it is included in the commit. */
-  void changed(ActiveTask activeTask) {
-    changedTasks += activeTask.current.changed ? 0 : 1;
-    activeTask.current.changed = true;
+  void changed(ActiveTask task) {
+    changedTasks += task.current.changed ? 0 : 1;
+    task.current.changed = true;
     if (fill() > 1) {
       throw new RerunException("");
     }
@@ -190,13 +190,12 @@ final class CommitBatch {
   }
 
   /** Ends the batch and returns its commit, or empty if nothing changed. */
-  Optional<Commit> seal(Collection<ActiveTask> activeTasks) {
+  Optional<Commit> seal(Collection<ActiveTask> tasks) {
     Map<ActiveTask, List<Commit.Change>> changes = state.byTask();
     List<Commit.Task> changed = new ArrayList<>();
-    for (ActiveTask activeTask : activeTasks) {
-      if (activeTask.current.changed) {
-        changed.add(
-            new Commit.Task(activeTask.nextRow(), changes.getOrDefault(activeTask, List.of())));
+    for (ActiveTask task : tasks) {
+      if (task.current.changed) {
+        changed.add(new Commit.Task(task.nextRow(), changes.getOrDefault(task, List.of())));
       }
     }
     written.forEach(inputQueue -> inputQueue.writtenIn(number));

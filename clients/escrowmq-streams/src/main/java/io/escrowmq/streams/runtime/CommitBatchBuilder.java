@@ -47,7 +47,7 @@ final class CommitBatchBuilder {
    * @param publishesWatermarks whether partitions wait for the watermarks of other partitions
    */
   private record AssignedTasks(
-      List<ActiveTask> activeTasks,
+      List<ActiveTask> tasks,
       List<ActiveTask> partitions,
       List<InputQueue> sources,
       List<InputQueue> queues,
@@ -60,35 +60,31 @@ final class CommitBatchBuilder {
             runnerContext.compiledTopology(), runnerContext.layout().partitions());
     this.poisonPillHandler =
         new PoisonPillHandler(
-            runnerContext.instanceSettings(), runnerContext.compiledTopology().application());
+            runnerContext.settings(), runnerContext.compiledTopology().application());
     this.stateCache =
         new StateCache(
             runnerContext::stored,
-            () -> runnerContext.instanceSettings().memoryBytes() / runnerContext.brokers().size());
+            () -> runnerContext.settings().memoryBytes() / runnerContext.brokers().size());
   }
 
-  void assign(Collection<ActiveTask> activeTasks) {
-    List<ActiveTask> partitions =
-        activeTasks.stream().filter(it -> it.name().isPartition()).toList();
-    List<ActiveTask> sources = activeTasks.stream().filter(it -> !it.name().isPartition()).toList();
+  void assign(Collection<ActiveTask> tasks) {
+    List<ActiveTask> partitions = tasks.stream().filter(it -> it.name().isPartition()).toList();
+    List<ActiveTask> sources = tasks.stream().filter(it -> !it.name().isPartition()).toList();
 
     assigned =
         new AssignedTasks(
-            List.copyOf(activeTasks),
+            List.copyOf(tasks),
             partitions,
             inputsOf(sources),
             inputsOf(partitions),
             runnerContext.compiledTopology().hasChainedWatermarks());
-    repartitionRouter.assign(activeTasks);
+    repartitionRouter.assign(tasks);
     batchSizer.slowStart();
     stateCache.clearRequests();
   }
 
-  private static List<InputQueue> inputsOf(List<ActiveTask> activeTasks) {
-    return activeTasks.stream()
-        .flatMap(it -> it.inputs.values().stream())
-        .flatMap(List::stream)
-        .toList();
+  private static List<InputQueue> inputsOf(List<ActiveTask> tasks) {
+    return tasks.stream().flatMap(it -> it.inputs.values().stream()).flatMap(List::stream).toList();
   }
 
   /** Returns the number of the last batch. */
@@ -119,7 +115,7 @@ final class CommitBatchBuilder {
     for (CompiledTopology.Step step : runnerContext.compiledTopology().steps()) {
       if (step instanceof CompiledTopology.TimerStep timerStep) {
         assigned.partitions().stream()
-            .map(it -> it.storePartition(timerStep.stateStore()))
+            .map(it -> it.storePartition(timerStep.store()))
             .filter(it -> it.timerCache.needsPage())
             .forEach(parts::add);
       }
@@ -147,7 +143,7 @@ final class CommitBatchBuilder {
       CommitBatch commitBatch =
           new CommitBatch(
               ++number, batchSizer.isSingle(), home.nowMs(), runnerContext, repartitionRouter);
-      assigned.activeTasks().forEach(ActiveTask::beginBatch);
+      assigned.tasks().forEach(ActiveTask::beginBatch);
       try {
         return run(commitBatch, home, refill);
       } catch (CommitBatch.RerunException rerunException) {
@@ -165,7 +161,7 @@ final class CommitBatchBuilder {
   private void undo(CommitBatch commitBatch) {
     commitBatch.state.undoBatch();
     stateCache.clearRequests();
-    assigned.activeTasks().forEach(ActiveTask::undoBatch);
+    assigned.tasks().forEach(ActiveTask::undoBatch);
     Stream.concat(assigned.sources().stream(), assigned.queues().stream())
         .forEach(InputQueue::undoBatch);
   }
@@ -197,7 +193,7 @@ final class CommitBatchBuilder {
     finish(commitBatch, assigned.sources());
     finish(commitBatch, assigned.queues());
     publishWatermarks(taken > 0, nowMs);
-    Optional<Commit> commit = commitBatch.seal(assigned.activeTasks());
+    Optional<Commit> commit = commitBatch.seal(assigned.tasks());
     commit.ifPresent(unused -> batchSizer.committed());
     return commit;
   }
@@ -228,7 +224,7 @@ final class CommitBatchBuilder {
         partitions.run(
             repartition,
             new WatermarkCalculator(
-                assigned.activeTasks(), runnerContext.compiledTopology(), repartitionRouter, home));
+                assigned.tasks(), runnerContext.compiledTopology(), repartitionRouter, home));
       } else if (step instanceof CompiledTopology.TimerStep timerStep) {
         timers +=
             partitions.run(
@@ -280,10 +276,10 @@ final class CommitBatchBuilder {
    * be wrong without them.
    */
   private void handleGap(InputQueue inputQueue) {
-    ActiveTask activeTask = inputQueue.source.activeTask();
+    ActiveTask task = inputQueue.source.activeTask();
     String origin = "offset " + inputQueue.position() + " of " + inputQueue.source;
-    if (activeTask.current.skip.equals(origin)) {
-      activeTask.current.skip = "";
+    if (task.current.skip.equals(origin)) {
+      task.current.skip = "";
       inputQueue.skipGap();
       return;
     }
@@ -292,7 +288,7 @@ final class CommitBatchBuilder {
                 + " they were read, or the store was replaced by an older copy")
             .formatted(inputQueue.bounds.first, inputQueue.bounds.end);
     poisonPillHandler.park(
-        activeTask,
+        task,
         origin,
         new CommitBatch.Failure(inputQueue.source.name(), new NoSuchElementException(why)));
   }
@@ -308,7 +304,7 @@ final class CommitBatchBuilder {
       watermarksPublishedMs = nowMs;
       assigned.partitions().stream()
           .filter(ActiveTask::hasAdvanced)
-          .forEach(activeTask -> activeTask.current.changed = true);
+          .forEach(task -> task.current.changed = true);
     }
   }
 

@@ -56,7 +56,7 @@ public record CompiledTopology(
   /**
    * A step that processes events at the partitions of their keys.
    *
-   * @param stateStores the stores that its events may access
+   * @param stores the stores that its events may access
    * @param upstream the watermarks that it waits for; empty if nothing depends on its own watermark
    * @param table the topic if the events are the messages of a table, otherwise empty
    * @param tables the table steps whose older messages must be processed first
@@ -65,7 +65,7 @@ public record CompiledTopology(
       String name,
       Codec codec,
       Sink<Object> sink,
-      List<StateStore> stateStores,
+      List<StateStore> stores,
       List<Upstream> upstream,
       String table,
       List<String> tables)
@@ -79,11 +79,11 @@ public record CompiledTopology(
    * @param drop discards that action instead
    */
   public record TimerStep(
-      StateStore stateStore, List<String> inputs, Sink<KeyState> sink, Sink<KeyState> drop)
+      StateStore store, List<String> inputs, Sink<KeyState> sink, Sink<KeyState> drop)
       implements Step {
     @Override
     public String name() {
-      return stateStore.name();
+      return store.name();
     }
   }
 

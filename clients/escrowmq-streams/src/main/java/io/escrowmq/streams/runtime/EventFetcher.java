@@ -60,17 +60,14 @@ final class EventFetcher {
   }
 
   /** Sets the task runner's tasks, and discards any request made for the previous tasks. */
-  void assign(Collection<ActiveTask> activeTasks) {
+  void assign(Collection<ActiveTask> tasks) {
     inputQueues =
-        activeTasks.stream()
-            .flatMap(activeTask -> activeTask.inputs.values().stream())
+        tasks.stream()
+            .flatMap(task -> task.inputs.values().stream())
             .flatMap(List::stream)
             .filter(it -> it.source.broker().equals(broker))
             .toList();
-    own =
-        isHome()
-            ? activeTasks.stream().map(ActiveTask::name).collect(Collectors.toSet())
-            : Set.of();
+    own = isHome() ? tasks.stream().map(ActiveTask::name).collect(Collectors.toSet()) : Set.of();
     inputQueues.forEach(InputQueue::resetWatermarks);
     inFlight = null;
     newest = null;
@@ -129,7 +126,7 @@ final class EventFetcher {
     lastError = "";
     revision = answer.revision();
     UpstreamWatermarks upstreamWatermarks =
-        new UpstreamWatermarks(answer, own, runnerContext.instanceSettings());
+        new UpstreamWatermarks(answer, own, runnerContext.settings());
     newest = upstreamWatermarks;
     for (int i = 0; i < inputQueues.size(); i++) {
       inputQueues.get(i).add(answer.pages().get(i), upstreamWatermarks, done.committedBatch());
@@ -174,9 +171,9 @@ final class EventFetcher {
    * event.
    */
   private static boolean waitsForTable(InputQueue inputQueue) {
-    ActiveTask activeTask = inputQueue.source.activeTask();
-    return !activeTask.isParked()
-        && activeTask.inputsOf(inputQueue.source.name()).stream().anyMatch(it -> it.blocked);
+    ActiveTask task = inputQueue.source.activeTask();
+    return !task.isParked()
+        && task.inputsOf(inputQueue.source.name()).stream().anyMatch(it -> it.blocked);
   }
 
   private boolean wantsBacklog() {

@@ -17,7 +17,7 @@ public final class KeyState {
 
   private static final int VALUE_OVERHEAD_BYTES = 96;
 
-  final StateKey stateKey;
+  final StateKey key;
 
   /** The number of the last batch that changed this key. */
   long changedIn = -1;
@@ -31,7 +31,7 @@ public final class KeyState {
   /** The due time of the key's timer. */
   long dueMs = StateStore.NEVER;
 
-  private final @Nullable NavigableMap<StateSlot, byte[]> stateSlots;
+  private final @Nullable NavigableMap<StateSlot, byte[]> slots;
   private byte @Nullable [] only;
   private int sizeBytes;
 
@@ -39,25 +39,25 @@ public final class KeyState {
   @SuppressWarnings("UnusedVariable")
   private int prefetchSink;
 
-  KeyState(StateStore stateStore, StateKey stateKey) {
-    this.stateKey = stateKey;
-    this.stateSlots = stateStore.hasSlots() ? new TreeMap<>() : null;
-    this.sizeBytes = KEY_OVERHEAD_BYTES + stateKey.bytes().length;
+  KeyState(StateStore store, StateKey key) {
+    this.key = key;
+    this.slots = store.hasSlots() ? new TreeMap<>() : null;
+    this.sizeBytes = KEY_OVERHEAD_BYTES + key.bytes().length;
   }
 
-  public StateKey stateKey() {
-    return stateKey;
+  public StateKey key() {
+    return key;
   }
 
-  public byte @Nullable [] get(StateSlot stateSlot) {
-    return stateSlots == null ? only : stateSlots.get(stateSlot);
+  public byte @Nullable [] get(StateSlot slot) {
+    return slots == null ? only : slots.get(slot);
   }
 
   /**
    * Returns a view of the slots in a range, including both bounds. The view must not be modified.
    */
   public NavigableMap<StateSlot, byte[]> between(StateSlot from, StateSlot to) {
-    return requireNonNull(stateSlots).subMap(from, true, to, true);
+    return requireNonNull(slots).subMap(from, true, to, true);
   }
 
   /** Returns a view of the slots of a group. The view must not be modified. */
@@ -67,18 +67,16 @@ public final class KeyState {
 
   /** Returns the first slot of a group, or null if the group is empty. */
   public @Nullable StateSlot first(int group) {
-    StateSlot next = requireNonNull(stateSlots).ceilingKey(StateSlot.before(group, Long.MIN_VALUE));
+    StateSlot next = requireNonNull(slots).ceilingKey(StateSlot.before(group, Long.MIN_VALUE));
     return next != null && next.group() == group ? next : null;
   }
 
   /** Prefetches the data that the next event will read into the CPU cache. */
   void prefetchValue() {
-    Map.Entry<StateSlot, byte[]> last = stateSlots == null ? null : stateSlots.lastEntry();
+    Map.Entry<StateSlot, byte[]> last = slots == null ? null : slots.lastEntry();
     if (last != null) {
       prefetchSink =
-          last.getKey().group()
-              + last.getValue().length
-              + requireNonNull(stateSlots).firstKey().group();
+          last.getKey().group() + last.getValue().length + requireNonNull(slots).firstKey().group();
     } else if (only != null) {
       prefetchSink = only.length;
     }
@@ -95,18 +93,18 @@ public final class KeyState {
   }
 
   /** Sets a slot and returns its previous value. */
-  byte @Nullable [] set(StateSlot stateSlot, byte @Nullable [] value) {
+  byte @Nullable [] set(StateSlot slot, byte @Nullable [] value) {
     byte[] before = only;
-    if (stateSlots == null) {
+    if (slots == null) {
       only = value;
     } else {
-      before = value == null ? stateSlots.remove(stateSlot) : stateSlots.put(stateSlot, value);
+      before = value == null ? slots.remove(slot) : slots.put(slot, value);
     }
     sizeBytes += sizeOf(value) - sizeOf(before);
     return before;
   }
 
   private int sizeOf(byte @Nullable [] value) {
-    return value == null ? 0 : value.length + (stateSlots == null ? 0 : VALUE_OVERHEAD_BYTES);
+    return value == null ? 0 : value.length + (slots == null ? 0 : VALUE_OVERHEAD_BYTES);
   }
 }

@@ -44,7 +44,7 @@ public final class MemoryBroker implements StreamRequests {
   private final Map<String, List<Queue>> topics = new HashMap<>();
   private final NavigableMap<byte[], byte[]> state = new TreeMap<>(Arrays::compareUnsigned);
   private final Map<TaskName, TaskRow> tasks = new TreeMap<>();
-  private final TaskAssignment taskAssignment = new TaskAssignment(1);
+  private final TaskAssignment assignment = new TaskAssignment(1);
   private final List<Commit.Letter> deadLetters = new ArrayList<>();
   private final Map<String, List<Commit.Output>> results = new HashMap<>();
   private Optional<ApplicationRow> application = Optional.empty();
@@ -102,7 +102,7 @@ public final class MemoryBroker implements StreamRequests {
 
   /** Removes a member, as if its connection had closed. */
   public void disconnect(String member) {
-    taskAssignment.leave(member);
+    assignment.leave(member);
   }
 
   /** Fences the next commit, as if its task had moved in the meantime. */
@@ -112,7 +112,7 @@ public final class MemoryBroker implements StreamRequests {
 
   public void resume(boolean skip) {
     tasks.replaceAll((task, row) -> row.stop().isPresent() ? row.resumed(skip) : row);
-    taskAssignment.incrementRevision();
+    assignment.incrementRevision();
   }
 
   private static <T> CompletionStage<T> answer(Supplier<T> call) {
@@ -130,7 +130,7 @@ public final class MemoryBroker implements StreamRequests {
             row.plan()
                 .handOvers()
                 .forEach(step -> createTopic(row.handOverTopic(step), row.layout().partitions()));
-            taskAssignment.incrementRevision();
+            assignment.incrementRevision();
           });
       return new Open.Answer(
           name,
@@ -141,7 +141,7 @@ public final class MemoryBroker implements StreamRequests {
   }
 
   private void refresh() {
-    taskAssignment.update(
+    assignment.update(
         application
             .orElseThrow()
             .tasks(name, topic -> topics.getOrDefault(topic, List.of()).size()),
@@ -157,13 +157,13 @@ public final class MemoryBroker implements StreamRequests {
       if (replaced || request.wish() == Take.Wish.LEAVE) {
         disconnect(request.member());
       } else if (request.wish() == Take.Wish.SHARE) {
-        for (TaskName task : taskAssignment.share(request.member(), Long.MAX_VALUE, () -> true)) {
+        for (TaskName task : assignment.share(request.member(), Long.MAX_VALUE, () -> true)) {
           TaskRow row = rowOf(task);
           rows.add(request.held().contains(Take.Held.of(row)) ? row : row.takenOver());
           tasks.put(task, rows.get(rows.size() - 1));
         }
       }
-      return new Take.Answer(taskAssignment.revision(), replaced, rows);
+      return new Take.Answer(assignment.revision(), replaced, rows);
     });
   }
 
@@ -182,14 +182,14 @@ public final class MemoryBroker implements StreamRequests {
     return answer(() -> {
       refresh();
       List<ReadEvents.Standing> standings = new ArrayList<>();
-      for (TaskName task : taskAssignment.tasks()) {
+      for (TaskName task : assignment.tasks()) {
         long end = task.isPartition() ? 0 : queue(task.topic(), task.number()).events.size();
         standings.add(new ReadEvents.Standing(task, rowOf(task).progress(), end));
       }
       return new ReadEvents.Answer(
           clock.millis(),
           servingSinceMs,
-          taskAssignment.revision(),
+          assignment.revision(),
           request.cursors().stream().map(this::page).toList(),
           standings);
     });

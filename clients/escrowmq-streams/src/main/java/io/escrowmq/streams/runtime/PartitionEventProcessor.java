@@ -25,31 +25,30 @@ record PartitionEventProcessor(
   private static final int PREFETCH_EVENTS = 128;
 
   private record PartitionEvent(
-      ActiveTask activeTask, @Nullable InputQueue inputQueue, RepartitionedEvent event) {}
+      ActiveTask task, @Nullable InputQueue inputQueue, RepartitionedEvent event) {}
 
   void run(CompiledTopology.Repartition step, WatermarkCalculator watermarkCalculator) {
     List<PartitionEvent> events = new ArrayList<>();
-    for (ActiveTask activeTask : partitions) {
-      for (InputQueue inputQueue : activeTask.inputsOf(step.name())) {
+    for (ActiveTask task : partitions) {
+      for (InputQueue inputQueue : task.inputsOf(step.name())) {
         addQueued(step, inputQueue, events);
       }
     }
     for (RepartitionedEvent event : commitBatch.drainInMemory(step.name())) {
-      ActiveTask activeTask = repartitionRouter.owner(event.stateKey());
-      if (activeTask.isParked() || waitsForTable(step, activeTask, event.arrivedMs())) {
+      ActiveTask task = repartitionRouter.owner(event.key());
+      if (task.isParked() || waitsForTable(step, task, event.arrivedMs())) {
         throw new CommitBatch.RerunException(step.name());
       }
-      events.add(new PartitionEvent(activeTask, null, event));
+      events.add(new PartitionEvent(task, null, event));
     }
-    for (StateStore stateStore : step.stateStores()) {
-      events.forEach(it ->
-          stateCache.request(it.activeTask().storePartition(stateStore), it.event().stateKey()));
+    for (StateStore store : step.stores()) {
+      events.forEach(it -> stateCache.request(it.task().storePartition(store), it.event().key()));
     }
     stateCache.load(!commitBatch.single);
     for (int from = 0; from < events.size(); from += PREFETCH_EVENTS) {
       List<PartitionEvent> next =
           events.subList(from, Math.min(events.size(), from + PREFETCH_EVENTS));
-      step.stateStores().forEach(stateStore -> prefetch(stateStore, next));
+      step.stores().forEach(store -> prefetch(store, next));
       next.forEach(it -> process(step, it));
     }
     advance(step, watermarkCalculator);
@@ -60,15 +59,10 @@ record PartitionEventProcessor(
    * ten memory accesses; in these short loops the stalls overlap. In {@code ./mq bench streams}
    * this saves a third of the time that partitions take.
    */
-  private static void prefetch(StateStore stateStore, List<PartitionEvent> events) {
+  private static void prefetch(StateStore store, List<PartitionEvent> events) {
     @Nullable KeyState[] states = new KeyState[events.size()];
     for (int i = 0; i < states.length; i++) {
-      states[i] =
-          events
-              .get(i)
-              .activeTask()
-              .storePartition(stateStore)
-              .find(events.get(i).event().stateKey());
+      states[i] = events.get(i).task().storePartition(store).find(events.get(i).event().key());
     }
     for (KeyState state : states) {
       if (state != null) {
@@ -84,30 +78,28 @@ record PartitionEventProcessor(
 
   private void addQueued(
       CompiledTopology.Repartition step, InputQueue inputQueue, List<PartitionEvent> events) {
-    ActiveTask activeTask = inputQueue.source.activeTask();
+    ActiveTask task = inputQueue.source.activeTask();
     inputQueue.blocked = false;
-    for (int i = 0; !activeTask.isParked() && i <= inputQueue.allowed; i++) {
+    for (int i = 0; !task.isParked() && i <= inputQueue.allowed; i++) {
       ReadEvents.Event event = inputQueue.peek(i);
       if (event == null) {
         return;
       }
       long arrivedMs = Math.min(event.storedMs(), inputQueue.bounds.answeredMs);
-      if (waitsForTable(step, activeTask, arrivedMs)) {
+      if (waitsForTable(step, task, arrivedMs)) {
         inputQueue.blocked = true;
         return;
       }
       if (i < inputQueue.allowed) {
-        events.add(
-            new PartitionEvent(activeTask, inputQueue, RepartitionedEvent.of(event, arrivedMs)));
+        events.add(new PartitionEvent(task, inputQueue, RepartitionedEvent.of(event, arrivedMs)));
       }
     }
   }
 
   private static boolean waitsForTable(
-      CompiledTopology.Repartition step, ActiveTask activeTask, long arrivedMs) {
+      CompiledTopology.Repartition step, ActiveTask task, long arrivedMs) {
     for (int i = 0; i < step.tables().size(); i++) {
-      if (activeTask.tablesRead.getOrDefault(step.tables().get(i), ActiveTask.NO_TIME)
-          < arrivedMs) {
+      if (task.tablesRead.getOrDefault(step.tables().get(i), ActiveTask.NO_TIME) < arrivedMs) {
         return true;
       }
     }
@@ -115,36 +107,36 @@ record PartitionEventProcessor(
   }
 
   private void process(CompiledTopology.Repartition step, PartitionEvent partitionEvent) {
-    ActiveTask activeTask = partitionEvent.activeTask();
+    ActiveTask task = partitionEvent.task();
     RepartitionedEvent event = partitionEvent.event();
     InputQueue inputQueue = partitionEvent.inputQueue();
     CommitBatch.Failure failure = null;
-    if (!activeTask.isParked()) {
+    if (!task.isParked()) {
       failure =
           commitBatch.attempt(
               () ->
                   new ProcessingContext(
                           commitBatch,
-                          activeTask,
+                          task,
                           event.origin(),
                           event.timeMs(),
                           event.arrivedMs(),
                           step.name())
-                      .withKey(event.stateKey()),
+                      .withKey(event.key()),
               processingContext -> step.sink().accept(event.value(step), processingContext));
     }
     boolean taken =
-        !activeTask.isParked()
+        !task.isParked()
             && (failure == null
                 || poisonPillHandler.skipOrDeadLetter(
                     commitBatch,
-                    activeTask,
+                    task,
                     event.origin().toString(),
                     failure,
                     cause -> deadLetter(step, event, cause),
                     0));
     if (taken) {
-      activeTask.current.events++;
+      task.current.events++;
       if (inputQueue != null) {
         inputQueue.taken++;
       }
@@ -152,9 +144,9 @@ record PartitionEventProcessor(
       throw new CommitBatch.RerunException(
           step.name()); // the event needs a place in a queue, where it can wait
     } else if (failure != null) {
-      poisonPillHandler.park(activeTask, event.origin().toString(), failure);
+      poisonPillHandler.park(task, event.origin().toString(), failure);
     }
-    commitBatch.changed(activeTask);
+    commitBatch.changed(task);
   }
 
   private Optional<Commit.Letter> deadLetter(
@@ -177,14 +169,12 @@ record PartitionEventProcessor(
     int watermark = commitBatch.watermarkOf(step.name());
     List<CompiledTopology.Upstream> table =
         List.of(new CompiledTopology.Upstream(step.table(), TaskRow.ARRIVAL, 0));
-    for (ActiveTask activeTask : partitions) {
-      if (!step.upstream().isEmpty() && !activeTask.isParked()) {
-        activeTask.advance(
-            watermark, watermarkCalculator.reached(activeTask, step.name(), step.upstream()));
+    for (ActiveTask task : partitions) {
+      if (!step.upstream().isEmpty() && !task.isParked()) {
+        task.advance(watermark, watermarkCalculator.reached(task, step.name(), step.upstream()));
       }
-      if (!step.table().isEmpty() && !activeTask.isParked()) {
-        activeTask.tablesRead.put(
-            step.name(), watermarkCalculator.reached(activeTask, step.name(), table));
+      if (!step.table().isEmpty() && !task.isParked()) {
+        task.tablesRead.put(step.name(), watermarkCalculator.reached(task, step.name(), table));
       }
     }
   }
@@ -193,24 +183,24 @@ record PartitionEventProcessor(
   int run(CompiledTopology.TimerStep step, int maxTimers) {
 
     int requested = 0;
-    for (ActiveTask activeTask : partitions) {
-      StorePartition part = activeTask.storePartition(step.stateStore());
-      long untilMs = repartitionRouter.reached(activeTask, step.stateStore());
+    for (ActiveTask task : partitions) {
+      StorePartition part = task.storePartition(step.store());
+      long untilMs = repartitionRouter.reached(task, step.store());
       for (TimerCache.Timer timer : part.timerCache.earliest()) {
-        if (activeTask.isParked() || timer.dueMs() > untilMs || requested++ >= maxTimers) {
+        if (task.isParked() || timer.dueMs() > untilMs || requested++ >= maxTimers) {
           break;
         }
-        stateCache.request(part, timer.stateKey());
+        stateCache.request(part, timer.key());
       }
     }
     stateCache.load(!commitBatch.single);
     int taken = 0;
-    for (ActiveTask activeTask : partitions) {
+    for (ActiveTask task : partitions) {
       taken +=
           fire(
               step,
-              activeTask.storePartition(step.stateStore()),
-              repartitionRouter.reached(activeTask, step.stateStore()),
+              task.storePartition(step.store()),
+              repartitionRouter.reached(task, step.store()),
               maxTimers - taken);
     }
     return taken;
@@ -219,11 +209,9 @@ record PartitionEventProcessor(
   private int fire(
       CompiledTopology.TimerStep step, StorePartition part, long untilMs, int maxTimers) {
     int taken = 0;
-    while (taken < maxTimers
-        && !part.activeTask.isParked()
-        && !part.timerCache.earliest().isEmpty()) {
+    while (taken < maxTimers && !part.task.isParked() && !part.timerCache.earliest().isEmpty()) {
       TimerCache.Timer timer = part.timerCache.earliest().first();
-      if (timer.dueMs() > untilMs || part.needsLoad(timer.stateKey())) {
+      if (timer.dueMs() > untilMs || part.needsLoad(timer.key())) {
         break;
       }
       fire(step, part, timer);
@@ -231,39 +219,37 @@ record PartitionEventProcessor(
     }
     long firstDueMs = part.timerCache.firstDueMs();
     if (firstDueMs != Long.MIN_VALUE) {
-      part.activeTask.advance(
-          commitBatch.watermarkOf(step.name()), Math.min(untilMs, firstDueMs - 1));
+      part.task.advance(commitBatch.watermarkOf(step.name()), Math.min(untilMs, firstDueMs - 1));
     }
     return taken;
   }
 
   private void fire(CompiledTopology.TimerStep step, StorePartition part, TimerCache.Timer timer) {
-    ActiveTask activeTask = part.activeTask;
+    ActiveTask task = part.task;
     RepartitionedEvent.Origin origin =
-        new RepartitionedEvent.Origin(activeTask.name(), runnerContext.home(), timer.dueMs());
+        new RepartitionedEvent.Origin(task.name(), runnerContext.home(), timer.dueMs());
     Supplier<ProcessingContext> fresh =
         () ->
             new ProcessingContext(
-                    commitBatch, activeTask, origin, timer.dueMs(), commitBatch.nowMs, step.name())
-                .withKey(timer.stateKey());
+                    commitBatch, task, origin, timer.dueMs(), commitBatch.nowMs, step.name())
+                .withKey(timer.key());
     CommitBatch.Failure failure =
         commitBatch.attempt(
             fresh,
             processingContext ->
-                step.sink().accept(processingContext.state(step.stateStore()), processingContext));
+                step.sink().accept(processingContext.state(step.store()), processingContext));
     if (failure != null
         && poisonPillHandler.skipOrDeadLetter(
-            commitBatch, activeTask, origin.toString(), failure, cause -> Optional.empty(), 0)) {
+            commitBatch, task, origin.toString(), failure, cause -> Optional.empty(), 0)) {
       failure =
           commitBatch.attempt(
               fresh,
               processingContext ->
-                  step.drop()
-                      .accept(processingContext.state(step.stateStore()), processingContext));
+                  step.drop().accept(processingContext.state(step.store()), processingContext));
     }
     if (failure != null) {
-      poisonPillHandler.park(activeTask, origin.toString(), failure);
+      poisonPillHandler.park(task, origin.toString(), failure);
     }
-    commitBatch.changed(activeTask);
+    commitBatch.changed(task);
   }
 }

@@ -18,14 +18,14 @@ final class PoisonPillHandler {
   /** The maximum size that the broker adds to a dead letter. */
   private static final int DEAD_LETTER_OVERHEAD_BYTES = 34 << 10;
 
-  private final InstanceSettings instanceSettings;
+  private final InstanceSettings settings;
   private final String application;
 
   /** The steps for which a failure has been logged. Further failures are only counted. */
   private final Set<String> loggedSteps = new HashSet<>();
 
-  PoisonPillHandler(InstanceSettings instanceSettings, String application) {
-    this.instanceSettings = instanceSettings;
+  PoisonPillHandler(InstanceSettings settings, String application) {
+    this.settings = settings;
     this.application = application;
   }
 
@@ -39,16 +39,16 @@ final class PoisonPillHandler {
    */
   boolean skipOrDeadLetter(
       CommitBatch commitBatch,
-      ActiveTask activeTask,
+      ActiveTask task,
       String origin,
       CommitBatch.Failure failure,
       Function<String, Optional<Commit.Letter>> letter,
       int bodyBytes) {
-    if (activeTask.current.skip.equals(origin)) {
-      activeTask.current.skip = "";
-    } else if (instanceSettings.poisonPolicy() != InstanceSettings.PoisonPolicy.SKIP) {
+    if (task.current.skip.equals(origin)) {
+      task.current.skip = "";
+    } else if (settings.poisonPolicy() != InstanceSettings.PoisonPolicy.SKIP) {
       Optional<Commit.Letter> kept =
-          instanceSettings.poisonPolicy() == InstanceSettings.PoisonPolicy.LETTER
+          settings.poisonPolicy() == InstanceSettings.PoisonPolicy.LETTER
               ? letter.apply(describe(failure.cause()))
               : Optional.empty();
       if (kept.isEmpty()) {
@@ -60,7 +60,7 @@ final class PoisonPillHandler {
               CommitBatch.MAX_EVENT_BYTES,
               bodyBytes + kept.get().body().length + DEAD_LETTER_OVERHEAD_BYTES));
     }
-    activeTask.current.failed++;
+    task.current.failed++;
     if (loggedSteps.add(failure.step())) {
       log.warn(
           "{} skipped or dead-lettered a failing event in step {}, from {}; further"
@@ -73,15 +73,15 @@ final class PoisonPillHandler {
     return true;
   }
 
-  void park(ActiveTask activeTask, String origin, CommitBatch.Failure failure) {
-    activeTask.current.stop =
+  void park(ActiveTask task, String origin, CommitBatch.Failure failure) {
+    task.current.stop =
         new TaskRow.Stop(
-            failure.step(), origin, describe(failure.cause()), instanceSettings.clock().millis());
+            failure.step(), origin, describe(failure.cause()), settings.clock().millis());
     log.error(
         "{} parked task {} in step {}, at {}. The task processes no events until you run:"
             + " ./mq streams resume {}",
         application,
-        activeTask.name(),
+        task.name(),
         failure.step(),
         origin,
         application,

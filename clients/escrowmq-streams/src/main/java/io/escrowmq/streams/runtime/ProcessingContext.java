@@ -14,10 +14,10 @@ public final class ProcessingContext {
   public static final long MAX_TIME_MS = 1_000_000_000_000_000L;
 
   private final CommitBatch commitBatch;
-  private final ActiveTask activeTask;
+  private final ActiveTask task;
   private final RepartitionedEvent.Origin origin;
   private final long arrivedMs;
-  private @Nullable StateKey stateKey;
+  private @Nullable StateKey key;
 
   /** The most recently accessed state. */
   private @Nullable KeyState state;
@@ -33,13 +33,13 @@ public final class ProcessingContext {
 
   ProcessingContext(
       CommitBatch commitBatch,
-      ActiveTask activeTask,
+      ActiveTask task,
       RepartitionedEvent.Origin origin,
       long timeMs,
       long arrivedMs,
       String step) {
     this.commitBatch = commitBatch;
-    this.activeTask = activeTask;
+    this.task = task;
     this.origin = origin;
     this.timeMs = timeMs;
     this.arrivedMs = arrivedMs;
@@ -47,7 +47,7 @@ public final class ProcessingContext {
   }
 
   ProcessingContext withKey(StateKey eventKey) {
-    stateKey = eventKey;
+    key = eventKey;
     return this;
   }
 
@@ -82,7 +82,7 @@ public final class ProcessingContext {
 
   /** Returns the message's topic. Only for a task that reads a topic. */
   public String topic() {
-    return activeTask.name().topic();
+    return task.name().topic();
   }
 
   /**
@@ -94,30 +94,29 @@ public final class ProcessingContext {
   }
 
   /** Returns the current key. Only for a partition. */
-  public StateKey stateKey() {
-    return requireNonNull(stateKey);
+  public StateKey key() {
+    return requireNonNull(key);
   }
 
   /** Returns the current key's state in a store. */
-  public KeyState state(StateStore stateStore) {
-    step = stateStore.name();
-    state = activeTask.storePartition(stateStore).state(stateKey());
-    stateKey = state.stateKey; // The state's own key object may already have its text cached.
+  public KeyState state(StateStore store) {
+    step = store.name();
+    state = task.storePartition(store).state(key());
+    key = state.key; // The state's own key object may already have its text cached.
     return state;
   }
 
   /** Sets a slot's value. Null deletes the slot. */
-  public void put(
-      StateStore stateStore, KeyState state, StateSlot stateSlot, byte @Nullable [] value) {
-    commitBatch.state.set(activeTask.storePartition(stateStore), state, stateSlot, value);
+  public void put(StateStore store, KeyState state, StateSlot slot, byte @Nullable [] value) {
+    commitBatch.state.set(task.storePartition(store), state, slot, value);
   }
 
   /**
    * Returns the store's watermark. Anything due by that time counts as closed, even if its timer
    * has not fired yet. The value is very low if no watermark has been set.
    */
-  public long watermark(StateStore stateStore) {
-    return commitBatch.repartitionRouter.reached(activeTask, stateStore);
+  public long watermark(StateStore store) {
+    return commitBatch.repartitionRouter.reached(task, store);
   }
 
   /** Counts the event as late. */
@@ -127,11 +126,8 @@ public final class ProcessingContext {
 
   /** Sends a result. */
   public void send(String topic, byte[] body) {
-    String text = stateKey == null ? orderingKey : stateKey.text();
-    int queue =
-        stateKey != null
-            ? stateKey.queue()
-            : text.isEmpty() ? activeTask.name().number() : text.hashCode();
+    String text = key == null ? orderingKey : key.text();
+    int queue = key != null ? key.queue() : text.isEmpty() ? task.name().number() : text.hashCode();
     commitBatch.outputBuffer.add(new Commit.Output(topic, false, queue, text, timeMs, body));
   }
 
@@ -141,13 +137,13 @@ public final class ProcessingContext {
    * @param window its string form is appended to the key
    */
   public void sendLatest(String topic, StateStore table, Object window, byte[] body) {
-    if (stateKey().text().isEmpty()) {
+    if (key().text().isEmpty()) {
       throw new IllegalArgumentException(
           "a table's key becomes the ordering key in a topic, so it must be UTF-8 text"
               + " without control characters");
     }
     commitBatch.outputBuffer.addLatest(
-        new OutputBuffer.OutputRow(topic, table, stateKey(), window),
+        new OutputBuffer.OutputRow(topic, table, key(), window),
         state == null ? null : state.changedKey,
         timeMs,
         body);
@@ -173,10 +169,10 @@ public final class ProcessingContext {
   void done() {
     if (sourceTimeMs != ActiveTask.NO_TIME) {
       // An event with a future timestamp must not close the windows of all other events.
-      activeTask.advance(0, Math.min(sourceTimeMs, Math.min(arrivedMs, commitBatch.latestMs)));
-      activeTask.current.activeMs =
-          Math.max(Math.min(activeTask.current.activeMs, commitBatch.nowMs), arrivedMs);
+      task.advance(0, Math.min(sourceTimeMs, Math.min(arrivedMs, commitBatch.latestMs)));
+      task.current.activeMs =
+          Math.max(Math.min(task.current.activeMs, commitBatch.nowMs), arrivedMs);
     }
-    activeTask.current.late += late ? 1 : 0;
+    task.current.late += late ? 1 : 0;
   }
 }

@@ -70,8 +70,8 @@ public record RemoteBroker(Wire wire, String name) implements StreamRequests {
   }
 
   private <T> CompletionStage<T> send(
-      OutboundRequest outboundRequest, String operation, Function<ByteReader, T> answer) {
-    return wire.askRepeatable(name, outboundRequest, operation)
-        .thenApply(inboundFrame -> answer.apply(new ByteReader(inboundFrame.body())));
+      OutboundRequest request, String operation, Function<ByteReader, T> answer) {
+    return wire.askRepeatable(name, request, operation)
+        .thenApply(frame -> answer.apply(new ByteReader(frame.body())));
   }
 }

@@ -45,15 +45,15 @@ final class RepartitionRouter {
     for (CompiledTopology.Step step : compiledTopology.steps()) {
       if (step instanceof CompiledTopology.TimerStep timerStep) {
         awaited.put(
-            timerStep.stateStore(),
+            timerStep.store(),
             timerStep.inputs().stream().mapToInt(compiledTopology.watermarks()::indexOf).toArray());
       }
     }
   }
 
-  void assign(Collection<ActiveTask> activeTasks) {
+  void assign(Collection<ActiveTask> tasks) {
     Arrays.fill(partitions, null);
-    activeTasks.stream()
+    tasks.stream()
         .filter(it -> it.name().isPartition())
         .forEach(it -> partitions[it.name().number()] = it);
   }
@@ -67,22 +67,21 @@ final class RepartitionRouter {
   }
 
   /** Returns the lowest watermark of all inputs of a store. */
-  long reached(ActiveTask activeTask, StateStore stateStore) {
+  long reached(ActiveTask task, StateStore store) {
     long time = Long.MAX_VALUE;
-    for (int watermark : requireNonNull(awaited.get(stateStore))) {
-      time = Math.min(time, activeTask.current.watermarks[watermark]);
+    for (int watermark : requireNonNull(awaited.get(store))) {
+      time = Math.min(time, task.current.watermarks[watermark]);
     }
     return time;
   }
 
   /** Whether a running partition has timers that are due. */
   boolean hasDueTimers() {
-    for (StateStore stateStore : awaited.keySet()) {
-      for (ActiveTask activeTask : partitions) {
-        if (activeTask != null
-            && !activeTask.isParked()
-            && activeTask.storePartition(stateStore).timerCache.firstDueMs()
-                <= reached(activeTask, stateStore)) {
+    for (StateStore store : awaited.keySet()) {
+      for (ActiveTask task : partitions) {
+        if (task != null
+            && !task.isParked()
+            && task.storePartition(store).timerCache.firstDueMs() <= reached(task, store)) {
           return true;
         }
       }
@@ -90,14 +89,13 @@ final class RepartitionRouter {
     return false;
   }
 
-  ActiveTask owner(StateKey stateKey) {
-    return requireNonNull(partitions[stateKey.partition(partitions.length)]);
+  ActiveTask owner(StateKey key) {
+    return requireNonNull(partitions[key.partition(partitions.length)]);
   }
 
   /** Returns the step's queue on this broker, if this task runner reads it. */
   Optional<InputQueue> ownInput(String step, int partition) {
-    return Optional.ofNullable(partitions[partition])
-        .map(activeTask -> activeTask.inputsOf(step).get(0));
+    return Optional.ofNullable(partitions[partition]).map(task -> task.inputsOf(step).get(0));
   }
 
   boolean isDirect(String step, int partition) {
@@ -132,9 +130,9 @@ final class RepartitionRouter {
   private boolean plan(String step, boolean[] ways, boolean allowed) {
     boolean behind = false;
     for (int i = 0; i < ways.length; i++) {
-      ActiveTask activeTask = partitions[i];
-      boolean possible = allowed && activeTask != null && !activeTask.isParked();
-      ways[i] = possible && requireNonNull(activeTask).inputsOf(step).get(0).hasCaughtUp();
+      ActiveTask task = partitions[i];
+      boolean possible = allowed && task != null && !task.isParked();
+      ways[i] = possible && requireNonNull(task).inputsOf(step).get(0).hasCaughtUp();
       behind |= possible && !ways[i];
     }
     return behind;

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("ArrayRecordComponent")
 record RepartitionedEvent(
-    StateKey stateKey,
+    StateKey key,
     @Nullable Object value,
     byte @Nullable [] bytes,
     long timeMs,
@@ -57,8 +57,8 @@ record RepartitionedEvent(
    */
   byte[] body(CompiledTopology.Repartition step) {
     byte[] encoded = bytes(step);
-    return new ByteWriter(encoded.length + stateKey.bytes().length + 64)
-        .bytes(stateKey.bytes())
+    return new ByteWriter(encoded.length + key.bytes().length + 64)
+        .bytes(key.bytes())
         .text(origin.task().topic())
         .number(origin.task().number())
         .text(origin.broker())
@@ -69,17 +69,13 @@ record RepartitionedEvent(
 
   static RepartitionedEvent of(ReadEvents.Event event, long arrivedMs) {
     ByteReader in = new ByteReader(event.body());
-    StateKey stateKey = new StateKey(in.bytes());
+    StateKey key = new StateKey(in.bytes());
     Origin origin = new Origin(new TaskName(in.text(), in.count()), in.text(), in.number());
-    return new RepartitionedEvent(stateKey, null, in.rest(), event.bornMs(), arrivedMs, origin);
+    return new RepartitionedEvent(key, null, in.rest(), event.bornMs(), arrivedMs, origin);
   }
 
   /** Returns the route from which a resent dead letter recovers its step, key and event time. */
   String route(CompiledTopology.Repartition step) {
-    return step.name()
-        + ":"
-        + timeMs
-        + ":"
-        + Base64.getUrlEncoder().encodeToString(stateKey.bytes());
+    return step.name() + ":" + timeMs + ":" + Base64.getUrlEncoder().encodeToString(key.bytes());
   }
 }

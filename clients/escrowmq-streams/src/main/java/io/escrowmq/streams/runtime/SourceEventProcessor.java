@@ -18,38 +18,34 @@ record SourceEventProcessor(
     PoisonPillHandler poisonPillHandler) {
 
   void run(InputQueue inputQueue) {
-    ActiveTask activeTask = inputQueue.source.activeTask();
+    ActiveTask task = inputQueue.source.activeTask();
     int arrival = commitBatch.watermarkOf(TaskRow.ARRIVAL);
-    for (int left = inputQueue.allowed; left > 0 && !activeTask.isParked(); left--) {
+    for (int left = inputQueue.allowed; left > 0 && !task.isParked(); left--) {
       ReadEvents.Event event = requireNonNull(inputQueue.peek(0));
       // Cap the arrival time, because a message may have been stored while the clock was ahead.
       long arrivedMs = Math.min(event.storedMs(), commitBatch.nowMs);
       if (take(
-          activeTask,
+          task,
           event,
-          new RepartitionedEvent.Origin(
-              activeTask.name(), runnerContext.home(), inputQueue.position()),
+          new RepartitionedEvent.Origin(task.name(), runnerContext.home(), inputQueue.position()),
           arrivedMs)) {
         inputQueue.taken++;
-        activeTask.current.events++;
+        task.current.events++;
         if (arrival >= 0) {
-          activeTask.current.watermarks[arrival] = arrivedMs - 1;
+          task.current.watermarks[arrival] = arrivedMs - 1;
         }
       }
-      commitBatch.changed(activeTask);
+      commitBatch.changed(task);
     }
   }
 
   private boolean take(
-      ActiveTask activeTask,
-      ReadEvents.Event event,
-      RepartitionedEvent.Origin origin,
-      long arrivedMs) {
-    String topic = activeTask.name().topic();
+      ActiveTask task, ReadEvents.Event event, RepartitionedEvent.Origin origin, long arrivedMs) {
+    String topic = task.name().topic();
     CommitBatch.Failure failure =
         commitBatch.attempt(
             () ->
-                new ProcessingContext(commitBatch, activeTask, origin, arrivedMs, arrivedMs, topic)
+                new ProcessingContext(commitBatch, task, origin, arrivedMs, arrivedMs, topic)
                     .withOrderingKey(event.key()),
             processingContext ->
                 pass(event.route().isEmpty() ? topic : event.route(), event, processingContext));
@@ -59,15 +55,15 @@ record SourceEventProcessor(
     boolean givenUp =
         poisonPillHandler.skipOrDeadLetter(
             commitBatch,
-            activeTask,
+            task,
             origin.toString(),
             failure,
             cause ->
                 Optional.of(
-                    new Commit.Letter(activeTask.name(), origin.number(), "", new byte[0], cause)),
+                    new Commit.Letter(task.name(), origin.number(), "", new byte[0], cause)),
             event.body().length);
     if (!givenUp) {
-      poisonPillHandler.park(activeTask, origin.toString(), failure);
+      poisonPillHandler.park(task, origin.toString(), failure);
     }
     return givenUp;
   }

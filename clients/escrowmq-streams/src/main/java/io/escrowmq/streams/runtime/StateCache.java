@@ -18,16 +18,16 @@ final class StateCache {
   private final LongSupplier limitBytes;
   private final Set<KeyToLoad> toLoad = new LinkedHashSet<>();
 
-  private record KeyToLoad(StorePartition part, StateKey stateKey) {}
+  private record KeyToLoad(StorePartition part, StateKey key) {}
 
   StateCache(Function<List<Take.Held>, StoredState> broker, LongSupplier limitBytes) {
     this.broker = broker;
     this.limitBytes = limitBytes;
   }
 
-  void request(StorePartition part, StateKey stateKey) {
-    if (part.needsLoad(stateKey)) {
-      toLoad.add(new KeyToLoad(part, stateKey));
+  void request(StorePartition part, StateKey key) {
+    if (part.needsLoad(key)) {
+      toLoad.add(new KeyToLoad(part, key));
     }
   }
 
@@ -44,9 +44,7 @@ final class StateCache {
     List<KeyToLoad> all = List.copyOf(toLoad);
     toLoad.clear();
     List<ReadState.Range> ranges =
-        all.stream()
-            .map(it -> it.part().stateStore.range(it.part().partition(), it.stateKey()))
-            .toList();
+        all.stream().map(it -> it.part().store.range(it.part().partition(), it.key())).toList();
     StoredState stored = stored(all.stream().map(KeyToLoad::part));
     long bytes = 0;
     int next = 0;
@@ -58,7 +56,7 @@ final class StateCache {
         bytes +=
             all.get(next)
                 .part()
-                .add(all.get(next).stateKey(), stored.allRows(ranges.get(next), page))
+                .add(all.get(next).key(), stored.allRows(ranges.get(next), page))
                 .sizeBytes();
         next++;
       }
@@ -67,7 +65,7 @@ final class StateCache {
 
   private StoredState stored(Stream<StorePartition> parts) {
     return broker.apply(
-        parts.map(it -> it.activeTask).distinct().map(ActiveTask::heldAsCommitted).toList());
+        parts.map(it -> it.task).distinct().map(ActiveTask::heldAsCommitted).toList());
   }
 
   /** Called when a batch is rolled back. */
@@ -84,27 +82,26 @@ final class StateCache {
         stored(parts.stream())
             .pages(
                 parts.stream()
-                    .map(it -> it.timerCache.nextPage(it.stateStore, it.partition()))
+                    .map(it -> it.timerCache.nextPage(it.store, it.partition()))
                     .toList());
     for (int i = 0; i < parts.size(); i++) {
-      parts.get(i).timerCache.add(parts.get(i).stateStore, pages.get(i));
+      parts.get(i).timerCache.add(parts.get(i).store, pages.get(i));
     }
   }
 
   /** Evicts keys if the limit is exceeded. Called between two batches. */
   void shrink(List<ActiveTask> partitions, long committedBatch) {
     long usedBytes = 0;
-    for (ActiveTask activeTask : partitions) {
-      for (StorePartition part : activeTask.stateStores.values()) {
+    for (ActiveTask task : partitions) {
+      for (StorePartition part : task.stores.values()) {
         usedBytes += part.sizeBytes();
       }
     }
     long limit = limitBytes.getAsLong();
     if (usedBytes > limit) {
       double kept = 0.9 * (double) limit / (double) usedBytes;
-      for (ActiveTask activeTask : partitions) {
-        activeTask
-            .stateStores
+      for (ActiveTask task : partitions) {
+        task.stores
             .values()
             .forEach(
                 part -> part.shrinkTo((long) ((double) part.sizeBytes() * kept), committedBatch));

@@ -57,8 +57,7 @@ final class StateChanges {
   }
 
   @SuppressWarnings("ArrayRecordComponent")
-  private record Undo(
-      ChangedKey key, StateSlot stateSlot, byte @Nullable [] before, boolean first) {}
+  private record Undo(ChangedKey key, StateSlot slot, byte @Nullable [] before, boolean first) {}
 
   StateChanges(long batchNumber) {
     this.batchNumber = batchNumber;
@@ -82,11 +81,11 @@ final class StateChanges {
     return eventBytes;
   }
 
-  void set(StorePartition part, KeyState state, StateSlot stateSlot, byte @Nullable [] value) {
+  void set(StorePartition part, KeyState state, StateSlot slot, byte @Nullable [] value) {
     if (value != null && value.length > StreamLimits.VALUE_BYTES) {
       throw new IllegalStateException(
           "a value in %s has %s bytes, and the limit is %s"
-              .formatted(part.stateStore.name(), value.length, StreamLimits.VALUE_BYTES));
+              .formatted(part.store.name(), value.length, StreamLimits.VALUE_BYTES));
     }
     ChangedKey key = state.changedKey;
     if (key == null) {
@@ -96,26 +95,26 @@ final class StateChanges {
       state.changedIn = batchNumber;
     }
     boolean first = false;
-    if (!stateSlot.equals(key.last)) {
-      first = !key.values.containsKey(stateSlot);
-      key.last = stateSlot;
+    if (!slot.equals(key.last)) {
+      first = !key.values.containsKey(slot);
+      key.last = slot;
     }
     if (first) {
-      key.values.put(stateSlot, Optional.ofNullable(state.get(stateSlot)));
-      count(key, state.get(stateSlot), 1);
+      key.values.put(slot, Optional.ofNullable(state.get(slot)));
+      count(key, state.get(slot), 1);
     }
-    undoLog.add(new Undo(key, stateSlot, change(key, stateSlot, value), first));
+    undoLog.add(new Undo(key, slot, change(key, slot, value), first));
     eventRows++;
     eventBytes += rowBytes(key, value);
     if (value != null && state.sizeBytes() > MAX_KEY_STATE_BYTES) {
       throw new IllegalStateException(
-          "one key in " + part.stateStore.name() + " would take more than 16 MiB");
+          "one key in " + part.store.name() + " would take more than 16 MiB");
     }
   }
 
-  private byte @Nullable [] change(ChangedKey key, StateSlot stateSlot, byte @Nullable [] value) {
+  private byte @Nullable [] change(ChangedKey key, StateSlot slot, byte @Nullable [] value) {
     int timers = timerRows(key);
-    byte[] before = key.part.set(key.state, stateSlot, value);
+    byte[] before = key.part.set(key.state, slot, value);
     count(key, null, timerRows(key) - timers);
     bytes += length(value) - length(before);
     return before;
@@ -127,8 +126,8 @@ final class StateChanges {
   }
 
   private static int rowBytes(ChangedKey key, byte @Nullable [] value) {
-    return key.part.stateStore.name().length()
-        + key.state.stateKey.bytes().length
+    return key.part.store.name().length()
+        + key.state.key.bytes().length
         + StateSlot.BYTES
         + 4
         + length(value);
@@ -155,9 +154,9 @@ final class StateChanges {
   void undoEvent() {
     for (int i = undoLog.size() - 1; i >= 0; i--) {
       Undo undo = undoLog.get(i);
-      change(undo.key(), undo.stateSlot(), undo.before());
+      change(undo.key(), undo.slot(), undo.before());
       if (undo.first()) {
-        undo.key().values.remove(undo.stateSlot());
+        undo.key().values.remove(undo.slot());
         undo.key().last = null;
         count(undo.key(), undo.before(), -1);
       }
@@ -168,8 +167,7 @@ final class StateChanges {
   void undoBatch() {
     for (ChangedKey key : inOrder) {
       key.state.changedKey = null;
-      key.values.forEach(
-          (stateSlot, before) -> key.part.set(key.state, stateSlot, before.orElse(null)));
+      key.values.forEach((slot, before) -> key.part.set(key.state, slot, before.orElse(null)));
     }
   }
 
@@ -178,10 +176,8 @@ final class StateChanges {
     Map<ActiveTask, List<Commit.Change>> all = new HashMap<>();
     for (ChangedKey key : inOrder) {
       key.state.changedKey = null;
-      List<Commit.Change> changes =
-          all.computeIfAbsent(key.part.activeTask, activeTask -> new ArrayList<>());
-      key.values.forEach(
-          (stateSlot, before) -> addValue(key, stateSlot, before.orElse(null), changes));
+      List<Commit.Change> changes = all.computeIfAbsent(key.part.task, task -> new ArrayList<>());
+      key.values.forEach((slot, before) -> addValue(key, slot, before.orElse(null), changes));
       if (key.dueMs != key.state.dueMs) {
         addTimer(key, key.dueMs, true, changes);
         addTimer(key, key.state.dueMs, false, changes);
@@ -194,10 +190,10 @@ final class StateChanges {
   }
 
   private static void addValue(
-      ChangedKey key, StateSlot stateSlot, byte @Nullable [] before, List<Commit.Change> to) {
-    byte[] now = key.state.get(stateSlot);
+      ChangedKey key, StateSlot slot, byte @Nullable [] before, List<Commit.Change> to) {
+    byte[] now = key.state.get(slot);
     if (!Arrays.equals(before, now)) {
-      byte[] row = key.part.stateStore.row(key.part.partition(), key.state.stateKey, stateSlot);
+      byte[] row = key.part.store.row(key.part.partition(), key.state.key, slot);
       to.add(
           new Commit.Change(
               row,
@@ -211,8 +207,7 @@ final class StateChanges {
       ChangedKey key, long dueMs, boolean deletes, List<Commit.Change> to) {
     if (dueMs != StateStore.NEVER) {
       byte[] row =
-          key.part.stateStore.timerRow(
-              key.part.partition(), new TimerCache.Timer(dueMs, key.state.stateKey));
+          key.part.store.timerRow(key.part.partition(), new TimerCache.Timer(dueMs, key.state.key));
       to.add(new Commit.Change(row, deletes, EMPTY, deletes ? 0 : Commit.Change.ABSENT));
     }
   }

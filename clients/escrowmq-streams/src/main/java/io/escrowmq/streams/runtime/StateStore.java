@@ -63,21 +63,20 @@ public final class StateStore {
   }
 
   /** Returns the range of all values of a key. */
-  ReadState.Range range(int partition, StateKey stateKey) {
+  ReadState.Range range(int partition, StateKey key) {
     return hasSlots()
-        ? new ReadState.Range(
-            slots(partition, stateKey, 0).array(), new byte[0], ReadState.MAX_ROWS)
-        : ReadState.Range.only(row(partition, stateKey, StateSlot.ONLY));
+        ? new ReadState.Range(slots(partition, key, 0).array(), new byte[0], ReadState.MAX_ROWS)
+        : ReadState.Range.only(row(partition, key, StateSlot.ONLY));
   }
 
-  byte[] row(int partition, StateKey stateKey, StateSlot stateSlot) {
+  byte[] row(int partition, StateKey key, StateSlot slot) {
     if (!hasSlots()) {
-      return begin(partition, VALUE, stateKey.bytes().length).put(stateKey.bytes()).array();
+      return begin(partition, VALUE, key.bytes().length).put(key.bytes()).array();
     }
-    return slots(partition, stateKey, StateSlot.BYTES)
-        .put((byte) stateSlot.group())
-        .putLong(sortable(stateSlot.first()))
-        .putLong(sortable(stateSlot.second()))
+    return slots(partition, key, StateSlot.BYTES)
+        .put((byte) slot.group())
+        .putLong(sortable(slot.first()))
+        .putLong(sortable(slot.second()))
         .array();
   }
 
@@ -100,7 +99,7 @@ public final class StateStore {
   }
 
   byte[] timerRow(int partition, TimerCache.Timer timer) {
-    byte[] key = timer.stateKey().bytes();
+    byte[] key = timer.key().bytes();
     return begin(partition, TIMER, Long.BYTES + key.length)
         .putLong(sortable(timer.dueMs()))
         .put(key)
@@ -114,8 +113,8 @@ public final class StateStore {
         new StateKey(Arrays.copyOfRange(row, at + Long.BYTES, row.length)));
   }
 
-  private ByteBuffer slots(int partition, StateKey stateKey, int more) {
-    byte[] bytes = stateKey.bytes();
+  private ByteBuffer slots(int partition, StateKey key, int more) {
+    byte[] bytes = key.bytes();
     return begin(partition, SLOT, Short.BYTES + bytes.length + more)
         .putShort((short) bytes.length)
         .put(bytes);

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  * cache is always current. Not thread-safe.
  */
 final class StorePartition {
-  final StateStore stateStore;
-  final ActiveTask activeTask;
+  final StateStore store;
+  final ActiveTask task;
   final TimerCache timerCache;
 
   /** In insertion order, oldest first. */
@@ -25,15 +25,15 @@ final class StorePartition {
 
   private long sizeBytes;
 
-  StorePartition(StateStore stateStore, ActiveTask activeTask, boolean empty) {
-    this.stateStore = stateStore;
-    this.activeTask = activeTask;
+  StorePartition(StateStore store, ActiveTask task, boolean empty) {
+    this.store = store;
+    this.task = task;
     this.complete = empty;
-    this.timerCache = new TimerCache(empty || !stateStore.hasSlots());
+    this.timerCache = new TimerCache(empty || !store.hasSlots());
   }
 
   int partition() {
-    return activeTask.name().number();
+    return task.name().number();
   }
 
   long sizeBytes() {
@@ -41,46 +41,45 @@ final class StorePartition {
   }
 
   /** Whether the key must be loaded from the broker before use. */
-  boolean needsLoad(StateKey stateKey) {
-    return !complete && !keys.containsKey(stateKey);
+  boolean needsLoad(StateKey key) {
+    return !complete && !keys.containsKey(key);
   }
 
   /** Returns the key's state, or null if it is not cached. */
-  @Nullable KeyState find(StateKey stateKey) {
-    return keys.get(stateKey);
+  @Nullable KeyState find(StateKey key) {
+    return keys.get(key);
   }
 
-  KeyState state(StateKey stateKey) {
-    KeyState state = keys.get(stateKey);
+  KeyState state(StateKey key) {
+    KeyState state = keys.get(key);
     if (state != null) {
       state.used = true;
       return state;
     }
     if (!complete) {
-      throw new IllegalStateException(
-          "the state of a key in " + stateStore.name() + " was not loaded");
+      throw new IllegalStateException("the state of a key in " + store.name() + " was not loaded");
     }
-    return add(stateKey, List.of());
+    return add(key, List.of());
   }
 
   /** Caches a key, given all its rows. */
-  KeyState add(StateKey stateKey, List<ReadState.Row> rows) {
-    KeyState state = new KeyState(stateStore, stateKey);
-    rows.forEach(row -> state.set(stateStore.slotOf(row.key()), row.value()));
-    state.dueMs = stateStore.due(state);
-    keys.put(stateKey, state);
+  KeyState add(StateKey key, List<ReadState.Row> rows) {
+    KeyState state = new KeyState(store, key);
+    rows.forEach(row -> state.set(store.slotOf(row.key()), row.value()));
+    state.dueMs = store.due(state);
+    keys.put(key, state);
     sizeBytes += state.sizeBytes();
     return state;
   }
 
   /** Sets a value, updates the key's timer, and returns the previous value. */
-  byte @Nullable [] set(KeyState state, StateSlot stateSlot, byte @Nullable [] value) {
+  byte @Nullable [] set(KeyState state, StateSlot slot, byte @Nullable [] value) {
     sizeBytes -= state.sizeBytes();
-    byte[] before = state.set(stateSlot, value);
+    byte[] before = state.set(slot, value);
     sizeBytes += state.sizeBytes();
-    long dueMs = stateStore.due(state);
+    long dueMs = store.due(state);
     if (dueMs != state.dueMs) {
-      timerCache.move(state.stateKey, state.dueMs, dueMs);
+      timerCache.move(state.key, state.dueMs, dueMs);
       state.dueMs = dueMs;
     }
     return before;
@@ -107,6 +106,6 @@ final class StorePartition {
         complete = false;
       }
     }
-    spared.forEach(state -> keys.put(state.stateKey, state));
+    spared.forEach(state -> keys.put(state.key, state));
   }
 }

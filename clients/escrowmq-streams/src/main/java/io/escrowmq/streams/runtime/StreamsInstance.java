@@ -41,7 +41,7 @@ public final class StreamsInstance {
   private static final long MAX_STEP_MS = 300_000;
 
   private final CompiledTopology compiledTopology;
-  private final InstanceSettings instanceSettings;
+  private final InstanceSettings settings;
   private final Supplier<List<StreamRequests>> brokerDiscovery;
   private final LongSupplier steadyMs;
   private final Map<String, StreamRequests> brokers = new ConcurrentSkipListMap<>();
@@ -127,11 +127,11 @@ public final class StreamsInstance {
    */
   public StreamsInstance(
       CompiledTopology compiledTopology,
-      InstanceSettings instanceSettings,
+      InstanceSettings settings,
       Supplier<List<StreamRequests>> brokerDiscovery,
       LongSupplier steadyMs) {
     this.compiledTopology = compiledTopology;
-    this.instanceSettings = instanceSettings;
+    this.settings = settings;
     this.brokerDiscovery = brokerDiscovery;
     this.steadyMs = steadyMs;
   }
@@ -168,7 +168,7 @@ public final class StreamsInstance {
             new Worker(wake ->
                 new TaskRunner.RunnerContext(
                     compiledTopology,
-                    instanceSettings,
+                    settings,
                     agreed,
                     name,
                     brokers,
@@ -225,7 +225,7 @@ public final class StreamsInstance {
 
   private Layout proposal(Set<String> homes) {
     String id = HexFormat.of().toHexDigits(new SecureRandom().nextInt());
-    return new Layout(id, List.copyOf(homes), instanceSettings.partitions(), false);
+    return new Layout(id, List.copyOf(homes), settings.partitions(), false);
   }
 
   private void define(Map<String, ContactedBroker> contacted, Layout proposed) {
@@ -278,46 +278,40 @@ public final class StreamsInstance {
   }
 
   /** Returns the committed state of a key. Blocks. */
-  public KeyState read(StateStore stateStore, StateKey stateKey) {
-    int partition = stateKey.partition(layout().partitions());
+  public KeyState read(StateStore store, StateKey key) {
+    int partition = key.partition(layout().partitions());
     StoredState stored = stored(partition);
-    ReadState.Range range = stateStore.range(partition, stateKey);
-    KeyState state = new KeyState(stateStore, stateKey);
+    ReadState.Range range = store.range(partition, key);
+    KeyState state = new KeyState(store, key);
     stored
         .allRows(range, stored.firstPages(List.of(range)).get(0))
-        .forEach(row -> state.set(stateStore.slotOf(row.key()), row.value()));
+        .forEach(row -> state.set(store.slotOf(row.key()), row.value()));
     return state;
   }
 
   /** Passes the committed state of each key to the predicate until it returns false. Blocks. */
-  public void scan(StateStore stateStore, int pageSize, Predicate<KeyState> visitor) {
+  public void scan(StateStore store, int pageSize, Predicate<KeyState> visitor) {
     boolean more = true;
     for (int partition = 0; more && partition < layout().partitions(); partition++) {
       ReadState.Range range =
           new ReadState.Range(
-              stateStore.prefix(partition), new byte[0], Math.min(pageSize, ReadState.MAX_ROWS));
-      more = scan(stateStore, stored(partition), range, visitor);
+              store.prefix(partition), new byte[0], Math.min(pageSize, ReadState.MAX_ROWS));
+      more = scan(store, stored(partition), range, visitor);
     }
   }
 
   private static boolean scan(
-      StateStore stateStore,
-      StoredState stored,
-      ReadState.Range range,
-      Predicate<KeyState> visitor) {
+      StateStore store, StoredState stored, ReadState.Range range, Predicate<KeyState> visitor) {
     KeyState state = null;
     ReadState.Page page = stored.firstPages(List.of(range)).get(0);
     while (true) {
       for (ReadState.Row row : page.rows()) {
-        StateKey stateKey = stateStore.keyOf(row.key());
-        if (state != null && !state.stateKey.equals(stateKey) && !visitor.test(state)) {
+        StateKey key = store.keyOf(row.key());
+        if (state != null && !state.key.equals(key) && !visitor.test(state)) {
           return false;
         }
-        state =
-            state != null && state.stateKey.equals(stateKey)
-                ? state
-                : new KeyState(stateStore, stateKey);
-        state.set(stateStore.slotOf(row.key()), row.value());
+        state = state != null && state.key.equals(key) ? state : new KeyState(store, key);
+        state.set(store.slotOf(row.key()), row.value());
       }
       if (!page.more()) {
         return state == null || visitor.test(state);

@@ -42,7 +42,7 @@ final class TaskRunner {
 
   private final RunnerContext runnerContext;
   private final CommitBatchBuilder commitBatchBuilder;
-  private final Map<TaskName, ActiveTask> activeTasks = new ConcurrentSkipListMap<>();
+  private final Map<TaskName, ActiveTask> tasks = new ConcurrentSkipListMap<>();
 
   /** The fetcher for the runner's own broker comes first. */
   private final Map<String, EventFetcher> fetchers = new LinkedHashMap<>();
@@ -71,7 +71,7 @@ final class TaskRunner {
    */
   record RunnerContext(
       CompiledTopology compiledTopology,
-      InstanceSettings instanceSettings,
+      InstanceSettings settings,
       Layout layout,
       String home,
       Map<String, StreamRequests> brokers,
@@ -97,14 +97,14 @@ final class TaskRunner {
     }
 
     CompletionStage<Take.Answer> take(Take.Wish wish, List<Take.Held> held) {
-      int leaseMs = (int) instanceSettings.lease().toMillis();
+      int leaseMs = (int) settings.lease().toMillis();
       return broker(home)
           .take(
               new Take(
                   compiledTopology.application(),
                   layout.id(),
                   compiledTopology.plan().version(),
-                  instanceSettings.member(),
+                  settings.member(),
                   wish,
                   leaseMs,
                   held));
@@ -124,7 +124,7 @@ final class TaskRunner {
 
   /** Returns the last committed status of each task. Safe to call from any thread. */
   List<StreamsInstance.TaskStatus> status() {
-    return activeTasks.values().stream()
+    return tasks.values().stream()
         .map(it -> it.status(runnerContext.home(), commits.lastDuration()))
         .toList();
   }
@@ -257,9 +257,7 @@ final class TaskRunner {
   }
 
   private void onCommitApplied(Commit commit) {
-    commit
-        .tasks()
-        .forEach(it -> requireNonNull(activeTasks.get(it.row().name())).committed(it.row()));
+    commit.tasks().forEach(it -> requireNonNull(tasks.get(it.row().name())).committed(it.row()));
     recovered();
   }
 
@@ -275,7 +273,7 @@ final class TaskRunner {
     Take.Answer answer =
         ResponseFutures.await(
             runnerContext.take(
-                Take.Wish.SHARE, activeTasks.values().stream().map(ActiveTask::held).toList()));
+                Take.Wish.SHARE, tasks.values().stream().map(ActiveTask::held).toList()));
     if (answer.replaced()) {
       throw new StreamRejectedException(
           REPLACED, "Stop this instance, or restart it to make its topology the current one.");
@@ -290,12 +288,12 @@ final class TaskRunner {
                 + ", which has events of this application");
       }
     }
-    Map<TaskName, ActiveTask> before = new HashMap<>(activeTasks);
-    activeTasks
+    Map<TaskName, ActiveTask> before = new HashMap<>(tasks);
+    tasks
         .keySet()
         .retainAll(answer.tasks().stream().map(TaskRow::name).collect(Collectors.toSet()));
     for (TaskRow row : answer.tasks()) {
-      activeTasks.compute(
+      tasks.compute(
           row.name(),
           (name, known) ->
               known != null && known.held().equals(Take.Held.of(row))
@@ -303,12 +301,12 @@ final class TaskRunner {
                   : new ActiveTask(
                       row, runnerContext.compiledTopology(), List.copyOf(fetchers.keySet())));
     }
-    if (!before.equals(activeTasks)) {
+    if (!before.equals(tasks)) {
       publishAssignment();
       log.info(
           "{} has {} tasks on {}",
           runnerContext.compiledTopology().application(),
-          activeTasks.size(),
+          tasks.size(),
           runnerContext.home());
     }
     revision = OptionalLong.of(answer.revision());
@@ -316,8 +314,8 @@ final class TaskRunner {
   }
 
   private void publishAssignment() {
-    fetchers.values().forEach(eventFetcher -> eventFetcher.assign(activeTasks.values()));
-    commitBatchBuilder.assign(activeTasks.values());
+    fetchers.values().forEach(eventFetcher -> eventFetcher.assign(tasks.values()));
+    commitBatchBuilder.assign(tasks.values());
   }
 
   private void onFenced() {
@@ -330,7 +328,7 @@ final class TaskRunner {
 
   private void discardState() {
     commits.clear(commitBatchBuilder.number());
-    activeTasks.clear();
+    tasks.clear();
     revision = OptionalLong.empty();
     publishAssignment();
   }
@@ -364,7 +362,7 @@ final class TaskRunner {
     try {
       awaitCommits(0);
     } finally {
-      activeTasks.clear();
+      tasks.clear();
       ResponseFutures.await(runnerContext.take(Take.Wish.LEAVE, List.of()));
     }
   }

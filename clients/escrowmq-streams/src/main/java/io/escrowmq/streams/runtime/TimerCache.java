@@ -21,12 +21,10 @@ final class TimerCache {
   private boolean complete;
 
   /** Sorted in the same order as the timer rows. */
-  record Timer(long dueMs, StateKey stateKey) implements Comparable<Timer> {
+  record Timer(long dueMs, StateKey key) implements Comparable<Timer> {
     @Override
     public int compareTo(Timer other) {
-      return dueMs != other.dueMs
-          ? Long.compare(dueMs, other.dueMs)
-          : stateKey.compareTo(other.stateKey);
+      return dueMs != other.dueMs ? Long.compare(dueMs, other.dueMs) : key.compareTo(other.key);
     }
   }
 
@@ -35,9 +33,9 @@ final class TimerCache {
     complete = none;
   }
 
-  void move(StateKey stateKey, long fromMs, long toMs) {
-    earliest.remove(new Timer(fromMs, stateKey));
-    Timer next = new Timer(toMs, stateKey);
+  void move(StateKey key, long fromMs, long toMs) {
+    earliest.remove(new Timer(fromMs, key));
+    Timer next = new Timer(toMs, key);
     if (toMs != StateStore.NEVER
         && (complete || (horizon != null && next.compareTo(horizon) <= 0))) {
       earliest.add(next);
@@ -68,17 +66,17 @@ final class TimerCache {
     return !complete && earliest.isEmpty();
   }
 
-  ReadState.Range nextPage(StateStore stateStore, int partition) {
+  ReadState.Range nextPage(StateStore store, int partition) {
     return new ReadState.Range(
-        stateStore.timerPrefix(partition),
-        horizon == null ? new byte[0] : stateStore.timerRow(partition, horizon),
+        store.timerPrefix(partition),
+        horizon == null ? new byte[0] : store.timerRow(partition, horizon),
         PAGE_SIZE);
   }
 
   /** Adds a page of timer rows, which must have been read while nothing was uncommitted. */
-  void add(StateStore stateStore, ReadState.Page page) {
+  void add(StateStore store, ReadState.Page page) {
     for (ReadState.Row row : page.rows()) {
-      horizon = stateStore.timerOf(row.key());
+      horizon = store.timerOf(row.key());
       earliest.add(horizon);
     }
     complete = !page.more();

@@ -43,13 +43,12 @@ final class UpstreamWatermarks {
    * Creates the watermarks from a response. {@code own} contains this task runner's tasks if the
    * response is from their broker.
    */
-  UpstreamWatermarks(
-      ReadEvents.Answer answer, Set<TaskName> own, InstanceSettings instanceSettings) {
+  UpstreamWatermarks(ReadEvents.Answer answer, Set<TaskName> own, InstanceSettings settings) {
     this.nowMs = answer.nowMs();
-    long idleSinceMs = nowMs - instanceSettings.idleAfter().toMillis();
+    long idleSinceMs = nowMs - settings.idleAfter().toMillis();
     this.silentSinceMs = answer.servingSinceMs() <= idleSinceMs ? idleSinceMs : Long.MIN_VALUE;
-    this.idleTimeMs = Math.min(nowMs, instanceSettings.latestMs());
-    this.futureMs = Math.max(nowMs, instanceSettings.latestMs());
+    this.idleTimeMs = Math.min(nowMs, settings.latestMs());
+    this.futureMs = Math.max(nowMs, settings.latestMs());
     this.own = own;
     answer.tasks().forEach(it -> tasks.put(it.name(), it));
   }

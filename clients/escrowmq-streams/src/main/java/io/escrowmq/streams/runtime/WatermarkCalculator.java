@@ -15,18 +15,18 @@ import org.jspecify.annotations.Nullable;
  * An instance serves one step of one batch.
  */
 final class WatermarkCalculator {
-  private final Collection<ActiveTask> activeTasks;
+  private final Collection<ActiveTask> tasks;
   private final CompiledTopology compiledTopology;
   private final RepartitionRouter repartitionRouter;
   private final @Nullable UpstreamWatermarks home;
   private final Map<CompiledTopology.Upstream, Long> own = new HashMap<>();
 
   WatermarkCalculator(
-      Collection<ActiveTask> activeTasks,
+      Collection<ActiveTask> tasks,
       CompiledTopology compiledTopology,
       RepartitionRouter repartitionRouter,
       @Nullable UpstreamWatermarks home) {
-    this.activeTasks = activeTasks;
+    this.tasks = tasks;
     this.compiledTopology = compiledTopology;
     this.repartitionRouter = repartitionRouter;
     this.home = home;
@@ -36,9 +36,9 @@ final class WatermarkCalculator {
    * Returns the lowest watermark of all tasks that send to a step, or {@link ActiveTask#NO_TIME} if
    * it is unknown.
    */
-  long reached(ActiveTask activeTask, String step, List<CompiledTopology.Upstream> upstream) {
+  long reached(ActiveTask task, String step, List<CompiledTopology.Upstream> upstream) {
     long time = UpstreamWatermarks.UNLIMITED;
-    List<InputQueue> inputQueues = activeTask.inputsOf(step);
+    List<InputQueue> inputQueues = task.inputsOf(step);
     for (int i = 0; i < inputQueues.size(); i++) {
       InputQueue inputQueue = inputQueues.get(i);
       inputQueue.bounds.readTo(inputQueue.position());
@@ -46,7 +46,7 @@ final class WatermarkCalculator {
       if (upstreamWatermarks == null) {
         return ActiveTask.NO_TIME;
       }
-      boolean direct = i == 0 && repartitionRouter.isDirect(step, activeTask.name().number());
+      boolean direct = i == 0 && repartitionRouter.isDirect(step, task.name().number());
       for (CompiledTopology.Upstream one : upstream) {
         UpstreamWatermarks.Lowest reported = upstreamWatermarks.lowest(one);
         time =
@@ -64,22 +64,20 @@ final class WatermarkCalculator {
   private long ofOwn(CompiledTopology.Upstream upstream) {
     int index = compiledTopology.watermarks().indexOf(upstream.watermark());
     long time = UpstreamWatermarks.UNLIMITED;
-    for (ActiveTask activeTask : activeTasks) {
-      if (activeTask.name().topic().equals(upstream.topic())) {
+    for (ActiveTask task : tasks) {
+      if (task.name().topic().equals(upstream.topic())) {
         long position =
-            activeTask.name().isPartition()
-                ? 0
-                : activeTask.inputsOf(upstream.topic()).get(0).position();
+            task.name().isPartition() ? 0 : task.inputsOf(upstream.topic()).get(0).position();
         time =
             Math.min(
                 time,
                 requireNonNull(home)
                     .timeOf(
                         upstream,
-                        activeTask.name(),
-                        activeTask.current.watermarks[index],
+                        task.name(),
+                        task.current.watermarks[index],
                         position,
-                        activeTask.current.activeMs));
+                        task.current.activeMs));
       }
     }
     return time;

@@ -20,8 +20,8 @@ import java.util.List;
 
 /**
  * Evaluates an expression against one message. The rules, including the surprising ones, are those
- * of Apache RocketMQ 5.x (module {@code filter}, package {@code filterExpression}): evaluation is
- * left to right and short-circuits.
+ * of Apache RocketMQ 5.x (module {@code filter}, package {@code expression}): evaluation is left to
+ * right and short-circuits.
  */
 record ExpressionEvaluator(PropertyValues values) {
 
@@ -40,8 +40,8 @@ record ExpressionEvaluator(PropertyValues values) {
     };
   }
 
-  private FilterValue value(FilterExpression filterExpression) {
-    return switch (filterExpression) {
+  private FilterValue value(FilterExpression expression) {
+    return switch (expression) {
       case Property property -> values.of(property);
       case Text text -> text;
       case IntegerValue integerValue -> integerValue;
@@ -120,10 +120,10 @@ record ExpressionEvaluator(PropertyValues values) {
   }
 
   private TruthValue isNull(IsNull isNull) {
-    FilterValue filterValue = value(isNull.of());
-    return filterValue == TruthValue.FAILED
+    FilterValue value = value(isNull.of());
+    return value == TruthValue.FAILED
         ? TruthValue.FAILED
-        : TruthValue.of(filterValue == TruthValue.UNKNOWN);
+        : TruthValue.of(value == TruthValue.UNKNOWN);
   }
 
   private TruthValue evaluateComparison(Comparison comparison) {
@@ -152,11 +152,11 @@ record ExpressionEvaluator(PropertyValues values) {
     if (substringMatch.text().isEmpty()) {
       return TruthValue.FALSE;
     }
-    FilterValue filterValue = value(substringMatch.of());
-    if (filterValue == TruthValue.FAILED) {
+    FilterValue value = value(substringMatch.of());
+    if (value == TruthValue.FAILED) {
       return TruthValue.FAILED;
     }
-    return filterValue instanceof Text text
+    return value instanceof Text text
         ? TruthValue.of(
             substringMatch.position().holds(text.value(), substringMatch.text())
                 != substringMatch.negated())

@@ -52,14 +52,14 @@ final class FilterParser {
   /** The keywords and operators that can begin a primary expression. */
   private static final Set<String> VALUES = Set.of("TRUE", "FALSE", "NULL", "(");
 
-  private final FilterLexer filterLexer;
+  private final FilterLexer lexer;
   private final Map<String, Property> properties = new LinkedHashMap<>();
-  private FilterToken filterToken;
+  private FilterToken token;
   private int nesting;
 
   private FilterParser(String source) {
-    this.filterLexer = new FilterLexer(source);
-    this.filterToken = filterLexer.next();
+    this.lexer = new FilterLexer(source);
+    this.token = lexer.next();
   }
 
   /** The parsed condition, and the names of its properties in slot order. */
@@ -75,27 +75,27 @@ final class FilterParser {
           "the expression has " + source.length() + " characters, more than " + MAX_LENGTH,
           "Shorten the expression, or have the producer set a property to filter on.");
     }
-    FilterParser filterParser = new FilterParser(source);
-    Condition condition = filterParser.parseAll();
-    return new ParsedFilter(condition, List.copyOf(filterParser.properties.keySet()));
+    FilterParser parser = new FilterParser(source);
+    Condition condition = parser.parseAll();
+    return new ParsedFilter(condition, List.copyOf(parser.properties.keySet()));
   }
 
   private Condition parseAll() {
-    int start = filterToken.position();
-    if (filterToken.kind() == Kind.END) {
+    int start = token.position();
+    if (token.kind() == Kind.END) {
       throw new FilterSyntaxException(
           start, "the expression is empty", "Write a condition, for example a > 5 AND b = 'x'.");
     }
-    FilterExpression filterExpression = or();
-    if (filterToken.kind() != Kind.END) {
+    FilterExpression expression = or();
+    if (token.kind() != Kind.END) {
       throw new FilterSyntaxException(
-          filterToken.position(),
-          "a complete condition is followed by " + filterToken.displayText(),
-          filterToken.kind() == Kind.NAME && filterToken.text().equalsIgnoreCase("LIKE")
+          token.position(),
+          "a complete condition is followed by " + token.displayText(),
+          token.kind() == Kind.NAME && token.text().equalsIgnoreCase("LIKE")
               ? "Write CONTAINS, STARTSWITH or ENDSWITH; LIKE is not supported."
               : "Join conditions with AND or OR, and check the parentheses.");
     }
-    return OperandChecks.condition(filterExpression, start);
+    return OperandChecks.condition(expression, start);
   }
 
   private FilterExpression or() {
@@ -114,32 +114,32 @@ final class FilterParser {
       String word,
       Supplier<FilterExpression> part,
       Function<List<Condition>, FilterExpression> join) {
-    int at = filterToken.position();
+    int at = token.position();
     FilterExpression first = part.get();
-    if (!filterToken.word().equals(word)) {
+    if (!token.word().equals(word)) {
       return first;
     }
     List<Condition> conditions = new ArrayList<>();
     conditions.add(OperandChecks.condition(first, at));
     while (skip(word)) {
-      at = filterToken.position();
+      at = token.position();
       conditions.add(OperandChecks.condition(part.get(), at));
     }
     return join.apply(List.copyOf(conditions));
   }
 
   private FilterExpression equality() {
-    int start = filterToken.position();
+    int start = token.position();
     FilterExpression left = comparison();
     for (int links = 0; ; links++) {
-      FilterToken operator = filterToken;
+      FilterToken operator = token;
       if (skip("IS")) {
         boolean not = skip("NOT");
         expect("NULL", "Write IS NULL or IS NOT NULL.");
         Condition missing = new IsNull(left);
         left = not ? new Not(missing) : missing;
       } else if (skip("=") || skip("<>")) {
-        int rightAt = filterToken.position();
+        int rightAt = token.position();
         FilterExpression right = comparison();
         OperandChecks.checkEqual(left, start);
         OperandChecks.checkEqual(right, rightAt);
@@ -154,10 +154,10 @@ final class FilterParser {
   }
 
   private FilterExpression comparison() {
-    int start = filterToken.position();
+    int start = token.position();
     FilterExpression left = unary();
     for (int links = 0; ; links++) {
-      FilterToken operator = filterToken;
+      FilterToken operator = token;
       FilterExpression longer = comparison(left, start);
       if (longer == null) {
         return left;
@@ -171,7 +171,7 @@ final class FilterParser {
    * Parses the comparison that has the given left operand, or returns null if no operator follows.
    */
   private @Nullable FilterExpression comparison(FilterExpression left, int start) {
-    FilterToken operator = filterToken;
+    FilterToken operator = token;
     ComparisonOperator comparisonOperator =
         switch (operator.word()) {
           case "<" -> ComparisonOperator.LESS;
@@ -182,11 +182,11 @@ final class FilterParser {
         };
     if (comparisonOperator != null) {
       advance();
-      int rightAt = filterToken.position();
+      int rightAt = token.position();
       return ordered(left, start, comparisonOperator, unary(), rightAt);
     }
     boolean negated = skip("NOT");
-    return switch (filterToken.word()) {
+    return switch (token.word()) {
       case "CONTAINS" -> substringMatch(left, MatchPosition.ANYWHERE, negated);
       case "STARTSWITH" -> substringMatch(left, MatchPosition.START, negated);
       case "ENDSWITH" -> substringMatch(left, MatchPosition.END, negated);
@@ -196,7 +196,7 @@ final class FilterParser {
         if (negated) {
           throw new FilterSyntaxException(
               operator.position(),
-              "NOT is followed by " + filterToken.displayText(),
+              "NOT is followed by " + token.displayText(),
               "Here NOT may only precede IN, BETWEEN, CONTAINS, STARTSWITH or ENDSWITH.");
         }
         yield null;
@@ -217,17 +217,17 @@ final class FilterParser {
 
   private FilterExpression substringMatch(
       FilterExpression left, MatchPosition matchPosition, boolean negated) {
-    String operator = filterToken.text();
+    String operator = token.text();
     advance();
     return new SubstringMatch(left, matchPosition, textAfter(operator), negated);
   }
 
   private FilterExpression between(FilterExpression value, int start, boolean negated) {
     advance();
-    int lowAt = filterToken.position();
+    int lowAt = token.position();
     FilterExpression low = unary();
     expect("AND", "Write BETWEEN 1 AND 5.");
-    int highAt = filterToken.position();
+    int highAt = token.position();
     FilterExpression high = unary();
     ComparisonOperator ofLow =
         negated ? ComparisonOperator.LESS : ComparisonOperator.GREATER_OR_EQUAL;
@@ -262,14 +262,14 @@ final class FilterParser {
   }
 
   private String textAfter(String operator) {
-    if (filterToken.kind() != Kind.TEXT) {
+    if (token.kind() != Kind.TEXT) {
       throw new FilterSyntaxException(
-          filterToken.position(),
-          operator + " requires a string in single quotes, not " + filterToken.displayText(),
+          token.position(),
+          operator + " requires a string in single quotes, not " + token.displayText(),
           "Quote the operand, even if it is a number: '5'. No other kind of operand is"
               + " supported here.");
     }
-    String text = filterToken.text();
+    String text = token.text();
     advance();
     return text;
   }
@@ -287,14 +287,14 @@ final class FilterParser {
       };
     }
     if (skip("NOT")) {
-      int at = filterToken.position();
+      int at = token.position();
       return new Not(OperandChecks.condition(nested(this::unary), at));
     }
     return primary();
   }
 
   private FilterExpression primary() {
-    FilterToken first = filterToken;
+    FilterToken first = token;
     if (first.kind() == Kind.END || (first.kind() == Kind.WORD && !VALUES.contains(first.word()))) {
       throw new FilterSyntaxException(
           first.position(),
@@ -347,7 +347,7 @@ final class FilterParser {
   private FilterExpression nested(Supplier<FilterExpression> level) {
     if (++nesting > MAX_NESTING) {
       throw new FilterSyntaxException(
-          filterToken.position(),
+          token.position(),
           "the expression is nested more than " + MAX_NESTING + " levels deep",
           "Remove redundant parentheses.");
     }
@@ -368,12 +368,12 @@ final class FilterParser {
   private void expect(String word, String remedy) {
     if (!skip(word)) {
       throw new FilterSyntaxException(
-          filterToken.position(), word + " is missing before " + filterToken.displayText(), remedy);
+          token.position(), word + " is missing before " + token.displayText(), remedy);
     }
   }
 
   private boolean skip(String word) {
-    if (!filterToken.word().equals(word)) {
+    if (!token.word().equals(word)) {
       return false;
     }
     advance();
@@ -381,6 +381,6 @@ final class FilterParser {
   }
 
   private void advance() {
-    filterToken = filterLexer.next();
+    token = lexer.next();
   }
 }

@@ -17,8 +17,8 @@ final class OperandChecks {
 
   private OperandChecks() {}
 
-  static Condition condition(FilterExpression filterExpression, int at) {
-    return switch (filterExpression) {
+  static Condition condition(FilterExpression expression, int at) {
+    return switch (expression) {
       case Condition condition -> condition;
       case Property property -> new PropertyCondition(property);
       case Text _, IntegerValue _, DecimalValue _, Negation _ ->
@@ -91,31 +91,31 @@ final class OperandChecks {
   }
 
   /** Parses an integer literal as 32 bits if it fits, otherwise as 64 bits. */
-  static IntegerValue parseInteger(FilterToken filterToken) {
+  static IntegerValue parseInteger(FilterToken token) {
     try {
-      long value = Long.parseLong(filterToken.text());
+      long value = Long.parseLong(token.text());
       return new IntegerValue(value, value > Integer.MAX_VALUE, false);
     } catch (NumberFormatException e) {
       throw new FilterSyntaxException(
-          filterToken.position(),
-          "the number " + filterToken.displayText() + " is above " + Long.MAX_VALUE,
+          token.position(),
+          "the number " + token.displayText() + " is above " + Long.MAX_VALUE,
           "Write a smaller number, or a number with a fraction or an exponent.");
     }
   }
 
   /** Parses a number with a fraction or an exponent. */
-  static DecimalValue parseDecimal(FilterToken filterToken) {
-    double value = Double.parseDouble(filterToken.text());
+  static DecimalValue parseDecimal(FilterToken token) {
+    double value = Double.parseDouble(token.text());
     if (Double.isInfinite(value)) {
       throw new FilterSyntaxException(
-          filterToken.position(),
-          "the number " + filterToken.displayText() + " is above " + Double.MAX_VALUE,
+          token.position(),
+          "the number " + token.displayText() + " is above " + Double.MAX_VALUE,
           "Write a smaller number.");
     }
-    if (value == 0 && hasDigitAboveZero(filterToken.text())) {
+    if (value == 0 && hasDigitAboveZero(token.text())) {
       throw new FilterSyntaxException(
-          filterToken.position(),
-          "the number " + filterToken.displayText() + " is below " + Double.MIN_VALUE,
+          token.position(),
+          "the number " + token.displayText() + " is below " + Double.MIN_VALUE,
           "Write a larger number, or 0.");
     }
     return new DecimalValue(value, false);

@@ -38,17 +38,17 @@ public final class IntakeRowConverter {
   private static final int ID_BITS = 20;
 
   private final TopicManager topicManager;
-  private final SendRequestEncoder sendRequestEncoder;
+  private final SendRequestEncoder encoder;
   private final MessageAdmission admission;
   private final int queuesOfNewTopics;
 
   public IntakeRowConverter(
       BrokerSettings settings,
       TopicManager topicManager,
-      SendRequestEncoder sendRequestEncoder,
+      SendRequestEncoder encoder,
       MessageAdmission admission) {
     this.topicManager = topicManager;
-    this.sendRequestEncoder = sendRequestEncoder;
+    this.encoder = encoder;
     this.admission = admission;
     this.queuesOfNewTopics = settings.topics().queues();
   }
@@ -121,7 +121,7 @@ public final class IntakeRowConverter {
 
   private SendRequest request(IntakeRow row, String text) {
     return new SendRequestBuilder(row.topic())
-        .sender(PRODUCER_GROUP, "", sendRequestEncoder.storeHost(), row.enqueuedAtMs())
+        .sender(PRODUCER_GROUP, "", encoder.storeHost(), row.enqueuedAtMs())
         .newTopic("", queuesOfNewTopics)
         .contents(text, row.body())
         .build();

@@ -27,11 +27,10 @@ public final class BrokerMessageAdmin implements MessageDesk {
       MembershipService.Registry registry,
       MessageWriter messageWriter,
       StoredAuditLog audit,
-      SendRequestEncoder sendRequestEncoder,
+      SendRequestEncoder encoder,
       GroupDirectory directory) {
     ResendMessageFactory resendMessageFactory =
-        new ResendMessageFactory(
-            readContext.log(), readContext.checks().topics(), sendRequestEncoder);
+        new ResendMessageFactory(readContext.log(), readContext.checks().topics(), encoder);
     this.deadLetterResender =
         new DeadLetterResender(readContext, registry, messageWriter, audit, resendMessageFactory);
     this.tracer =

@@ -21,8 +21,7 @@ import java.util.Optional;
  * Builds the message for resending a dead letter, with its failure history removed. Reads the
  * store.
  */
-record ResendMessageFactory(
-    MessageLog log, TopicManager topicManager, SendRequestEncoder sendRequestEncoder) {
+record ResendMessageFactory(MessageLog log, TopicManager topicManager, SendRequestEncoder encoder) {
 
   private static final int POSITION_DIGITS = 16;
 
@@ -57,7 +56,7 @@ record ResendMessageFactory(
     }
     return deadLetter.toBuilder()
         .queue(queue)
-        .storeHost(sendRequestEncoder.storeHost())
+        .storeHost(encoder.storeHost())
         .reconsumeTimes(0)
         .propertiesText(text)
         .build();

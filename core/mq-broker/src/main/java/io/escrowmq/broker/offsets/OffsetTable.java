@@ -54,7 +54,7 @@ public final class OffsetTable implements AutoCloseable {
 
   private final Storage storage;
   private final BrokerRuntime brokerRuntime;
-  private final BrokerCounters brokerCounters;
+  private final BrokerCounters counters;
   private final long flushAfterMs;
   private final StoredAuditLog audit;
 
@@ -72,13 +72,13 @@ public final class OffsetTable implements AutoCloseable {
   public OffsetTable(
       Storage storage,
       BrokerRuntime brokerRuntime,
-      BrokerCounters brokerCounters,
+      BrokerCounters counters,
       long flushAfterMs,
       StoredAuditLog audit) {
     this.storage = storage;
     this.audit = audit;
     this.brokerRuntime = brokerRuntime;
-    this.brokerCounters = brokerCounters;
+    this.counters = counters;
     this.flushAfterMs = flushAfterMs;
   }
 
@@ -303,7 +303,7 @@ public final class OffsetTable implements AutoCloseable {
         LOG.info("consumer offsets are being written again");
       }
     } catch (RuntimeException e) {
-      brokerCounters.backgroundErrors.increment();
+      counters.backgroundErrors.increment();
       if (!failing) {
         failing = true;
         LOG.warn(

@@ -25,8 +25,7 @@ public record PopDeliveryStatus(boolean inFlight, int failures) {
     }
     return Optional.of(
         rows.leases(readContext.storage().tables(), readContext.time()).stream()
-            .flatMap(
-                messageLease -> Optional.ofNullable(messageLease.attempts().get(offset)).stream())
+            .flatMap(lease -> Optional.ofNullable(lease.attempts().get(offset)).stream())
             .findFirst()
             .map(failures -> new PopDeliveryStatus(true, failures))
             .orElse(new PopDeliveryStatus(false, 0)));

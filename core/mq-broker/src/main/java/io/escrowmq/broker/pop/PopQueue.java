@@ -100,16 +100,16 @@ final class PopQueue {
       if (queuePopRequest.ordered() && state.blocks(queuePopRequest.attemptId(), now)) {
         return QueuePopResult.EMPTY;
       }
-      PopPlan popPlan = reader.plan(state, queuePopRequest, now);
-      apply(state, popPlan);
+      PopPlan plan = reader.plan(state, queuePopRequest, now);
+      apply(state, plan);
       // Dead letters used up the request's capacity, so plan again. This terminates because each
       // iteration leaves fewer messages that can become dead letters.
-      while (popPlan.messages.isEmpty() && !popPlan.deadLetters.isEmpty() && hasRoom()) {
-        popPlan.close();
-        popPlan = reader.plan(state, queuePopRequest, now);
-        apply(state, popPlan);
+      while (plan.messages.isEmpty() && !plan.deadLetters.isEmpty() && hasRoom()) {
+        plan.close();
+        plan = reader.plan(state, queuePopRequest, now);
+        apply(state, plan);
       }
-      if (!popPlan.attempts.isEmpty()) {
+      if (!plan.attempts.isEmpty()) {
         String attempt = queuePopRequest.ordered() ? queuePopRequest.attemptId() : "";
         long endsAtMs = now + queuePopRequest.visibleAtMs() - queuePopRequest.lease().popTimeMs();
         state.lease(
@@ -118,12 +118,12 @@ final class PopQueue {
                 queuePopRequest.visibleAtMs(),
                 endsAtMs,
                 attempt,
-                popPlan.attempts));
-        counts.popped += popPlan.messages.size();
-        counts.poppedBytes += popPlan.messages.stream().mapToLong(Message::size).sum();
-        counts.redelivered += popPlan.redeliveries;
+                plan.attempts));
+        counts.popped += plan.messages.size();
+        counts.poppedBytes += plan.messages.stream().mapToLong(Message::size).sum();
+        counts.redelivered += plan.redeliveries;
       }
-      return toResult(state, popPlan, now);
+      return toResult(state, plan, now);
     }
 
     /** Returns the messages that a pop would deliver, without leasing them. */
@@ -166,20 +166,20 @@ final class PopQueue {
      * match, so that the consumer pops, which advances the cursor.
      */
     private long countMatching(PopQueueState state, QueuePopRequest queuePopRequest, long now) {
-      PopPlan popPlan = reader.plan(state, queuePopRequest, now);
+      PopPlan plan = reader.plan(state, queuePopRequest, now);
       try {
-        return popPlan.messages.size() + (popPlan.unfinished ? 1L : 0L);
+        return plan.messages.size() + (plan.unfinished ? 1L : 0L);
       } finally {
-        popPlan.close();
+        plan.close();
       }
     }
 
-    private QueuePopResult toResult(PopQueueState state, PopPlan popPlan, long now) {
-      long remaining = popPlan.end - popPlan.cursor + state.dueCount(now);
+    private QueuePopResult toResult(PopQueueState state, PopPlan plan, long now) {
+      long remaining = plan.end - plan.cursor + state.dueCount(now);
       boolean unfinished =
-          popPlan.messages.isEmpty() && (popPlan.unfinished || !popPlan.deadLetters.isEmpty());
+          plan.messages.isEmpty() && (plan.unfinished || !plan.deadLetters.isEmpty());
       return new QueuePopResult(
-          List.copyOf(popPlan.messages), List.copyOf(popPlan.sources), remaining, unfinished);
+          List.copyOf(plan.messages), List.copyOf(plan.sources), remaining, unfinished);
     }
 
     /** Acknowledges the deliveries, all of which must belong to this queue. */
@@ -326,15 +326,15 @@ final class PopQueue {
       return true;
     }
 
-    private void apply(PopQueueState state, PopPlan popPlan) {
-      popPlan.lost.forEach(state::remove);
-      popPlan.deadLetters.forEach((offset, append) -> {
+    private void apply(PopQueueState state, PopPlan plan) {
+      plan.lost.forEach(state::remove);
+      plan.deadLetters.forEach((offset, append) -> {
         state.remove(offset);
         writer.addDeadLetter(append);
       });
-      state.advance(popPlan.cursor);
-      counts.lost += popPlan.lost.size();
-      counts.deadLettered += popPlan.deadLetters.size();
+      state.advance(plan.cursor);
+      counts.lost += plan.lost.size();
+      counts.deadLettered += plan.deadLetters.size();
     }
 
     private PopQueueState loaded(boolean fromEnd) {

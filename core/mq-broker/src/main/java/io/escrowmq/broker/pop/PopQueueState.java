@@ -34,9 +34,9 @@ final class PopQueueState {
     this.cursor = cursor;
   }
 
-  static PopQueueState restored(long cursor, List<MessageLease> messageLeases) {
+  static PopQueueState restored(long cursor, List<MessageLease> leases) {
     PopQueueState restored = new PopQueueState(cursor);
-    messageLeases.forEach(restored::put);
+    leases.forEach(restored::put);
     return restored;
   }
 
@@ -66,11 +66,11 @@ final class PopQueueState {
    * Whether an ordered request must wait because an unexpired lease belongs to a different request.
    */
   boolean blocks(String attemptId, long nowMs) {
-    for (MessageLease messageLease : byExpiry.descendingSet()) {
-      if (messageLease.isExpired(nowMs)) {
+    for (MessageLease lease : byExpiry.descendingSet()) {
+      if (lease.isExpired(nowMs)) {
         return false;
       }
-      if (attemptId.isEmpty() || !messageLease.attemptId().equals(attemptId)) {
+      if (attemptId.isEmpty() || !lease.attemptId().equals(attemptId)) {
         return true;
       }
     }
@@ -83,11 +83,11 @@ final class PopQueueState {
    */
   List<RedeliveryCandidate> due(long nowMs, int max) {
     List<RedeliveryCandidate> due = new ArrayList<>();
-    for (MessageLease messageLease : byExpiry) {
-      if (!messageLease.isExpired(nowMs) || due.size() >= max) {
+    for (MessageLease lease : byExpiry) {
+      if (!lease.isExpired(nowMs) || due.size() >= max) {
         break;
       }
-      for (Map.Entry<Long, Integer> entry : messageLease.attempts().entrySet()) {
+      for (Map.Entry<Long, Integer> entry : lease.attempts().entrySet()) {
         if (due.size() >= max) {
           break;
         }
@@ -118,11 +118,11 @@ final class PopQueueState {
 
   private long lastLeasedOffset(long nowMs) {
     long last = -1;
-    for (MessageLease messageLease : byExpiry.descendingSet()) {
-      if (messageLease.isExpired(nowMs)) {
+    for (MessageLease lease : byExpiry.descendingSet()) {
+      if (lease.isExpired(nowMs)) {
         break;
       }
-      last = Math.max(last, messageLease.attempts().lastKey());
+      last = Math.max(last, lease.attempts().lastKey());
     }
     return last;
   }
@@ -134,11 +134,11 @@ final class PopQueueState {
 
   int dueCount(long nowMs) {
     int count = 0;
-    for (MessageLease messageLease : byExpiry) {
-      if (!messageLease.isExpired(nowMs)) {
+    for (MessageLease lease : byExpiry) {
+      if (!lease.isExpired(nowMs)) {
         break;
       }
-      count += messageLease.attempts().size();
+      count += lease.attempts().size();
     }
     return count;
   }
@@ -148,9 +148,9 @@ final class PopQueueState {
    * in the past, because time passes while a change is written.
    */
   OptionalLong nextExpiry() {
-    for (MessageLease messageLease : byExpiry) {
-      if (!messageLease.isExpired(notifiedMs)) {
-        return OptionalLong.of(messageLease.endsAtMs());
+    for (MessageLease lease : byExpiry) {
+      if (!lease.isExpired(notifiedMs)) {
+        return OptionalLong.of(lease.endsAtMs());
       }
     }
     return OptionalLong.empty();
@@ -164,10 +164,10 @@ final class PopQueueState {
   }
 
   /** Leases messages, removing them from their previous leases. */
-  void lease(MessageLease messageLease) {
-    messageLease.attempts().keySet().forEach(this::remove);
-    put(messageLease);
-    changed.add(messageLease.id());
+  void lease(MessageLease lease) {
+    lease.attempts().keySet().forEach(this::remove);
+    put(lease);
+    changed.add(lease.id());
   }
 
   Delivery.Outcome ack(long offset, LeaseId id) {
@@ -183,24 +183,20 @@ final class PopQueueState {
    * message belongs to this lease, or is already settled.
    */
   Delivery.Outcome checkLease(long offset, LeaseId id) {
-    MessageLease messageLease = byOffset.get(offset);
-    if (messageLease == null) {
+    MessageLease lease = byOffset.get(offset);
+    if (lease == null) {
       return offset < cursor ? Delivery.Outcome.DONE : Delivery.Outcome.UNKNOWN;
     }
-    return messageLease.id().equals(id) ? Delivery.Outcome.DONE : Delivery.Outcome.STALE;
+    return lease.id().equals(id) ? Delivery.Outcome.DONE : Delivery.Outcome.STALE;
   }
 
   /** Changes the expiry of the lease that contains the message, for all messages of that lease. */
   Delivery.Outcome hold(long offset, LeaseId id, long visibleAtMs, long endsAtMs) {
     Delivery.Outcome outcome = checkLease(offset, id);
-    MessageLease messageLease = byOffset.get(offset);
-    if (messageLease != null
-        && outcome == Delivery.Outcome.DONE
-        && messageLease.endsAtMs() != endsAtMs) {
-      byExpiry.remove(messageLease);
-      put(
-          new MessageLease(
-              id, visibleAtMs, endsAtMs, messageLease.attemptId(), messageLease.attempts()));
+    MessageLease lease = byOffset.get(offset);
+    if (lease != null && outcome == Delivery.Outcome.DONE && lease.endsAtMs() != endsAtMs) {
+      byExpiry.remove(lease);
+      put(new MessageLease(id, visibleAtMs, endsAtMs, lease.attemptId(), lease.attempts()));
       changed.add(id);
     }
     return outcome;
@@ -211,30 +207,30 @@ final class PopQueueState {
    * unchanged.
    */
   Delivery.Outcome move(long offset, LeaseId id, LeaseId newId, long visibleAtMs, long endsAtMs) {
-    MessageLease messageLease = byOffset.get(offset);
-    if (messageLease == null) {
+    MessageLease lease = byOffset.get(offset);
+    if (lease == null) {
       return offset < cursor ? Delivery.Outcome.STALE : Delivery.Outcome.UNKNOWN;
     }
-    if (!messageLease.id().equals(id)) {
+    if (!lease.id().equals(id)) {
       return Delivery.Outcome.STALE;
     }
     NavigableMap<Long, Integer> one = new TreeMap<>();
-    one.put(offset, attemptOf(offset, messageLease));
+    one.put(offset, attemptOf(offset, lease));
     lease(new MessageLease(newId, visibleAtMs, endsAtMs, "", one));
     return Delivery.Outcome.DONE;
   }
 
   /** Removes the message from its lease, so that it is never delivered again. */
   void remove(long offset) {
-    MessageLease messageLease = byOffset.remove(offset);
-    if (messageLease == null) {
+    MessageLease lease = byOffset.remove(offset);
+    if (lease == null) {
       return;
     }
-    messageLease.attempts().remove(offset);
-    changed.add(messageLease.id());
-    if (messageLease.attempts().isEmpty()) {
-      byExpiry.remove(messageLease);
-      byId.remove(messageLease.id());
+    lease.attempts().remove(offset);
+    changed.add(lease.id());
+    if (lease.attempts().isEmpty()) {
+      byExpiry.remove(lease);
+      byId.remove(lease.id());
     }
   }
 
@@ -248,8 +244,8 @@ final class PopQueueState {
    * flight.
    */
   int attemptOf(long offset) {
-    MessageLease messageLease = byOffset.get(offset);
-    return messageLease == null ? 0 : attemptOf(offset, messageLease);
+    MessageLease lease = byOffset.get(offset);
+    return lease == null ? 0 : attemptOf(offset, lease);
   }
 
   /** Drops all leases and continues at the given offset. */
@@ -276,14 +272,14 @@ final class PopQueueState {
     return taken;
   }
 
-  private void put(MessageLease messageLease) {
-    byId.put(messageLease.id(), messageLease);
-    byExpiry.add(messageLease);
-    messageLease.attempts().keySet().forEach(offset -> byOffset.put(offset, messageLease));
+  private void put(MessageLease lease) {
+    byId.put(lease.id(), lease);
+    byExpiry.add(lease);
+    lease.attempts().keySet().forEach(offset -> byOffset.put(offset, lease));
   }
 
-  private static int attemptOf(long offset, MessageLease messageLease) {
-    Integer attempt = messageLease.attempts().get(offset);
+  private static int attemptOf(long offset, MessageLease lease) {
+    Integer attempt = lease.attempts().get(offset);
     return attempt == null ? 0 : attempt;
   }
 }

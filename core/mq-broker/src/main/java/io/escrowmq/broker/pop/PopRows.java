@@ -59,16 +59,16 @@ final class PopRows {
 
   /** Returns all leases, with their expiry converted to the monotonic clock. Reads the store. */
   List<MessageLease> leases(Tables tables, TimeSource time) {
-    List<MessageLease> messageLeases = new ArrayList<>();
+    List<MessageLease> leases = new ArrayList<>();
     for (TableRow row : TableScan.all(tables, LEASES, Bytes.utf8(leasePrefix))) {
       String digits = row.key().asUtf8().substring(leasePrefix.length());
       LeaseId id =
           new LeaseId(
               HexFormat.fromHexDigitsToLong(digits, 0, 16),
               HexFormat.fromHexDigits(digits, 16, digits.length()));
-      messageLeases.add(decode(id, row.value().toArray(), time));
+      leases.add(decode(id, row.value().toArray(), time));
     }
-    return messageLeases;
+    return leases;
   }
 
   Mutation putCursor(long cursor) {
@@ -76,8 +76,8 @@ final class PopRows {
         CURSORS, cursorKey, Bytes.wrap(new ByteWriter(Long.BYTES).int64(cursor).toArray()));
   }
 
-  Mutation put(MessageLease messageLease) {
-    return new Mutation.Put(LEASES, key(messageLease.id()), encode(messageLease));
+  Mutation put(MessageLease lease) {
+    return new Mutation.Put(LEASES, key(lease.id()), encode(lease));
   }
 
   Mutation delete(LeaseId id) {
@@ -100,11 +100,11 @@ final class PopRows {
         leasePrefix + HEX.toHexDigits(id.popTimeMs()) + HEX.toHexDigits(id.generation()));
   }
 
-  static Bytes encode(MessageLease messageLease) {
-    ByteWriter out = new ByteWriter().int8(FORMAT).int64(messageLease.visibleAtMs());
-    out.text16(messageLease.attemptId()).int32(messageLease.attempts().size());
+  static Bytes encode(MessageLease lease) {
+    ByteWriter out = new ByteWriter().int8(FORMAT).int64(lease.visibleAtMs());
+    out.text16(lease.attemptId()).int32(lease.attempts().size());
     long before = 0;
-    for (Map.Entry<Long, Integer> entry : messageLease.attempts().entrySet()) {
+    for (Map.Entry<Long, Integer> entry : lease.attempts().entrySet()) {
       out.varint(entry.getKey() - before).varint(entry.getValue());
       before = entry.getKey();
     }

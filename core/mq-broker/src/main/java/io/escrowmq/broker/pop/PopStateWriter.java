@@ -106,8 +106,8 @@ final class PopStateWriter {
     }
     deadLetters.forEach(batch::add);
     for (Map.Entry<LeaseId, @Nullable MessageLease> change : state.takeChanges().entrySet()) {
-      MessageLease messageLease = change.getValue();
-      batch.add(messageLease == null ? rows.delete(change.getKey()) : rows.put(messageLease));
+      MessageLease lease = change.getValue();
+      batch.add(lease == null ? rows.delete(change.getKey()) : rows.put(lease));
     }
     if (state.cursor() != writtenCursor) {
       batch.add(rows.putCursor(state.cursor()));

@@ -41,32 +41,31 @@ record QueueReader(String group, QueueId queue, ReadContext readContext, int max
 
   /** Plans the redeliveries first, then new messages. The plan must be closed if it is not used. */
   PopPlan plan(PopQueueState state, QueuePopRequest queuePopRequest, long nowMs) {
-    PopPlan popPlan = new PopPlan(state.cursor());
+    PopPlan plan = new PopPlan(state.cursor());
     boolean completed = false;
     try {
       List<RedeliveryCandidate> candidates =
           queuePopRequest.ordered()
               ? state.inOrder(nowMs, queuePopRequest.max())
               : state.due(nowMs, queuePopRequest.max());
-      readRedeliveries(
-          popPlan, candidates, readContext.maxRetries(group), queuePopRequest.ordered());
+      readRedeliveries(plan, candidates, readContext.maxRetries(group), queuePopRequest.ordered());
       int room =
-          Math.min(queuePopRequest.max() - popPlan.messages.size(), MAX_IN_FLIGHT - state.size());
+          Math.min(queuePopRequest.max() - plan.messages.size(), MAX_IN_FLIGHT - state.size());
       // A retried ordered request receives the same messages as before, and no additional ones.
       boolean repeats = queuePopRequest.ordered() && state.hasUnexpiredLease(nowMs);
       // A new message must also not overtake a pending redelivery that has not been examined yet.
       boolean overtakes = queuePopRequest.ordered() && candidates.size() < state.size();
-      if (room > 0 && !popPlan.stopped && !repeats && !overtakes) {
-        readNew(popPlan, queuePopRequest.filter(), room);
-        popPlan.unfinished = popPlan.messages.isEmpty() && popPlan.cursor < popPlan.end;
+      if (room > 0 && !plan.stopped && !repeats && !overtakes) {
+        readNew(plan, queuePopRequest.filter(), room);
+        plan.unfinished = plan.messages.isEmpty() && plan.cursor < plan.end;
       } else {
-        popPlan.end = Math.max(popPlan.cursor, readContext.log().bounds(queue).max());
+        plan.end = Math.max(plan.cursor, readContext.log().bounds(queue).max());
       }
       completed = true;
-      return popPlan;
+      return plan;
     } finally {
       if (!completed) {
-        popPlan.close();
+        plan.close();
       }
     }
   }
@@ -77,17 +76,14 @@ record QueueReader(String group, QueueId queue, ReadContext readContext, int max
    */
   PopPlan exhausted(PopQueueState state, List<RedeliveryCandidate> due) {
     int maxRetries = readContext.maxRetries(group);
-    PopPlan popPlan = new PopPlan(state.cursor());
+    PopPlan plan = new PopPlan(state.cursor());
     try {
       readRedeliveries(
-          popPlan,
-          due.stream().filter(it -> it.attempt() > maxRetries).toList(),
-          maxRetries,
-          false);
+          plan, due.stream().filter(it -> it.attempt() > maxRetries).toList(), maxRetries, false);
     } finally {
-      popPlan.close();
+      plan.close();
     }
-    return popPlan;
+    return plan;
   }
 
   /**
@@ -96,45 +92,44 @@ record QueueReader(String group, QueueId queue, ReadContext readContext, int max
    */
   PopPlan givenUp(PopQueueState state, long offset) {
     int attempt = state.attemptOf(offset);
-    PopPlan popPlan = new PopPlan(state.cursor());
+    PopPlan plan = new PopPlan(state.cursor());
     try {
-      readRedeliveries(
-          popPlan, List.of(new RedeliveryCandidate(offset, attempt + 1)), attempt, false);
+      readRedeliveries(plan, List.of(new RedeliveryCandidate(offset, attempt + 1)), attempt, false);
     } finally {
-      popPlan.close();
+      plan.close();
     }
-    if (popPlan.deadLetters.isEmpty() && popPlan.lost.isEmpty()) {
+    if (plan.deadLetters.isEmpty() && plan.lost.isEmpty()) {
       throw new BrokerException(
           ErrorCode.STORE_FULL,
           "message " + offset + " of " + queue + " cannot be moved to the dead-letter topic now",
           "Try again; the server's log gives the reason.");
     }
-    return popPlan;
+    return plan;
   }
 
   private void readRedeliveries(
-      PopPlan popPlan, List<RedeliveryCandidate> candidates, int maxRetries, boolean ordered) {
+      PopPlan plan, List<RedeliveryCandidate> candidates, int maxRetries, boolean ordered) {
     List<RedeliveryCandidate> sorted = new ArrayList<>(candidates);
     sorted.sort(Comparator.comparingLong(RedeliveryCandidate::offset));
     int bytes = 0;
-    for (int from = 0; from < sorted.size() && !popPlan.stopped; ) {
+    for (int from = 0; from < sorted.size() && !plan.stopped; ) {
       int to = endOfContiguousRange(sorted, from);
       int room = Math.max(1, maxBytes - bytes);
       MessageBatch batch =
           readContext.log().read(queue, sorted.get(from).offset(), new ReadLimits(to - from, room));
-      popPlan.sources.add(batch);
+      plan.sources.add(batch);
       if (batch.messages().isEmpty()) {
-        popPlan.lost.add(sorted.get(from).offset());
+        plan.lost.add(sorted.get(from).offset());
         from++;
         continue;
       }
       for (Message message : batch.messages()) {
-        take(popPlan, message, sorted.get(from).attempt(), maxRetries, ordered);
+        take(plan, message, sorted.get(from).attempt(), maxRetries, ordered);
         bytes += message.size();
         from++;
       }
       if (bytes >= maxBytes) {
-        popPlan.stopped = true;
+        plan.stopped = true;
       }
     }
   }
@@ -147,23 +142,22 @@ record QueueReader(String group, QueueId queue, ReadContext readContext, int max
     return to;
   }
 
-  private void take(
-      PopPlan popPlan, Message message, int attempt, int maxRetries, boolean ordered) {
-    if (popPlan.stopped && ordered) {
+  private void take(PopPlan plan, Message message, int attempt, int maxRetries, boolean ordered) {
+    if (plan.stopped && ordered) {
       return;
     }
     if (attempt <= maxRetries) {
-      popPlan.addDelivery(message, attempt);
-    } else if (!addDeadLetter(popPlan, message, attempt)) {
-      popPlan.stopped |= ordered;
+      plan.addDelivery(message, attempt);
+    } else if (!addDeadLetter(plan, message, attempt)) {
+      plan.stopped |= ordered;
     }
   }
 
-  private boolean addDeadLetter(PopPlan popPlan, Message message, int attempt) {
+  private boolean addDeadLetter(PopPlan plan, Message message, int attempt) {
     long bytes =
-        popPlan.deadLetters.values().stream().mapToLong(it -> it.message().size()).sum()
+        plan.deadLetters.values().stream().mapToLong(it -> it.message().size()).sum()
             + message.size();
-    if (!popPlan.deadLetters.isEmpty() && bytes > MAX_DEAD_LETTER_BYTES) {
+    if (!plan.deadLetters.isEmpty() && bytes > MAX_DEAD_LETTER_BYTES) {
       return false;
     }
     if (readContext.storage().maintenance().health().state() == StorageHealth.State.FULL) {
@@ -173,7 +167,7 @@ record QueueReader(String group, QueueId queue, ReadContext readContext, int max
     }
     try {
       Message last = message.withReconsumeTimes(message.reconsumeTimes() + attempt - 1);
-      popPlan.deadLetters.put(
+      plan.deadLetters.put(
           message.queueOffset(), readContext.redelivery().deadLetterOf(group, last));
       return true;
     } catch (BrokerException e) {
@@ -188,28 +182,28 @@ record QueueReader(String group, QueueId queue, ReadContext readContext, int max
     }
   }
 
-  private void readNew(PopPlan popPlan, MessageFilter filter, int room) {
+  private void readNew(PopPlan plan, MessageFilter filter, int room) {
     long stopNanos = readContext.time().nanos() + MAX_SCAN_NANOS;
     int left = room;
     for (int reads = 0; left > 0 && (reads == 0 || mayContinue(reads, stopNanos)); reads++) {
       int wanted = filter.matchesAll() ? left : FILTERED_READ_MESSAGES;
       MessageBatch batch =
-          readContext.log().read(queue, popPlan.cursor, new ReadLimits(wanted, maxBytes));
-      popPlan.sources.add(batch);
+          readContext.log().read(queue, plan.cursor, new ReadLimits(wanted, maxBytes));
+      plan.sources.add(batch);
       QueueBounds bounds = batch.bounds();
-      popPlan.end = Math.max(bounds.max(), popPlan.cursor);
-      if (popPlan.cursor < bounds.min()) {
-        popPlan.cursor = bounds.min();
+      plan.end = Math.max(bounds.max(), plan.cursor);
+      if (plan.cursor < bounds.min()) {
+        plan.cursor = bounds.min();
         continue;
       }
       if (batch.messages().isEmpty()) {
         return;
       }
-      int before = popPlan.messages.size();
-      applyFilter(popPlan, filter, batch.messages(), left);
-      left -= popPlan.messages.size() - before;
+      int before = plan.messages.size();
+      applyFilter(plan, filter, batch.messages(), left);
+      left -= plan.messages.size() - before;
       // Return the messages found so far instead of keeping the consumer waiting.
-      if (!popPlan.messages.isEmpty()) {
+      if (!plan.messages.isEmpty()) {
         return;
       }
     }
@@ -220,15 +214,15 @@ record QueueReader(String group, QueueId queue, ReadContext readContext, int max
   }
 
   private static void applyFilter(
-      PopPlan popPlan, MessageFilter filter, List<Message> messages, int room) {
+      PopPlan plan, MessageFilter filter, List<Message> messages, int room) {
     int left = room;
     for (Message message : messages) {
       if (left == 0) {
         return;
       }
-      popPlan.cursor = message.queueOffset() + 1;
+      plan.cursor = message.queueOffset() + 1;
       if (filter.matches(message)) {
-        popPlan.addDelivery(message, 0);
+        plan.addDelivery(message, 0);
         left--;
       }
     }

@@ -17,13 +17,13 @@ public final class BrokerAdmissionControl {
   private final long maxInFlightBytes;
   private final AtomicLong inFlightBytes = new AtomicLong();
   private final AtomicInteger requests = new AtomicInteger();
-  private final BrokerCounters brokerCounters;
+  private final BrokerCounters counters;
   private volatile boolean open = true;
   private volatile BooleanSupplier mayServe = () -> true;
 
-  public BrokerAdmissionControl(long maxInFlightBytes, BrokerCounters brokerCounters) {
+  public BrokerAdmissionControl(long maxInFlightBytes, BrokerCounters counters) {
     this.maxInFlightBytes = maxInFlightBytes;
-    this.brokerCounters = brokerCounters;
+    this.counters = counters;
   }
 
   /** Rejects the request if the broker is shutting down or may not serve at the moment. */
@@ -58,7 +58,7 @@ public final class BrokerAdmissionControl {
     // sends.
     if (before > 0 && before + bytes > maxInFlightBytes) {
       inFlightBytes.addAndGet(-bytes);
-      brokerCounters.overloaded.increment();
+      counters.overloaded.increment();
       throw new BrokerException(
           ErrorCode.OVERLOADED,
           before + " bytes are waiting for the store, the limit is " + maxInFlightBytes,

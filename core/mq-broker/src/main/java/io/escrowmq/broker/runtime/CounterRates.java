@@ -15,7 +15,7 @@ public final class CounterRates {
   private static final int SAMPLES = 61;
   private static final double NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  private final BrokerCounters brokerCounters;
+  private final BrokerCounters counters;
   private final TimeSource time;
   private final Deque<Sample> samples = new ArrayDeque<>();
 
@@ -25,8 +25,8 @@ public final class CounterRates {
     }
   }
 
-  public CounterRates(BrokerCounters brokerCounters, TimeSource time) {
-    this.brokerCounters = brokerCounters;
+  public CounterRates(BrokerCounters counters, TimeSource time) {
+    this.counters = counters;
     this.time = time;
     sample();
   }
@@ -62,7 +62,7 @@ public final class CounterRates {
 
   private Sample now() {
     Map<String, Long> counts = new HashMap<>();
-    brokerCounters.addTo(counts);
+    counters.addTo(counts);
     return new Sample(time.nanos(), counts);
   }
 

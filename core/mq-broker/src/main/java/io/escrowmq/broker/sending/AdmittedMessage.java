@@ -55,10 +55,10 @@ public record AdmittedMessage(
   public record MessageWrite(Message message, Mutation mutation) {
 
     /** Counts the message and schedules its delivery. Call this after the batch was applied. */
-    public void onStored(BrokerCounters brokerCounters, DelayedDelivery delivery) {
-      brokerCounters.sent(message.topic(), 1, message.size());
+    public void onStored(BrokerCounters counters, DelayedDelivery delivery) {
+      counters.sent(message.topic(), 1, message.size());
       if (mutation instanceof Mutation.Hold hold) {
-        brokerCounters.heldDelayed.increment();
+        counters.heldDelayed.increment();
         delivery.onHoldWritten(hold.id(), hold.wakeAtMs());
       }
     }

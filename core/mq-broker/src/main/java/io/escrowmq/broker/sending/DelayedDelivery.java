@@ -51,7 +51,7 @@ public final class DelayedDelivery implements AutoCloseable {
 
   private final Storage storage;
   private final BrokerRuntime brokerRuntime;
-  private final BrokerCounters brokerCounters;
+  private final BrokerCounters counters;
 
   private final Object lock = new Object();
   private final TreeSet<Due> loaded =
@@ -64,11 +64,10 @@ public final class DelayedDelivery implements AutoCloseable {
   private long timerAtMs = Long.MAX_VALUE;
   private Registration timer = NO_TIMER;
 
-  public DelayedDelivery(
-      Storage storage, BrokerRuntime brokerRuntime, BrokerCounters brokerCounters) {
+  public DelayedDelivery(Storage storage, BrokerRuntime brokerRuntime, BrokerCounters counters) {
     this.storage = storage;
     this.brokerRuntime = brokerRuntime;
-    this.brokerCounters = brokerCounters;
+    this.counters = counters;
   }
 
   /** Starts by releasing the messages that are already due. */
@@ -133,7 +132,7 @@ public final class DelayedDelivery implements AutoCloseable {
       deliverAllDue();
     } catch (RuntimeException e) {
       failed = true;
-      brokerCounters.backgroundErrors.increment();
+      counters.backgroundErrors.increment();
       report(e);
     } finally {
       scheduleNextRun(failed);
@@ -273,7 +272,7 @@ public final class DelayedDelivery implements AutoCloseable {
         receipt.outcomes().stream()
             .filter(outcome -> outcome.result() == Outcome.Result.APPLIED)
             .count();
-    brokerCounters.releasedDelayed.add(released);
+    counters.releasedDelayed.add(released);
   }
 
   private void report(RuntimeException e) {

@@ -38,17 +38,17 @@ public final class DelayedMessageWriter {
   private final MessageWriter messageWriter;
   private final IdGenerator idGenerator;
   private final DelayedDelivery delivery;
-  private final BrokerCounters brokerCounters;
+  private final BrokerCounters counters;
 
   public DelayedMessageWriter(
       MessageWriter messageWriter,
       IdGenerator idGenerator,
       DelayedDelivery delivery,
-      BrokerCounters brokerCounters) {
+      BrokerCounters counters) {
     this.messageWriter = messageWriter;
     this.idGenerator = idGenerator;
     this.delivery = delivery;
-    this.brokerCounters = brokerCounters;
+    this.counters = counters;
   }
 
   /**
@@ -110,7 +110,7 @@ public final class DelayedMessageWriter {
     boolean gone = false;
     for (Outcome outcome : receipt.outcomes()) {
       if (outcome.result() == Outcome.Result.APPLIED) {
-        brokerCounters.recalled.increment();
+        counters.recalled.increment();
         gone = true;
       } else if (outcome.result() == Outcome.Result.ALREADY_DISCARDED) {
         gone = true;
@@ -160,7 +160,7 @@ public final class DelayedMessageWriter {
         receipt -> {
           Outcome held = receipt.outcome(0);
           if (isFresh(held)) {
-            brokerCounters.heldDelayed.increment();
+            counters.heldDelayed.increment();
             delivery.onHoldWritten(id, deliverAtMs);
           }
           return held;

@@ -41,20 +41,20 @@ public final class IdempotentMessageWriter {
   private final BrokerRuntime brokerRuntime;
   private final MessageWriter messageWriter;
   private final DelayedMessageWriter delayed;
-  private final BrokerCounters brokerCounters;
+  private final BrokerCounters counters;
 
   public IdempotentMessageWriter(
       MessageAdmission admission,
       BrokerRuntime brokerRuntime,
       MessageWriter messageWriter,
       DelayedMessageWriter delayed,
-      BrokerCounters brokerCounters) {
+      BrokerCounters counters) {
     this.admission = admission;
     this.storage = messageWriter.storage();
     this.brokerRuntime = brokerRuntime;
     this.messageWriter = messageWriter;
     this.delayed = delayed;
-    this.brokerCounters = brokerCounters;
+    this.counters = counters;
   }
 
   /** Admits a message and stores it, unless a message with the same key is already stored. */
@@ -82,9 +82,9 @@ public final class IdempotentMessageWriter {
   private SentOnce counted(Message message, SentOnce sent) {
     if (sent instanceof SentOnce.Stored stored) {
       if (stored.repeated()) {
-        brokerCounters.repeated.increment();
+        counters.repeated.increment();
       } else {
-        brokerCounters.sent(message.topic(), 1, message.size());
+        counters.sent(message.topic(), 1, message.size());
       }
     }
     return sent;

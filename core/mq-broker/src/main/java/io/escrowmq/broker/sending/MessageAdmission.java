@@ -37,7 +37,7 @@ public final class MessageAdmission {
   private final BrokerAdmissionControl brokerAdmissionControl;
   private final TopicManager topicManager;
   private final IdGenerator idGenerator;
-  private final SendRequestEncoder sendRequestEncoder;
+  private final SendRequestEncoder encoder;
   private final TimeSource time;
   private final StoredProperties properties;
   private final DeliveryTimes deliveryTimes;
@@ -47,13 +47,13 @@ public final class MessageAdmission {
       BrokerAdmissionControl brokerAdmissionControl,
       TopicManager topicManager,
       IdGenerator idGenerator,
-      SendRequestEncoder sendRequestEncoder,
+      SendRequestEncoder encoder,
       TimeSource time) {
     this.settings = settings;
     this.brokerAdmissionControl = brokerAdmissionControl;
     this.topicManager = topicManager;
     this.idGenerator = idGenerator;
-    this.sendRequestEncoder = sendRequestEncoder;
+    this.encoder = encoder;
     this.time = time;
     this.properties = new StoredProperties(settings.cluster(), settings.region());
     this.deliveryTimes = DeliveryTimes.by(settings);
@@ -172,7 +172,7 @@ public final class MessageAdmission {
     }
     String key = scan.uniqueKey == null ? newUniqueKey.get() : scan.uniqueKey;
     String text = properties.of(request.propertiesText(), scan, key);
-    return new AdmittedMessage(request, queue, scan, key, text, deliverAtMs, sendRequestEncoder);
+    return new AdmittedMessage(request, queue, scan, key, text, deliverAtMs, encoder);
   }
 
   /**

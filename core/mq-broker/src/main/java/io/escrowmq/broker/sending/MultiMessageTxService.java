@@ -23,17 +23,17 @@ final class MultiMessageTxService implements JointServices {
   private final MultiMessageCoordinator transactions;
   private final MessageAdmission admission;
   private final BrokerAdmissionControl brokerAdmissionControl;
-  private final BrokerCounters brokerCounters;
+  private final BrokerCounters counters;
 
   MultiMessageTxService(
       MultiMessageCoordinator transactions,
       MessageAdmission admission,
       BrokerAdmissionControl brokerAdmissionControl,
-      BrokerCounters brokerCounters) {
+      BrokerCounters counters) {
     this.transactions = transactions;
     this.admission = admission;
     this.brokerAdmissionControl = brokerAdmissionControl;
-    this.brokerCounters = brokerCounters;
+    this.counters = counters;
   }
 
   @Override
@@ -66,12 +66,12 @@ final class MultiMessageTxService implements JointServices {
   private CompletionStage<Added> add(AddRequest request, AdmittedMessage admitted) {
     SendRequest message = SendRequestEncoder.withCopiedBody(admitted.request());
     QueueId queue = admitted.queue();
-    TxHandle txHandle = MultiMessageCoordinator.handle(request.transactionId());
+    TxHandle handle = MultiMessageCoordinator.handle(request.transactionId());
     MultiMessageEntry held;
     try {
       held =
           new MultiMessageEntry(
-              txHandle,
+              handle,
               message.producerGroup(),
               request.sequence(),
               queue,
@@ -79,7 +79,7 @@ final class MultiMessageTxService implements JointServices {
               message.body(),
               admitted.deliverAtMs(),
               TransactionService.committed(admitted, admitted.propertiesText())
-                  .withPreparedTransactionOffset(txHandle.a()));
+                  .withPreparedTransactionOffset(handle.a()));
     } catch (IllegalArgumentException e) {
       throw new BrokerException(
           ErrorCode.INVALID_PARAMETER,
@@ -100,7 +100,7 @@ final class MultiMessageTxService implements JointServices {
         .whenComplete((_, _) -> brokerAdmissionControl.release(sizeBytes))
         .thenApply(added -> {
           if (!added.repeated()) {
-            brokerCounters.sent(queue.topic(), 1, sizeBytes);
+            counters.sent(queue.topic(), 1, sizeBytes);
           }
           return added;
         });

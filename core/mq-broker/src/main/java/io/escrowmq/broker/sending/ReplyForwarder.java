@@ -28,18 +28,18 @@ public final class ReplyForwarder {
   private static final String PUSH_TIME = "PUSH_REPLY_TIME";
 
   private final ClientRegistry clientRegistry;
-  private final SendRequestEncoder sendRequestEncoder;
+  private final SendRequestEncoder encoder;
   private final TimeSource time;
   private final Authority authority;
 
   public ReplyForwarder(
       ClientRegistry clientRegistry,
-      SendRequestEncoder sendRequestEncoder,
+      SendRequestEncoder encoder,
       TimeSource time,
       Authority authority) {
     this.authority = authority;
     this.clientRegistry = clientRegistry;
-    this.sendRequestEncoder = sendRequestEncoder;
+    this.encoder = encoder;
     this.time = time;
   }
 
@@ -60,7 +60,7 @@ public final class ReplyForwarder {
     QueueId queue = new QueueId(request.topic(), Math.max(0, request.queue()));
     long nowMs = time.nowMs();
     Message message =
-        sendRequestEncoder
+        encoder
             .encodePlain(request, queue, MessageProperties.set(text, PUSH_TIME, "" + nowMs))
             .stamped(0, 0, nowMs);
     if (!connection.push(new ServerPush.Reply(request.producerGroup(), message))) {

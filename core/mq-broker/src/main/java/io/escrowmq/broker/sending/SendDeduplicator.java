@@ -43,7 +43,7 @@ public final class SendDeduplicator {
   private final Storage storage;
   private final BrokerRuntime brokerRuntime;
   private final IdGenerator idGenerator;
-  private final BrokerCounters brokerCounters;
+  private final BrokerCounters counters;
 
   /** The completion of each message's newest attempt. */
   private final Map<String, CompletableFuture<Void>> newest = new ConcurrentHashMap<>();
@@ -57,11 +57,11 @@ public final class SendDeduplicator {
       Storage storage,
       BrokerRuntime brokerRuntime,
       IdGenerator idGenerator,
-      BrokerCounters brokerCounters) {
+      BrokerCounters counters) {
     this.storage = storage;
     this.brokerRuntime = brokerRuntime;
     this.idGenerator = idGenerator;
-    this.brokerCounters = brokerCounters;
+    this.counters = counters;
   }
 
   /**
@@ -128,7 +128,7 @@ public final class SendDeduplicator {
   }
 
   private CompletionStage<SendReceipt> duplicateOf(Message stored) {
-    brokerCounters.repeated.increment();
+    counters.repeated.increment();
     return CompletableFuture.completedStage(IdempotentMessageWriter.receiptOf(stored));
   }
 }

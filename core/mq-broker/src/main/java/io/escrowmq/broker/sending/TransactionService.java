@@ -70,7 +70,7 @@ public final class TransactionService implements TransactionServices {
             BodyFingerprint.of(committed.body(), committed.bodyChecksum()),
             immunity(half.scan()),
             half.deliverAtMs(),
-            txHandle -> committed.withPreparedTransactionOffset(txHandle.a()));
+            handle -> committed.withPreparedTransactionOffset(handle.a()));
     brokerAdmissionControl.acquire(bytes);
     long arrived = ackLatency.arrived();
     return coordinator
@@ -117,17 +117,17 @@ public final class TransactionService implements TransactionServices {
   @Override
   public CompletionStage<Boolean> resumeChecks(String topic, long position, String operator) {
     return brokerAdmissionControl.serve(() -> {
-      Optional<TxHandle> txHandle =
+      Optional<TxHandle> handle =
           position < 0
               ? Optional.empty()
               : coordinator
                   .parked(position)
                   .filter(held -> held.entry().queue().topic().equals(topic))
                   .flatMap(held -> TxHandle.of(held.entry().id()));
-      return txHandle.isEmpty()
+      return handle.isEmpty()
           ? CompletableFuture.completedStage(false)
           : coordinator.rearm(
-              txHandle.get(), DecisionMaker.operator(operator, "checks resumed by a tool"));
+              handle.get(), DecisionMaker.operator(operator, "checks resumed by a tool"));
     });
   }
 
@@ -143,9 +143,9 @@ public final class TransactionService implements TransactionServices {
     };
   }
 
-  private static SendReceipt receipt(AdmittedMessage half, TxHandle txHandle, QueueId queue) {
+  private static SendReceipt receipt(AdmittedMessage half, TxHandle handle, QueueId queue) {
     return new SendReceipt(
-        queue.queue(), txHandle.b(), List.of(txHandle.a()), half.uniqueKey(), Optional.empty());
+        queue.queue(), handle.b(), List.of(handle.a()), half.uniqueKey(), Optional.empty());
   }
 
   /** Builds the message as consumers see it after the commit (source: Apache RocketMQ 4.x/5.x). */

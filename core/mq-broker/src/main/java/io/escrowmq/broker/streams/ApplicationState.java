@@ -39,7 +39,7 @@ final class ApplicationState {
    */
   volatile boolean verifyAllSizes;
 
-  private final TaskAssignment taskAssignment;
+  private final TaskAssignment assignment;
   private final Map<TaskName, TaskRow> rows = new ConcurrentHashMap<>();
   private final Map<QueueId, Long> publishedOffsets = new ConcurrentHashMap<>();
   private volatile ApplicationRow row;
@@ -49,7 +49,7 @@ final class ApplicationState {
   private record Refusal(String reason, long steadyMs) {}
 
   ApplicationState(ApplicationRow row, long firstRevision) {
-    this.taskAssignment = new TaskAssignment(firstRevision);
+    this.assignment = new TaskAssignment(firstRevision);
     this.row = row;
     this.version = row.plan().version();
   }
@@ -105,14 +105,14 @@ final class ApplicationState {
 
   /** Reads or changes the task assignment under its lock. The function must not block. */
   <T> T withAssignment(Function<TaskAssignment, T> call) {
-    synchronized (taskAssignment) {
-      return call.apply(taskAssignment);
+    synchronized (assignment) {
+      return call.apply(assignment);
     }
   }
 
   void assign(Consumer<TaskAssignment> change) {
-    synchronized (taskAssignment) {
-      change.accept(taskAssignment);
+    synchronized (assignment) {
+      change.accept(assignment);
     }
   }
 

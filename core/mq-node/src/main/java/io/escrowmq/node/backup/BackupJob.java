@@ -23,9 +23,8 @@ final class BackupJob {
   private volatile boolean stopping;
 
   /** Creates a job without starting it. The folder must not exist. */
-  BackupJob(
-      StoreBackup.BackupSource backupSource, Path folder, StorageContext context, boolean verify) {
-    this.backup = new StoreBackup(backupSource, folder, context, this::progress);
+  BackupJob(StoreBackup.BackupSource source, Path folder, StorageContext context, boolean verify) {
+    this.backup = new StoreBackup(source, folder, context, this::progress);
     this.folder = folder;
     this.context = context;
     this.state = state(Phase.RUNNING, BackupStep.SNAPSHOT, 0, 0);

@@ -89,10 +89,10 @@ public final class BackupManager implements AutoCloseable {
       throw new BackupException(
           Reason.EXISTS, folder + " already exists", "Choose a different name.");
     }
-    StoreBackup.BackupSource backupSource =
+    StoreBackup.BackupSource source =
         new StoreBackup.BackupSource(
             server.settings().storageType(), server.settings().storage().directory(), snapshots);
-    BackupJob run = new BackupJob(backupSource, folder, context, verify);
+    BackupJob run = new BackupJob(source, folder, context, verify);
     last = run;
     BackupState begun = run.state();
     run.start();

@@ -42,7 +42,7 @@ final class StoreBackup {
    */
   private static final String SCRATCH = "scratch";
 
-  private final BackupSource backupSource;
+  private final BackupSource source;
   private final Path folder;
   private final StorageContext context;
   private final BackupProgress progress;
@@ -53,9 +53,8 @@ final class StoreBackup {
   /**
    * Creates a backup without starting it. The folder must not exist; a missing parent is created.
    */
-  StoreBackup(
-      BackupSource backupSource, Path folder, StorageContext context, BackupProgress progress) {
-    this.backupSource = backupSource;
+  StoreBackup(BackupSource source, Path folder, StorageContext context, BackupProgress progress) {
+    this.source = source;
     this.folder = folder;
     this.context = context;
     this.progress = progress;
@@ -114,13 +113,13 @@ final class StoreBackup {
     Instant takenAt = Instant.ofEpochMilli(context.time().nowMs());
     progress.progress(BackupStep.SNAPSHOT, 0, 1);
     List<BackupFile> files =
-        switch (backupSource.snapshots()) {
-          case Snapshots.OfFiles store -> ofFiles(store, backupSource.directory());
+        switch (source.snapshots()) {
+          case Snapshots.OfFiles store -> ofFiles(store, source.directory());
           case Snapshots.OfReads database -> ofReads(database);
         };
     String engine =
-        backupSource.snapshots() instanceof Snapshots.OfFiles
-            ? backupSource.engine()
+        source.snapshots() instanceof Snapshots.OfFiles
+            ? source.engine()
             : NodeSettings.DEFAULT_STORAGE_TYPE;
     return new BackupManifest(engine, takenAt, files);
   }

@@ -60,28 +60,27 @@ final class NamedBrokerTest {
 
   private final InMemoryStorage storage =
       InMemoryStorage.open(StorageSettings.defaults(Path.of("unused")), StorageContext.system());
-  private final MessageBroker messageBroker =
+  private final MessageBroker broker =
       MessageBroker.start(BrokerSettings.DEFAULT, storage, TimeSource.system());
   private final List<Runnable> moments = new ArrayList<>();
   private final List<NamedBroker> doors =
-      NamedBroker.of(
-          messageBroker, List.of(messageBroker.identity().name(), "b", "c"), moments::add);
-  private final Routes routes = NamedBroker.routes(messageBroker, doors);
+      NamedBroker.of(broker, List.of(broker.identity().name(), "b", "c"), moments::add);
+  private final Routes routes = NamedBroker.routes(broker, doors);
 
   @BeforeEach
   void advertise() {
-    messageBroker.advertise(HOST);
+    broker.advertise(HOST);
   }
 
   @AfterEach
   void close() {
-    messageBroker.close();
+    broker.close();
     storage.close();
   }
 
   @Test
   void queuesAreDivided() {
-    messageBroker.topics().createOrUpdate(TopicConfig.of("t", 7));
+    broker.topics().createOrUpdate(TopicConfig.of("t", 7));
     assertThat(routes.of("t"))
         .extracting(route -> route.broker().name() + " " + route.topic().readQueues())
         .containsExactly("escrowmq 3", "b 2", "c 2");
@@ -122,21 +121,21 @@ final class NamedBrokerTest {
   @Test
   void everyNameHasAsManyQueuesAsWanted() {
     doors.get(1).topics().createOrUpdate(TopicConfig.of("t", 4));
-    assertThat(messageBroker.topics().route("t").orElseThrow().readQueues()).isEqualTo(12);
+    assertThat(broker.topics().route("t").orElseThrow().readQueues()).isEqualTo(12);
     doors.get(2).topics().createOrUpdate(TopicConfig.of("t", 4));
-    assertThat(messageBroker.topics().route("t").orElseThrow().readQueues()).isEqualTo(12);
-    messageBroker.topics().createOrUpdate(TopicConfig.of("odd", 4));
+    assertThat(broker.topics().route("t").orElseThrow().readQueues()).isEqualTo(12);
+    broker.topics().createOrUpdate(TopicConfig.of("odd", 4));
     for (NamedBroker door : doors) {
       door.topics().createOrUpdate(door.topics().route("odd").orElseThrow());
     }
-    assertThat(messageBroker.topics().route("odd").orElseThrow().readQueues())
+    assertThat(broker.topics().route("odd").orElseThrow().readQueues())
         .as("the same again changes nothing")
         .isEqualTo(4);
   }
 
   @Test
   void aKeyIsTheSameBehindEveryName() {
-    messageBroker.topics().createOrUpdate(TopicConfig.of("t", 3));
+    broker.topics().createOrUpdate(TopicConfig.of("t", 3));
     SendKey key = SendKey.of("order-17");
     SendRequest message = message(0, 0);
     assertThat(doors.get(1).sending().sendOnce(message, key).toCompletableFuture().join())
@@ -274,7 +273,7 @@ final class NamedBrokerTest {
     second.offsets().commit("g", queue, 1);
     assertThat(second.operations().groups().progress().of("g")).isEqualTo(Map.of(queue, 1L));
     assertThat(doors.get(2).operations().groups().progress().of("g")).isEmpty();
-    assertThat(messageBroker.operations().groups().progress().of("g"))
+    assertThat(broker.operations().groups().progress().of("g"))
         .isEqualTo(Map.of(new QueueId("t", 4), 1L));
     assertThat(second.consuming().lock("g", "one", List.of(queue))).containsExactly(queue);
     assertThat(second.consuming().lock("g", "two", List.of(queue))).isEmpty();
@@ -309,7 +308,7 @@ final class NamedBrokerTest {
     assertThat(here.resets()).isEmpty();
     assertThat(moments).hasSize(1);
     moments.removeFirst().run();
-    String name = messageBroker.identity().name();
+    String name = broker.identity().name();
     assertThat(here.resets())
         .containsExactly(
             new ServerPush.OffsetsReset("t", "g", Map.of(), Map.of(name, first, "c", third)));
@@ -336,7 +335,7 @@ final class NamedBrokerTest {
     assertThat(routes.of("t"))
         .extracting(route -> route.topic().writable())
         .containsExactly(true, false, true);
-    assertThat(NamedBroker.routes(messageBroker, doors).of("t"))
+    assertThat(NamedBroker.routes(broker, doors).of("t"))
         .as("after a restart")
         .extracting(route -> route.topic().writable())
         .containsExactly(true, false, true);
@@ -366,12 +365,7 @@ final class NamedBrokerTest {
     assertThat(doors.get(1).operations().groups().progress().of("g"))
         .isEqualTo(Map.of(new QueueId("t", 0), 1L, new QueueId("t", 1), 1L));
     popped(doors.get(2).consuming().popping().peek(pop(PopRequest.ANY_QUEUE)), "2 0", "2 1");
-    popped(
-        messageBroker.consuming().popping().pop(pop(PopRequest.ANY_QUEUE)),
-        "0 0",
-        "0 1",
-        "2 0",
-        "2 1");
+    popped(broker.consuming().popping().pop(pop(PopRequest.ANY_QUEUE)), "0 0", "0 1", "2 0", "2 1");
   }
 
   private static PopRequest pop(int queue) {

@@ -19,13 +19,12 @@ public record CommandToken(String sagaId, int step, StepAction action, String pr
       Pattern.compile(
           "([0-9a-f]{32})-([0-9]{1,2})-(compose|do|settle|confirm|undo)-([0-9a-f]{32})");
 
-  static CommandToken of(SagaInstance sagaInstance, int step, StepAction stepAction) {
+  static CommandToken of(SagaInstance sagaInstance, int step, StepAction action) {
     return new CommandToken(
         sagaInstance.id(),
         step,
-        stepAction,
-        SagaDigests.of(
-            sagaInstance.origin.secret(), stepAction.wireName(), Integer.toString(step)));
+        action,
+        SagaDigests.of(sagaInstance.origin.secret(), action.wireName(), Integer.toString(step)));
   }
 
   static Optional<CommandToken> parse(String text) {

@@ -86,7 +86,7 @@ public final class SagaMessageParser {
   }
 
   private static SagaInputMessage.Answer answer(JsonObject fields) {
-    CommandToken commandToken =
+    CommandToken token =
         CommandToken.parse(required(fields, "token"))
             .orElseThrow(
                 () -> new IllegalArgumentException("\"token\" is not a valid command token"));
@@ -96,7 +96,7 @@ public final class SagaMessageParser {
     }
     if (fields.has("refused")) {
       return new SagaInputMessage.Answer(
-          commandToken,
+          token,
           SagaInputMessage.Result.REFUSED,
           required(fields, "refused"),
           fields.flag("undo"),
@@ -104,15 +104,11 @@ public final class SagaMessageParser {
     }
     if (fields.has("failed")) {
       return new SagaInputMessage.Answer(
-          commandToken, SagaInputMessage.Result.FAILED, required(fields, "failed"), false, "");
+          token, SagaInputMessage.Result.FAILED, required(fields, "failed"), false, "");
     }
-    String step = commandToken.action() == StepAction.COMPOSE ? name(fields, "step") : "";
+    String step = token.action() == StepAction.COMPOSE ? name(fields, "step") : "";
     return new SagaInputMessage.Answer(
-        commandToken,
-        SagaInputMessage.Result.DONE,
-        payload(fields, "done"),
-        fields.flag("confirm"),
-        step);
+        token, SagaInputMessage.Result.DONE, payload(fields, "done"), fields.flag("confirm"), step);
   }
 
   private static SagaInputMessage.Start start(JsonObject fields, String text) {

@@ -32,7 +32,7 @@ public final class SagaMessages {
   static OutgoingMessage command(
       SagaInstance sagaInstance,
       StepProgress stepProgress,
-      StepAction stepAction,
+      StepAction action,
       PayloadStore payloadStore) {
     StringBuilder body = begin(sagaInstance);
     add(body, "step", SagaJson.quote(stepProgress.name()));
@@ -42,7 +42,7 @@ public final class SagaMessages {
         SagaJson.quote(
             SagaDigests.of(
                 sagaInstance.origin.secret(), "id", Integer.toString(stepProgress.number))));
-    add(body, "action", SagaJson.quote(stepAction.wireName()));
+    add(body, "action", SagaJson.quote(action.wireName()));
     add(
         body,
         "place",
@@ -51,12 +51,12 @@ public final class SagaMessages {
     add(
         body,
         "token",
-        SagaJson.quote(CommandToken.of(sagaInstance, stepProgress.number, stepAction).text()));
-    if (stepAction == StepAction.COMPOSE) {
+        SagaJson.quote(CommandToken.of(sagaInstance, stepProgress.number, action).text()));
+    if (action == StepAction.COMPOSE) {
       add(body, "input", required(payloadStore, PayloadStore.input(sagaInstance.id())));
       addAnswers(body, sagaInstance, stepProgress, payloadStore);
       return message(
-          sagaInstance, composeTopic(sagaInstance.origin.name()), stepAction.wireName(), body);
+          sagaInstance, composeTopic(sagaInstance.origin.name()), action.wireName(), body);
     }
     add(
         body,
@@ -68,7 +68,7 @@ public final class SagaMessages {
           "answer",
           required(payloadStore, PayloadStore.answer(sagaInstance.id(), stepProgress.number)));
     }
-    return message(sagaInstance, stepProgress.name(), stepAction.wireName(), body);
+    return message(sagaInstance, stepProgress.name(), action.wireName(), body);
   }
 
   /**

@@ -111,13 +111,13 @@ public final class SagaStateMachine {
   /** Handles a service's reply, whose token {@link CommandToken#isOf belongs to} this saga. */
   public Effects answer(SagaInputMessage.Answer answer) {
     StepProgress stepProgress = sagaInstance.steps.get(answer.token().step());
-    StepAction stepAction = answer.token().action();
+    StepAction action = answer.token().action();
     if (answer.result() == SagaInputMessage.Result.FAILED) {
-      failed(stepProgress, stepAction, answer.text());
-    } else if (stepAction == StepAction.DO || stepAction == StepAction.SETTLE) {
+      failed(stepProgress, action, answer.text());
+    } else if (action == StepAction.DO || action == StepAction.SETTLE) {
       decided(stepProgress, answer);
-    } else if (stepProgress.state == stepAction.pendingState) {
-      onFollowUpReply(stepProgress, stepAction, answer);
+    } else if (stepProgress.state == action.pendingState) {
+      onFollowUpReply(stepProgress, action, answer);
     }
     return finish();
   }
@@ -165,16 +165,16 @@ public final class SagaStateMachine {
 
   /** Handles the awaited reply to a compose, confirm or undo command. */
   private void onFollowUpReply(
-      StepProgress stepProgress, StepAction stepAction, SagaInputMessage.Answer answer) {
+      StepProgress stepProgress, StepAction action, SagaInputMessage.Answer answer) {
     boolean done = answer.result() == SagaInputMessage.Result.DONE;
-    if (stepAction != StepAction.COMPOSE && done) {
+    if (action != StepAction.COMPOSE && done) {
       closed(stepProgress);
     } else if (done) {
       composed(stepProgress, answer);
-    } else if (stepAction == StepAction.COMPOSE && stepProgress.mayRefuse()) {
+    } else if (action == StepAction.COMPOSE && stepProgress.mayRefuse()) {
       refused(stepProgress, answer.text(), false);
     } else {
-      failed(stepProgress, stepAction, "refused what cannot be refused: " + answer.text());
+      failed(stepProgress, action, "refused what cannot be refused: " + answer.text());
     }
   }
 
@@ -184,7 +184,7 @@ public final class SagaStateMachine {
         .equals(
             stepProgress
                 .name())) { // The sender's permission was checked only for the step name in the
-                            // reply.
+      // reply.
       failed(stepProgress, StepAction.COMPOSE, "the answer names the step " + answer.step());
     } else if (answer.text().equals("null")) {
       stepProgress.transitionTo(StepState.LEFT_OUT);
@@ -222,8 +222,8 @@ public final class SagaStateMachine {
     turnBack(stepProgress, reason);
   }
 
-  private void failed(StepProgress stepProgress, StepAction stepAction, String reason) {
-    if (stepProgress.state == stepAction.pendingState
+  private void failed(StepProgress stepProgress, StepAction action, String reason) {
+    if (stepProgress.state == action.pendingState
         && stepProgress.marks.add(StepProgress.Mark.RESTING)) {
       stepProgress.sendAtMs =
           nowMs
@@ -374,24 +374,24 @@ public final class SagaStateMachine {
     messages.add(SagaMessages.end(sagaInstance));
   }
 
-  private void request(StepProgress stepProgress, StepAction stepAction) {
-    stepProgress.transitionTo(stepAction.pendingState);
+  private void request(StepProgress stepProgress, StepAction action) {
+    stepProgress.transitionTo(action.pendingState);
     stepProgress.sinceMs = nowMs;
     send(stepProgress);
   }
 
   /** Sends the command whose reply the step waits for. */
   void send(StepProgress stepProgress) {
-    StepAction stepAction = StepAction.pendingIn(stepProgress.state).orElseThrow();
+    StepAction action = StepAction.pendingIn(stepProgress.state).orElseThrow();
     stepProgress.marks.remove(StepProgress.Mark.RESTING);
     stepProgress.sendAtMs = nowMs + RESEND_INTERVAL_MS;
     messages.add(
         SagaMessages.command(
             sagaInstance,
             stepProgress,
-            stepAction,
+            action,
             key -> Optional.ofNullable(newPayloads.get(key)).or(() -> stored.find(key))));
-    note(SagaDetails.Event.SENT, stepProgress.name(), stepAction.wireName());
+    note(SagaDetails.Event.SENT, stepProgress.name(), action.wireName());
   }
 
   private void conflict(String step, String description) {

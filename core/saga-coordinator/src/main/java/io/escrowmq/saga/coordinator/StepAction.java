@@ -26,9 +26,9 @@ public enum StepAction {
 
   /** Returns the action whose reply a step in this state waits for. */
   static Optional<StepAction> pendingIn(StepState state) {
-    for (StepAction stepAction : ALL) {
-      if (stepAction.pendingState == state) {
-        return Optional.of(stepAction);
+    for (StepAction action : ALL) {
+      if (action.pendingState == state) {
+        return Optional.of(action);
       }
     }
     return Optional.empty();

@@ -63,23 +63,23 @@ public final class ChecksFile {
    */
   public static ChecksFile read(Path file) {
     ChecksFile checks = new ChecksFile(file);
-    SettingsProblems settingsProblems = new SettingsProblems();
+    SettingsProblems problems = new SettingsProblems();
     for (PropertySource<?> lines : checks.lines()) {
       if (lines instanceof EnumerablePropertySource<?> known) {
         for (String key : known.getPropertyNames()) {
           checks.origins.put(key, String.valueOf(OriginLookup.getOrigin(known, key)));
           String value = TextFileReader.strip(String.valueOf(known.getProperty(key)));
-          settingsProblems.check(() -> checks.add(key, value), key);
+          problems.check(() -> checks.add(key, value), key);
         }
       }
     }
     // Open and close each check once, so that configuration errors fail the startup.
     TimeSource time = TimeSource.system();
     checks.http.forEach((group, values) ->
-        settingsProblems.check(() -> checks.http(group, values, time).close(), group + "."));
-    checks.sql.forEach((group, values) ->
-        settingsProblems.check(() -> checks.sql(group, values).close(), group + "."));
-    settingsProblems.throwIfAny();
+        problems.check(() -> checks.http(group, values, time).close(), group + "."));
+    checks.sql.forEach(
+        (group, values) -> problems.check(() -> checks.sql(group, values).close(), group + "."));
+    problems.throwIfAny();
     return checks;
   }
 

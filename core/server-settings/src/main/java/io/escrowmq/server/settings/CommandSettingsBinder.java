@@ -63,8 +63,8 @@ public final class CommandSettingsBinder {
         .getPropertySources()
         .forEach(source -> check.getPropertySources().remove(source.getName()));
     given.forEach(check.getPropertySources()::addLast);
-    SettingsProblems settingsProblems = new SettingsProblems();
-    new UnknownKeyCheck(SettingsCatalog.instance()).check(check, settingsProblems);
+    SettingsProblems problems = new SettingsProblems();
+    new UnknownKeyCheck(SettingsCatalog.instance()).check(check, problems);
 
     MutablePropertySources known = new MutablePropertySources(given);
     known.addLast(
@@ -75,8 +75,8 @@ public final class CommandSettingsBinder {
         SettingsBinder.bind(
             ConfigurationPropertySources.from(given),
             new PropertySourcesPlaceholdersResolver(known),
-            settingsProblems);
-    settingsProblems.throwIfAny();
+            problems);
+    problems.throwIfAny();
     return settings;
   }
 }

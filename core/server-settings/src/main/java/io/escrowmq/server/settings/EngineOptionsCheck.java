@@ -14,19 +14,17 @@ final class EngineOptionsCheck {
 
   /** Adds a problem for each option that the engine rejects. */
   static void check(
-      ConfigurableEnvironment environment,
-      EscrowSettings settings,
-      SettingsProblems settingsProblems) {
+      ConfigurableEnvironment environment, EscrowSettings settings, SettingsProblems problems) {
     String engine = settings.storage().type();
     try {
       EscrowNode.checkStorage(engine, NodeSettingsFactory.storage(settings));
     } catch (NodeStartException e) {
-      settingsProblems.add(EscrowSettings.STORAGE, e);
+      problems.add(EscrowSettings.STORAGE, e);
     } catch (InvalidOptions e) {
       e.reasons()
           .forEach((option, why) -> {
             String setting = PluginSettings.ENGINES.setting(engine, option);
-            settingsProblems.add(
+            problems.add(
                 setting,
                 RawSettingValues.unusable(
                     setting, ConfigurationPropertySources.get(environment), why, e));

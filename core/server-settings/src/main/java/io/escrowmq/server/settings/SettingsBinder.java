@@ -45,27 +45,26 @@ public record SettingsBinder(
    * @throws NodeStartException if a setting has an invalid value
    */
   public static EscrowSettings bind(ConfigurableEnvironment environment) {
-    SettingsProblems settingsProblems = new SettingsProblems();
-    EscrowSettings settings = bind(environment, settingsProblems);
-    settingsProblems.throwIfAny();
+    SettingsProblems problems = new SettingsProblems();
+    EscrowSettings settings = bind(environment, problems);
+    problems.throwIfAny();
     return settings;
   }
 
   /** Binds the settings and collects the problems. An invalid setting gets its default. */
-  static EscrowSettings bind(
-      ConfigurableEnvironment environment, SettingsProblems settingsProblems) {
+  static EscrowSettings bind(ConfigurableEnvironment environment, SettingsProblems problems) {
     return bind(
         ConfigurationPropertySources.get(environment),
         new PropertySourcesPlaceholdersResolver(environment),
-        settingsProblems);
+        problems);
   }
 
   /** Binds the settings from arbitrary sources and collects the problems. */
   static EscrowSettings bind(
       Iterable<ConfigurationPropertySource> sources,
       PlaceholdersResolver references,
-      SettingsProblems settingsProblems) {
-    return new SettingsBinder(sources, references, settingsProblems).settings();
+      SettingsProblems problems) {
+    return new SettingsBinder(sources, references, problems).settings();
   }
 
   /** Converts a binding failure of a framework setting to an exception with a remedy. */

@@ -74,28 +74,24 @@ final class SettingsGuard implements EnvironmentPostProcessor, Ordered {
   void check(ConfigurableEnvironment environment) {
     SettingsCatalog catalog = SettingsCatalog.instance();
     KubernetesServiceLinks.hide(environment, catalog);
-    SettingsProblems settingsProblems = new SettingsProblems();
-    new UnknownKeyCheck(catalog).check(environment, settingsProblems);
-    EscrowSettings settings = SettingsBinder.bind(environment, settingsProblems);
+    SettingsProblems problems = new SettingsProblems();
+    new UnknownKeyCheck(catalog).check(environment, problems);
+    EscrowSettings settings = SettingsBinder.bind(environment, problems);
     String httpAddress = environment.getProperty("server.address", settings.bindAddress());
     boolean api =
-        checkFramework(
-            environment, "server", Bindable.of(ServerProperties.class), settingsProblems);
+        checkFramework(environment, "server", Bindable.of(ServerProperties.class), problems);
     boolean management =
         checkFramework(
             environment,
             "management.server",
             Bindable.of(ManagementServerProperties.class),
-            settingsProblems);
+            problems);
     boolean _ =
         checkFramework(
-            environment,
-            "logging.level",
-            Bindable.mapOf(String.class, LogLevel.class),
-            settingsProblems);
+            environment, "logging.level", Bindable.mapOf(String.class, LogLevel.class), problems);
     List<HttpListener> http = api && management ? listeners(environment, httpAddress) : List.of();
-    checkTogether(environment, settings, http, settingsProblems);
-    settingsProblems.throwIfAny();
+    checkTogether(environment, settings, http, problems);
+    problems.throwIfAny();
     environment
         .getPropertySources()
         .addLast(new MapPropertySource(DERIVED, derived(settings, http)));
@@ -109,12 +105,12 @@ final class SettingsGuard implements EnvironmentPostProcessor, Ordered {
       ConfigurableEnvironment environment,
       String prefix,
       Bindable<?> type,
-      SettingsProblems settingsProblems) {
+      SettingsProblems problems) {
     try {
       BindResult<?> _ = Binder.get(environment).bind(prefix, type);
       return true;
     } catch (BindException e) {
-      settingsProblems.add(prefix, SettingsBinder.refusal(e));
+      problems.add(prefix, SettingsBinder.refusal(e));
       return false;
     }
   }
@@ -124,10 +120,10 @@ final class SettingsGuard implements EnvironmentPostProcessor, Ordered {
       ConfigurableEnvironment environment,
       EscrowSettings settings,
       List<HttpListener> http,
-      SettingsProblems settingsProblems) {
-    settingsProblems.check(() -> checkDirectory(environment, settings.dataDir()), DATA_DIR);
-    EngineOptionsCheck.check(environment, settings, settingsProblems);
-    settingsProblems.check(
+      SettingsProblems problems) {
+    problems.check(() -> checkDirectory(environment, settings.dataDir()), DATA_DIR);
+    EngineOptionsCheck.check(environment, settings, problems);
+    problems.check(
         () -> {
           BindPolicy.check(settings, http).ifPresent(warning -> log.warn(warning));
           NodeSettingsFactory.PROTOCOLS
@@ -139,12 +135,12 @@ final class SettingsGuard implements EnvironmentPostProcessor, Ordered {
                 settings.protocols().keySet().stream())
             .map(key -> EscrowSettings.PREFIX + "." + key)
             .toArray(String[]::new));
-    settingsProblems.check(() -> SecuritySettingsFactory.check(settings), SECURITY, FOUR_EYES);
-    settingsProblems.check(() -> IntakeSettingsFactory.from(settings.intake()), INTAKE);
+    problems.check(() -> SecuritySettingsFactory.check(settings), SECURITY, FOUR_EYES);
+    problems.check(() -> IntakeSettingsFactory.from(settings.intake()), INTAKE);
     List<Path> secrets = new ArrayList<>();
     @Nullable Path checks = settings.transactions().checksFile();
     if (checks != null) {
-      settingsProblems.check(() -> secrets.addAll(ChecksFile.read(checks).secretFiles()), CHECKS);
+      problems.check(() -> secrets.addAll(ChecksFile.read(checks).secretFiles()), CHECKS);
     }
     @Nullable Path admin = settings.security().adminSecretFile();
     if (admin != null) {

@@ -33,27 +33,26 @@ record UnknownKeyCheck(SettingsCatalog catalog) {
       Pattern.compile("escrowmq[._]client[._].*", Pattern.CASE_INSENSITIVE);
 
   /** Checks the arguments, system properties, environment and files. */
-  void check(ConfigurableEnvironment environment, SettingsProblems settingsProblems) {
+  void check(ConfigurableEnvironment environment, SettingsProblems problems) {
     for (PropertySource<?> source : environment.getPropertySources()) {
       if (source instanceof CommandLinePropertySource<?> arguments) {
-        checkArguments(arguments, settingsProblems);
+        checkArguments(arguments, problems);
       }
       if (source instanceof EnumerablePropertySource<?> enumerable) {
         for (String name : enumerable.getPropertyNames()) {
           if (!CLIENT_KEYS.matcher(name).matches()) {
-            check(source, name, settingsProblems);
+            check(source, name, problems);
           }
         }
       }
     }
   }
 
-  private void checkArguments(
-      CommandLinePropertySource<?> arguments, SettingsProblems settingsProblems) {
+  private void checkArguments(CommandLinePropertySource<?> arguments, SettingsProblems problems) {
     @Nullable Object others =
         arguments.getProperty(CommandLinePropertySource.DEFAULT_NON_OPTION_ARGS_PROPERTY_NAME);
     if (others != null) {
-      settingsProblems.add(
+      problems.add(
           "",
           new NodeStartException(
               "Unknown argument '" + others + "'",
@@ -67,13 +66,12 @@ record UnknownKeyCheck(SettingsCatalog catalog) {
       if (KNOWN_ARGUMENT_PREFIXES.stream().noneMatch(name::startsWith)) {
         String key = KEY_PREFIX + name;
         String remedy = remedy(key, "--", false);
-        settingsProblems.add(
-            key, unknown(name, "command line", "no setting has this name", remedy));
+        problems.add(key, unknown(name, "command line", "no setting has this name", remedy));
       }
     }
   }
 
-  private void check(PropertySource<?> source, String name, SettingsProblems settingsProblems) {
+  private void check(PropertySource<?> source, String name, SettingsProblems problems) {
     boolean environment =
         source.getName().contains(StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME);
     boolean variable = name.toUpperCase(Locale.ROOT).startsWith(VARIABLE_PREFIX);
@@ -84,7 +82,7 @@ record UnknownKeyCheck(SettingsCatalog catalog) {
             : !key || catalog.knows(name);
     if (!known) {
       String meant = variable ? name.toLowerCase(Locale.ROOT).replace('_', '.') : name;
-      settingsProblems.add(
+      problems.add(
           meant,
           unknown(
               name,

@@ -30,7 +30,7 @@ final class MariaDbProcess {
   private static final long STOP_TIMEOUT_MS = 60_000;
   private static final long POLL_MS = 50;
 
-  private final MariaDbBinaries mariaDbBinaries = MariaDbBinaries.find();
+  private final MariaDbBinaries binaries = MariaDbBinaries.find();
   private final String user;
   private final Path folder;
   private final Path log;
@@ -76,7 +76,7 @@ final class MariaDbProcess {
   void install() {
     run(
         List.of(
-            mariaDbBinaries.installer().toString(),
+            binaries.installer().toString(),
             "--no-defaults",
             "--datadir=" + data(),
             "--auth-root-authentication-method=normal",
@@ -139,7 +139,7 @@ final class MariaDbProcess {
 
   private List<String> command(List<String> options) {
     List<String> command = new ArrayList<>();
-    command.add(mariaDbBinaries.server().toString());
+    command.add(binaries.server().toString());
     command.add("--no-defaults");
     command.add("--user=" + user);
     command.add("--datadir=" + data());

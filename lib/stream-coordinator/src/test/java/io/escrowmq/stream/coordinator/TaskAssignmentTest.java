@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 final class TaskAssignmentTest {
-  private final TaskAssignment taskAssignment = new TaskAssignment(0);
+  private final TaskAssignment assignment = new TaskAssignment(0);
   private final List<TaskName> tasks =
       Stream.concat(
               Stream.of("a", "b", "c").map(it -> new TaskName(it, 0)),
@@ -19,11 +19,11 @@ final class TaskAssignmentTest {
 
   /** Until nobody would get another answer. */
   private Map<String, List<TaskName>> shares(String... members) {
-    taskAssignment.update(tasks, 0);
+    assignment.update(tasks, 0);
     Map<String, List<TaskName>> shares = new TreeMap<>();
-    for (long seen = -1; seen != taskAssignment.revision(); ) {
-      seen = taskAssignment.revision();
-      List.of(members).forEach(it -> shares.put(it, taskAssignment.share(it, 1, () -> true)));
+    for (long seen = -1; seen != assignment.revision(); ) {
+      seen = assignment.revision();
+      List.of(members).forEach(it -> shares.put(it, assignment.share(it, 1, () -> true)));
     }
     assertThat(shares.values().stream().flatMap(List::stream))
         .containsExactlyInAnyOrderElementsOf(tasks);

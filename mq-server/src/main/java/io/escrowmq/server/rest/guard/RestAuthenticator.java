@@ -49,7 +49,7 @@ record RestAuthenticator(LoginAttemptTracker logins, LoginSessionStore sessions)
     if (id.isEmpty()) {
       return withPrincipal(user(BasicLogin.of(basic), request, response, authority), request);
     }
-    LoginSession loginSession =
+    LoginSession session =
         sessions
             .use(id.get(), authority)
             .orElseThrow(() -> {
@@ -61,11 +61,11 @@ record RestAuthenticator(LoginAttemptTracker logins, LoginSessionStore sessions)
                   "This session has ended",
                   "Log in again: POST /api/v1/session.");
             });
-    requireCsrfToken(request, loginSession);
-    Principal now = authority.principal(loginSession.user().name()).orElse(loginSession.user());
-    request.setAttribute(SESSION, loginSession);
+    requireCsrfToken(request, session);
+    Principal now = authority.principal(session.user().name()).orElse(session.user());
+    request.setAttribute(SESSION, session);
     return withPrincipal(
-        now, new BasicAuthRequest(request, BasicLogin.header(now.name(), loginSession.secret())));
+        now, new BasicAuthRequest(request, BasicLogin.header(now.name(), session.secret())));
   }
 
   /**
@@ -113,9 +113,9 @@ record RestAuthenticator(LoginAttemptTracker logins, LoginSessionStore sessions)
         : "Basic realm=\"EscrowMQ\", charset=\"UTF-8\"";
   }
 
-  private static void requireCsrfToken(HttpServletRequest request, LoginSession loginSession) {
+  private static void requireCsrfToken(HttpServletRequest request, LoginSession session) {
     String presented = request.getHeader(CSRF);
-    if (!SAFE_METHODS.contains(request.getMethod()) && !isSame(presented, loginSession.csrf())) {
+    if (!SAFE_METHODS.contains(request.getMethod()) && !isSame(presented, session.csrf())) {
       throw new ApiException(
           HttpStatus.FORBIDDEN,
           "NOT_CONFIRMED",

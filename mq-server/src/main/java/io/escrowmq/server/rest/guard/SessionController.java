@@ -109,8 +109,8 @@ record SessionController(
     Principal user =
         request.getAttribute(RestCaller.PRINCIPAL) instanceof Principal known ? known : null;
     String csrf =
-        request.getAttribute(RestAuthenticator.SESSION) instanceof LoginSession loginSession
-            ? loginSession.csrf()
+        request.getAttribute(RestAuthenticator.SESSION) instanceof LoginSession session
+            ? session.csrf()
             : null;
     return view(lifecycle.require(), user, csrf);
   }

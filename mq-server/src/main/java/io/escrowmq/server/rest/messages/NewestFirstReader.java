@@ -79,21 +79,21 @@ final class NewestFirstReader<T> {
   Page<T> read(List<QueueId> queues, TimeRange timeRange, Optional<BrowseCursor> after, int limit) {
     long stopNanos = time.nanos() + TIME_BUDGET_NANOS;
     int first = Math.clamp(2L * limit / Math.max(1, queues.size()), 1, MAX_FIRST_BATCH_SIZE);
-    PriorityQueue<QueueTail> queueTails =
+    PriorityQueue<QueueTail> tails =
         new PriorityQueue<>(Comparator.comparing(QueueTail::cursor).reversed());
     for (QueueId queue : queues) {
-      QueueTail queueTail = new QueueTail(queue, timeRange, after, first);
-      if (queueTail.load()) {
-        queueTails.add(queueTail);
+      QueueTail tail = new QueueTail(queue, timeRange, after, first);
+      if (tail.load()) {
+        tails.add(tail);
       }
     }
     List<T> found = new ArrayList<>();
     Optional<BrowseCursor> last = Optional.empty();
-    while (!queueTails.isEmpty()) {
+    while (!tails.isEmpty()) {
       if (found.size() == limit || (scanned >= MIN_SCANNED && time.nanos() - stopNanos >= 0)) {
         return new Page<>(found, scanned, last);
       }
-      QueueTail newest = queueTails.remove();
+      QueueTail newest = tails.remove();
       ScannedMessage<T> scannedMessage = newest.take();
       scanned++;
       last = Optional.of(scannedMessage.cursor());
@@ -101,7 +101,7 @@ final class NewestFirstReader<T> {
         found.add(scannedMessage.value());
       }
       if (newest.load()) {
-        queueTails.add(newest);
+        tails.add(newest);
       }
     }
     return new Page<>(found, scanned, Optional.empty());

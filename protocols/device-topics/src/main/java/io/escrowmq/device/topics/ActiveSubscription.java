@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 /** A subscription of a connected session: one topic filter and its delivery state. */
 final class ActiveSubscription {
 
-  final ConnectedSession connectedSession;
-  TopicFilter topicFilter;
+  final ConnectedSession session;
+  TopicFilter filter;
 
   /** The start offsets, as in {@link SessionRow.StoredSubscription}. */
   Map<QueueId, Long> from;
@@ -24,10 +24,9 @@ final class ActiveSubscription {
    */
   @Nullable SharedSubscription shared;
 
-  ActiveSubscription(
-      ConnectedSession connectedSession, SessionRow.StoredSubscription storedSubscription) {
-    this.connectedSession = connectedSession;
-    this.topicFilter = storedSubscription.topicFilter();
+  ActiveSubscription(ConnectedSession session, SessionRow.StoredSubscription storedSubscription) {
+    this.session = session;
+    this.filter = storedSubscription.filter();
     this.from = Map.copyOf(storedSubscription.from());
     this.retainedAfter = storedSubscription.retainedAfter();
     this.sinceMs = storedSubscription.sinceMs();

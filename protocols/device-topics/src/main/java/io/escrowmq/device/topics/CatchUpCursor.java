@@ -3,8 +3,8 @@ package io.escrowmq.device.topics;
 /** The position of a session in a queue while the session lags behind the head reader. */
 final class CatchUpCursor {
 
-  final ConnectedSession connectedSession;
-  final QueueFeed queueFeed;
+  final ConnectedSession session;
+  final QueueFeed feed;
 
   /** Messages below this offset arrived while the session was disconnected. */
   final long liveFrom;
@@ -15,20 +15,18 @@ final class CatchUpCursor {
   /** Whether the session is served from the page that is being read. */
   boolean inCurrentPage;
 
-  private CatchUpCursor(
-      ConnectedSession connectedSession, QueueFeed queueFeed, long cursor, long liveFrom) {
-    this.connectedSession = connectedSession;
-    this.queueFeed = queueFeed;
+  private CatchUpCursor(ConnectedSession session, QueueFeed feed, long cursor, long liveFrom) {
+    this.session = session;
+    this.feed = feed;
     this.cursor = cursor;
     this.liveFrom = liveFrom;
   }
 
-  static void begin(
-      ConnectedSession connectedSession, QueueFeed queueFeed, long cursor, long liveFrom) {
-    CatchUpCursor catchUpCursor = new CatchUpCursor(connectedSession, queueFeed, cursor, liveFrom);
-    connectedSession.catchUpCursors.put(queueFeed, catchUpCursor);
-    queueFeed.lagging.add(catchUpCursor);
-    connectedSession.markChanged();
+  static void begin(ConnectedSession session, QueueFeed feed, long cursor, long liveFrom) {
+    CatchUpCursor catchUpCursor = new CatchUpCursor(session, feed, cursor, liveFrom);
+    session.catchUpCursors.put(feed, catchUpCursor);
+    feed.lagging.add(catchUpCursor);
+    session.markChanged();
   }
 
   /**
@@ -37,8 +35,8 @@ final class CatchUpCursor {
    */
   void moveTo(long offset) {
     cursor = offset;
-    if (cursor >= queueFeed.head) {
-      connectedSession.markChanged();
+    if (cursor >= feed.head) {
+      session.markChanged();
       end();
     }
   }
@@ -51,14 +49,14 @@ final class CatchUpCursor {
     inCurrentPage = false;
     if (offset > cursor) {
       moveTo(offset);
-      connectedSession.catchUpCursors.remove(queueFeed);
-      connectedSession.catchUpCursors.put(queueFeed, this);
+      session.catchUpCursors.remove(feed);
+      session.catchUpCursors.put(feed, this);
     }
   }
 
   void end() {
     inCurrentPage = false;
-    connectedSession.catchUpCursors.remove(queueFeed);
-    queueFeed.lagging.remove(this);
+    session.catchUpCursors.remove(feed);
+    feed.lagging.remove(this);
   }
 }

@@ -78,7 +78,7 @@ final class ConnectedSession {
   }
 
   SubscribedTopics subscribedTopics() {
-    return SubscribedTopics.of(filters.values().stream().map(it -> it.topicFilter));
+    return SubscribedTopics.of(filters.values().stream().map(it -> it.filter));
   }
 
   boolean isAttached() {

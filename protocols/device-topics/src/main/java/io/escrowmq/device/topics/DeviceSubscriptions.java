@@ -33,71 +33,67 @@ final class DeviceSubscriptions {
    * Restores the subscriptions and offsets from the session row. Blocks. Changes nothing if it
    * fails.
    */
-  void resume(ConnectedSession connectedSession, SessionRow row) {
+  void resume(ConnectedSession session, SessionRow row) {
     try {
       for (SessionRow.StoredSubscription storedSubscription : row.filters()) {
-        if (!storedSubscription.topicFilter().isShared()) {
-          queueFeedRegistry.open(storedSubscription.topicFilter());
+        if (!storedSubscription.filter().isShared()) {
+          queueFeedRegistry.open(storedSubscription.filter());
         }
-        add(new ActiveSubscription(connectedSession, storedSubscription));
+        add(new ActiveSubscription(session, storedSubscription));
       }
     } catch (RuntimeException e) {
-      connectedSession.detached();
-      endAll(connectedSession);
+      session.detached();
+      endAll(session);
       throw e;
     }
-    for (QueueFeed queueFeed : queueFeedRegistry.of(connectedSession.subscribedTopics())) {
-      long cursor = row.cursor(queueFeed.queue);
-      if (cursor < queueFeed.head) {
-        CatchUpCursor.begin(connectedSession, queueFeed, cursor, queueFeed.head);
+    for (QueueFeed feed : queueFeedRegistry.of(session.subscribedTopics())) {
+      long cursor = row.cursor(feed.queue);
+      if (cursor < feed.head) {
+        CatchUpCursor.begin(session, feed, cursor, feed.head);
       }
     }
   }
 
   private void add(ActiveSubscription subscription) {
-    subscription.connectedSession.filters.put(subscription.topicFilter.text(), subscription);
-    if (subscription.topicFilter.isShared()) {
+    subscription.session.filters.put(subscription.filter.text(), subscription);
+    if (subscription.filter.isShared()) {
       SharedSubscription shared =
           new SharedSubscription(subscription, sessionContext, sessionDispatcher);
       subscription.shared = shared;
-      subscription.connectedSession.shares.add(shared);
+      subscription.session.shares.add(shared);
     } else {
       queueFeedRegistry.tree.add(subscription);
     }
   }
 
   /** Adds a filter, or updates the filter with the same text. Blocks. */
-  SubscribeRequest.Result subscribe(ConnectedSession connectedSession, SubscribeRequest request) {
+  SubscribeRequest.Result subscribe(ConnectedSession session, SubscribeRequest request) {
     // Another member may receive a message after its lease expires, so exactly-once delivery cannot
     // be guaranteed.
-    TopicFilter topicFilter =
-        request.topicFilter().isShared()
-            ? request.topicFilter().withMaxQos(1)
-            : request.topicFilter();
-    ActiveSubscription subscription = connectedSession.filters.get(topicFilter.text());
+    TopicFilter filter =
+        request.filter().isShared() ? request.filter().withMaxQos(1) : request.filter();
+    ActiveSubscription subscription = session.filters.get(filter.text());
     boolean fresh = subscription == null;
     if (subscription == null) {
-      if (connectedSession.filters.size() >= MAX_FILTERS) {
+      if (session.filters.size() >= MAX_FILTERS) {
         return SubscribeRequest.Result.refused(
             new BrokerException(
                 ErrorCode.THROTTLED,
                 "the session has " + MAX_FILTERS + " filters, which is the limit",
                 "Use wildcards, or another session."));
       }
-      Map<QueueId, Long> from =
-          topicFilter.isShared() ? Map.of() : open(connectedSession, topicFilter);
+      Map<QueueId, Long> from = filter.isShared() ? Map.of() : open(session, filter);
       subscription =
-          new ActiveSubscription(
-              connectedSession, new SessionRow.StoredSubscription(topicFilter, from, null, 0));
+          new ActiveSubscription(session, new SessionRow.StoredSubscription(filter, from, null, 0));
       add(subscription);
     }
-    subscription.topicFilter = topicFilter;
-    if (!topicFilter.isShared() && sendsRetained(request.retainHandling(), fresh)) {
+    subscription.filter = filter;
+    if (!filter.isShared() && sendsRetained(request.retainHandling(), fresh)) {
       subscription.retainedAfter = "";
       subscription.sinceMs = sessionContext.time().nowMs();
     }
-    connectedSession.pause();
-    return SubscribeRequest.Result.granted(topicFilter.qos());
+    session.pause();
+    return SubscribeRequest.Result.granted(filter.qos());
   }
 
   private static boolean sendsRetained(SubscribeRequest.RetainHandling when, boolean fresh) {
@@ -109,34 +105,33 @@ final class DeviceSubscriptions {
    * Starts reading for the filter and returns its start offsets: the end offset of each queue that
    * the session has not read to its end.
    */
-  private Map<QueueId, Long> open(ConnectedSession connectedSession, TopicFilter topicFilter) {
-    queueFeedRegistry.open(topicFilter);
+  private Map<QueueId, Long> open(ConnectedSession session, TopicFilter filter) {
+    queueFeedRegistry.open(filter);
     Map<QueueId, Long> from = new HashMap<>();
     try {
-      for (QueueFeed queueFeed :
-          queueFeedRegistry.of(SubscribedTopics.of(Stream.of(topicFilter)))) {
-        long end = sessionContext.services().log().bounds(queueFeed.queue).max();
-        if (end > queueFeed.head || connectedSession.catchUpCursors.containsKey(queueFeed)) {
-          from.put(queueFeed.queue, end);
+      for (QueueFeed feed : queueFeedRegistry.of(SubscribedTopics.of(Stream.of(filter)))) {
+        long end = sessionContext.services().log().bounds(feed.queue).max();
+        if (end > feed.head || session.catchUpCursors.containsKey(feed)) {
+          from.put(feed.queue, end);
         }
       }
     } catch (RuntimeException e) {
-      queueFeedRegistry.close(topicFilter);
+      queueFeedRegistry.close(filter);
       throw e;
     }
     return from;
   }
 
   /** Removes a filter. Returns false if the session has no such filter. */
-  boolean unsubscribe(ConnectedSession connectedSession, String text) {
-    ActiveSubscription subscription = connectedSession.filters.remove(text);
+  boolean unsubscribe(ConnectedSession session, String text) {
+    ActiveSubscription subscription = session.filters.remove(text);
     if (subscription == null) {
       return false;
     }
     end(subscription);
-    SubscribedTopics subscribedTopics = connectedSession.subscribedTopics();
-    List.copyOf(connectedSession.catchUpCursors.values()).stream()
-        .filter(catchUpCursor -> !subscribedTopics.contains(catchUpCursor.queueFeed.queue.topic()))
+    SubscribedTopics subscribedTopics = session.subscribedTopics();
+    List.copyOf(session.catchUpCursors.values()).stream()
+        .filter(catchUpCursor -> !subscribedTopics.contains(catchUpCursor.feed.queue.topic()))
         .forEach(CatchUpCursor::end);
     return true;
   }
@@ -146,31 +141,31 @@ final class DeviceSubscriptions {
       subscription.shared.close(false);
     } else {
       queueFeedRegistry.tree.remove(subscription);
-      queueFeedRegistry.close(subscription.topicFilter);
+      queueFeedRegistry.close(subscription.filter);
     }
   }
 
   /** Ends all subscriptions of a session whose connection has closed. */
-  void endAll(ConnectedSession connectedSession) {
-    connectedSession.shares.forEach(shared -> shared.close(true));
-    List.copyOf(connectedSession.catchUpCursors.values()).forEach(CatchUpCursor::end);
-    connectedSession.filters.values().forEach(this::end);
+  void endAll(ConnectedSession session) {
+    session.shares.forEach(shared -> shared.close(true));
+    List.copyOf(session.catchUpCursors.values()).forEach(CatchUpCursor::end);
+    session.filters.values().forEach(this::end);
   }
 
   /** Builds the row for the current state of the session. */
-  SessionRow rowOf(ConnectedSession connectedSession, long expirySeconds, long awaySinceMs) {
+  SessionRow rowOf(ConnectedSession session, long expirySeconds, long awaySinceMs) {
     Map<QueueId, Long> caughtUp = new HashMap<>();
     Map<QueueId, Long> behind = new HashMap<>();
-    for (QueueFeed queueFeed : queueFeedRegistry.of(connectedSession.subscribedTopics())) {
-      CatchUpCursor catchUpCursor = connectedSession.catchUpCursors.get(queueFeed);
+    for (QueueFeed feed : queueFeedRegistry.of(session.subscribedTopics())) {
+      CatchUpCursor catchUpCursor = session.catchUpCursors.get(feed);
       if (catchUpCursor != null) {
-        behind.put(queueFeed.queue, catchUpCursor.cursor);
-      } else if (queueFeed.head > 0) {
-        caughtUp.put(queueFeed.queue, queueFeed.head);
+        behind.put(feed.queue, catchUpCursor.cursor);
+      } else if (feed.head > 0) {
+        caughtUp.put(feed.queue, feed.head);
       }
     }
     List<SessionRow.StoredSubscription> filters = new ArrayList<>();
-    for (ActiveSubscription subscription : connectedSession.filters.values()) {
+    for (ActiveSubscription subscription : session.filters.values()) {
       Map<QueueId, Long> from = new HashMap<>(subscription.from);
       from.entrySet()
           .removeIf(it ->
@@ -179,16 +174,16 @@ final class DeviceSubscriptions {
       subscription.from = Map.copyOf(from);
       filters.add(
           new SessionRow.StoredSubscription(
-              subscription.topicFilter, from, subscription.retainedAfter, subscription.sinceMs));
+              subscription.filter, from, subscription.retainedAfter, subscription.sinceMs));
     }
     return new SessionRow(
-        connectedSession.identity.incarnation(),
+        session.identity.incarnation(),
         expirySeconds,
         awaySinceMs,
-        connectedSession.identity.clientIdentity().address().getAddress().getHostAddress(),
+        session.identity.clientIdentity().address().getAddress().getHostAddress(),
         filters,
         caughtUp,
         behind,
-        connectedSession.inFlightMessages.stored());
+        session.inFlightMessages.stored());
   }
 }

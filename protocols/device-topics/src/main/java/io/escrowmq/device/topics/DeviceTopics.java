@@ -107,9 +107,8 @@ public final class DeviceTopics implements AutoCloseable {
           sessionEventLoop.sessionLifecycle.attach(
               request,
               deviceConnection,
-              (connectedSession, resumed) ->
-                  new SessionHandle(
-                      sessionEventLoop, connectedSession, subscriptionValidator, resumed),
+              (session, resumed) ->
+                  new SessionHandle(sessionEventLoop, session, subscriptionValidator, resumed),
               future);
         });
   }
@@ -176,7 +175,7 @@ public final class DeviceTopics implements AutoCloseable {
     statistics.put(
         "topics-elsewhere",
         sessionContext.deviceProblemTracker().count(DeviceTrouble.Kind.TOPIC_ELSEWHERE));
-    sessionContext.eventCounters().addTo(statistics);
+    sessionContext.counters().addTo(statistics);
   }
 
   /**

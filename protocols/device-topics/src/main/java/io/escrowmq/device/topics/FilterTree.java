@@ -25,14 +25,14 @@ final class FilterTree {
 
   void add(ActiveSubscription subscription) {
     Node node = root;
-    for (String level : DevicePaths.levels(subscription.topicFilter.text())) {
+    for (String level : DevicePaths.levels(subscription.filter.text())) {
       node = node.children.computeIfAbsent(level, _ -> new Node());
     }
     node.subscriptions.add(subscription);
   }
 
   void remove(ActiveSubscription subscription) {
-    remove(root, DevicePaths.levels(subscription.topicFilter.text()), subscription);
+    remove(root, DevicePaths.levels(subscription.filter.text()), subscription);
   }
 
   private static void remove(Node node, List<String> levels, ActiveSubscription subscription) {
@@ -82,9 +82,7 @@ final class FilterTree {
       @Nullable Node node, Map<ConnectedSession, List<ActiveSubscription>> found) {
     if (node != null) {
       for (ActiveSubscription subscription : node.subscriptions) {
-        found
-            .computeIfAbsent(subscription.connectedSession, _ -> new ArrayList<>(1))
-            .add(subscription);
+        found.computeIfAbsent(subscription.session, _ -> new ArrayList<>(1)).add(subscription);
       }
     }
   }

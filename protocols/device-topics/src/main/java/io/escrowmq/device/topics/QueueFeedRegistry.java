@@ -53,9 +53,9 @@ final class QueueFeedRegistry {
   private void handleArrival(QueueId queue) {
     arrivals.remove(queue);
     if (isSubscribed(queue.topic())) {
-      List<QueueFeed> queueFeeds = addMissingFeeds(queue.topic(), true);
-      if (queue.queue() < queueFeeds.size()) {
-        withNewMessages.add(queueFeeds.get(queue.queue()));
+      List<QueueFeed> feeds = addMissingFeeds(queue.topic(), true);
+      if (queue.queue() < feeds.size()) {
+        withNewMessages.add(feeds.get(queue.queue()));
       }
     }
   }
@@ -68,30 +68,29 @@ final class QueueFeedRegistry {
    */
   private List<QueueFeed> addMissingFeeds(String topic, boolean fromStart) {
     int queues = log.queues(topic);
-    List<QueueFeed> queueFeeds = byTopic.getOrDefault(topic, List.of());
-    Optional<String> level =
-        queues > queueFeeds.size() ? DevicePaths.levelOf(topic) : Optional.empty();
+    List<QueueFeed> feeds = byTopic.getOrDefault(topic, List.of());
+    Optional<String> level = queues > feeds.size() ? DevicePaths.levelOf(topic) : Optional.empty();
     if (level.isEmpty()) {
-      return queueFeeds;
+      return feeds;
     }
-    List<QueueFeed> more = new ArrayList<>(queueFeeds);
-    for (int number = queueFeeds.size(); number < queues; number++) {
+    List<QueueFeed> more = new ArrayList<>(feeds);
+    for (int number = feeds.size(); number < queues; number++) {
       QueueId queue = new QueueId(topic, number);
       more.add(new QueueFeed(queue, level.get(), fromStart ? 0 : log.bounds(queue).max()));
     }
-    withNewMessages.addAll(more.subList(queueFeeds.size(), queues));
+    withNewMessages.addAll(more.subList(feeds.size(), queues));
     byTopic.put(topic, more);
     return more;
   }
 
   /** Starts reading for a non-shared filter. Changes nothing if it fails. */
-  void open(TopicFilter topicFilter) {
-    boolean all = DevicePaths.isAboutAllTopics(topicFilter.text());
-    String topic = DevicePaths.topicOf(topicFilter.text());
+  void open(TopicFilter filter) {
+    boolean all = DevicePaths.isAboutAllTopics(filter.text());
+    String topic = DevicePaths.topicOf(filter.text());
     boolean fromStart = all ? wildcards.get() > 0 : isSubscribed(topic);
     // Counts the filter before reading the queue bounds, so that every later message triggers a
     // notification.
-    count(topicFilter, 1);
+    count(filter, 1);
     try {
       if (all) {
         log.topics().stream()
@@ -101,32 +100,32 @@ final class QueueFeedRegistry {
         addMissingFeeds(topic, fromStart);
       }
     } catch (RuntimeException e) {
-      close(topicFilter);
+      close(filter);
       throw e;
     }
   }
 
   /** Reverses {@link #open}. */
-  void close(TopicFilter topicFilter) {
-    count(topicFilter, -1);
+  void close(TopicFilter filter) {
+    count(filter, -1);
     List<String> topics =
-        DevicePaths.isAboutAllTopics(topicFilter.text())
+        DevicePaths.isAboutAllTopics(filter.text())
             ? List.copyOf(byTopic.keySet())
-            : List.of(DevicePaths.topicOf(topicFilter.text()));
+            : List.of(DevicePaths.topicOf(filter.text()));
     for (String topic : topics) {
       List<QueueFeed> unread = isSubscribed(topic) ? null : byTopic.remove(topic);
       if (unread != null) {
-        unread.forEach(queueFeed -> queueFeed.dropped = true);
+        unread.forEach(feed -> feed.dropped = true);
       }
     }
   }
 
-  private void count(TopicFilter topicFilter, int more) {
-    if (DevicePaths.isAboutAllTopics(topicFilter.text())) {
+  private void count(TopicFilter filter, int more) {
+    if (DevicePaths.isAboutAllTopics(filter.text())) {
       wildcards.addAndGet(more);
     } else {
       namedTopics.merge(
-          DevicePaths.topicOf(topicFilter.text()), more, (a, b) -> a + b == 0 ? null : a + b);
+          DevicePaths.topicOf(filter.text()), more, (a, b) -> a + b == 0 ? null : a + b);
     }
   }
 

@@ -40,7 +40,7 @@ final class QueuePageCache {
    *     deleted
    * @param more whether the queue had further messages
    */
-  record Page(QueueFeed queueFeed, long from, List<Entry> entries, long bytes, boolean more) {
+  record Page(QueueFeed feed, long from, List<Entry> entries, long bytes, boolean more) {
 
     long end() {
       return from + entries.size();
@@ -56,40 +56,35 @@ final class QueuePageCache {
   }
 
   /** Reads a page from the store, bypassing the cache. */
-  Page read(QueueFeed queueFeed, long offset) {
-    return read(queueFeed, offset, PAGE);
+  Page read(QueueFeed feed, long offset) {
+    return read(feed, offset, PAGE);
   }
 
-  private Page read(QueueFeed queueFeed, long offset, ReadLimits limits) {
+  private Page read(QueueFeed feed, long offset, ReadLimits limits) {
     long from = offset;
-    MessageBatch batch = log.read(queueFeed.queue, from, limits);
+    MessageBatch batch = log.read(feed.queue, from, limits);
     while (batch.messages().isEmpty() && from < batch.bounds().min()) {
       from = batch.bounds().min();
-      batch = log.read(queueFeed.queue, from, limits);
+      batch = log.read(feed.queue, from, limits);
     }
     List<Entry> entries = new ArrayList<>(batch.messages().size());
     long bytes = 0;
     for (Message message : batch.messages()) {
-      entries.add(
-          new Entry(message, DevicePaths.pathOf(queueFeed.level, message.tags().orElse(""))));
+      entries.add(new Entry(message, DevicePaths.pathOf(feed.level, message.tags().orElse(""))));
       bytes += message.size() + ENTRY_BYTES;
     }
-    return new Page(queueFeed, from, entries, bytes, from + entries.size() < batch.bounds().max());
+    return new Page(feed, from, entries, bytes, from + entries.size() < batch.bounds().max());
   }
 
   /** Returns a page that contains the offset, or else the first page after it. */
-  Page pageAt(QueueFeed queueFeed, long offset) {
-    Map.Entry<Long, Page> known = queueFeed.pages.floorEntry(offset);
+  Page pageAt(QueueFeed feed, long offset) {
+    Map.Entry<Long, Page> known = feed.pages.floorEntry(offset);
     if (known != null && offset < known.getValue().end()) {
       return known.getValue();
     }
-    Page page =
-        read(
-            queueFeed,
-            offset,
-            queueFeed.lagging.size() < LONG_PAGE_MIN_SESSIONS ? PAGE : LONG_PAGE);
+    Page page = read(feed, offset, feed.lagging.size() < LONG_PAGE_MIN_SESSIONS ? PAGE : LONG_PAGE);
     if (!page.entries().isEmpty()) {
-      queueFeed.pages.put(page.from(), page);
+      feed.pages.put(page.from(), page);
       cached.add(page);
       cachedBytes += page.bytes();
       evictTo(MAX_CACHED_BYTES);
@@ -102,7 +97,7 @@ final class QueuePageCache {
     while (cachedBytes > bytes) {
       Page oldest = cached.removeFirst();
       cachedBytes -= oldest.bytes();
-      oldest.queueFeed().pages.remove(oldest.from());
+      oldest.feed().pages.remove(oldest.from());
     }
   }
 }

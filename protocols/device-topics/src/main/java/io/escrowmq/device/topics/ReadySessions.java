@@ -47,17 +47,17 @@ final class ReadySessions {
    * Returns whether more messages may wait for row writes. If not, the session is woken when memory
    * is available again.
    */
-  boolean hasRoomFor(ConnectedSession connectedSession) {
+  boolean hasRoomFor(ConnectedSession session) {
     if (waitingBytes >= MAX_WAITING_BYTES) {
-      waitingForMemory.add(connectedSession);
+      waitingForMemory.add(session);
       return false;
     }
     return true;
   }
 
   /** Stops tracking a session whose connection has closed. */
-  void remove(ConnectedSession connectedSession) {
-    waitingForMemory.remove(connectedSession);
+  void remove(ConnectedSession session) {
+    waitingForMemory.remove(session);
   }
 
   /** Adjusts the number of bytes that wait for row writes; the argument may be negative. */
@@ -74,14 +74,13 @@ final class ReadySessions {
    * delivery, so messages are batched into one write.
    */
   void flush() {
-    unflushed.forEach(connectedSession -> connectedSession.deviceConnection.flush());
+    unflushed.forEach(session -> session.deviceConnection.flush());
     unflushed.clear();
   }
 
-  static List<ConnectedSession> drainAttached(Collection<ConnectedSession> connectedSessions) {
-    List<ConnectedSession> taken =
-        connectedSessions.stream().filter(ConnectedSession::isAttached).toList();
-    connectedSessions.clear();
+  static List<ConnectedSession> drainAttached(Collection<ConnectedSession> sessions) {
+    List<ConnectedSession> taken = sessions.stream().filter(ConnectedSession::isAttached).toList();
+    sessions.clear();
     return taken;
   }
 }

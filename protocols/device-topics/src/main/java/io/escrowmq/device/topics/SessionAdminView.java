@@ -83,13 +83,12 @@ record SessionAdminView(SessionEventLoop sessionEventLoop) implements DeviceSess
   private Optional<DeviceSession> describe(SessionKey key, Map<QueueId, QueueBounds> bounds) {
     if (sessionEventLoop.sessionLifecycle.sessionRegistry.find(key)
         instanceof SessionRegistry.Connected connected) {
-      ConnectedSession connectedSession = connected.connectedSession();
-      ConnectedSession.Identity identity = connectedSession.identity;
+      ConnectedSession session = connected.session();
+      ConnectedSession.Identity identity = session.identity;
       SessionRow row =
-          sessionEventLoop.deviceSubscriptions.rowOf(
-              connectedSession, identity.expirySeconds(), identity.sinceMs());
-      return Optional.of(
-          describe(key, row, true, connectedSession.inFlightMessages.size(), bounds));
+          sessionEventLoop.subscriptions.rowOf(
+              session, identity.expirySeconds(), identity.sinceMs());
+      return Optional.of(describe(key, row, true, session.inFlightMessages.size(), bounds));
     }
     return sessionEventLoop
         .sessionLifecycle
@@ -124,7 +123,7 @@ record SessionAdminView(SessionEventLoop sessionEventLoop) implements DeviceSess
         row.awaySinceMs(),
         row.expirySeconds(),
         row.filters().stream()
-            .map(it -> new DeviceSession.Filter(it.topicFilter().text(), it.topicFilter().qos()))
+            .map(it -> new DeviceSession.Filter(it.filter().text(), it.filter().qos()))
             .toList(),
         unfinished,
         behind);

@@ -34,7 +34,7 @@ record SessionContext(
     SessionWriter sessionWriter,
     ReadySessions readySessions,
     DeviceProblemTracker deviceProblemTracker,
-    EventCounters<Event> eventCounters) {
+    EventCounters<Event> counters) {
 
   /** The events that are counted. */
   enum Event {
@@ -94,7 +94,7 @@ record SessionContext(
         .publish(clientIdentity.caller(), new DeviceSend(request, message.retain(), rows))
         .thenApply(stored -> {
           if (stored) {
-            eventCounters.count(Event.MESSAGES_STORED);
+            counters.count(Event.MESSAGES_STORED);
           }
           return stored;
         });
@@ -110,7 +110,7 @@ record SessionContext(
                 key))
         .thenApply(sent -> {
           if (sent instanceof SendServices.SentOnce.Stored stored && !stored.repeated()) {
-            eventCounters.count(Event.MESSAGES_STORED);
+            counters.count(Event.MESSAGES_STORED);
           }
           return sent;
         });

@@ -53,33 +53,33 @@ final class SessionDispatcher {
    * @return false if the message must be offered again
    */
   boolean offer(
-      ConnectedSession connectedSession,
+      ConnectedSession session,
       LazyMessage lazyMessage,
       List<ActiveSubscription> matching,
       boolean skipQos0) {
     QueueId queue = lazyMessage.message.queueId();
     long offset = lazyMessage.message.queueOffset();
-    List<TopicFilter> topicFilters = new ArrayList<>(matching.size());
+    List<TopicFilter> filters = new ArrayList<>(matching.size());
     for (ActiveSubscription subscription : matching) {
       if (subscription.hasBegun(queue, offset)) {
-        topicFilters.add(subscription.topicFilter);
+        filters.add(subscription.filter);
       }
     }
-    if (topicFilters.isEmpty()) {
+    if (filters.isEmpty()) {
       return true;
     }
-    if (!connectedSession.hasRoom() || !checkCredentials(connectedSession)) {
+    if (!session.hasRoom() || !checkCredentials(session)) {
       return false;
     }
-    if (connectedSession.inFlightMessages.isBlocked(queue.topic())) {
+    if (session.inFlightMessages.isBlocked(queue.topic())) {
       // The topic is readable again, and its unacknowledged messages must be resent first.
-      connectedSession.wake();
+      session.wake();
       return false;
     }
     deliver(
-        connectedSession,
+        session,
         lazyMessage.publishedMessage(),
-        topicFilters,
+        filters,
         new SessionRow.InQueue(queue, offset),
         skipQos0);
     return true;
@@ -89,69 +89,66 @@ final class SessionDispatcher {
    * Returns whether the user's credentials are still valid, and disconnects the client if not. A
    * user whose secret has changed must log in again, and must not miss messages meanwhile.
    */
-  boolean checkCredentials(ConnectedSession connectedSession) {
-    boolean known =
-        sessionContext.rights().isKnown(connectedSession.identity.clientIdentity().caller());
+  boolean checkCredentials(ConnectedSession session) {
+    boolean known = sessionContext.rights().isKnown(session.identity.clientIdentity().caller());
     if (!known) {
-      connectedSession.disconnect(
+      session.disconnect(
           DeviceConnection.DisconnectReason.NOT_AUTHORIZED,
           "the user was deleted or disabled, or its secret has changed");
     }
     return known;
   }
 
-  boolean mayRead(ConnectedSession connectedSession, String path) {
-    return sessionContext
-        .rights()
-        .mayRead(connectedSession.identity.clientIdentity().caller(), path);
+  boolean mayRead(ConnectedSession session, String path) {
+    return sessionContext.rights().mayRead(session.identity.clientIdentity().caller(), path);
   }
 
   private void deliver(
-      ConnectedSession connectedSession,
+      ConnectedSession session,
       PublishedMessage message,
-      List<TopicFilter> topicFilters,
+      List<TopicFilter> filters,
       SessionRow.Source source,
       boolean skipQos0) {
     DeviceMessage deviceMessage = message.deviceMessage();
-    boolean own = message.publisher() == connectedSession.identity.publisherId();
+    boolean own = message.publisher() == session.identity.publisherId();
     int wanted = -1;
     boolean retain = source instanceof SessionRow.RetainedAt;
     List<Integer> ids = new ArrayList<>(0);
-    for (TopicFilter topicFilter : topicFilters) {
-      if (!(own && topicFilter.noLocal())) {
-        wanted = Math.max(wanted, topicFilter.qos());
-        retain |= topicFilter.retainAsPublished() && deviceMessage.retain();
-        ids.add(topicFilter.id());
+    for (TopicFilter filter : filters) {
+      if (!(own && filter.noLocal())) {
+        wanted = Math.max(wanted, filter.qos());
+        retain |= filter.retainAsPublished() && deviceMessage.retain();
+        ids.add(filter.id());
       }
     }
     ids.removeIf(id -> id == 0);
     int qos = Math.min(wanted, deviceMessage.qos());
     if (qos >= (skipQos0 ? 1 : 0)
-        && mayRead(connectedSession, deviceMessage.path())
+        && mayRead(session, deviceMessage.path())
         && !isExpired(message)) {
-      OutboundPublish outboundPublish = outgoing(connectedSession, message, qos, retain, ids);
+      OutboundPublish outboundPublish = outgoing(session, message, qos, retain, ids);
       var stored =
           new SessionRow.StoredDelivery(
               outboundPublish.packetId(), qos, retain, false, ids, source);
-      boolean _ = send(connectedSession, outboundPublish, stored, () -> {});
+      boolean _ = send(session, outboundPublish, stored, () -> {});
     }
   }
 
   boolean isExpired(PublishedMessage message) {
     boolean expired = message.isExpired(sessionContext.time().nowMs());
     if (expired) {
-      sessionContext.eventCounters().count(SessionContext.Event.MESSAGES_EXPIRED);
+      sessionContext.counters().count(SessionContext.Event.MESSAGES_EXPIRED);
     }
     return expired;
   }
 
   OutboundPublish outgoing(
-      ConnectedSession connectedSession,
+      ConnectedSession session,
       PublishedMessage message,
       int qos,
       boolean retain,
       List<Integer> ids) {
-    int id = qos == 0 ? 0 : connectedSession.inFlightMessages.nextId();
+    int id = qos == 0 ? 0 : session.inFlightMessages.nextId();
     long left = message.secondsLeft(sessionContext.time().nowMs());
     return new OutboundPublish(message.deviceMessage(), qos, retain, ids, left, id, false);
   }
@@ -163,31 +160,30 @@ final class SessionDispatcher {
    * @return false if the message is too large for the client
    */
   boolean send(
-      ConnectedSession connectedSession,
+      ConnectedSession session,
       OutboundPublish message,
       SessionRow.@Nullable StoredDelivery stored,
       Runnable finished) {
-    if (!connectedSession.deviceConnection.fits(message)) {
-      sessionContext.eventCounters().count(SessionContext.Event.MESSAGES_TOO_LARGE);
+    if (!session.deviceConnection.fits(message)) {
+      sessionContext.counters().count(SessionContext.Event.MESSAGES_TOO_LARGE);
       return false;
     }
     if (message.qos() == 0) {
       finished.run();
     } else {
-      connectedSession.inFlightMessages.add(
+      session.inFlightMessages.add(
           new InFlightMessages.InFlightMessage(
               message.packetId(), message.qos(), stored, finished));
-      connectedSession.markChanged();
+      session.markChanged();
     }
     if (message.qos() == 2) {
       // After a crash the message must be resent with the same packet id, which the client uses to
       // detect duplicates.
-      connectedSession.emitWhenDurable(
-          estimatedBytes(message), () -> connectedSession.send(message));
+      session.emitWhenDurable(estimatedBytes(message), () -> session.send(message));
     } else {
-      connectedSession.emit(estimatedBytes(message), () -> connectedSession.send(message));
+      session.emit(estimatedBytes(message), () -> session.send(message));
     }
-    sessionContext.eventCounters().count(SessionContext.Event.MESSAGES_DELIVERED);
+    sessionContext.counters().count(SessionContext.Event.MESSAGES_DELIVERED);
     return true;
   }
 
@@ -196,24 +192,21 @@ final class SessionDispatcher {
   }
 
   /** Handles the acknowledgement of a QoS 1 message, or the rejection of a QoS 2 message. */
-  void acknowledged(ConnectedSession connectedSession, int packetId, int qos) {
-    InFlightMessages.InFlightMessage inFlightMessage =
-        connectedSession.inFlightMessages.find(packetId);
+  void acknowledged(ConnectedSession session, int packetId, int qos) {
+    InFlightMessages.InFlightMessage inFlightMessage = session.inFlightMessages.find(packetId);
     if (inFlightMessage != null && inFlightMessage.qos == qos && !inFlightMessage.isReleased()) {
-      finish(connectedSession, inFlightMessage);
+      finish(session, inFlightMessage);
     }
   }
 
   /** Handles the client's confirmation that it has received a QoS 2 message (PUBREC in MQTT). */
-  void received(ConnectedSession connectedSession, int packetId) {
-    InFlightMessages.InFlightMessage inFlightMessage =
-        connectedSession.inFlightMessages.find(packetId);
+  void received(ConnectedSession session, int packetId) {
+    InFlightMessages.InFlightMessage inFlightMessage = session.inFlightMessages.find(packetId);
     if (inFlightMessage == null) {
-      connectedSession.emit(
-          ConnectedSession.MIN_PACKET_BYTES,
-          () -> connectedSession.deviceConnection.release(packetId));
+      session.emit(
+          ConnectedSession.MIN_PACKET_BYTES, () -> session.deviceConnection.release(packetId));
     } else if (inFlightMessage.qos == 2) {
-      release(connectedSession, inFlightMessage);
+      release(session, inFlightMessage);
     }
   }
 
@@ -221,65 +214,59 @@ final class SessionDispatcher {
    * Persists the release before sending it: once the client has released the packet id, a resent
    * message would be treated as new.
    */
-  private void release(
-      ConnectedSession connectedSession, InFlightMessages.InFlightMessage inFlightMessage) {
+  private void release(ConnectedSession session, InFlightMessages.InFlightMessage inFlightMessage) {
     inFlightMessage.release();
-    connectedSession.inFlightMessages.sent(inFlightMessage);
-    connectedSession.emitWhenDurable(
+    session.inFlightMessages.sent(inFlightMessage);
+    session.emitWhenDurable(
         ConnectedSession.MIN_PACKET_BYTES,
-        () -> connectedSession.deviceConnection.release(inFlightMessage.id));
+        () -> session.deviceConnection.release(inFlightMessage.id));
   }
 
   /** Handles the client's confirmation that the packet id is released (PUBCOMP in MQTT). */
-  void completed(ConnectedSession connectedSession, int packetId) {
-    InFlightMessages.InFlightMessage inFlightMessage =
-        connectedSession.inFlightMessages.find(packetId);
+  void completed(ConnectedSession session, int packetId) {
+    InFlightMessages.InFlightMessage inFlightMessage = session.inFlightMessages.find(packetId);
     if (inFlightMessage != null && inFlightMessage.isReleased()) {
-      finish(connectedSession, inFlightMessage);
+      finish(session, inFlightMessage);
     }
   }
 
   private static void finish(
-      ConnectedSession connectedSession, InFlightMessages.InFlightMessage inFlightMessage) {
-    connectedSession.inFlightMessages.finish(inFlightMessage);
-    connectedSession.markChanged();
-    connectedSession.wake();
+      ConnectedSession session, InFlightMessages.InFlightMessage inFlightMessage) {
+    session.inFlightMessages.finish(inFlightMessage);
+    session.markChanged();
+    session.wake();
   }
 
   /** Resends, in order, the messages that the previous connection left unacknowledged. Blocks. */
-  void resend(ConnectedSession connectedSession) {
-    for (InFlightMessages.InFlightMessage inFlightMessage :
-        connectedSession.inFlightMessages.toResend()) {
-      if (!connectedSession.hasRoomToResend() || !checkCredentials(connectedSession)) {
+  void resend(ConnectedSession session) {
+    for (InFlightMessages.InFlightMessage inFlightMessage : session.inFlightMessages.toResend()) {
+      if (!session.hasRoomToResend() || !checkCredentials(session)) {
         return;
       }
       Optional<SessionRow.StoredDelivery> wanted =
           Optional.ofNullable(inFlightMessage.stored).filter(stored -> !stored.released());
       if (wanted.isPresent()
           && !sessionContext.services().isReadable(wanted.get().source().topic())) {
-        connectedSession.inFlightMessages.block(inFlightMessage);
-        sessionContext.readySessions().polling.add(connectedSession);
+        session.inFlightMessages.block(inFlightMessage);
+        sessionContext.readySessions().polling.add(session);
         continue;
       }
-      Optional<OutboundPublish> redelivery =
-          wanted.flatMap(stored -> redelivery(connectedSession, stored));
+      Optional<OutboundPublish> redelivery = wanted.flatMap(stored -> redelivery(session, stored));
       if (redelivery.isPresent()) {
-        connectedSession.inFlightMessages.sent(inFlightMessage);
-        connectedSession.emit(
-            estimatedBytes(redelivery.get()), () -> connectedSession.send(redelivery.get()));
+        session.inFlightMessages.sent(inFlightMessage);
+        session.emit(estimatedBytes(redelivery.get()), () -> session.send(redelivery.get()));
       } else {
-        wanted.ifPresent(stored -> sendReplacement(connectedSession, stored));
-        abandon(connectedSession, inFlightMessage);
+        wanted.ifPresent(stored -> sendReplacement(session, stored));
+        abandon(session, inFlightMessage);
       }
     }
   }
 
-  private void abandon(
-      ConnectedSession connectedSession, InFlightMessages.InFlightMessage inFlightMessage) {
+  private void abandon(ConnectedSession session, InFlightMessages.InFlightMessage inFlightMessage) {
     if (inFlightMessage.qos == 2) {
-      release(connectedSession, inFlightMessage);
+      release(session, inFlightMessage);
     } else {
-      finish(connectedSession, inFlightMessage);
+      finish(session, inFlightMessage);
     }
   }
 
@@ -288,19 +275,18 @@ final class SessionDispatcher {
    * message is not delivered from its queue, so the client would otherwise get no retained message
    * for the path.
    */
-  private void sendReplacement(
-      ConnectedSession connectedSession, SessionRow.StoredDelivery storedDelivery) {
+  private void sendReplacement(ConnectedSession session, SessionRow.StoredDelivery storedDelivery) {
     if (storedDelivery.source() instanceof SessionRow.RetainedAt it
-        && mayRead(connectedSession, it.path())) {
+        && mayRead(session, it.path())) {
       sessionContext
           .services()
           .retained()
           .find(it.path())
           .map(newer -> DeviceMessageCodec.of(newer, it.path()))
           .filter(newer -> newer.deviceMessage().qos() == 0 && !isExpired(newer))
-          .map(newer -> outgoing(connectedSession, newer, 0, true, storedDelivery.filterIds()))
+          .map(newer -> outgoing(session, newer, 0, true, storedDelivery.filterIds()))
           .ifPresent(newer -> {
-            boolean _ = send(connectedSession, newer, null, () -> {});
+            boolean _ = send(session, newer, null, () -> {});
           });
     }
   }
@@ -310,14 +296,14 @@ final class SessionDispatcher {
    * sent to this client.
    */
   private Optional<OutboundPublish> redelivery(
-      ConnectedSession connectedSession, SessionRow.StoredDelivery storedDelivery) {
+      ConnectedSession session, SessionRow.StoredDelivery storedDelivery) {
     Optional<PublishedMessage> found =
         switch (storedDelivery.source()) {
           case SessionRow.RetainedAt it -> findUnchangedRetained(it);
-          case SessionRow.InQueue it -> readStored(connectedSession, it);
+          case SessionRow.InQueue it -> readStored(session, it);
         };
     return found
-        .filter(it -> mayRead(connectedSession, it.deviceMessage().path()))
+        .filter(it -> mayRead(session, it.deviceMessage().path()))
         .map(it ->
             new OutboundPublish(
                 it.deviceMessage(),
@@ -327,7 +313,7 @@ final class SessionDispatcher {
                 it.secondsLeft(sessionContext.time().nowMs()),
                 storedDelivery.packetId(),
                 true))
-        .filter(connectedSession.deviceConnection::fits);
+        .filter(session.deviceConnection::fits);
   }
 
   /**
@@ -344,7 +330,7 @@ final class SessionDispatcher {
   }
 
   private Optional<PublishedMessage> readStored(
-      ConnectedSession connectedSession, SessionRow.InQueue place) {
+      ConnectedSession session, SessionRow.InQueue place) {
     List<Message> found =
         sessionContext
             .services()
@@ -352,7 +338,7 @@ final class SessionDispatcher {
             .read(place.queue(), place.offset(), SINGLE_MESSAGE)
             .messages();
     if (found.isEmpty()) {
-      sessionContext.deviceProblemTracker().recordMissed(connectedSession.identity.key(), 1);
+      sessionContext.deviceProblemTracker().recordMissed(session.identity.key(), 1);
     }
     return found.stream()
         .findFirst()
@@ -364,18 +350,18 @@ final class SessionDispatcher {
    * session has room, so it is never older than a message that the session received live. Blocks.
    */
   void sendRetained(ActiveSubscription subscription) {
-    ConnectedSession connectedSession = subscription.connectedSession;
+    ConnectedSession session = subscription.session;
     String after = subscription.retainedAfter;
-    if (after == null || !connectedSession.hasRoom() || !checkCredentials(connectedSession)) {
+    if (after == null || !session.hasRoom() || !checkCredentials(session)) {
       return;
     }
-    TopicFilter topicFilter = subscription.topicFilter;
-    List<String> paths = candidates(topicFilter.text(), after);
-    connectedSession.markChanged();
+    TopicFilter filter = subscription.filter;
+    List<String> paths = candidates(filter.text(), after);
+    session.markChanged();
     for (String path : paths) {
-      if (DevicePaths.matches(topicFilter.text(), path)
+      if (DevicePaths.matches(filter.text(), path)
           && sessionContext.services().isReadable(DevicePaths.topicOf(path))) {
-        if (!connectedSession.hasRoom()) {
+        if (!session.hasRoom()) {
           return;
         }
         sessionContext
@@ -390,7 +376,7 @@ final class SessionDispatcher {
       subscription.retainedAfter = null;
       subscription.sinceMs = 0;
     } else {
-      connectedSession.wake();
+      session.wake();
     }
   }
 
@@ -398,8 +384,7 @@ final class SessionDispatcher {
     PublishedMessage message = DeviceMessageCodec.of(retained, path);
     if (!isDeliveredFromQueue(message, subscription)) {
       SessionRow.RetainedAt source = SessionRow.RetainedAt.of(path, retained);
-      deliver(
-          subscription.connectedSession, message, List.of(subscription.topicFilter), source, false);
+      deliver(subscription.session, message, List.of(subscription.filter), source, false);
     }
   }
 
@@ -408,7 +393,7 @@ final class SessionDispatcher {
    * from its queue. A timestamp in the future is attributed to a wrong clock.
    */
   private boolean isDeliveredFromQueue(PublishedMessage message, ActiveSubscription subscription) {
-    return Math.min(message.deviceMessage().qos(), subscription.topicFilter.qos()) > 0
+    return Math.min(message.deviceMessage().qos(), subscription.filter.qos()) > 0
         && message.sinceMs() > subscription.sinceMs
         && message.sinceMs() <= sessionContext.time().nowMs();
   }

@@ -23,10 +23,10 @@ final class SessionEventLoop {
   final SessionContext sessionContext;
   final QueueFeedRegistry queueFeedRegistry;
   final SessionDispatcher sessionDispatcher;
-  final DeviceSubscriptions deviceSubscriptions;
+  final DeviceSubscriptions subscriptions;
   final SessionLifecycle sessionLifecycle;
 
-  private final SessionQueueReaders sessionQueueReaders;
+  private final SessionQueueReaders readers;
 
   /** The reason why no session can begin; null once the stored state has been read. */
   private @Nullable String notReadyReason;
@@ -45,13 +45,11 @@ final class SessionEventLoop {
     this.queueFeedRegistry =
         new QueueFeedRegistry(sessionContext.services().log(), sessionContext.sessionTaskQueue());
     this.sessionDispatcher = new SessionDispatcher(sessionContext);
-    this.deviceSubscriptions =
+    this.subscriptions =
         new DeviceSubscriptions(sessionContext, queueFeedRegistry, sessionDispatcher);
     this.sessionLifecycle =
-        new SessionLifecycle(
-            sessionContext, queueFeedRegistry, deviceSubscriptions, maxStoredPerUser);
-    this.sessionQueueReaders =
-        new SessionQueueReaders(sessionContext, queueFeedRegistry, sessionDispatcher);
+        new SessionLifecycle(sessionContext, queueFeedRegistry, subscriptions, maxStoredPerUser);
+    this.readers = new SessionQueueReaders(sessionContext, queueFeedRegistry, sessionDispatcher);
     this.notReadyReason = maxStoredPerUser > 0 ? "" : null;
     this.tickNanos = sessionContext.time().nanos();
     this.checkpointNanos = tickNanos;
@@ -73,7 +71,7 @@ final class SessionEventLoop {
   }
 
   private void runOnce() throws InterruptedException {
-    boolean busy = sessionQueueReaders.isBusy() || !sessionContext.readySessions().woken.isEmpty();
+    boolean busy = readers.isBusy() || !sessionContext.readySessions().woken.isEmpty();
     sessionContext
         .sessionTaskQueue()
         .runPending(busy ? 0 : TimeUnit.NANOSECONDS.toMillis(TICK_NANOS));
@@ -88,7 +86,7 @@ final class SessionEventLoop {
       }
       ReadySessions.drainAttached(sessionContext.readySessions().woken).forEach(this::serve);
       sessionContext.readySessions().flush();
-      sessionQueueReaders.step();
+      readers.step();
       write(now);
     } catch (RuntimeException e) {
       LOG.error("An iteration of the device session loop failed; the loop continues", e);
@@ -101,7 +99,7 @@ final class SessionEventLoop {
       if (now - checkpointNanos >= CHECKPOINT_NANOS) {
         checkpointNanos = now;
         sessionLifecycle.checkpoint();
-        sessionQueueReaders.retryAndEvict();
+        readers.retryAndEvict();
       }
       sessionContext.sessionWriter().flush();
     }
@@ -135,15 +133,14 @@ final class SessionEventLoop {
    * Delivers the oldest messages first: unacknowledged messages, then retained messages, then those
    * of consumer groups and queues.
    */
-  private void serve(ConnectedSession connectedSession) {
+  private void serve(ConnectedSession session) {
     try {
-      sessionDispatcher.resend(connectedSession);
-      connectedSession.filters.values().forEach(sessionDispatcher::sendRetained);
-      connectedSession.shares.removeIf(shared -> !shared.pump());
-      sessionQueueReaders.wake(connectedSession);
+      sessionDispatcher.resend(session);
+      session.filters.values().forEach(sessionDispatcher::sendRetained);
+      session.shares.removeIf(shared -> !shared.pump());
+      readers.wake(session);
     } catch (RuntimeException e) {
-      connectedSession.disconnect(
-          DeviceConnection.DisconnectReason.FAILED, BrokerFailures.of(e).describe());
+      session.disconnect(DeviceConnection.DisconnectReason.FAILED, BrokerFailures.of(e).describe());
     }
   }
 
@@ -156,7 +153,7 @@ final class SessionEventLoop {
         .after(Optional.empty())
         .forEach(entry -> {
           if (entry.getValue() instanceof SessionRegistry.Connected connected) {
-            connected.connectedSession().shares.forEach(shared -> shared.close(true));
+            connected.session().shares.forEach(shared -> shared.close(true));
           }
         });
     sessionContext.sessionWriter().whenDurable(() -> saved.complete(true));

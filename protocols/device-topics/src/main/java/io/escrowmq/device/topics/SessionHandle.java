@@ -29,7 +29,7 @@ public final class SessionHandle {
   private static final Bytes RECEIVED = Bytes.of((byte) 1);
 
   private final SessionEventLoop sessionEventLoop;
-  private final ConnectedSession connectedSession;
+  private final ConnectedSession session;
   private final SubscriptionValidator subscriptionValidator;
   private final boolean resumed;
   private final AtomicInteger pendingTasks = new AtomicInteger();
@@ -44,11 +44,11 @@ public final class SessionHandle {
 
   SessionHandle(
       SessionEventLoop sessionEventLoop,
-      ConnectedSession connectedSession,
+      ConnectedSession session,
       SubscriptionValidator subscriptionValidator,
       boolean resumed) {
     this.sessionEventLoop = sessionEventLoop;
-    this.connectedSession = connectedSession;
+    this.session = session;
     this.subscriptionValidator = subscriptionValidator;
     this.resumed = resumed;
   }
@@ -77,7 +77,7 @@ public final class SessionHandle {
       return sessionLost();
     }
     List<Mutation> rows = List.of();
-    if (message.qos() == 2 && connectedSession.identity.stored()) {
+    if (message.qos() == 2 && session.identity.stored()) {
       String table = DeviceTable.RECEIVED.table();
       Bytes key = keyOf(packetId);
       rows =
@@ -91,10 +91,7 @@ public final class SessionHandle {
       received.set(packetId);
     }
     return sessionEventLoop.sessionContext.publish(
-        connectedSession.identity.clientIdentity(),
-        connectedSession.identity.publisherId(),
-        message,
-        rows);
+        session.identity.clientIdentity(), session.identity.publisherId(), message, rows);
   }
 
   /**
@@ -106,7 +103,7 @@ public final class SessionHandle {
       return sessionLost();
     }
     received.clear(packetId);
-    return connectedSession.identity.stored()
+    return session.identity.stored()
         ? sessionEventLoop
             .sessionContext
             .services()
@@ -116,7 +113,7 @@ public final class SessionHandle {
   }
 
   private Bytes keyOf(int packetId) {
-    ConnectedSession.Identity identity = connectedSession.identity;
+    ConnectedSession.Identity identity = session.identity;
     return Bytes.wrap(identity.key().childKey(identity.incarnation()).int16(packetId).toArray());
   }
 
@@ -130,7 +127,7 @@ public final class SessionHandle {
    * request.
    */
   public void resumeDelivery() {
-    submit(connectedSession::resumeDelivery);
+    submit(session::resumeDelivery);
   }
 
   /**
@@ -141,7 +138,7 @@ public final class SessionHandle {
    */
   public CompletionStage<List<SubscribeRequest.Result>> subscribe(List<SubscribeRequest> requests) {
     return subscriptionValidator
-        .validate(connectedSession.identity.clientIdentity(), requests)
+        .validate(session.identity.clientIdentity(), requests)
         .thenCompose(refusals ->
             change(() ->
                 IntStream.range(0, requests.size())
@@ -150,8 +147,7 @@ public final class SessionHandle {
                             .get(i)
                             .map(SubscribeRequest.Result::refused)
                             .orElseGet(() ->
-                                sessionEventLoop.deviceSubscriptions.subscribe(
-                                    connectedSession, requests.get(i))))
+                                sessionEventLoop.subscriptions.subscribe(session, requests.get(i))))
                     .toList()));
   }
 
@@ -159,7 +155,7 @@ public final class SessionHandle {
   public CompletionStage<List<Boolean>> unsubscribe(List<String> filters) {
     return change(() ->
         filters.stream()
-            .map(it -> sessionEventLoop.deviceSubscriptions.unsubscribe(connectedSession, it))
+            .map(it -> sessionEventLoop.subscriptions.unsubscribe(session, it))
             .toList());
   }
 
@@ -168,18 +164,17 @@ public final class SessionHandle {
         .sessionContext
         .sessionTaskQueue()
         .submit(future -> {
-          if (!connectedSession.isAttached()) {
+          if (!session.isAttached()) {
             throw BrokerFailures.notServing("this connection has lost its session");
           }
           T result = change.get();
-          connectedSession.emitWhenDurable(
-              ConnectedSession.MIN_PACKET_BYTES, () -> future.complete(result));
+          session.emitWhenDurable(ConnectedSession.MIN_PACKET_BYTES, () -> future.complete(result));
         });
   }
 
   /** Records that the client has acknowledged a QoS 1 message. */
   public void acknowledged(int packetId) {
-    submit(() -> sessionEventLoop.sessionDispatcher.acknowledged(connectedSession, packetId, 1));
+    submit(() -> sessionEventLoop.sessionDispatcher.acknowledged(session, packetId, 1));
   }
 
   /**
@@ -190,28 +185,28 @@ public final class SessionHandle {
   public void received(int packetId, boolean accepted) {
     submit(() -> {
       if (accepted) {
-        sessionEventLoop.sessionDispatcher.received(connectedSession, packetId);
+        sessionEventLoop.sessionDispatcher.received(session, packetId);
       } else {
-        sessionEventLoop.sessionDispatcher.acknowledged(connectedSession, packetId, 2);
+        sessionEventLoop.sessionDispatcher.acknowledged(session, packetId, 2);
       }
     });
   }
 
   /** Records that the client has released the packet id of a QoS 2 message. */
   public void completed(int packetId) {
-    submit(() -> sessionEventLoop.sessionDispatcher.completed(connectedSession, packetId));
+    submit(() -> sessionEventLoop.sessionDispatcher.completed(session, packetId));
   }
 
   /**
    * Signals that the connection can accept messages again. See {@link DeviceConnection#hasRoom}.
    */
   public void onWritable() {
-    submit(connectedSession::wake);
+    submit(session::wake);
   }
 
   private void submit(Runnable task) {
     if (pendingTasks.incrementAndGet() > MAX_PENDING_TASKS) {
-      connectedSession.deviceConnection.disconnect(
+      session.deviceConnection.disconnect(
           DeviceConnection.DisconnectReason.BEYOND_A_LIMIT,
           "the client sent more acknowledgements than it was sent messages");
       return;
@@ -221,7 +216,7 @@ public final class SessionHandle {
         .sessionTaskQueue()
         .execute(() -> {
           pendingTasks.decrementAndGet();
-          if (connectedSession.isAttached()) {
+          if (session.isAttached()) {
             task.run();
           }
         });
@@ -237,7 +232,7 @@ public final class SessionHandle {
     sessionEventLoop
         .sessionContext
         .sessionTaskQueue()
-        .execute(() ->
-            sessionEventLoop.sessionLifecycle.detach(connectedSession, expirySeconds, publishWill));
+        .execute(
+            () -> sessionEventLoop.sessionLifecycle.detach(session, expirySeconds, publishWill));
   }
 }

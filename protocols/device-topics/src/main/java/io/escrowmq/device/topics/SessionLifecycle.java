@@ -29,17 +29,17 @@ final class SessionLifecycle {
 
   private final SessionContext sessionContext;
   private final QueueFeedRegistry queueFeedRegistry;
-  private final DeviceSubscriptions deviceSubscriptions;
+  private final DeviceSubscriptions subscriptions;
   private final int maxPerUser;
 
   SessionLifecycle(
       SessionContext sessionContext,
       QueueFeedRegistry queueFeedRegistry,
-      DeviceSubscriptions deviceSubscriptions,
+      DeviceSubscriptions subscriptions,
       int maxPerUser) {
     this.sessionContext = sessionContext;
     this.queueFeedRegistry = queueFeedRegistry;
-    this.deviceSubscriptions = deviceSubscriptions;
+    this.subscriptions = subscriptions;
     this.maxPerUser = maxPerUser;
     this.willPublisher = new WillPublisher(sessionContext);
   }
@@ -58,33 +58,32 @@ final class SessionLifecycle {
     SessionKey key = request.clientIdentity().key();
     boolean writes = admit(request, sessionRegistry.find(key));
     if (sessionRegistry.find(key) instanceof SessionRegistry.Connected old) {
-      sessionContext.eventCounters().count(SessionContext.Event.SESSIONS_TAKEN_OVER);
+      sessionContext.counters().count(SessionContext.Event.SESSIONS_TAKEN_OVER);
       sessionContext.deviceProblemTracker().recordTakeover(key);
-      old.connectedSession()
+      old.session()
           .disconnect(
               DeviceConnection.DisconnectReason.TAKEN_OVER,
               "another connection has taken over this client id");
-      detach(old.connectedSession(), old.connectedSession().identity.expirySeconds(), true);
+      detach(old.session(), old.session().identity.expirySeconds(), true);
     }
     Optional<SessionRow> earlier = findResumable(request);
     SessionRow row = earlier.orElseGet(() -> SessionRow.empty(sessionContext.random().number()));
-    ConnectedSession connectedSession =
-        sessionOf(request, deviceConnection, row, earlier.isPresent());
-    deviceSubscriptions.resume(connectedSession, row);
+    ConnectedSession session = sessionOf(request, deviceConnection, row, earlier.isPresent());
+    subscriptions.resume(session, row);
     if (earlier.isEmpty()) {
       remove(key);
     }
     willPublisher.onReconnect(key, earlier.isPresent());
     request.will().ifPresent(will -> willPublisher.add(request, will));
-    SessionHandle sessionHandle = handle.apply(connectedSession, earlier.isPresent());
-    sessionRegistry.put(key, new SessionRegistry.Connected(connectedSession, sessionHandle));
+    SessionHandle sessionHandle = handle.apply(session, earlier.isPresent());
+    sessionRegistry.put(key, new SessionRegistry.Connected(session, sessionHandle));
     Runnable complete = () -> future.complete(sessionHandle);
-    if (connectedSession.identity.stored()) {
-      connectedSession.emitWhenDurable(ConnectedSession.MIN_PACKET_BYTES, complete);
+    if (session.identity.stored()) {
+      session.emitWhenDurable(ConnectedSession.MIN_PACKET_BYTES, complete);
     } else if (writes) {
       // Also waits for the will of the previous connection, so that this connection's messages are
       // stored after the will.
-      connectedSession.emitAfterPendingWrites(ConnectedSession.MIN_PACKET_BYTES, complete);
+      session.emitAfterPendingWrites(ConnectedSession.MIN_PACKET_BYTES, complete);
     } else {
       complete.run();
     }
@@ -157,19 +156,19 @@ final class SessionLifecycle {
    *
    * @param publishWill whether the will is to be published
    */
-  void detach(ConnectedSession connectedSession, long expirySeconds, boolean publishWill) {
-    SessionKey key = connectedSession.identity.key();
-    if (!connectedSession.isAttached()
+  void detach(ConnectedSession session, long expirySeconds, boolean publishWill) {
+    SessionKey key = session.identity.key();
+    if (!session.isAttached()
         || !(sessionRegistry.find(key) instanceof SessionRegistry.Connected entry)) {
       return;
     }
     entry.sessionHandle().fence();
     boolean stays =
-        connectedSession.identity.stored()
+        session.identity.stored()
             && expirySeconds > 0
-            && write(connectedSession, expirySeconds, sessionContext.storeMs());
-    connectedSession.detached();
-    deviceSubscriptions.endAll(connectedSession);
+            && write(session, expirySeconds, sessionContext.storeMs());
+    session.detached();
+    subscriptions.endAll(session);
     if (publishWill) {
       willPublisher.onConnectionLost(key, stays ? expirySeconds : 0);
     } else {
@@ -186,19 +185,17 @@ final class SessionLifecycle {
   }
 
   /** Writes the session row. Returns false if the session is too large for a row. */
-  private boolean write(ConnectedSession connectedSession, long expirySeconds, long awaySinceMs) {
-    Bytes value = deviceSubscriptions.rowOf(connectedSession, expirySeconds, awaySinceMs).value();
+  private boolean write(ConnectedSession session, long expirySeconds, long awaySinceMs) {
+    Bytes value = subscriptions.rowOf(session, expirySeconds, awaySinceMs).value();
     if (value.size() > Tables.MAX_VALUE_BYTES) {
       LOG.error(
           "Ending the session of client {}: it subscribes to more queues than fit in a row."
               + " Use narrower filters",
-          connectedSession.identity.key());
+          session.identity.key());
       return false;
     }
-    sessionContext
-        .sessionWriter()
-        .put(DeviceTable.SESSIONS, connectedSession.identity.key().bytes(), value);
-    connectedSession.storedCaughtUp = connectedSession.isCaughtUp();
+    sessionContext.sessionWriter().put(DeviceTable.SESSIONS, session.identity.key().bytes(), value);
+    session.storedCaughtUp = session.isCaughtUp();
     return true;
   }
 
@@ -224,8 +221,8 @@ final class SessionLifecycle {
   boolean end(SessionKey key, DeviceConnection.DisconnectReason reason, String text) {
     SessionRegistry.Entry entry = sessionRegistry.find(key);
     if (entry instanceof SessionRegistry.Connected connected) {
-      connected.connectedSession().disconnect(reason, text);
-      detach(connected.connectedSession(), 0, true);
+      connected.session().disconnect(reason, text);
+      detach(connected.session(), 0, true);
     }
     willPublisher.sendNow(key);
     remove(key);
@@ -235,7 +232,7 @@ final class SessionLifecycle {
   /** Removes expired sessions and publishes the wills that are due. */
   void expire() {
     for (SessionKey key : sessionRegistry.expired(sessionContext.steadyMs())) {
-      sessionContext.eventCounters().count(SessionContext.Event.SESSIONS_EXPIRED);
+      sessionContext.counters().count(SessionContext.Event.SESSIONS_EXPIRED);
       remove(key);
     }
     willPublisher.sendDue();
@@ -251,30 +248,30 @@ final class SessionLifecycle {
    * A session that is idle or keeps up needs no write.
    */
   void checkpoint() {
-    for (ConnectedSession connectedSession :
+    for (ConnectedSession session :
         ReadySessions.drainAttached(sessionContext.readySessions().changed)) {
-      connectedSession.changed = false;
-      if (!connectedSession.storedCaughtUp || !connectedSession.isCaughtUp()) {
-        writeConnected(connectedSession);
+      session.changed = false;
+      if (!session.storedCaughtUp || !session.isCaughtUp()) {
+        writeConnected(session);
       }
     }
     if (sessionRegistry.stored() > 0) {
       queueFeedRegistry
           .all()
-          .filter(queueFeed -> queueFeed.head > 0 && queueFeed.head != queueFeed.storedHead)
-          .forEach(queueFeed -> {
-            ReaderRow row = new ReaderRow(queueFeed.queue, queueFeed.head);
+          .filter(feed -> feed.head > 0 && feed.head != feed.storedHead)
+          .forEach(feed -> {
+            ReaderRow row = new ReaderRow(feed.queue, feed.head);
             sessionContext.sessionWriter().put(DeviceTable.READERS, row.key(), row.value());
-            queueFeed.storedHead = queueFeed.head;
+            feed.storedHead = feed.head;
           });
     }
   }
 
-  private void writeConnected(ConnectedSession connectedSession) {
-    if (!write(connectedSession, connectedSession.identity.expirySeconds(), SessionRow.CONNECTED)) {
+  private void writeConnected(ConnectedSession session) {
+    if (!write(session, session.identity.expirySeconds(), SessionRow.CONNECTED)) {
       boolean _ =
           end(
-              connectedSession.identity.key(),
+              session.identity.key(),
               DeviceConnection.DisconnectReason.BEYOND_A_LIMIT,
               "the session subscribes to more queues than can be stored; use narrower filters");
     }

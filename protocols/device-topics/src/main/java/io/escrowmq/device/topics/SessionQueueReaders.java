@@ -38,9 +38,9 @@ final class SessionQueueReaders {
   }
 
   /** Schedules catch-up reads for a lagging session, if it has room. */
-  void wake(ConnectedSession connectedSession) {
-    if (connectedSession.hasRoom()) {
-      catchingUp.addAll(connectedSession.catchUpCursors.keySet());
+  void wake(ConnectedSession session) {
+    if (session.hasRoom()) {
+      catchingUp.addAll(session.catchUpCursors.keySet());
     }
   }
 
@@ -65,64 +65,64 @@ final class SessionQueueReaders {
   private void forEachFeed(Set<QueueFeed> due, Predicate<QueueFeed> hasMore) {
     List<QueueFeed> now = due.stream().filter(it -> !it.dropped && !failed.contains(it)).toList();
     due.clear();
-    for (QueueFeed queueFeed : now) {
+    for (QueueFeed feed : now) {
       try {
-        if (hasMore.test(queueFeed)) {
-          due.add(queueFeed);
+        if (hasMore.test(feed)) {
+          due.add(feed);
         }
       } catch (RuntimeException e) {
-        if (!queueFeed.failing) {
+        if (!feed.failing) {
           LOG.warn(
               "Delivery to devices is delayed, because queue {} cannot be read: {}",
-              queueFeed.queue,
+              feed.queue,
               BrokerFailures.of(e).describe());
         }
-        queueFeed.failing = true;
-        failed.add(queueFeed);
+        feed.failing = true;
+        failed.add(feed);
       }
       sessionContext.readySessions().flush();
     }
   }
 
-  private boolean readHead(QueueFeed queueFeed) {
-    QueuePageCache.Page page = queuePageCache.read(queueFeed, queueFeed.head);
-    queueFeed.failing = false;
+  private boolean readHead(QueueFeed feed) {
+    QueuePageCache.Page page = queuePageCache.read(feed, feed.head);
+    feed.failing = false;
     for (long offset = page.from(); offset < page.end(); offset++) {
       QueuePageCache.Entry entry = page.at(offset);
       SessionDispatcher.LazyMessage lazyMessage =
           new SessionDispatcher.LazyMessage(entry.message(), entry.path());
-      queueFeed.head = offset + 1;
+      feed.head = offset + 1;
       for (var wanted : queueFeedRegistry.tree.match(entry.path()).entrySet()) {
-        ConnectedSession connectedSession = wanted.getKey();
-        if (!connectedSession.catchUpCursors.containsKey(queueFeed)
-            && !sessionDispatcher.offer(connectedSession, lazyMessage, wanted.getValue(), false)) {
-          CatchUpCursor.begin(connectedSession, queueFeed, offset, offset);
+        ConnectedSession session = wanted.getKey();
+        if (!session.catchUpCursors.containsKey(feed)
+            && !sessionDispatcher.offer(session, lazyMessage, wanted.getValue(), false)) {
+          CatchUpCursor.begin(session, feed, offset, offset);
         }
       }
     }
-    queueFeed.head = page.end();
+    feed.head = page.end();
     return page.more();
   }
 
-  private boolean catchUp(QueueFeed queueFeed) {
+  private boolean catchUp(QueueFeed feed) {
     long start =
-        queueFeed.nextStart(
-            queueFeed.lagging.stream()
-                .filter(catchUpCursor -> catchUpCursor.connectedSession.hasRoom())
+        feed.nextStart(
+            feed.lagging.stream()
+                .filter(catchUpCursor -> catchUpCursor.session.hasRoom())
                 .mapToLong(catchUpCursor -> catchUpCursor.cursor));
     if (start < 0) {
       return false;
     }
-    if (!sessionContext.services().isReadable(queueFeed.queue.topic())) {
+    if (!sessionContext.services().isReadable(feed.queue.topic())) {
       // Cached pages would bypass the check that the topic is readable.
-      failed.add(queueFeed);
+      failed.add(feed);
       return false;
     }
-    QueuePageCache.Page page = queuePageCache.pageAt(queueFeed, start);
-    long first = Math.min(Math.max(start, page.from()), queueFeed.head);
-    long end = page.entries().isEmpty() ? queueFeed.head : Math.min(page.end(), queueFeed.head);
+    QueuePageCache.Page page = queuePageCache.pageAt(feed, start);
+    long first = Math.min(Math.max(start, page.from()), feed.head);
+    long end = page.entries().isEmpty() ? feed.head : Math.min(page.end(), feed.head);
     List<CatchUpCursor> participants = new ArrayList<>();
-    for (CatchUpCursor catchUpCursor : queueFeed.lagging) {
+    for (CatchUpCursor catchUpCursor : feed.lagging) {
       if (catchUpCursor.cursor >= start && catchUpCursor.cursor < end) {
         catchUpCursor.inCurrentPage = true;
         participants.add(catchUpCursor);
@@ -138,32 +138,31 @@ final class SessionQueueReaders {
         catchUpCursor.moveTo(end);
       }
     }
-    queueFeed.onPageRead(end);
-    return queueFeed.lagging.stream()
-        .anyMatch(catchUpCursor -> catchUpCursor.connectedSession.hasRoom());
+    feed.onPageRead(end);
+    return feed.lagging.stream().anyMatch(catchUpCursor -> catchUpCursor.session.hasRoom());
   }
 
   private void recordMissed(CatchUpCursor catchUpCursor, long first) {
     sessionContext
         .deviceProblemTracker()
-        .recordMissed(catchUpCursor.connectedSession.identity.key(), first - catchUpCursor.cursor);
+        .recordMissed(catchUpCursor.session.identity.key(), first - catchUpCursor.cursor);
     catchUpCursor.cursor = first;
   }
 
   private void deliverPage(QueuePageCache.Page page, long first, long end, int participants) {
-    QueueFeed queueFeed = page.queueFeed();
+    QueueFeed feed = page.feed();
     int left = participants;
     for (long offset = first; offset < end && left > 0; offset++) {
       QueuePageCache.Entry entry = page.at(offset);
       SessionDispatcher.LazyMessage lazyMessage =
           new SessionDispatcher.LazyMessage(entry.message(), entry.path());
       for (var wanted : queueFeedRegistry.tree.match(entry.path()).entrySet()) {
-        CatchUpCursor catchUpCursor = wanted.getKey().catchUpCursors.get(queueFeed);
+        CatchUpCursor catchUpCursor = wanted.getKey().catchUpCursors.get(feed);
         if (catchUpCursor != null
             && catchUpCursor.inCurrentPage
             && catchUpCursor.cursor <= offset
             && !sessionDispatcher.offer(
-                catchUpCursor.connectedSession,
+                catchUpCursor.session,
                 lazyMessage,
                 wanted.getValue(),
                 isLate(catchUpCursor, offset))) {
@@ -175,6 +174,6 @@ final class SessionQueueReaders {
   }
 
   private static boolean isLate(CatchUpCursor catchUpCursor, long offset) {
-    return offset < Math.max(catchUpCursor.liveFrom, catchUpCursor.queueFeed.head - MAX_QOS_0_LAG);
+    return offset < Math.max(catchUpCursor.liveFrom, catchUpCursor.feed.head - MAX_QOS_0_LAG);
   }
 }

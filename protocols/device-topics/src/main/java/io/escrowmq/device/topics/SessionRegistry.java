@@ -30,17 +30,16 @@ final class SessionRegistry {
     boolean isStored();
   }
 
-  record Connected(ConnectedSession connectedSession, SessionHandle sessionHandle)
-      implements Entry {
+  record Connected(ConnectedSession session, SessionHandle sessionHandle) implements Entry {
 
     @Override
     public long incarnation() {
-      return connectedSession.identity.incarnation();
+      return session.identity.incarnation();
     }
 
     @Override
     public boolean isStored() {
-      return connectedSession.identity.stored();
+      return session.identity.stored();
     }
   }
 

@@ -126,18 +126,18 @@ final class SharedSubscription {
       ActiveSubscription subscription,
       SessionContext sessionContext,
       SessionDispatcher sessionDispatcher) {
-    ClientIdentity clientIdentity = subscription.connectedSession.identity.clientIdentity();
+    ClientIdentity clientIdentity = subscription.session.identity.clientIdentity();
     this.activeSubscription = subscription;
     this.sessionContext = sessionContext;
     this.sessionDispatcher = sessionDispatcher;
     this.popServices =
         sessionContext.services().broker().as(clientIdentity.caller()).consuming().popping();
-    TopicFilter topicFilter = subscription.topicFilter;
+    TopicFilter filter = subscription.filter;
     this.member =
         new Member(
             clientIdentity,
-            topicFilter.group(),
-            topicFilter.paths(),
+            filter.group(),
+            filter.paths(),
             sessionContext.rights(),
             new AtomicBoolean(true));
   }
@@ -147,29 +147,26 @@ final class SharedSubscription {
    * is closed and has no unacknowledged messages.
    */
   boolean pump() {
-    ConnectedSession connectedSession = activeSubscription.connectedSession;
-    while (!waiting.isEmpty()
-        && connectedSession.hasRoom()
-        && sessionDispatcher.checkCredentials(connectedSession)) {
+    ConnectedSession session = activeSubscription.session;
+    while (!waiting.isEmpty() && session.hasRoom() && sessionDispatcher.checkCredentials(session)) {
       deliver(waiting.removeFirst());
     }
     settle(List.of());
-    if (member.open().get() && !fetching && waiting.isEmpty() && connectedSession.hasRoom()) {
+    if (member.open().get() && !fetching && waiting.isEmpty() && session.hasRoom()) {
       fetch(
           Math.min(
               MAX_POP_MESSAGES,
-              connectedSession.identity.receiveMaximum()
-                  - connectedSession.inFlightMessages.sentCount()));
+              session.identity.receiveMaximum() - session.inFlightMessages.sentCount()));
     }
     return member.open().get() || !unacknowledged.isEmpty();
   }
 
   private void deliver(Leased leased) {
-    ConnectedSession connectedSession = activeSubscription.connectedSession;
-    TopicFilter topicFilter = activeSubscription.topicFilter;
+    ConnectedSession session = activeSubscription.session;
+    TopicFilter filter = activeSubscription.filter;
     Delivery delivery = leased.delivery();
     String path = leased.path();
-    if (!sessionDispatcher.mayRead(connectedSession, path)
+    if (!sessionDispatcher.mayRead(session, path)
         || !member.mayShare()
         || !sessionContext.services().isReadable(DevicePaths.topicOf(path))) {
       // The permission has just been revoked. Skipping the message would lose it for the members
@@ -194,12 +191,12 @@ final class SharedSubscription {
     }
     OutboundPublish outboundPublish =
         sessionDispatcher.outgoing(
-            connectedSession,
+            session,
             message,
-            Math.min(topicFilter.qos(), message.deviceMessage().qos()),
-            topicFilter.retainAsPublished() && message.deviceMessage().retain(),
-            topicFilter.id() == 0 ? List.of() : List.of(topicFilter.id()));
-    if (!sessionDispatcher.send(connectedSession, outboundPublish, null, done)) {
+            Math.min(filter.qos(), message.deviceMessage().qos()),
+            filter.retainAsPublished() && message.deviceMessage().retain(),
+            filter.id() == 0 ? List.of() : List.of(filter.id()));
+    if (!sessionDispatcher.send(session, outboundPublish, null, done)) {
       // The message is redelivered when its lease expires, and becomes a dead letter if no member
       // accepts it.
       unacknowledged.remove(delivery);
@@ -218,12 +215,12 @@ final class SharedSubscription {
 
   private void fetch(int maxMessages) {
     fetching = true;
-    TopicFilter topicFilter = activeSubscription.topicFilter;
-    String topic = DevicePaths.topicOf(topicFilter.paths());
+    TopicFilter filter = activeSubscription.filter;
+    String topic = DevicePaths.topicOf(filter.paths());
     Optional<Subscription> narrower =
-        topicFilter.isWholeTopic()
+        filter.isWholeTopic()
             ? Optional.empty()
-            : Optional.of(new Subscription(topic, DevicePaths.FILTER_TYPE, topicFilter.paths(), 0));
+            : Optional.of(new Subscription(topic, DevicePaths.FILTER_TYPE, filter.paths(), 0));
     PopRequest request =
         new PopRequest(
             member,
@@ -290,7 +287,7 @@ final class SharedSubscription {
       refused = true;
       LOG.info(
           "Client {} currently receives no messages of group {}: {}",
-          activeSubscription.connectedSession.identity.key(),
+          activeSubscription.session.identity.key(),
           member.group(),
           refusal.describe());
     }
@@ -301,7 +298,7 @@ final class SharedSubscription {
               RETRY_BACKOFF_MS, TimeUnit.MILLISECONDS, sessionContext.sessionTaskQueue())
           .execute(this::fetchAgain);
     } else if (member.open().get()) {
-      activeSubscription.connectedSession.disconnect(
+      activeSubscription.session.disconnect(
           DeviceConnection.DisconnectReason.FAILED, refusal.describe());
     }
   }
@@ -309,7 +306,7 @@ final class SharedSubscription {
   private void fetchAgain() {
     fetching = false;
     if (member.open().get()) {
-      activeSubscription.connectedSession.wake();
+      activeSubscription.session.wake();
     } else {
       close(false);
     }

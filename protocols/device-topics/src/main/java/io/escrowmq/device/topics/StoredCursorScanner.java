@@ -37,7 +37,7 @@ record StoredCursorScanner(SessionWriter sessionWriter) {
           // Messages are not kept for QoS 0 subscriptions.
           SubscribedTopics.of(
                   session.filters().stream()
-                      .map(SessionRow.StoredSubscription::topicFilter)
+                      .map(SessionRow.StoredSubscription::filter)
                       .filter(it -> it.qos() > 0))
               .among(byTopic.keySet())
               .flatMap(topic -> byTopic.getOrDefault(topic, List.of()).stream())

@@ -9,7 +9,7 @@ import java.util.Optional;
  *
  * @param retainHandling when the subscription receives the retained messages
  */
-public record SubscribeRequest(TopicFilter topicFilter, RetainHandling retainHandling) {
+public record SubscribeRequest(TopicFilter filter, RetainHandling retainHandling) {
 
   /** When a subscription receives the retained messages. */
   public enum RetainHandling {

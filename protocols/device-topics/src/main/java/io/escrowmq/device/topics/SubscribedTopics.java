@@ -18,21 +18,21 @@ record SubscribedTopics(Set<String> topics, boolean all) {
 
   private static final String DOLLAR = DevicePaths.name("$");
 
-  static SubscribedTopics of(Stream<TopicFilter> topicFilters) {
+  static SubscribedTopics of(Stream<TopicFilter> filters) {
     Set<String> topics = new HashSet<>();
     boolean all = false;
-    for (TopicFilter topicFilter : topicFilters.filter(it -> !it.isShared()).toList()) {
-      if (DevicePaths.isAboutAllTopics(topicFilter.text())) {
+    for (TopicFilter filter : filters.filter(it -> !it.isShared()).toList()) {
+      if (DevicePaths.isAboutAllTopics(filter.text())) {
         all = true;
       } else {
-        topics.add(DevicePaths.topicOf(topicFilter.text()));
+        topics.add(DevicePaths.topicOf(filter.text()));
       }
     }
     return new SubscribedTopics(topics, all);
   }
 
   static SubscribedTopics of(SessionRow row) {
-    return of(row.filters().stream().map(SessionRow.StoredSubscription::topicFilter));
+    return of(row.filters().stream().map(SessionRow.StoredSubscription::filter));
   }
 
   /** Returns whether a leading wildcard matches the topic. */

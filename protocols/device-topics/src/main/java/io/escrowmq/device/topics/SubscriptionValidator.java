@@ -26,17 +26,17 @@ record SubscriptionValidator(SessionContext sessionContext, Optional<DeviceClust
     return CompletableFuture.supplyAsync(
         () ->
             requests.stream()
-                .map(request -> validateFilter(clientIdentity, request.topicFilter()))
+                .map(request -> validateFilter(clientIdentity, request.filter()))
                 .toList(),
         executor);
   }
 
   private Optional<BrokerException> validateFilter(
-      ClientIdentity clientIdentity, TopicFilter topicFilter) {
+      ClientIdentity clientIdentity, TopicFilter filter) {
     try {
-      topicFilter.check();
-      requirePermission(clientIdentity.caller(), topicFilter);
-      others.ifPresent(cluster -> requireSingleBroker(cluster, topicFilter.paths()));
+      filter.check();
+      requirePermission(clientIdentity.caller(), filter);
+      others.ifPresent(cluster -> requireSingleBroker(cluster, filter.paths()));
       return Optional.empty();
     } catch (BrokerException e) {
       if (!BrokerFailures.isPermanent(e)) {
@@ -46,11 +46,11 @@ record SubscriptionValidator(SessionContext sessionContext, Optional<DeviceClust
     }
   }
 
-  private void requirePermission(Caller caller, TopicFilter topicFilter) {
-    if (topicFilter.isShared()) {
-      sessionContext.rights().requireToShare(caller, topicFilter.paths(), topicFilter.group());
+  private void requirePermission(Caller caller, TopicFilter filter) {
+    if (filter.isShared()) {
+      sessionContext.rights().requireToShare(caller, filter.paths(), filter.group());
     } else {
-      sessionContext.rights().requireToSubscribe(caller, topicFilter.text());
+      sessionContext.rights().requireToSubscribe(caller, filter.text());
     }
   }
 

@@ -218,13 +218,13 @@ final class WillPublisher {
 
   private void published(Pending will, @Nullable Throwable failure) {
     if (failure == null) {
-      sessionContext.eventCounters().count(SessionContext.Event.WILLS_SENT);
+      sessionContext.counters().count(SessionContext.Event.WILLS_SENT);
       return;
     }
     BrokerException refusal = BrokerFailures.of(failure);
     if (BrokerFailures.isPermanent(refusal)) {
       LOG.warn("The will of client {} was not published: {}", will.session, refusal.describe());
-      sessionContext.eventCounters().count(SessionContext.Event.WILLS_REFUSED);
+      sessionContext.counters().count(SessionContext.Event.WILLS_REFUSED);
       sessionContext.sessionWriter().delete(DeviceTable.WILLS, will.row);
     } else {
       will.dueAtMs = sessionContext.time().nowMs() + RETRY_BACKOFF_MS;

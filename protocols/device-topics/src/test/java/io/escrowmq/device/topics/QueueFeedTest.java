@@ -16,14 +16,14 @@ final class QueueFeedTest {
 
   /** Where each page begins until all are level; who is on a page goes to its end. */
   private static List<Long> starts(long... behind) {
-    QueueFeed queueFeed = new QueueFeed(new QueueId("a", 0), "a", HEAD);
+    QueueFeed feed = new QueueFeed(new QueueId("a", 0), "a", HEAD);
     List<Long> starts = new ArrayList<>();
     long[] cursors = behind;
     while (cursors.length > 0) {
-      long start = queueFeed.nextStart(LongStream.of(cursors));
+      long start = feed.nextStart(LongStream.of(cursors));
       long end = Math.min(HEAD, start + PAGE);
       starts.add(start);
-      queueFeed.onPageRead(end);
+      feed.onPageRead(end);
       cursors =
           LongStream.of(cursors)
               .map(it -> it >= start && it < end ? end : it)

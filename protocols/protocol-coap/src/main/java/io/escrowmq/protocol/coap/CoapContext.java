@@ -30,7 +30,7 @@ record CoapContext(
     Executor blocking,
     PeerFaultLog faults,
     OpenRequests requests,
-    EventCounters<Event> eventCounters) {
+    EventCounters<Event> counters) {
 
   /** The events that are counted. */
   enum Event {
@@ -49,7 +49,7 @@ record CoapContext(
   /** Returns the response to a failed request. */
   Response errorResponse(ClientIdentity clientIdentity, Throwable failure) {
     BrokerException refusal = BrokerFailures.of(failure);
-    eventCounters.count(Event.REQUESTS_REFUSED);
+    counters.count(Event.REQUESTS_REFUSED);
     if (!topics.rights().isKnown(clientIdentity.caller())) {
       return CoapResponses.text(
           CoAP.ResponseCode.UNAUTHORIZED,

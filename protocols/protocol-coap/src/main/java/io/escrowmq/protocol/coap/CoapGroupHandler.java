@@ -81,10 +81,10 @@ record CoapGroupHandler(CoapContext coapContext) {
       throw CoapResponses.invalid(
           "the request must name a group and a topic", "POST to /g/GROUP/TOPIC.");
     }
-    CoapQuery coapQuery =
+    CoapQuery query =
         CoapQuery.of(exchange.getRequest().getOptions().getUriQuery(), List.of(WAIT, LEASE));
-    long waitMs = coapQuery.milliseconds(WAIT, 0, 0, MAX_WAIT_SECONDS);
-    long leaseMs = coapQuery.milliseconds(LEASE, DEFAULT_LEASE_SECONDS, 1, MAX_LEASE_SECONDS);
+    long waitMs = query.milliseconds(WAIT, 0, 0, MAX_WAIT_SECONDS);
+    long leaseMs = query.milliseconds(LEASE, DEFAULT_LEASE_SECONDS, 1, MAX_LEASE_SECONDS);
     String level = CoapPathHandler.of(levels.subList(1, 2));
     String group = DevicePaths.name(levels.getFirst());
     // Checks the permission before the POP, because leasing a message that the client may not read
@@ -146,23 +146,21 @@ record CoapGroupHandler(CoapContext coapContext) {
    * redelivered to the group when its lease expires.
    */
   private Response deliver(
-      ClientIdentity clientIdentity, DeviceMessage message, CoapReceipt coapReceipt) {
+      ClientIdentity clientIdentity, DeviceMessage message, CoapReceipt receipt) {
     coapContext.topics().rights().requireToSubscribe(clientIdentity.caller(), message.path());
     Response response = CoapResponses.of(CoAP.ResponseCode.CREATED, message);
     if (response.isSuccess()) {
       response.getOptions().addLocationPath(CoapRoutes.RECEIPTS);
-      coapReceipt.levels().forEach(response.getOptions()::addLocationPath);
+      receipt.levels().forEach(response.getOptions()::addLocationPath);
       CoapResponses.describe(message, response);
     }
     return response;
   }
 
   CompletionStage<Response> acknowledge(ClientIdentity clientIdentity, List<String> levels) {
-    CoapReceipt coapReceipt = CoapReceipt.of(levels);
+    CoapReceipt receipt = CoapReceipt.of(levels);
     return CompletableFuture.supplyAsync(
-            () ->
-                popServices(clientIdentity)
-                    .ack(coapReceipt.group(), List.of(coapReceipt.delivery())),
+            () -> popServices(clientIdentity).ack(receipt.group(), List.of(receipt.delivery())),
             coapContext.blocking())
         .thenCompose(outcomes -> outcomes)
         .thenApply(outcomes ->

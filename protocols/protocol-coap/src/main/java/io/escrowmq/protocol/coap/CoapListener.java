@@ -69,7 +69,7 @@ final class CoapListener implements ProtocolServer {
     endpoint.addInterceptor(
         new BlockTransferLimiter(
             context.time(),
-            () -> coapContext.eventCounters().count(CoapContext.Event.TRANSFERS_DROPPED)));
+            () -> coapContext.counters().count(CoapContext.Event.TRANSFERS_DROPPED)));
   }
 
   private void atPeriodEnd(Runnable summary) {
@@ -126,7 +126,7 @@ final class CoapListener implements ProtocolServer {
     Map<String, Long> statistics = new LinkedHashMap<>();
     statistics.put("observations", (long) routes.observations());
     statistics.put("messages-stored-total", ofTopics.getOrDefault("messages-stored-total", 0L));
-    coapContext.eventCounters().addTo(statistics);
+    coapContext.counters().addTo(statistics);
     return statistics;
   }
 

@@ -57,10 +57,10 @@ record CoapPathHandler(CoapContext coapContext) {
 
   private CompletionStage<Response> post(
       Request request, ClientIdentity clientIdentity, String path) {
-    CoapQuery coapQuery =
+    CoapQuery query =
         CoapQuery.of(request.getOptions().getUriQuery(), List.of(KEY, CoapQuery.PROPERTY));
-    DeviceMessage message = message(request, path, request.getPayload(), coapQuery, false);
-    String key = coapQuery.values().get(KEY);
+    DeviceMessage message = message(request, path, request.getPayload(), query, false);
+    String key = query.values().get(KEY);
     CompletionStage<?> stored =
         key == null
             ? coapContext.topics().publish(clientIdentity, message)
@@ -77,11 +77,10 @@ record CoapPathHandler(CoapContext coapContext) {
       String path,
       byte[] payload,
       CoAP.ResponseCode done) {
-    CoapQuery coapQuery =
-        CoapQuery.of(request.getOptions().getUriQuery(), List.of(CoapQuery.PROPERTY));
+    CoapQuery query = CoapQuery.of(request.getOptions().getUriQuery(), List.of(CoapQuery.PROPERTY));
     return coapContext
         .topics()
-        .publish(clientIdentity, message(request, path, payload, coapQuery, true))
+        .publish(clientIdentity, message(request, path, payload, query, true))
         .thenApply(_ -> new Response(done));
   }
 
@@ -90,7 +89,7 @@ record CoapPathHandler(CoapContext coapContext) {
    * acknowledged, has QoS 1.
    */
   private static DeviceMessage message(
-      Request request, String path, byte[] payload, CoapQuery coapQuery, boolean retain) {
+      Request request, String path, byte[] payload, CoapQuery query, boolean retain) {
     int format = request.getOptions().getContentFormat();
     String type = MediaTypeRegistry.isKnown(format) ? MediaTypeRegistry.toString(format) : null;
     return new DeviceMessage(
@@ -99,7 +98,7 @@ record CoapPathHandler(CoapContext coapContext) {
         request.isConfirmable() ? 1 : 0,
         retain,
         new PublishProperties(
-            PublishProperties.NO_EXPIRY, false, type, null, null, coapQuery.properties()));
+            PublishProperties.NO_EXPIRY, false, type, null, null, query.properties()));
   }
 
   private Response retained(ClientIdentity clientIdentity, String path) {

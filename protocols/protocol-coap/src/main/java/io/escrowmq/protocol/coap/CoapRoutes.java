@@ -37,7 +37,7 @@ final class CoapRoutes extends ServerMessageDeliverer {
 
   private final CoapContext coapContext;
   private final int maxObservations;
-  private final Set<CoapObservation> coapObservations = ConcurrentHashMap.newKeySet();
+  private final Set<CoapObservation> observations = ConcurrentHashMap.newKeySet();
   private final Map<InetSocketAddress, Integer> openByPeer = new ConcurrentHashMap<>();
   private final AtomicInteger sequence = new AtomicInteger();
   private final AtomicLong observers = new AtomicLong();
@@ -50,14 +50,14 @@ final class CoapRoutes extends ServerMessageDeliverer {
 
   @Override
   protected org.eclipse.californium.core.server.resources.Resource findResource(Exchange exchange) {
-    coapContext.eventCounters().count(CoapContext.Event.REQUESTS);
+    coapContext.counters().count(CoapContext.Event.REQUESTS);
     Request request = exchange.getRequest();
     List<String> levels = request.getOptions().getUriPath();
     boolean readsAPath =
         request.getCode() == CoAP.Code.GET && levels.size() > 1 && levels.getFirst().equals(PATHS);
     // Beyond the limit the request is served as a plain GET, whose response tells the client that
     // it is not observing.
-    if (readsAPath && request.isObserve() && coapObservations.size() < maxObservations) {
+    if (readsAPath && request.isObserve() && observations.size() < maxObservations) {
       return observation(exchange, levels.subList(1, levels.size()));
     }
     CoapResource once = resourceFor(this::handle);
@@ -72,11 +72,11 @@ final class CoapRoutes extends ServerMessageDeliverer {
       requireServing();
       String path = CoapPathHandler.of(levels);
       coapContext.topics().rights().requireToSubscribe(clientIdentity.caller(), path);
-      CoapObservation coapObservation =
+      CoapObservation observation =
           new CoapObservation(coapContext, clientIdentity, path, exchange, sequence);
-      coapObservations.add(coapObservation);
-      var _ = coapObservation.ended().thenRun(() -> coapObservations.remove(coapObservation));
-      return coapObservation;
+      observations.add(observation);
+      var _ = observation.ended().thenRun(() -> observations.remove(observation));
+      return observation;
     } catch (BrokerException e) {
       return resourceFor(
           refused -> refused.sendResponse(coapContext.errorResponse(clientIdentity, e)));
@@ -152,16 +152,16 @@ final class CoapRoutes extends ServerMessageDeliverer {
   }
 
   int observations() {
-    return coapObservations.size();
+    return observations.size();
   }
 
   void expireObservations() {
-    coapObservations.forEach(CoapObservation::checkExpiry);
+    observations.forEach(CoapObservation::checkExpiry);
   }
 
   /** Ends all observations at shutdown, and tells the observers to register again. */
   void endObservations() {
-    coapObservations.forEach(it ->
+    observations.forEach(it ->
         it.disconnect(DeviceConnection.DisconnectReason.FAILED, "the server is shutting down"));
   }
 }

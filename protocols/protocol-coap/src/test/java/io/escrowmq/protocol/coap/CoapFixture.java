@@ -39,7 +39,7 @@ final class CoapFixture implements AutoCloseable {
 
   static final Login ANN = new Login("ann", "secret-of-ann");
 
-  final MessageBroker messageBroker;
+  final MessageBroker broker;
   final ProtocolServer server;
   private final InMemoryStorage storage;
   private final List<AutoCloseable> open = new CopyOnWriteArrayList<>();
@@ -55,14 +55,10 @@ final class CoapFixture implements AutoCloseable {
     storage =
         InMemoryStorage.openInline(
             StorageSettings.defaults(Path.of("unused")), new StorageContext(time, Disk.real()));
-    messageBroker = MessageBroker.start(settings, storage, time);
+    broker = MessageBroker.start(settings, storage, time);
     ProtocolContext context =
         new ProtocolContext(
-            messageBroker,
-            Routes.ofOne(messageBroker),
-            time,
-            _ -> {},
-            DevicePlace.alone(messageBroker.devices()));
+            broker, Routes.ofOne(broker), time, _ -> {}, DevicePlace.alone(broker.devices()));
     server =
         new CoapProtocolProvider()
             .start(
@@ -85,7 +81,7 @@ final class CoapFixture implements AutoCloseable {
 
   /** All messages of a topic. */
   List<Message> stored(String topic) {
-    DeviceLog log = messageBroker.devices().log();
+    DeviceLog log = broker.devices().log();
     return IntStream.range(0, log.queues(topic))
         .boxed()
         .flatMap(queue ->
@@ -113,7 +109,7 @@ final class CoapFixture implements AutoCloseable {
       client.close();
     }
     server.close();
-    messageBroker.close();
+    broker.close();
     storage.close();
   }
 }

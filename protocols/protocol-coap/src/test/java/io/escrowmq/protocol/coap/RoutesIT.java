@@ -205,7 +205,7 @@ final class RoutesIT {
   @Test
   void rightsGoDownToThePathAndEndWithTheSecret() throws Exception {
     try (CoapFixture own = new CoapFixture(true)) {
-      Authority authority = own.messageBroker.authority();
+      Authority authority = own.broker.authority();
       authority
           .users()
           .create(
@@ -247,7 +247,7 @@ final class RoutesIT {
       Sensor sensor = own.sensor();
       sensor.ask(PUT, "t/shut/state", "hidden");
 
-      own.messageBroker
+      own.broker
           .topics()
           .createOrUpdate(new TopicConfig("shut", 1, 1, TopicConfig.WRITE, 0, false, Map.of()));
 
@@ -263,7 +263,7 @@ final class RoutesIT {
   @Test
   void whoIsDeniedAPathTakesNothingFromAGroup() throws Exception {
     try (CoapFixture own = new CoapFixture(true)) {
-      Authority authority = own.messageBroker.authority();
+      Authority authority = own.broker.authority();
       authority
           .users()
           .create(

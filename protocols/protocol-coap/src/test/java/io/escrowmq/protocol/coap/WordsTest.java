@@ -17,8 +17,8 @@ final class WordsTest {
     List<Runnable> readers =
         List.of(
             () -> {
-              CoapReceipt coapReceipt = CoapReceipt.of(parts);
-              assertThat(CoapReceipt.of(coapReceipt.levels())).isEqualTo(coapReceipt);
+              CoapReceipt receipt = CoapReceipt.of(parts);
+              assertThat(CoapReceipt.of(receipt.levels())).isEqualTo(receipt);
             },
             () ->
                 assertThat(

@@ -87,7 +87,7 @@ final class CallMemoryTracker extends ServerStreamTracer {
       reservation = node.frames().newReservation(it.getAddress(), () -> true);
       this.call = node.calls().newReservation(it.getAddress(), () -> true);
       room = this.call.reserve(CALL_BYTES);
-      unsentOfConnection = node.grpcConnections().unsentBytes(it);
+      unsentOfConnection = node.connections().unsentBytes(it);
     }
   }
 

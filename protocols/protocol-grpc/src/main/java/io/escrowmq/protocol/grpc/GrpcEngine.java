@@ -103,7 +103,7 @@ final class GrpcEngine {
       throw new UncheckedIOException(e);
     }
     listener.limitUnsentBytes(
-        node.grpcConnections(),
+        node.connections(),
         GrpcConnections::unsentBytes,
         new UnsentResponseLimiter.Limit(
             CallMemoryTracker.MAX_UNSENT_BYTES, "a quarter of the direct memory"));

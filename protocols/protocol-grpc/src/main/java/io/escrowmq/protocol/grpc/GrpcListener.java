@@ -90,7 +90,7 @@ final class GrpcListener implements ProtocolServer {
 
   /** Sets up accepted connections before gRPC sees them. */
   private void admit(Channel connection) {
-    node.grpcConnections().add(connection);
+    node.connections().add(connection);
     connection
         .pipeline()
         .addLast(READ_TIMEOUT_HANDLER, new ReadTimeoutHandler(FIRST_READ_TIMEOUT_SECONDS))

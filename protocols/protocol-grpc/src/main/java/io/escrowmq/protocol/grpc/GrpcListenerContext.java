@@ -24,5 +24,5 @@ record GrpcListenerContext(
     FrameMemory.ListenerView frames,
     FrameMemory.ListenerView calls,
     Semaphore decompressionPermit,
-    GrpcConnections grpcConnections,
+    GrpcConnections connections,
     Executor blocking) {}

@@ -69,7 +69,7 @@ final class RawGrpcRequest<Q extends Message> {
   private record RawMarshaller<Q extends Message>(Q prototype)
       implements Marshaller<RawGrpcRequest<Q>> {
     @Override
-    public InputStream stream(RawGrpcRequest<Q> rawGrpcRequest) {
+    public InputStream stream(RawGrpcRequest<Q> request) {
       throw new UnsupportedOperationException("a server does not serialize requests");
     }
 

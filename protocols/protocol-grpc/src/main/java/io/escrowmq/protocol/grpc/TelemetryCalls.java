@@ -84,14 +84,14 @@ final class TelemetryCalls
     }
 
     @Override
-    public void onMessage(RawGrpcRequest<TelemetryCommand> rawGrpcRequest) {
-      working = CompletableFuture.runAsync(() -> respond(rawGrpcRequest), node.blocking());
+    public void onMessage(RawGrpcRequest<TelemetryCommand> request) {
+      working = CompletableFuture.runAsync(() -> respond(request), node.blocking());
     }
 
-    private void respond(RawGrpcRequest<TelemetryCommand> rawGrpcRequest) {
+    private void respond(RawGrpcRequest<TelemetryCommand> request) {
       try {
         CallMemoryTracker memory = grpcClientSession.grpcCaller().memory();
-        TelemetryCommand command = rawGrpcRequest.read(memory);
+        TelemetryCommand command = request.read(memory);
         // Any other command is a reply to a request that this server never sends.
         if (command.hasSettings()) {
           Settings answer = settings(grpcClientSession, command.getSettings());

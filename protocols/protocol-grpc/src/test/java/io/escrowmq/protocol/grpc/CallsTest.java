@@ -246,7 +246,7 @@ final class CallsTest {
     nameless.getSystemPropertiesBuilder().clearMessageId();
     assertThat(client.send(nameless).getStatus().getCode()).isEqualTo(Code.ILLEGAL_MESSAGE_ID);
     fixture
-        .messageBroker
+        .broker
         .topics()
         .createOrUpdate(
             new TopicConfig("normal", 1, 1, 6, 0, false, Map.of("message.type", "NORMAL")));

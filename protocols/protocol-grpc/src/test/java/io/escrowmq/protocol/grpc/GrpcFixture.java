@@ -26,7 +26,7 @@ final class GrpcFixture implements AutoCloseable {
 
   private static final Map<String, String> OPTIONS = Map.of("port", "0", "event-loops", "1");
 
-  final MessageBroker messageBroker;
+  final MessageBroker broker;
   final ProtocolServer server;
   private final InMemoryStorage storage;
 
@@ -35,7 +35,7 @@ final class GrpcFixture implements AutoCloseable {
     storage =
         InMemoryStorage.openInline(
             StorageSettings.defaults(Path.of("unused")), new StorageContext(time, Disk.real()));
-    messageBroker = MessageBroker.start(settings, storage, time);
+    broker = MessageBroker.start(settings, storage, time);
     Map<String, String> all = new HashMap<>(OPTIONS);
     all.putAll(options);
     GrpcProtocolProvider provider = new GrpcProtocolProvider();
@@ -44,10 +44,10 @@ final class GrpcFixture implements AutoCloseable {
             new ProtocolSettings("127.0.0.1", "127.0.0.1", all),
             CheckedBroker.context(
                 new ProtocolContext(
-                    messageBroker,
-                    Routes.ofOne(messageBroker),
+                    broker,
+                    Routes.ofOne(broker),
                     time,
-                    address -> messageBroker.advertise(provider.id(), address))));
+                    address -> broker.advertise(provider.id(), address))));
   }
 
   static GrpcFixture withDefaults() {
@@ -56,7 +56,7 @@ final class GrpcFixture implements AutoCloseable {
 
   /** Another listener, behind which there is nobody but who knows where topics are. */
   ProtocolServer nameServer() {
-    AtomicReference<BrokerIdentity> identity = new AtomicReference<>(messageBroker.identity());
+    AtomicReference<BrokerIdentity> identity = new AtomicReference<>(broker.identity());
     BrokerServices door =
         (BrokerServices)
             Proxy.newProxyInstance(
@@ -68,20 +68,20 @@ final class GrpcFixture implements AutoCloseable {
                       case "identity" -> identity.get();
                       case "groups", "sending", "consuming", "offsets" ->
                           throw new AssertionError("there is no broker here: " + method);
-                      default -> method.invoke(messageBroker, arguments);
+                      default -> method.invoke(broker, arguments);
                     });
     return new GrpcProtocolProvider()
         .start(
             new ProtocolSettings("127.0.0.1", "127.0.0.1", OPTIONS),
             new ProtocolContext(
                 door,
-                Routes.ofOne(messageBroker),
+                Routes.ofOne(broker),
                 TimeSource.system(),
                 address -> identity.updateAndGet(it -> it.with(GrpcProtocolProvider.ID, address))));
   }
 
   GrpcFixture topic(String name, int queues) {
-    messageBroker.topics().createOrUpdate(TopicConfig.of(name, queues));
+    broker.topics().createOrUpdate(TopicConfig.of(name, queues));
     return this;
   }
 
@@ -97,7 +97,7 @@ final class GrpcFixture implements AutoCloseable {
   @Override
   public void close() {
     server.close();
-    messageBroker.close();
+    broker.close();
     storage.close();
   }
 }

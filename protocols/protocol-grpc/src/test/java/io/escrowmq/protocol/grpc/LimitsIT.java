@@ -146,7 +146,7 @@ final class LimitsIT {
           packing.write(new byte[mib << 20]);
         }
         fixture
-            .messageBroker
+            .broker
             .sending()
             .send(
                 new SendRequestBuilder("t")
@@ -180,7 +180,7 @@ final class LimitsIT {
       });
       await()
           .atMost(WireClient.PATIENCE)
-          .until(() -> fixture.messageBroker.consuming().popping().waiting("g", "t2", -1) == 1);
+          .until(() -> fixture.broker.consuming().popping().waiting("g", "t2", -1) == 1);
       assertThat(client.send(large).getStatus().getCode()).isEqualTo(Code.TOO_MANY_REQUESTS);
       MessagingServiceBlockingStub packed = client.calls().withCompression("gzip");
       assertThat(
@@ -208,9 +208,8 @@ final class LimitsIT {
           client.calls().receiveMessage(client.receiving("g", "t").build());
       await()
           .atMost(WireClient.PATIENCE)
-          .untilAsserted(() ->
-              assertThat(fixture.messageBroker.consuming().popping().waiting("g", "t", -1))
-                  .isOne());
+          .untilAsserted(
+              () -> assertThat(fixture.broker.consuming().popping().waiting("g", "t", -1)).isOne());
       fixture.server.drain(Duration.ofSeconds(30));
       assertThat(answer.next().getStatus().getCode()).isEqualTo(Code.MESSAGE_NOT_FOUND);
       assertThat(stream.end()).contains("UNAVAILABLE");
@@ -239,7 +238,7 @@ final class LimitsIT {
       await()
           .atMost(WireClient.PATIENCE)
           .untilAsserted(() ->
-              assertThat(fixture.messageBroker.consuming().popping().waiting("g", "t", -1))
+              assertThat(fixture.broker.consuming().popping().waiting("g", "t", -1))
                   .isEqualTo(asking));
       long begin = System.nanoTime();
       fixture.server.drain(Duration.ofSeconds(40));
@@ -291,8 +290,8 @@ final class LimitsIT {
       consumer.next();
       consumer.say(consuming(ClientType.PUSH_CONSUMER, "g2", "t"));
       consumer.next();
-      assertThat(fixture.messageBroker.groups().members("g1")).isEmpty();
-      assertThat(fixture.messageBroker.groups().members("g2")).containsExactly("c");
+      assertThat(fixture.broker.groups().members("g1")).isEmpty();
+      assertThat(fixture.broker.groups().members("g2")).containsExactly("c");
     }
   }
 

@@ -63,7 +63,7 @@ final class NameServerTest {
   void assignmentsAreThoseOfTheBroker() {
     for (boolean ordered : List.of(false, true)) {
       fixture
-          .messageBroker
+          .broker
           .operations()
           .groups()
           .createOrUpdate(

@@ -46,7 +46,7 @@ final class SecuredBroker {
    * @param rights resources, each followed by what the user may do to it
    */
   void user(String name, String... rights) {
-    fixture.messageBroker.authority().users().create(named(name, User.Type.NORMAL));
+    fixture.broker.authority().users().create(named(name, User.Type.NORMAL));
     List<PolicyEntry> entries = new ArrayList<>();
     for (int i = 0; i < rights.length; i += 2) {
       entries.add(
@@ -56,7 +56,7 @@ final class SecuredBroker {
               List.of(),
               PolicyEntry.Decision.ALLOW));
     }
-    fixture.messageBroker.authority().acls().put(new Acl(name, entries, List.of()));
+    fixture.broker.authority().acls().put(new Acl(name, entries, List.of()));
   }
 
   /** All that is allowed on the resource at this place, as one entry for it would be replaced. */

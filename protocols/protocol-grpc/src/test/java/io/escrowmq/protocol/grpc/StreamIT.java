@@ -79,13 +79,13 @@ final class StreamIT {
   @Test
   void aConsumerHearsHowItsGroupConsumes() throws Exception {
     GroupConfig group = GroupConfig.of("g", 5);
-    fixture.messageBroker.operations().groups().createOrUpdate(group);
+    fixture.broker.operations().groups().createOrUpdate(group);
     Settings settings =
         client.telemetry(consuming(ClientType.PUSH_CONSUMER, "g", "t")).next().getSettings();
     assertThat(settings.getBackoffPolicy().getMaxAttempts()).isEqualTo(6);
     assertThat(settings.getSubscription().getFifo()).isFalse();
     assertThat(settings.getSubscription().getReceiveBatchSize()).isPositive();
-    assertThat(fixture.messageBroker.groups().members("g")).containsExactly("c");
+    assertThat(fixture.broker.groups().members("g")).containsExactly("c");
   }
 
   /** The client for Node.js: without a rule it gives an ordered message up at its first failure. */
@@ -177,7 +177,7 @@ final class StreamIT {
     }
     await()
         .atMost(WireClient.PATIENCE)
-        .untilAsserted(() -> assertThat(fixture.messageBroker.groups().members("g")).isEmpty());
+        .untilAsserted(() -> assertThat(fixture.broker.groups().members("g")).isEmpty());
   }
 
   /** As the clients for Go and C#, which open no other stream soon. */
@@ -189,11 +189,9 @@ final class StreamIT {
     client.send(client.message("t", "x"));
     var got = client.receive(client.receiving("g", "t").setAutoRenew(true));
     stream.lose();
-    await()
-        .atMost(WireClient.PATIENCE)
-        .until(() -> fixture.messageBroker.groups().members("g").isEmpty());
+    await().atMost(WireClient.PATIENCE).until(() -> fixture.broker.groups().members("g").isEmpty());
     assertThat(client.calls().heartbeat(beat).getStatus().getCode()).isEqualTo(Code.OK);
-    assertThat(fixture.messageBroker.groups().members("g")).containsExactly("c");
+    assertThat(fixture.broker.groups().members("g")).containsExactly("c");
     assertThat(fixture.server.statistics())
         .containsEntry("clients", 0L)
         .containsEntry("messages-held", 1L);
@@ -202,7 +200,7 @@ final class StreamIT {
 
     client.telemetry(consuming(ClientType.PUSH_CONSUMER, "g", "t")).next();
     assertThat(fixture.server.statistics()).containsEntry("clients", 1L);
-    assertThat(fixture.messageBroker.groups().members("g")).containsExactly("c");
+    assertThat(fixture.broker.groups().members("g")).containsExactly("c");
   }
 
   /** Client 5.0.3 says only by its deadline how long it waits. */
@@ -229,9 +227,8 @@ final class StreamIT {
                       .build());
       await()
           .atMost(WireClient.PATIENCE)
-          .untilAsserted(() ->
-              assertThat(fixture.messageBroker.consuming().popping().waiting("g", "t", -1))
-                  .isOne());
+          .untilAsserted(
+              () -> assertThat(fixture.broker.consuming().popping().waiting("g", "t", -1)).isOne());
       lost.close();
       assertThat(answer).isNotNull();
     }

@@ -64,10 +64,10 @@ final class AlibabaRoutes {
     return isFor(head) ? SignedLogin.of(head, nowMs) : Optional.empty();
   }
 
-  CompletionStage<RouteResponse> send(RoutedRequest routedRequest, ByteBuffer body) {
-    routedRequest.queryParameters().refuseOthers(PARAMETERS, "");
-    AlibabaSendRequest message = AlibabaSendRequest.read(routedRequest.pathVariable("topic"), body);
-    HttpCaller caller = routedRequest.caller();
+  CompletionStage<RouteResponse> send(RoutedRequest request, ByteBuffer body) {
+    request.queryParameters().refuseOthers(PARAMETERS, "");
+    AlibabaSendRequest message = AlibabaSendRequest.read(request.pathVariable("topic"), body);
+    HttpCaller caller = request.caller();
     return caller
         .services()
         .sending()
@@ -78,8 +78,8 @@ final class AlibabaRoutes {
   }
 
   /** Returns messages to a consumer, or half messages to their producer. */
-  CompletionStage<RouteResponse> receive(RoutedRequest routedRequest, ByteBuffer body) {
-    QueryParameters queryParameters = routedRequest.queryParameters();
+  CompletionStage<RouteResponse> receive(RoutedRequest request, ByteBuffer body) {
+    QueryParameters queryParameters = request.queryParameters();
     queryParameters.refuseOthers(PARAMETERS, "");
     int maxMessages =
         (int) queryParameters.number("numOfMessages", 1, 1, ReceiveRoutes.MAX_MESSAGES);
@@ -89,10 +89,10 @@ final class AlibabaRoutes {
     return switch (kind) {
       case "", "order" ->
           receiveRoutes.receive(
-              routedRequest,
+              request,
               responses,
-              caller -> pop(routedRequest, caller, maxMessages, wait, !kind.isEmpty()));
-      case "pop" -> pollHalfMessages(routedRequest, maxMessages, wait);
+              caller -> pop(request, caller, maxMessages, wait, !kind.isEmpty()));
+      case "pop" -> pollHalfMessages(request, maxMessages, wait);
       default -> throw unknown(kind);
     };
   }
@@ -105,15 +105,11 @@ final class AlibabaRoutes {
   }
 
   private static PopRequest pop(
-      RoutedRequest routedRequest,
-      HttpCaller caller,
-      int maxMessages,
-      Duration wait,
-      boolean ordered) {
-    String topic = routedRequest.pathVariable("topic");
+      RoutedRequest request, HttpCaller caller, int maxMessages, Duration wait, boolean ordered) {
+    String topic = request.pathVariable("topic");
     return new PopRequest(
         caller,
-        group(routedRequest),
+        group(request),
         topic,
         PopRequest.ANY_QUEUE,
         QueueStride.ALL,
@@ -121,13 +117,13 @@ final class AlibabaRoutes {
         LEASE.toMillis(),
         wait.toMillis(),
         false,
-        ReceiveRoutes.filter(topic, routedRequest.queryParameters().one("tag"), Optional.empty()),
+        ReceiveRoutes.filter(topic, request.queryParameters().one("tag"), Optional.empty()),
         ordered,
         "");
   }
 
-  private static String group(RoutedRequest routedRequest) {
-    return routedRequest
+  private static String group(RoutedRequest request) {
+    return request
         .queryParameters()
         .one("consumer")
         .filter(name -> !name.isEmpty())
@@ -135,10 +131,10 @@ final class AlibabaRoutes {
   }
 
   private CompletionStage<RouteResponse> pollHalfMessages(
-      RoutedRequest routedRequest, int maxMessages, Duration wait) {
-    HttpCaller caller = routedRequest.caller();
+      RoutedRequest request, int maxMessages, Duration wait) {
+    HttpCaller caller = request.caller();
     BrokerServices services = caller.services();
-    String topic = routedRequest.pathVariable("topic");
+    String topic = request.pathVariable("topic");
     // Check the permission up front. Otherwise an unauthorized caller would poll forever, because
     // transactions that it may not decide are filtered out.
     services.authority().require(new Need(Resource.topic(topic), Action.PUB));
@@ -166,29 +162,29 @@ final class AlibabaRoutes {
   }
 
   /** Acknowledges messages, or decides half messages. */
-  CompletionStage<RouteResponse> settle(RoutedRequest routedRequest, ByteBuffer body) {
-    routedRequest.queryParameters().refuseOthers(PARAMETERS, "");
+  CompletionStage<RouteResponse> settle(RoutedRequest request, ByteBuffer body) {
+    request.queryParameters().refuseOthers(PARAMETERS, "");
     List<String> receiptHandles = ReceiptFault.receipts(body);
-    String kind = routedRequest.queryParameters().one("trans").orElse("");
+    String kind = request.queryParameters().one("trans").orElse("");
     CompletionStage<List<ReceiptFault>> faults =
         switch (kind) {
           case "" ->
               receiptRoutes
-                  .acknowledge(routedRequest.caller(), group(routedRequest), receiptHandles)
+                  .acknowledge(request.caller(), group(request), receiptHandles)
                   .thenApply(outcomes -> ReceiptFault.of(receiptHandles, outcomes));
-          case "commit" -> decide(routedRequest, Decision.COMMIT, receiptHandles);
-          case "rollback" -> decide(routedRequest, Decision.ROLLBACK, receiptHandles);
+          case "commit" -> decide(request, Decision.COMMIT, receiptHandles);
+          case "rollback" -> decide(request, Decision.ROLLBACK, receiptHandles);
           default -> throw unknown(kind);
         };
     return faults.thenApply(responses::settled);
   }
 
   private static CompletionStage<List<ReceiptFault>> decide(
-      RoutedRequest routedRequest, Decision decision, List<String> handles) {
-    HttpCaller caller = routedRequest.caller();
+      RoutedRequest request, Decision decision, List<String> handles) {
+    HttpCaller caller = request.caller();
     return new HalfMessageDecider(
             caller.services().sending().transactions(),
-            routedRequest.pathVariable("topic"),
+            request.pathVariable("topic"),
             caller.identity())
         .decide(decision, handles);
   }

@@ -70,19 +70,19 @@ record DeliveredMessageJson(
   }
 
   private static DeliveredMessageJson of(
-      HttpReceipt httpReceipt,
+      HttpReceipt receipt,
       PlainMessage plain,
       int attempt,
       Details details,
       BodyDecompressor bodyDecompressor) {
-    Delivery delivery = httpReceipt.delivery();
+    Delivery delivery = receipt.delivery();
     ByteBuffer decompressed =
         details.compressed() ? bodyDecompressor.decompress(plain.body()) : null;
     boolean packed = details.compressed() && decompressed == null;
     ByteBuffer body = decompressed == null ? plain.body() : decompressed;
     String text = packed ? null : text(body);
     return new DeliveredMessageJson(
-        httpReceipt.text(),
+        receipt.text(),
         plain.topic(),
         delivery.queue().queue(),
         delivery.offset(),

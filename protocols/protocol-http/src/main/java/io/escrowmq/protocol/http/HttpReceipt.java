@@ -38,7 +38,7 @@ record HttpReceipt(Delivery delivery, String broker) {
       return Optional.empty();
     }
     try {
-      HttpReceipt httpReceipt =
+      HttpReceipt receipt =
           new HttpReceipt(
               new Delivery(
                   new QueueId(parts[5], Integer.parseInt(parts[1], HEX)),
@@ -47,7 +47,7 @@ record HttpReceipt(Delivery delivery, String broker) {
                   Integer.parseInt(parts[4], HEX)),
               parts[6]);
       // The parsers also accept signed numbers, which no server writes.
-      return httpReceipt.text().equals(text) ? Optional.of(httpReceipt) : Optional.empty();
+      return receipt.text().equals(text) ? Optional.of(receipt) : Optional.empty();
     } catch (IllegalArgumentException _) {
       return Optional.empty();
     }

@@ -184,8 +184,8 @@ final class HttpRequestHandler extends ChannelInboundHandlerAdapter {
   private void complete(ChannelHandlerContext context, IncomingRequest incomingRequest) {
     incomingRequest.complete();
     cancelTimeout();
-    RoutedRequest routedRequest = incomingRequest.routedRequest();
-    if (incomingRequest.refusal() != null || routedRequest == null) {
+    RoutedRequest request = incomingRequest.request();
+    if (incomingRequest.refusal() != null || request == null) {
       refuse(context, incomingRequest);
       return;
     }
@@ -193,7 +193,7 @@ final class HttpRequestHandler extends ChannelInboundHandlerAdapter {
       startTimeout(context, incomingRequest, RESPONSE_TIMEOUT, TimeoutException::new);
     }
     var _ =
-        handle(routedRequest, incomingRequest)
+        handle(request, incomingRequest)
             .whenComplete((routeResponse, failure) ->
                 context
                     .executor()
@@ -201,13 +201,13 @@ final class HttpRequestHandler extends ChannelInboundHandlerAdapter {
   }
 
   private CompletionStage<RouteResponse> handle(
-      RoutedRequest routedRequest, IncomingRequest incomingRequest) {
+      RoutedRequest request, IncomingRequest incomingRequest) {
     ByteBuf body = incomingRequest.takeBody();
-    if (routedRequest.httpRoute().kind() == HttpRoute.Kind.QUICK) {
-      return handle(routedRequest, body);
+    if (request.route().kind() == HttpRoute.Kind.QUICK) {
+      return handle(request, body);
     }
     try {
-      return CompletableFuture.supplyAsync(() -> handle(routedRequest, body), node.blocking())
+      return CompletableFuture.supplyAsync(() -> handle(request, body), node.blocking())
           .thenCompose(routeResponse -> routeResponse);
     } catch (RejectedExecutionException e) {
       // The server has closed.
@@ -216,9 +216,9 @@ final class HttpRequestHandler extends ChannelInboundHandlerAdapter {
     }
   }
 
-  private static CompletionStage<RouteResponse> handle(RoutedRequest routedRequest, ByteBuf body) {
+  private static CompletionStage<RouteResponse> handle(RoutedRequest request, ByteBuf body) {
     try {
-      return routedRequest.httpRoute().handler().handle(routedRequest, body.nioBuffer());
+      return request.route().handler().handle(request, body.nioBuffer());
     } catch (RuntimeException e) {
       return CompletableFuture.failedFuture(e);
     } finally {

@@ -45,7 +45,7 @@ record HttpRoute(
      *
      * @param body valid only during this call
      */
-    CompletionStage<RouteResponse> handle(RoutedRequest routedRequest, ByteBuffer body);
+    CompletionStage<RouteResponse> handle(RoutedRequest request, ByteBuffer body);
   }
 
   static HttpRoute of(String method, String path, Kind kind, Handler handler) {

@@ -21,12 +21,12 @@ final class IdempotencyKeyHeader {
    *
    * @throws HttpProblemException if the key is invalid, or the route does not support keys
    */
-  static Optional<SendKey> of(HttpHeaders headers, HttpRoute httpRoute) {
+  static Optional<SendKey> of(HttpHeaders headers, HttpRoute route) {
     List<String> all = headers.getAll(HEADER);
     if (all.isEmpty()) {
       return Optional.empty();
     }
-    if (!httpRoute.takesKey()) {
+    if (!route.takesKey()) {
       throw HttpProblemException.invalid(
           "Only requests that send messages can have an "
               + HEADER

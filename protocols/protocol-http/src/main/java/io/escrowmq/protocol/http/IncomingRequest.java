@@ -28,7 +28,7 @@ final class IncomingRequest {
   private final FrameMemory.Reservation memory;
   private final long maxBytes;
   private ByteBuf body = Unpooled.EMPTY_BUFFER;
-  private @Nullable RoutedRequest routedRequest;
+  private @Nullable RoutedRequest request;
   private @Nullable Throwable refusal;
   private long droppedBytes;
   private boolean complete;
@@ -41,7 +41,7 @@ final class IncomingRequest {
 
   /** Records that the request was routed. */
   void accept(RoutedRequest accepted) {
-    this.routedRequest = accepted;
+    this.request = accepted;
   }
 
   /** Records that the request is rejected for the given reason. */
@@ -108,15 +108,15 @@ final class IncomingRequest {
   }
 
   /** Returns the routed request; null if it was rejected before routing. */
-  @Nullable RoutedRequest routedRequest() {
-    return routedRequest;
+  @Nullable RoutedRequest request() {
+    return request;
   }
 
   /**
    * Returns whether the request waits for messages, so that the response timeout does not apply.
    */
   boolean isLongPoll() {
-    return routedRequest != null && routedRequest.httpRoute().kind() == HttpRoute.Kind.WAITING;
+    return request != null && request.route().kind() == HttpRoute.Kind.WAITING;
   }
 
   /** Returns the body; the caller must release it. */

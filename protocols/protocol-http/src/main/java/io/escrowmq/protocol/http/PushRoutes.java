@@ -24,7 +24,7 @@ final class PushRoutes {
   private final PushCreditTracker pushCreditTracker;
   private final ReceiptRoutes receiptRoutes;
   private final WebSocketCommands webSocketCommands;
-  private final Set<PushStream> pushStreams = ConcurrentHashMap.newKeySet();
+  private final Set<PushStream> streams = ConcurrentHashMap.newKeySet();
 
   PushRoutes(HttpListenerContext node) {
     this.node = node;
@@ -39,24 +39,24 @@ final class PushRoutes {
   }
 
   /** Pushes messages as server-sent events. */
-  CompletionStage<RouteResponse> events(RoutedRequest routedRequest, ByteBuffer body) {
-    return source(routedRequest).thenApply(RouteResponse::events);
+  CompletionStage<RouteResponse> events(RoutedRequest request, ByteBuffer body) {
+    return source(request).thenApply(RouteResponse::events);
   }
 
   /** Pushes messages as WebSocket frames, and accepts acknowledgements on the same connection. */
-  CompletionStage<RouteResponse> socket(RoutedRequest routedRequest, ByteBuffer body) {
-    return source(routedRequest).thenApply(RouteResponse::socket);
+  CompletionStage<RouteResponse> socket(RoutedRequest request, ByteBuffer body) {
+    return source(request).thenApply(RouteResponse::socket);
   }
 
-  private CompletionStage<StreamingResponse.Source> source(RoutedRequest routedRequest) {
-    QueryParameters queryParameters = routedRequest.queryParameters();
+  private CompletionStage<StreamingResponse.Source> source(RoutedRequest request) {
+    QueryParameters queryParameters = request.queryParameters();
     queryParameters.refuseOthers(PARAMETERS, "");
     String topic =
         queryParameters.one("topic").orElseThrow(() -> HttpProblemException.missing("topic"));
     int initialCredits = (int) queryParameters.number("credits", DEFAULT_CREDITS, 1, MAX_CREDITS);
     PushSubscription.Wish spec =
         new PushSubscription.Wish(
-            routedRequest.pathVariable("group"),
+            request.pathVariable("group"),
             topic,
             ReceiveRoutes.filter(
                 topic, queryParameters.one("filter"), queryParameters.one("filterType")),
@@ -66,24 +66,24 @@ final class PushRoutes {
                 queryParameters.number(
                     "leaseMs", ReceiveRoutes.DEFAULT_LEASE_MS, 1, ReceiveRoutes.MAX_LEASE_MS)));
     // The status cannot change once the stream has started, so the subscription is validated first.
-    return routedRequest
+    return request
         .caller()
         .services()
         .consuming()
         .popping()
-        .hasMessages(probeRequest(routedRequest.caller(), spec))
+        .hasMessages(probeRequest(request.caller(), spec))
         .thenApply(_ ->
             streamingResponse ->
-                begin(new PushStream(routedRequest, streamingResponse, spec), initialCredits));
+                begin(new PushStream(request, streamingResponse, spec), initialCredits));
   }
 
-  private StreamingResponse.Subscriber begin(PushStream pushStream, int initialCredits) {
-    pushStreams.add(pushStream);
-    pushStream.credit(initialCredits);
+  private StreamingResponse.Subscriber begin(PushStream stream, int initialCredits) {
+    streams.add(stream);
+    stream.credit(initialCredits);
     if (node.traffic().requests().isClosed()) {
-      pushStream.streamingResponse.end();
+      stream.streamingResponse.end();
     }
-    return pushStream;
+    return stream;
   }
 
   private static PopRequest probeRequest(HttpCaller caller, PushSubscription.Wish spec) {
@@ -109,7 +109,7 @@ final class PushRoutes {
 
   /** Ends all streams. */
   void end() {
-    pushStreams.forEach(pushStream -> pushStream.streamingResponse.end());
+    streams.forEach(stream -> stream.streamingResponse.end());
   }
 
   /** The stream of one consumer. */
@@ -118,18 +118,16 @@ final class PushRoutes {
           PushCreditTracker.Consumer,
           StreamingResponse.Subscriber {
 
-    private final RoutedRequest routedRequest;
+    private final RoutedRequest request;
     private final StreamingResponse streamingResponse;
     private final PushSubscription.Wish spec;
     private final String broker;
     private final PushSubscription subscription;
 
     PushStream(
-        RoutedRequest routedRequest,
-        StreamingResponse streamingResponse,
-        PushSubscription.Wish spec) {
-      HttpCaller caller = routedRequest.caller();
-      this.routedRequest = routedRequest;
+        RoutedRequest request, StreamingResponse streamingResponse, PushSubscription.Wish spec) {
+      HttpCaller caller = request.caller();
+      this.request = request;
       this.streamingResponse = streamingResponse;
       this.spec = spec;
       this.broker = caller.services().identity().name();
@@ -160,12 +158,12 @@ final class PushRoutes {
 
     @Override
     public void onCommand(byte[] json) {
-      streamingResponse.answer(webSocketCommands.execute(routedRequest, this::credit, json));
+      streamingResponse.answer(webSocketCommands.execute(request, this::credit, json));
     }
 
     @Override
     public void close() {
-      pushStreams.remove(this);
+      streams.remove(this);
       pushCreditTracker.remove(this);
       subscription.close();
     }

@@ -56,9 +56,9 @@ final class ReceiptRoutes {
     this.pushCreditTracker = pushCreditTracker;
   }
 
-  CompletionStage<RouteResponse> acknowledge(RoutedRequest routedRequest, ByteBuffer body) {
+  CompletionStage<RouteResponse> acknowledge(RoutedRequest request, ByteBuffer body) {
     JsonObject fields = HttpJson.readObject(body);
-    ReceiptBatch batch = batchOf(routedRequest, fields);
+    ReceiptBatch batch = batchOf(request, fields);
     fields.rejectUnknownMembers();
     return acknowledged(batch).thenApply(ReceiptRoutes::answer);
   }
@@ -81,9 +81,9 @@ final class ReceiptRoutes {
   }
 
   /** Extends the leases to the given time from now; the receipts stay valid. */
-  CompletionStage<RouteResponse> extend(RoutedRequest routedRequest, ByteBuffer body) {
+  CompletionStage<RouteResponse> extend(RoutedRequest request, ByteBuffer body) {
     JsonObject fields = HttpJson.readObject(body);
-    ReceiptBatch batch = batchOf(routedRequest, fields);
+    ReceiptBatch batch = batchOf(request, fields);
     long leaseMs =
         fields.number("leaseMs", ReceiveRoutes.DEFAULT_LEASE_MS, 1, ReceiveRoutes.MAX_LEASE_MS);
     fields.rejectUnknownMembers();
@@ -98,9 +98,9 @@ final class ReceiptRoutes {
   }
 
   /** Returns the messages to the group for another attempt. */
-  CompletionStage<RouteResponse> retry(RoutedRequest routedRequest, ByteBuffer body) {
+  CompletionStage<RouteResponse> retry(RoutedRequest request, ByteBuffer body) {
     JsonObject fields = HttpJson.readObject(body);
-    ReceiptBatch batch = batchOf(routedRequest, fields);
+    ReceiptBatch batch = batchOf(request, fields);
     long delayMs = fields.number("delayMs", 0, 0, ReceiveRoutes.MAX_LEASE_MS);
     fields.rejectUnknownMembers();
     return each(
@@ -113,9 +113,9 @@ final class ReceiptRoutes {
   }
 
   /** Makes the messages dead letters of the group. */
-  CompletionStage<RouteResponse> deadLetter(RoutedRequest routedRequest, ByteBuffer body) {
+  CompletionStage<RouteResponse> deadLetter(RoutedRequest request, ByteBuffer body) {
     JsonObject fields = HttpJson.readObject(body);
-    ReceiptBatch batch = batchOf(routedRequest, fields);
+    ReceiptBatch batch = batchOf(request, fields);
     fields.rejectUnknownMembers();
     return each(batch, delivery -> batch.popping().leases().giveUp(batch.group(), delivery));
   }
@@ -141,9 +141,8 @@ final class ReceiptRoutes {
                 answer(outcomes(batch, outcomes.stream().map(CompletableFuture::join).toList()))));
   }
 
-  private static ReceiptBatch batchOf(RoutedRequest routedRequest, JsonObject fields) {
-    return batchOf(
-        routedRequest.caller(), routedRequest.pathVariable("group"), fields.texts("receipts"));
+  private static ReceiptBatch batchOf(RoutedRequest request, JsonObject fields) {
+    return batchOf(request.caller(), request.pathVariable("group"), fields.texts("receipts"));
   }
 
   private static ReceiptBatch batchOf(HttpCaller caller, String group, List<String> receipts) {
@@ -155,22 +154,22 @@ final class ReceiptRoutes {
     String broker = caller.services().identity().name();
     List<Optional<Delivery>> parsed = new ArrayList<>();
     for (String text : receipts) {
-      Optional<HttpReceipt> httpReceipt = HttpReceipt.parse(text);
-      if (httpReceipt.isPresent() && !httpReceipt.get().broker().equals(broker)) {
+      Optional<HttpReceipt> receipt = HttpReceipt.parse(text);
+      if (receipt.isPresent() && !receipt.get().broker().equals(broker)) {
         throw new HttpRequestException(
             421,
             "OTHER_BROKER",
             "The receipt "
                 + text
                 + " was issued by broker "
-                + httpReceipt.get().broker()
+                + receipt.get().broker()
                 + ", but this is broker "
                 + broker
                 + "; the request was not processed",
             "Send the receipt to the broker that delivered the message.");
       }
       // An invalid receipt must not prevent the others from being acknowledged.
-      parsed.add(httpReceipt.map(HttpReceipt::delivery));
+      parsed.add(receipt.map(HttpReceipt::delivery));
     }
     return new ReceiptBatch(
         caller.services().consuming().popping(), group, Collections.unmodifiableList(parsed));

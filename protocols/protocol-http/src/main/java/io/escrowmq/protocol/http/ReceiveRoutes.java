@@ -82,8 +82,8 @@ final class ReceiveRoutes {
     RouteResponse found(PopAnswer found, String broker);
   }
 
-  CompletionStage<RouteResponse> receive(RoutedRequest routedRequest, ByteBuffer body) {
-    return receive(routedRequest, JSON, caller -> pop(routedRequest, caller, body));
+  CompletionStage<RouteResponse> receive(RoutedRequest request, ByteBuffer body) {
+    return receive(request, JSON, caller -> pop(request, caller, body));
   }
 
   /**
@@ -92,15 +92,14 @@ final class ReceiveRoutes {
    * @param params builds the POP request for the caller that is passed to it
    */
   CompletionStage<RouteResponse> receive(
-      RoutedRequest routedRequest,
+      RoutedRequest request,
       ResponseFormat responseFormat,
       Function<HttpCaller, PopRequest> params) {
     CompletableFuture<RouteResponse> routeResponse = new CompletableFuture<>();
-    PopRequest pop = params.apply(routedRequest.caller().whileOpen(() -> !routeResponse.isDone()));
-    PopServices popping = routedRequest.caller().services().consuming().popping();
+    PopRequest pop = params.apply(request.caller().whileOpen(() -> !routeResponse.isDone()));
+    PopServices popping = request.caller().services().consuming().popping();
     PendingPop from =
-        new PendingPop(
-            popping, pop, routedRequest.caller().services().identity().name(), responseFormat);
+        new PendingPop(popping, pop, request.caller().services().identity().name(), responseFormat);
     registerLongPoll(routeResponse, responseFormat);
     try {
       var _ =
@@ -142,13 +141,13 @@ final class ReceiveRoutes {
     }
   }
 
-  private static PopRequest pop(RoutedRequest routedRequest, HttpCaller caller, ByteBuffer body) {
+  private static PopRequest pop(RoutedRequest request, HttpCaller caller, ByteBuffer body) {
     JsonObject params = HttpJson.readObject(body);
     String topic = params.text("topic");
     PopRequest pop =
         new PopRequest(
             caller,
-            routedRequest.pathVariable("group"),
+            request.pathVariable("group"),
             topic,
             PopRequest.ANY_QUEUE,
             QueueStride.ALL,

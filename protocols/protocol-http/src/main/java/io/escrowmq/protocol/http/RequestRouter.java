@@ -61,10 +61,10 @@ final class RequestRouter {
     refuseMalformed(head);
     checkBrowserRequest(head);
     HttpCaller caller = caller(head, connection, open);
-    RoutedRequest routedRequest = routes.find(head.method().name(), head.uri(), caller);
-    Optional<SendKey> key = IdempotencyKeyHeader.of(head.headers(), routedRequest.httpRoute());
+    RoutedRequest request = routes.find(head.method().name(), head.uri(), caller);
+    Optional<SendKey> key = IdempotencyKeyHeader.of(head.headers(), request.route());
     refuseUnsupportedBody(head);
-    return routedRequest.with(key);
+    return request.with(key);
   }
 
   /** Rejects requests that HTTP forbids but the codec accepts (RFC 9112, sections 3.2 and 6.1). */

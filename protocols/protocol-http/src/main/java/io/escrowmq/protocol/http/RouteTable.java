@@ -13,10 +13,10 @@ final class RouteTable {
 
   private static final int MAX_SEGMENTS = 16;
 
-  private final List<HttpRoute> httpRoutes;
+  private final List<HttpRoute> routes;
 
-  RouteTable(List<HttpRoute> httpRoutes) {
-    this.httpRoutes = List.copyOf(httpRoutes);
+  RouteTable(List<HttpRoute> routes) {
+    this.routes = List.copyOf(routes);
   }
 
   /**
@@ -34,13 +34,13 @@ final class RouteTable {
         QueryParameters.parse(end < 0 ? "" : target.substring(end + 1));
     List<String> segments = segments(path);
     TreeSet<String> methods = new TreeSet<>();
-    for (HttpRoute httpRoute : httpRoutes) {
-      Optional<Map<String, String>> names = httpRoute.match(segments);
-      if (names.isPresent() && !httpRoute.method().equals(method)) {
-        methods.add(httpRoute.method());
+    for (HttpRoute route : routes) {
+      Optional<Map<String, String>> names = route.match(segments);
+      if (names.isPresent() && !route.method().equals(method)) {
+        methods.add(route.method());
       } else if (names.isPresent()
-          && (httpRoute.parameter().isEmpty() || queryParameters.has(httpRoute.parameter()))) {
-        return new RoutedRequest(httpRoute, names.get(), queryParameters, caller, Optional.empty());
+          && (route.parameter().isEmpty() || queryParameters.has(route.parameter()))) {
+        return new RoutedRequest(route, names.get(), queryParameters, caller, Optional.empty());
       }
     }
     throw methods.isEmpty() ? unknown(path) : otherMethod(method, methods);

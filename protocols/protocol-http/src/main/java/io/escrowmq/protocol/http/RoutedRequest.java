@@ -7,13 +7,13 @@ import java.util.Optional;
 /**
  * A routed request, without its body.
  *
- * @param httpRoute the matching route
+ * @param route the matching route
  * @param pathVariables the path variables by name
  * @param queryParameters the query parameters
  * @param key the idempotency key, if the client sent one
  */
 record RoutedRequest(
-    HttpRoute httpRoute,
+    HttpRoute route,
     Map<String, String> pathVariables,
     QueryParameters queryParameters,
     HttpCaller caller,
@@ -26,6 +26,6 @@ record RoutedRequest(
 
   /** Returns a copy with the given key. */
   RoutedRequest with(Optional<SendKey> other) {
-    return new RoutedRequest(httpRoute, pathVariables, queryParameters, caller, other);
+    return new RoutedRequest(route, pathVariables, queryParameters, caller, other);
   }
 }

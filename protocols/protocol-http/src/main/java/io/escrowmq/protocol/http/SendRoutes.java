@@ -47,18 +47,17 @@ final class SendRoutes {
       @Nullable Boolean repeated) {}
 
   /** Sends the request body as a message, with its attributes in query parameters. */
-  CompletionStage<RouteResponse> sendRaw(RoutedRequest routedRequest, ByteBuffer body) {
+  CompletionStage<RouteResponse> sendRaw(RoutedRequest request, ByteBuffer body) {
     SendRequestBody message =
-        SendRequestBody.parse(routedRequest.queryParameters(), body, node.context().time().nowMs());
-    return send(message, routedRequest, 0).thenApply(sent -> RouteResponse.json(CREATED, sent));
+        SendRequestBody.parse(request.queryParameters(), body, node.context().time().nowMs());
+    return send(message, request, 0).thenApply(sent -> RouteResponse.json(CREATED, sent));
   }
 
   /** Sends one JSON message, or an array of messages that succeed or fail independently. */
-  CompletionStage<RouteResponse> sendJson(RoutedRequest routedRequest, ByteBuffer body) {
+  CompletionStage<RouteResponse> sendJson(RoutedRequest request, ByteBuffer body) {
     Object value = HttpJson.read(body);
     if (!(value instanceof List<?> batch)) {
-      return send(parse(value), routedRequest, 0)
-          .thenApply(sent -> RouteResponse.json(CREATED, sent));
+      return send(parse(value), request, 0).thenApply(sent -> RouteResponse.json(CREATED, sent));
     }
     if (batch.isEmpty() || batch.size() > MAX_MESSAGES) {
       throw HttpProblemException.invalid(
@@ -70,7 +69,7 @@ final class SendRoutes {
     batch.forEach(one -> messages.add(parse(one)));
     List<CompletableFuture<Object>> results = new ArrayList<>();
     for (SendRequestBody message : messages) {
-      results.add(result(message, routedRequest, results.size()));
+      results.add(result(message, request, results.size()));
     }
     return CompletableFuture.allOf(results.toArray(CompletableFuture[]::new))
         .thenApply(_ -> batchResponse(results.stream().map(CompletableFuture::join).toList()));
@@ -85,8 +84,8 @@ final class SendRoutes {
 
   /** Returns the result for one message of an array: {@link Sent}, or the error. */
   private CompletableFuture<Object> result(
-      SendRequestBody message, RoutedRequest routedRequest, int number) {
-    return send(message, routedRequest, number)
+      SendRequestBody message, RoutedRequest request, int number) {
+    return send(message, request, number)
         .<Object>thenApply(sent -> sent)
         .exceptionally(ProblemResponses::of)
         .toCompletableFuture();
@@ -113,8 +112,8 @@ final class SendRoutes {
    *     key is derived
    */
   private CompletionStage<Sent> send(
-      SendRequestBody sendRequestBody, RoutedRequest routedRequest, int number) {
-    HttpCaller caller = routedRequest.caller();
+      SendRequestBody sendRequestBody, RoutedRequest request, int number) {
+    HttpCaller caller = request.caller();
     PlainMessage message = sendRequestBody.message();
     try {
       SendServices sending = caller.services().sending();
@@ -124,10 +123,10 @@ final class SendRoutes {
               caller.identity(),
               caller.remoteAddress(),
               node.context().time().nowMs());
-      return routedRequest.key().isEmpty()
+      return request.key().isEmpty()
           ? sending.send(wanted).thenApply(receipt -> sent(message.topic(), receipt))
           : sending
-              .sendOnce(wanted, routedRequest.key().get().numbered(number))
+              .sendOnce(wanted, request.key().get().numbered(number))
               .thenApply(once -> sent(message, once));
     } catch (RuntimeException e) {
       // The failure of one message must not prevent the results of the others from being reported.

@@ -12,41 +12,40 @@ import java.util.concurrent.CompletionStage;
 /** Adapts this port's requests to the {@link TransactionHandlers}, which the REST API uses too. */
 record TransactionRoutes(HttpListenerContext node) {
 
-  CompletionStage<RouteResponse> open(RoutedRequest routedRequest, ByteBuffer body) {
-    return handlers(routedRequest)
+  CompletionStage<RouteResponse> open(RoutedRequest request, ByteBuffer body) {
+    return handlers(request)
         .open(HttpJson.read(body, TransactionHandlers.OpenRequest.class))
         .thenApply(opened -> RouteResponse.json(opened.statusCode(), opened));
   }
 
-  CompletionStage<RouteResponse> add(RoutedRequest routedRequest, ByteBuffer body) {
+  CompletionStage<RouteResponse> add(RoutedRequest request, ByteBuffer body) {
     AddMessageRequest message = HttpJson.read(body, AddMessageRequest.class);
     return ok(
-        handlers(routedRequest)
-            .add(routedRequest.pathVariable("id"), message, node.context().time().nowMs()));
+        handlers(request).add(request.pathVariable("id"), message, node.context().time().nowMs()));
   }
 
-  CompletionStage<RouteResponse> commit(RoutedRequest routedRequest, ByteBuffer body) {
+  CompletionStage<RouteResponse> commit(RoutedRequest request, ByteBuffer body) {
     return ok(
-        handlers(routedRequest)
-            .commit(routedRequest.pathVariable("id"), HttpJson.read(body, EndRequest.class)));
+        handlers(request)
+            .commit(request.pathVariable("id"), HttpJson.read(body, EndRequest.class)));
   }
 
-  CompletionStage<RouteResponse> rollback(RoutedRequest routedRequest, ByteBuffer body) {
+  CompletionStage<RouteResponse> rollback(RoutedRequest request, ByteBuffer body) {
     return ok(
-        handlers(routedRequest)
-            .rollback(routedRequest.pathVariable("id"), HttpJson.read(body, EndRequest.class)));
+        handlers(request)
+            .rollback(request.pathVariable("id"), HttpJson.read(body, EndRequest.class)));
   }
 
-  CompletionStage<RouteResponse> messages(RoutedRequest routedRequest, ByteBuffer body) {
-    String group = routedRequest.queryParameters().one("group").orElse(null);
-    return ok(handlers(routedRequest).messages(routedRequest.pathVariable("id"), group));
+  CompletionStage<RouteResponse> messages(RoutedRequest request, ByteBuffer body) {
+    String group = request.queryParameters().one("group").orElse(null);
+    return ok(handlers(request).messages(request.pathVariable("id"), group));
   }
 
-  CompletionStage<RouteResponse> openChecks(RoutedRequest routedRequest, ByteBuffer body) {
+  CompletionStage<RouteResponse> openChecks(RoutedRequest request, ByteBuffer body) {
     Integer limit;
     try {
       limit =
-          routedRequest
+          request
               .queryParameters()
               .one("limit")
               .map(String::strip)
@@ -56,25 +55,23 @@ record TransactionRoutes(HttpListenerContext node) {
     } catch (NumberFormatException e) {
       throw TransactionHandlers.invalidLimit();
     }
-    String cursor = routedRequest.queryParameters().one("cursor").orElse(null);
+    String cursor = request.queryParameters().one("cursor").orElse(null);
     return ok(
         completedFuture(
-            handlers(routedRequest)
-                .openChecks(routedRequest.pathVariable("group"), limit, cursor)));
+            handlers(request).openChecks(request.pathVariable("group"), limit, cursor)));
   }
 
-  CompletionStage<RouteResponse> answerCheck(RoutedRequest routedRequest, ByteBuffer body) {
+  CompletionStage<RouteResponse> answerCheck(RoutedRequest request, ByteBuffer body) {
     TransactionHandlers.CheckAnswer answer =
         HttpJson.read(body, TransactionHandlers.CheckAnswer.class);
-    String group = routedRequest.pathVariable("group");
+    String group = request.pathVariable("group");
     return ok(
         completedFuture(
-            handlers(routedRequest)
-                .answerCheck(group, routedRequest.pathVariable("handle"), answer)));
+            handlers(request).answerCheck(group, request.pathVariable("handle"), answer)));
   }
 
-  private static TransactionHandlers handlers(RoutedRequest routedRequest) {
-    HttpCaller caller = routedRequest.caller();
+  private static TransactionHandlers handlers(RoutedRequest request) {
+    HttpCaller caller = request.caller();
     return new TransactionHandlers(
         caller.services(),
         caller.identity(),

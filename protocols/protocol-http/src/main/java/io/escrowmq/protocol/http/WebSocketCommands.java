@@ -31,15 +31,15 @@ final class WebSocketCommands {
   /**
    * Executes one command. Blocks.
    *
-   * @param routedRequest the request that opened the WebSocket
+   * @param request the request that opened the WebSocket
    * @param credits receives the additional credits that the consumer grants
    * @return the response
    */
-  RouteResponse execute(RoutedRequest routedRequest, IntConsumer credits, byte[] text) {
+  RouteResponse execute(RoutedRequest request, IntConsumer credits, byte[] text) {
     try {
       Object value = HttpJson.read(ByteBuffer.wrap(text));
       if (value instanceof Map<?, ?> command && !command.containsKey(CREDITS)) {
-        return settle(routedRequest, new LinkedHashMap<>(command));
+        return settle(request, new LinkedHashMap<>(command));
       }
       JsonObject fields = HttpJson.object(value);
       int more = (int) fields.number(CREDITS, 0, 1, PushRoutes.MAX_CREDITS);
@@ -52,13 +52,13 @@ final class WebSocketCommands {
     }
   }
 
-  private RouteResponse settle(RoutedRequest routedRequest, Map<Object, Object> command) {
+  private RouteResponse settle(RoutedRequest request, Map<Object, Object> command) {
     for (Map.Entry<String, Handler> route : routes.entrySet()) {
       if (command.containsKey(route.getKey())) {
         command.put("receipts", command.remove(route.getKey()));
         return route
             .getValue()
-            .handle(routedRequest, ByteBuffer.wrap(HttpJson.write(command)))
+            .handle(request, ByteBuffer.wrap(HttpJson.write(command)))
             .toCompletableFuture()
             .join();
       }

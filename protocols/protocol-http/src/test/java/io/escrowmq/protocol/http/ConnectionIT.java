@@ -167,7 +167,7 @@ final class ConnectionIT {
     assertThat(say(send("cut") + rest, true)).isEmpty();
     String whole = send("whole") + "Content-Length: 1\r\n\r\nx";
     assertThat(say(whole + send("cut") + rest, true).split("HTTP/1.1 ", -1)).hasSize(2);
-    assertThat(fixture.messageBroker.topics().configured("cut")).isEmpty();
+    assertThat(fixture.broker.topics().configured("cut")).isEmpty();
   }
 
   @Test
@@ -191,7 +191,7 @@ final class ConnectionIT {
     assertThat(say(head + "0\r\n\r\n" + send("packed") + "\r\n"))
         .startsWith("HTTP/1.1 " + status)
         .containsOnlyOnce("HTTP/1.1 ");
-    assertThat(fixture.messageBroker.topics().configured("packed")).isEmpty();
+    assertThat(fixture.broker.topics().configured("packed")).isEmpty();
   }
 
   @Test
@@ -236,7 +236,7 @@ final class ConnectionIT {
     assertThat(say(request + "Host: evil.example\r\n\r\n"))
         .startsWith("HTTP/1.1 403")
         .contains("HOST_NOT_ALLOWED");
-    assertThat(fixture.messageBroker.topics().configured("page")).isEmpty();
+    assertThat(fixture.broker.topics().configured("page")).isEmpty();
   }
 
   @Test

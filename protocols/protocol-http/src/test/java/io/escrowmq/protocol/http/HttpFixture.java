@@ -31,7 +31,7 @@ import java.util.stream.Stream;
 /** A real broker over a store in memory, behind this protocol's listener. */
 final class HttpFixture implements AutoCloseable {
 
-  final MessageBroker messageBroker;
+  final MessageBroker broker;
   final ProtocolContext context;
   final ProtocolServer server;
   private final InMemoryStorage storage;
@@ -41,17 +41,17 @@ final class HttpFixture implements AutoCloseable {
     storage =
         InMemoryStorage.openInline(
             StorageSettings.defaults(Path.of("unused")), new StorageContext(time, Disk.real()));
-    messageBroker = MessageBroker.start(settings, storage, time);
+    broker = MessageBroker.start(settings, storage, time);
     Map<String, String> all = new HashMap<>(Map.of("port", "0"));
     all.putAll(options);
     HttpProtocolProvider provider = new HttpProtocolProvider();
     context =
         CheckedBroker.context(
             new ProtocolContext(
-                messageBroker,
-                Routes.ofOne(messageBroker),
+                broker,
+                Routes.ofOne(broker),
                 time,
-                address -> messageBroker.advertise(provider.id(), address)));
+                address -> broker.advertise(provider.id(), address)));
     server = provider.start(new ProtocolSettings("127.0.0.1", "127.0.0.1", all), context);
   }
 
@@ -73,7 +73,7 @@ final class HttpFixture implements AutoCloseable {
 
   /** Adds a user who may do this to the topic {@code t} and the group {@code g}. */
   ApiClient user(String name, Action... actions) {
-    messageBroker.authority().users().create(named(name, User.Type.NORMAL));
+    broker.authority().users().create(named(name, User.Type.NORMAL));
     if (actions.length > 0) {
       List<PolicyEntry> entries =
           Stream.of("Topic:t", "Group:g")
@@ -84,7 +84,7 @@ final class HttpFixture implements AutoCloseable {
                       List.of(),
                       PolicyEntry.Decision.ALLOW))
               .toList();
-      messageBroker.authority().acls().put(new Acl(name, entries, List.of()));
+      broker.authority().acls().put(new Acl(name, entries, List.of()));
     }
     return client().as(name, "secret-of-" + name);
   }
@@ -100,7 +100,7 @@ final class HttpFixture implements AutoCloseable {
   @Override
   public void close() {
     server.close();
-    messageBroker.close();
+    broker.close();
     storage.close();
   }
 }

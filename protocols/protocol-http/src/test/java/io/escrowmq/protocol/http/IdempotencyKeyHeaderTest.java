@@ -89,7 +89,7 @@ final class IdempotencyKeyHeaderTest {
     assertThat(again.json().path("repeated").asBoolean()).isTrue();
     assertThat(again.json().has("offset")).isFalse();
     assertThat(again.text("uniqueId")).isEqualTo(first.text("uniqueId"));
-    assertThat(fixture.messageBroker.statistics()).containsEntry("delayed-pending", 1L);
+    assertThat(fixture.broker.statistics()).containsEntry("delayed-pending", 1L);
   }
 
   @Test
@@ -99,7 +99,7 @@ final class IdempotencyKeyHeaderTest {
     }
     assertThat(client.raw("messages?topic=unkeyed", new byte[1], HEADER, "a", HEADER, "b").status())
         .isEqualTo(400);
-    assertThat(fixture.messageBroker.topics().configured("unkeyed")).isEmpty();
+    assertThat(fixture.broker.topics().configured("unkeyed")).isEmpty();
     Reply elsewhere = client.raw("groups/g/receive", "{}".getBytes(UTF_8), HEADER, "k");
     assertThat(elsewhere.status()).isEqualTo(400);
     assertThat(elsewhere.text("detail")).contains(HEADER);

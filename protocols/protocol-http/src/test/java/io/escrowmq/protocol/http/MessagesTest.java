@@ -91,7 +91,7 @@ final class MessagesTest {
         client.post("messages", "[{\"topic\":\"half\",\"body\":\"a\"},{\"topic\":\"half\"}]");
     assertThat(refused.status()).isEqualTo(400);
     assertThat(refused.text("detail")).contains("body");
-    assertThat(fixture.messageBroker.topics().configured("half")).isEmpty();
+    assertThat(fixture.broker.topics().configured("half")).isEmpty();
   }
 
   @Test
@@ -173,7 +173,7 @@ final class MessagesTest {
     SendRequest plain = PlainMessage.of("packed", body).request("g", "", fixture.address(), 1);
     SendReceipt _ =
         fixture
-            .messageBroker
+            .broker
             .sending()
             .send(
                 new SendRequest(

@@ -82,7 +82,7 @@ final class RightsTableTest {
               fixture.user("pub", Action.PUB),
               fixture.user("owner", Action.ALL),
               admin);
-      String receipt = "1.0.0.0.0.t." + fixture.messageBroker.identity().name();
+      String receipt = "1.0.0.0.0.t." + fixture.broker.identity().name();
       for (Attempt attempt : ATTEMPTS) {
         StringBuilder row = new StringBuilder("| " + attempt.route() + " |");
         for (ApiClient user : users) {

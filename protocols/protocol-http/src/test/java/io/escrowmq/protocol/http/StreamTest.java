@@ -103,10 +103,10 @@ final class StreamTest {
   }
 
   /** Says what it was asked. */
-  private static CompletionStage<RouteResponse> echo(RoutedRequest routedRequest, ByteBuffer body) {
+  private static CompletionStage<RouteResponse> echo(RoutedRequest request, ByteBuffer body) {
     String text = ISO_8859_1.decode(body).toString();
     return CompletableFuture.completedFuture(
-        RouteResponse.json(200, List.of(routedRequest.pathVariable("name"), text)));
+        RouteResponse.json(200, List.of(request.pathVariable("name"), text)));
   }
 
   /** The server's end of a connection. */
@@ -251,8 +251,8 @@ final class StreamTest {
       FullHttpResponse answer =
           CompletableFuture.completedFuture(ByteBuffer.wrap(parts[2].getBytes(ISO_8859_1)))
               .thenCompose(body -> {
-                RoutedRequest routedRequest = REAL_ROUTES.find(parts[0], parts[1], WITHOUT_RIGHTS);
-                return routedRequest.httpRoute().handler().handle(routedRequest, body);
+                RoutedRequest request = REAL_ROUTES.find(parts[0], parts[1], WITHOUT_RIGHTS);
+                return request.route().handler().handle(request, body);
               })
               .exceptionally(ProblemResponses::toResponse)
               .join()
@@ -267,7 +267,7 @@ final class StreamTest {
   @FuzzTest(maxDuration = "60s")
   void words(byte[] bytes) {
     HttpCaller caller =
-        new HttpCaller(FIXTURE.address(), "", Optional.empty(), FIXTURE.messageBroker, () -> true);
+        new HttpCaller(FIXTURE.address(), "", Optional.empty(), FIXTURE.broker, () -> true);
     HttpRoute socket = HttpRoute.of("GET", "/socket", HttpRoute.Kind.WAITING, StreamTest::echo);
     RoutedRequest opened =
         new RoutedRequest(

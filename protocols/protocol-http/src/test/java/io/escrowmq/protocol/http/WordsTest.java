@@ -90,7 +90,7 @@ final class WordsTest {
   void aReceiptNamesOneDelivery() {
     Random random = new Random(Seeds.seed("WordsTest"));
     for (int i = 0; i < 1_000; i++) {
-      HttpReceipt httpReceipt =
+      HttpReceipt receipt =
           new HttpReceipt(
               new Delivery(
                   new QueueId("%DLQ%a-b_" + i, random.nextInt(4_096)),
@@ -98,7 +98,7 @@ final class WordsTest {
                   random.nextLong(Long.MAX_VALUE),
                   random.nextInt(Integer.MAX_VALUE)),
               "broker.with-dots." + i);
-      assertThat(HttpReceipt.parse(httpReceipt.text())).contains(httpReceipt);
+      assertThat(HttpReceipt.parse(receipt.text())).contains(receipt);
     }
   }
 
@@ -137,8 +137,8 @@ final class WordsTest {
 
   @FuzzTest(maxDuration = "60s")
   void receipts(byte[] bytes) {
-    Optional<HttpReceipt> httpReceipt = HttpReceipt.parse(new String(bytes, UTF_8));
-    httpReceipt.ifPresent(it -> Assertions.assertEquals(httpReceipt, HttpReceipt.parse(it.text())));
+    Optional<HttpReceipt> receipt = HttpReceipt.parse(new String(bytes, UTF_8));
+    receipt.ifPresent(it -> Assertions.assertEquals(receipt, HttpReceipt.parse(it.text())));
   }
 
   @FuzzTest(maxDuration = "60s")

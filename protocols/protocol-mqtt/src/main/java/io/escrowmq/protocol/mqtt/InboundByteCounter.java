@@ -25,7 +25,7 @@ final class InboundByteCounter extends ChannelInboundHandlerAdapter {
   private final FrameMemory.ListenerView memory;
   private final MqttClientState mqttClientState;
   private final PacketDecoder decoder;
-  private final MqttConnection mqttConnection;
+  private final MqttConnection connection;
   private FrameMemory.@Nullable Reservation reservation;
   private long unfinished;
 
@@ -37,12 +37,12 @@ final class InboundByteCounter extends ChannelInboundHandlerAdapter {
       FrameMemory.ListenerView memory,
       MqttClientState mqttClientState,
       PacketDecoder decoder,
-      MqttConnection mqttConnection) {
+      MqttConnection connection) {
     this.mqttContext = mqttContext;
     this.memory = memory;
     this.mqttClientState = mqttClientState;
     this.decoder = decoder;
-    this.mqttConnection = mqttConnection;
+    this.connection = connection;
   }
 
   @Override
@@ -57,16 +57,16 @@ final class InboundByteCounter extends ChannelInboundHandlerAdapter {
               mqttClientState.address.getAddress(), mqttClientState::isAuthenticated);
     }
     if (decoder.packets() != packets) {
-      waiting = mqttConnection.hasBacklog() ? waiting + unfinished - decoder.unfinishedBytes() : 0;
+      waiting = connection.hasBacklog() ? waiting + unfinished - decoder.unfinishedBytes() : 0;
       unfinished = decoder.unfinishedBytes();
       reservation.shrinkTo(unfinished + waiting);
     }
     if (!mqttClientState.isAuthenticated() && unfinished > MAX_UNAUTHENTICATED_BYTES) {
-      mqttConnection.closeForViolation(
+      connection.closeForViolation(
           new MqttException(
               ReasonCode.PACKET_TOO_LARGE, unfinished + " bytes were received without a CONNECT"));
     } else if (context.channel().isActive() && !reservation.reserve(unfinished + waiting)) {
-      mqttConnection.closeForViolation(
+      connection.closeForViolation(
           new MqttException(
               ReasonCode.BUSY,
               "there is currently no memory for a large packet ("

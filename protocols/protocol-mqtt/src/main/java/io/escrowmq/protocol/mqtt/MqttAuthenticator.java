@@ -78,7 +78,7 @@ record MqttAuthenticator(
           ReasonCode.CLIENT_ID_INVALID,
           "a client id must not be longer than " + ClientIdentity.MAX_ID_BYTES + " bytes");
     }
-    if (id.isEmpty() && connect.mqttVersion() == MqttVersion.V3_1_1 && !connect.cleanStart()) {
+    if (id.isEmpty() && connect.version() == MqttVersion.V3_1_1 && !connect.cleanStart()) {
       throw new MqttException(
           ReasonCode.CLIENT_ID_INVALID, "a client id is required for a persistent session");
     }

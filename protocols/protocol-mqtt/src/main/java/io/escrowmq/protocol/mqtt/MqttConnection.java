@@ -145,18 +145,17 @@ final class MqttConnection extends ChannelInboundHandlerAdapter {
    * Returns whether the packet can be processed. No packet is processed after a failed publish, so
    * that the client's retry preserves the order.
    */
-  private boolean hasRoomFor(MqttPacket mqttPacket) {
+  private boolean hasRoomFor(MqttPacket packet) {
     if (connected != null && connected.publishHandler().hasFailed()) {
       return false;
     }
-    boolean writes =
-        mqttPacket instanceof MqttPacket.Publish || mqttPacket instanceof MqttPacket.PubRel;
+    boolean writes = packet instanceof MqttPacket.Publish || packet instanceof MqttPacket.PubRel;
     return mqttWriteQueue.acceptsResponses()
         && (!writes || connected == null || connected.publishHandler().hasRoom());
   }
 
-  private void handle(MqttPacket mqttPacket) {
-    switch (mqttPacket) {
+  private void handle(MqttPacket packet) {
+    switch (packet) {
       case MqttPacket.Connect it -> connect(it);
       case MqttPacket.Publish it -> connected().publishHandler().publish(it);
       case MqttPacket.PubRel it -> connected().publishHandler().release(it.packetId());
@@ -175,7 +174,7 @@ final class MqttConnection extends ChannelInboundHandlerAdapter {
       case MqttPacket.Disconnect it -> disconnect(it);
       case MqttPacket.Malformed it -> {
         if (connected == null) {
-          mqttWriteQueue.setWriter(PacketWriter.of(it.mqttVersion()));
+          mqttWriteQueue.setWriter(PacketWriter.of(it.version()));
         }
         closeForViolation(it.mqttException());
       }
@@ -207,7 +206,7 @@ final class MqttConnection extends ChannelInboundHandlerAdapter {
     MqttPacket.ConnectProperties connectProperties = connect.connectProperties();
     mqttWriteQueue.setWriter(
         new PacketWriter(
-            connect.mqttVersion(),
+            connect.version(),
             connectProperties.maxPacketBytes(),
             connectProperties.wantsReasons()));
     ConnectRequest request =

@@ -113,15 +113,15 @@ final class MqttServer implements ProtocolServer {
         new MqttClientState(
             (InetSocketAddress) channel.remoteAddress(), mqttContext.time().nanos());
     PacketDecoder decoder = new PacketDecoder(settings.limits().packetBytes());
-    MqttConnection mqttConnection = new MqttConnection(mqttContext, channel, mqttClientState);
-    channel.attr(CONNECTION).set(mqttConnection);
+    MqttConnection connection = new MqttConnection(mqttContext, channel, mqttClientState);
+    channel.attr(CONNECTION).set(connection);
     ChannelPipeline pipeline = channel.pipeline();
     relayKey.ifPresent(key ->
         pipeline.addLast(
             new RelayAuthenticator(
                 key, random, mqttContext.faults(), mqttClientState::relayedFrom)));
     pipeline.addLast(
-        new InboundByteCounter(mqttContext, packets, mqttClientState, decoder, mqttConnection),
+        new InboundByteCounter(mqttContext, packets, mqttClientState, decoder, connection),
         new TlsDetector(
             reloadingSslContext == null ? null : reloadingSslContext::current,
             !settings.port().plain(),
@@ -130,7 +130,7 @@ final class MqttServer implements ProtocolServer {
             settings.limits().connect()),
         new WebSocketDetector(pages, mqttContext),
         decoder,
-        mqttConnection);
+        connection);
   }
 
   private void checkConnections() {

@@ -39,7 +39,7 @@ final class MqttWriteQueue implements DeviceConnection {
 
   private final MqttContext mqttContext;
   private final Channel channel;
-  private final MqttConnection mqttConnection;
+  private final MqttConnection connection;
   private final Queue<Item> queued = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean scheduled = new AtomicBoolean();
   private final AtomicLong unsentBytes = new AtomicLong();
@@ -52,10 +52,10 @@ final class MqttWriteQueue implements DeviceConnection {
   /** A message, or the encoded bytes of any other packet. */
   private record Item(@Nullable OutboundPublish message, ByteBuffer packet, int weight) {}
 
-  MqttWriteQueue(MqttContext mqttContext, Channel channel, MqttConnection mqttConnection) {
+  MqttWriteQueue(MqttContext mqttContext, Channel channel, MqttConnection connection) {
     this.mqttContext = mqttContext;
     this.channel = channel;
-    this.mqttConnection = mqttConnection;
+    this.connection = connection;
   }
 
   PacketWriter writer() {
@@ -110,7 +110,7 @@ final class MqttWriteQueue implements DeviceConnection {
 
   @Override
   public void disconnect(DisconnectReason reason, String text) {
-    mqttConnection.onSessionDisconnect(reason, text);
+    connection.onSessionDisconnect(reason, text);
   }
 
   /** Sends a packet other than PUBLISH, unless it exceeds the client's maximum packet size. */
@@ -135,7 +135,7 @@ final class MqttWriteQueue implements DeviceConnection {
   @Override
   public void flush() {
     if (!scheduled.getAndSet(true)) {
-      mqttConnection.runOnEventLoop(this::write);
+      connection.runOnEventLoop(this::write);
     }
   }
 
@@ -179,14 +179,14 @@ final class MqttWriteQueue implements DeviceConnection {
     }
     notifyIfWritable();
     if (blocked) {
-      mqttConnection.runOnEventLoop(mqttConnection::processBacklog);
+      connection.runOnEventLoop(connection::processBacklog);
     }
   }
 
   private void notifyIfWritable() {
     if (starved && !isFull() && unsentBytes.get() < MAX_UNSENT_BYTES / 2) {
       starved = false;
-      mqttConnection.runOnEventLoop(mqttConnection::onWritable);
+      connection.runOnEventLoop(connection::onWritable);
     }
   }
 

@@ -34,7 +34,7 @@ final class PublishHandler {
   private static final byte[] NO_RESPONSE = {};
 
   private final MqttContext mqttContext;
-  private final MqttConnection mqttConnection;
+  private final MqttConnection connection;
   private final MqttWriteQueue mqttWriteQueue;
   private final SessionHandle session;
   private final Deque<CompletableFuture<byte[]>> pendingResponses = new ArrayDeque<>(0);
@@ -44,11 +44,11 @@ final class PublishHandler {
 
   PublishHandler(
       MqttContext mqttContext,
-      MqttConnection mqttConnection,
+      MqttConnection connection,
       MqttWriteQueue mqttWriteQueue,
       SessionHandle session) {
     this.mqttContext = mqttContext;
-    this.mqttConnection = mqttConnection;
+    this.connection = connection;
     this.mqttWriteQueue = mqttWriteQueue;
     this.session = session;
   }
@@ -116,10 +116,10 @@ final class PublishHandler {
     }
     ReasonCode reasonCode = ReasonCodeMapper.ofMessage(refusal, path);
     PacketWriter writer = mqttWriteQueue.writer();
-    if (qos == 0 || writer.mqttVersion() == MqttVersion.V3_1_1) {
+    if (qos == 0 || writer.version() == MqttVersion.V3_1_1) {
       return CompletableFuture.failedFuture(new MqttException(reasonCode, refusal.describe()));
     }
-    mqttConnection.report(refusal);
+    connection.report(refusal);
     byte[] response = writer.publishNack(qos, id, reasonCode, refusal.describe());
     // The client treats the packet id as free after this response, even if an earlier copy of the
     // message was stored.
@@ -142,7 +142,7 @@ final class PublishHandler {
             failed = true;
           }
           if (!scheduled.getAndSet(true)) {
-            mqttConnection.runOnEventLoop(this::sendResponses);
+            connection.runOnEventLoop(this::sendResponses);
           }
           mqttContext.traffic().requests().ended();
         });
@@ -153,11 +153,11 @@ final class PublishHandler {
     while (!pendingResponses.isEmpty() && pendingResponses.getFirst().isDone()) {
       CompletableFuture<byte[]> next = pendingResponses.removeFirst();
       if (next.isCompletedExceptionally()) {
-        mqttConnection.failed(next.exceptionNow());
+        connection.failed(next.exceptionNow());
       } else if (next.resultNow().length > 0) {
         mqttWriteQueue.respond(next.resultNow());
       }
     }
-    mqttConnection.processBacklog();
+    connection.processBacklog();
   }
 }

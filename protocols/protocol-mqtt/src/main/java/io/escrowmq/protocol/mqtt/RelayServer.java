@@ -15,8 +15,7 @@ import org.slf4j.LoggerFactory;
  * The MQTT listener of a server in a cluster, which relays every connection to the device broker.
  * Thread-safe.
  */
-record RelayServer(TcpListener listener, ConnectionRelay connectionRelay)
-    implements ProtocolServer {
+record RelayServer(TcpListener listener, ConnectionRelay relay) implements ProtocolServer {
 
   private static final Logger LOG = LoggerFactory.getLogger(RelayServer.class);
   private static final Duration BROKER_POLL_INTERVAL = Duration.ofSeconds(1);
@@ -24,21 +23,18 @@ record RelayServer(TcpListener listener, ConnectionRelay connectionRelay)
   static RelayServer start(MqttSettings settings, ProtocolContext context, DeviceCluster cluster) {
     TcpListener listener = new TcpListener(settings.listener(false), LOG);
     try {
-      ConnectionRelay connectionRelay =
+      ConnectionRelay relay =
           new ConnectionRelay(
               MqttProtocolProvider.ID,
               cluster,
               listener.threads().blocking(),
               settings.limits().connect());
       int port =
-          listener.bind(
-              MqttProtocolProvider.ID, "port", settings.port().number(), connectionRelay::relay);
+          listener.bind(MqttProtocolProvider.ID, "port", settings.port().number(), relay::relay);
       listener.advertise(context, port);
-      listener
-          .threads()
-          .everyBlocking(BROKER_POLL_INTERVAL, connectionRelay::closeStaleConnections);
+      listener.threads().everyBlocking(BROKER_POLL_INTERVAL, relay::closeStaleConnections);
       listener.startAccepting("MQTT", ", and relays connections to the first broker");
-      return new RelayServer(listener, connectionRelay);
+      return new RelayServer(listener, relay);
     } catch (RuntimeException e) {
       listener.close();
       throw e;
@@ -53,7 +49,7 @@ record RelayServer(TcpListener listener, ConnectionRelay connectionRelay)
   @Override
   public Map<String, Long> statistics() {
     Map<String, Long> statistics = listener.statistics();
-    statistics.put("connections-without-broker-total", connectionRelay.rejectedConnections());
+    statistics.put("connections-without-broker-total", relay.rejectedConnections());
     return statistics;
   }
 

@@ -61,7 +61,7 @@ import org.jspecify.annotations.Nullable;
 /** A real broker over a store in memory, behind this protocol's listener, whose clock can leap. */
 final class MqttFixture implements AutoCloseable {
 
-  final MessageBroker messageBroker;
+  final MessageBroker broker;
   final InMemoryStorage storage;
 
   /** Makes every write of the protocol fail with this, while it is there. */
@@ -80,7 +80,7 @@ final class MqttFixture implements AutoCloseable {
     this.storage =
         InMemoryStorage.openInline(
             StorageSettings.defaults(Path.of("unused")), new StorageContext(time, Disk.real()));
-    this.messageBroker = MessageBroker.start(settings, storage, time);
+    this.broker = MessageBroker.start(settings, storage, time);
     this.cluster = cluster;
     options.putAll(more);
     start();
@@ -112,7 +112,7 @@ final class MqttFixture implements AutoCloseable {
   }
 
   private void start() {
-    life = new Life(messageBroker.devices());
+    life = new Life(broker.devices());
     TimeSource time =
         new TimeSource() {
           @Override
@@ -127,8 +127,8 @@ final class MqttFixture implements AutoCloseable {
         };
     ProtocolContext context =
         new ProtocolContext(
-            messageBroker,
-            Routes.ofOne(messageBroker),
+            broker,
+            Routes.ofOne(broker),
             time,
             _ -> {},
             new DevicePlace(Optional.of(life), cluster));
@@ -174,7 +174,7 @@ final class MqttFixture implements AutoCloseable {
   }
 
   DeviceDesk desk() {
-    return messageBroker.operations().deviceDesk();
+    return broker.operations().deviceDesk();
   }
 
   /** Has sent its CONNECT. */
@@ -206,7 +206,7 @@ final class MqttFixture implements AutoCloseable {
 
   /** The messages in the first queue of a topic. */
   List<Message> stored(String topic) {
-    return messageBroker
+    return broker
         .devices()
         .log()
         .read(new QueueId(topic, 0), 0, new ReadLimits(1_000, 1 << 24))
@@ -215,11 +215,7 @@ final class MqttFixture implements AutoCloseable {
 
   /** Sends as a client of another protocol does. */
   void send(PlainMessage message) {
-    messageBroker
-        .sending()
-        .send(message.request("others", "", address(), 0))
-        .toCompletableFuture()
-        .join();
+    broker.sending().send(message.request("others", "", address(), 0)).toCompletableFuture().join();
   }
 
   int rows(String table) {
@@ -240,7 +236,7 @@ final class MqttFixture implements AutoCloseable {
       client.close();
     }
     server.close();
-    messageBroker.close();
+    broker.close();
     storage.close();
   }
 

@@ -75,8 +75,8 @@ final class RelayTest {
   private ProtocolServer relay(Cluster known) {
     ProtocolContext context =
         new ProtocolContext(
-            broker.messageBroker,
-            Routes.ofOne(broker.messageBroker),
+            broker.broker,
+            Routes.ofOne(broker.broker),
             TimeSource.system(),
             _ -> {},
             new DevicePlace(Optional.empty(), Optional.of(known)));
@@ -178,7 +178,7 @@ final class RelayTest {
                 .map(it -> mqttTestClient.subscribe(it, 1).code()))
         .containsOnly(0x83);
     assertThat(mqttTestClient.subscribe("whole/a", 1).code()).isEqualTo(1);
-    assertThat(broker.messageBroker.topics().configured("whole")).isPresent();
+    assertThat(broker.broker.topics().configured("whole")).isPresent();
   }
 
   @Test

@@ -27,8 +27,8 @@ final class RightsTest extends WithServer {
 
   /** Each right is {@code ALLOW|DENY ACTION RESOURCE}. */
   private void allow(String user, String... rights) {
-    if (server.messageBroker.authority().principal(user).isEmpty()) {
-      server.messageBroker.authority().users().create(user(user, "secret-of-" + user));
+    if (server.broker.authority().principal(user).isEmpty()) {
+      server.broker.authority().users().create(user(user, "secret-of-" + user));
     }
     List<PolicyEntry> entries =
         Stream.of(rights)
@@ -40,7 +40,7 @@ final class RightsTest extends WithServer {
                     List.of(),
                     PolicyEntry.Decision.valueOf(words[0])))
             .toList();
-    server.messageBroker.authority().acls().put(new Acl(user, entries, List.of()));
+    server.broker.authority().acls().put(new Acl(user, entries, List.of()));
   }
 
   private static User user(String name, String secret) {
@@ -150,7 +150,7 @@ final class RightsTest extends WithServer {
     MqttTestClient mqttTestClient = as("rotated", ConnectBuilder.of("rotated").durable());
     mqttTestClient.subscribe("rotated", 1);
 
-    server.messageBroker.authority().users().change(user("rotated", "another secret"));
+    server.broker.authority().users().change(user("rotated", "another secret"));
     as("ann", ConnectBuilder.of("")).publish("rotated", "meanwhile");
 
     assertThat(mqttTestClient.next())

@@ -308,15 +308,15 @@ final class SessionTest extends WithServer {
       MqttTestClient present = own.subscriber("live", 0);
       own.device().publish("live", "seen");
       assertThat(present.take().text()).isEqualTo("seen");
-      own.messageBroker.operations().groups().createOrUpdate(GroupConfig.of("g", 16));
-      own.messageBroker.offsets().commit("g", plant, 2);
-      QueueReaders readers = (QueueReaders) own.messageBroker.operations().retention();
+      own.broker.operations().groups().createOrUpdate(GroupConfig.of("g", 16));
+      own.broker.offsets().commit("g", plant, 2);
+      QueueReaders readers = (QueueReaders) own.broker.operations().retention();
 
       assertThat(readers.readUntil(Set.of(plant))).containsEntry(plant, 1L);
       QueueId letters = new QueueId("%DLQ%g", 0);
-      own.messageBroker.topics().createOrUpdate(TopicConfig.of(letters.topic(), 1));
+      own.broker.topics().createOrUpdate(TopicConfig.of(letters.topic(), 1));
       readers.forgotten(Map.of(live, new QueueBounds(0, 1), letters, new QueueBounds(0, 1)));
-      assertThat(own.messageBroker.operations().retention().deleted())
+      assertThat(own.broker.operations().retention().deleted())
           .map(RetentionReport.Unread::topic)
           .containsExactly(letters.topic());
     }

@@ -40,11 +40,7 @@ final class SharedTest extends WithServer {
         .containsExactly(tuple("1", false), tuple("2", false));
     await()
         .until(() ->
-            server
-                    .messageBroker
-                    .offsets()
-                    .committed("billing", new QueueId("work", 0), false)
-                    .orElse(0)
+            server.broker.offsets().committed("billing", new QueueId("work", 0), false).orElse(0)
                 == 2);
   }
 
@@ -83,11 +79,7 @@ final class SharedTest extends WithServer {
 
     await()
         .until(() ->
-            server
-                    .messageBroker
-                    .offsets()
-                    .committed("g", new QueueId("spurned", 0), false)
-                    .orElse(0)
+            server.broker.offsets().committed("g", new QueueId("spurned", 0), false).orElse(0)
                 == 1);
   }
 

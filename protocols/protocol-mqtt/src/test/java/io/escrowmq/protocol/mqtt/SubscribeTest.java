@@ -179,7 +179,7 @@ final class SubscribeTest extends WithServer {
     server.device().publish("grown", "old");
     MqttTestClient mqttTestClient = server.subscriber("grown/#", 1);
 
-    server.messageBroker.topics().createOrUpdate(TopicConfig.of("grown", 4));
+    server.broker.topics().createOrUpdate(TopicConfig.of("grown", 4));
     MqttTestClient publisher = server.device();
     List<String> texts = IntStream.range(0, 8).mapToObj(Integer::toString).toList();
     texts.forEach(text -> publisher.publish("grown/" + text, text));
@@ -190,14 +190,14 @@ final class SubscribeTest extends WithServer {
   @Test
   void aTopicThatMayNotBeReadIsWaitedFor() {
     server
-        .messageBroker
+        .broker
         .topics()
         .createOrUpdate(new TopicConfig("shut", 1, 1, TopicConfig.WRITE, 0, false, Map.of()));
     MqttTestClient mqttTestClient = server.subscriber("shut", 1);
     server.device().publish("shut", "kept");
     assertThat(mqttTestClient.send(0xC0, 0).next().type()).isEqualTo(ServerPacket.PINGRESP);
 
-    server.messageBroker.topics().createOrUpdate(TopicConfig.of("shut", 1));
+    server.broker.topics().createOrUpdate(TopicConfig.of("shut", 1));
 
     assertThat(mqttTestClient.take().text()).isEqualTo("kept");
   }

@@ -17,13 +17,13 @@ final class UnreadableTopicTest extends WithServer {
 
   private void shut(String topic) {
     server
-        .messageBroker
+        .broker
         .topics()
         .createOrUpdate(new TopicConfig(topic, 1, 1, TopicConfig.WRITE, 0, false, Map.of()));
   }
 
   private void open(String topic) {
-    server.messageBroker.topics().createOrUpdate(TopicConfig.of(topic, 1));
+    server.broker.topics().createOrUpdate(TopicConfig.of(topic, 1));
   }
 
   @Test

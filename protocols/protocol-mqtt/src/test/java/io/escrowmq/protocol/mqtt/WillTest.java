@@ -144,7 +144,7 @@ final class WillTest extends WithServer {
   @ValueSource(booleans = {false, true})
   void itEndsWithTheLoginThatLeftIt(boolean crash) throws Exception {
     try (MqttFixture own = MqttFixture.withUsers()) {
-      Users users = own.messageBroker.authority().users();
+      Users users = own.broker.authority().users();
       for (String name : List.of("kept", "rotated", "deleted", "replaced")) {
         users.create(user(name, "the first secret"));
         own.connect(

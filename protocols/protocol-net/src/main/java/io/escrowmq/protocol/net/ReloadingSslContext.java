@@ -47,11 +47,11 @@ public final class ReloadingSslContext {
     }
   }
 
-  private static SslContext context(
-      TlsIdentity tlsIdentity, UnaryOperator<SslContextBuilder> protocol) throws IOException {
+  private static SslContext context(TlsIdentity identity, UnaryOperator<SslContextBuilder> protocol)
+      throws IOException {
     return protocol
         .apply(
-            SslContextBuilder.forServer(tlsIdentity.key(), tlsIdentity.chain())
+            SslContextBuilder.forServer(identity.key(), identity.chain())
                 .protocols("TLSv1.3", "TLSv1.2"))
         .build();
   }

@@ -59,8 +59,8 @@ final class AclJsonCodec {
   }
 
   /** Returns the user name from the {@code subject} field, which has the form {@code User:name}. */
-  static String subject(RequestFields requestFields) {
-    String subject = requestFields.text("subject");
+  static String subject(RequestFields fields) {
+    String subject = fields.text("subject");
     if (!subject.regionMatches(true, 0, SUBJECT, 0, SUBJECT.length())
         || subject.length() == SUBJECT.length()) {
       throw invalidField("subject", subject, "User:name");

@@ -26,12 +26,12 @@ record ClientProfile(
   boolean matches(RemotingCommand command) {
     return version == command.version()
         && encoding == command.encoding()
-        && clientLanguage == command.clientLanguage();
+        && clientLanguage == command.language();
   }
 
   ClientProfile withHeaderOf(RemotingCommand command) {
     return new ClientProfile(
-        clientId, command.clientLanguage(), command.version(), command.encoding(), authenticated);
+        clientId, command.language(), command.version(), command.encoding(), authenticated);
   }
 
   ClientProfile withClientId(String id) {

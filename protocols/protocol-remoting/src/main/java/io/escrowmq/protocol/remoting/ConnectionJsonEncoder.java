@@ -37,7 +37,7 @@ final class ConnectionJsonEncoder {
   /** Clients of other protocols have no remoting language or version. */
   private static ClientLanguage language(ClientConnection connection) {
     return connection instanceof RemotingConnection remoting
-        ? remoting.clientLanguage()
+        ? remoting.language()
         : ClientLanguage.OTHER;
   }
 

@@ -164,7 +164,7 @@ final class RemotingConnection extends SimpleChannelInboundHandler<RemotingFrame
   }
 
   /** Returns the programming language that the client has reported. */
-  ClientLanguage clientLanguage() {
+  ClientLanguage language() {
     return peer.clientLanguage();
   }
 

@@ -115,7 +115,7 @@ final class CodeTableTest {
     try {
       RemotingRequest request = parser.parse(command(code), ByteBuffer.wrap("{}".getBytes(UTF_8)));
       return !(request instanceof Admin ask)
-          || adminRequestDispatcher.handle(ask.requestFields(), Optional.empty()).isPresent();
+          || adminRequestDispatcher.handle(ask.fields(), Optional.empty()).isPresent();
     } catch (RuntimeException e) {
       return true; // and this one is not well-formed, or about something that is not there
     }

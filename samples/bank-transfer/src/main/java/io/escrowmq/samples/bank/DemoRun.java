@@ -69,7 +69,7 @@ final class DemoRun implements DemoCommand.Run {
   private final PlannedFaults faults;
   private final TransferTracker transferTracker;
   private final Instant begin;
-  private final Optional<DemoServers> demoServers;
+  private final Optional<DemoServers> servers;
 
   DemoRun(DemoOptions options, Path workDir, PrintStream out) {
     this.options = options;
@@ -79,7 +79,7 @@ final class DemoRun implements DemoCommand.Run {
     this.transferTracker = new TransferTracker(plan, clock);
     this.faults = new PlannedFaults(plan, transferTracker);
     this.begin = clock.instant();
-    this.demoServers = options.serverJar().map(jar -> new DemoServers(options, jar, workDir));
+    this.servers = options.serverJar().map(jar -> new DemoServers(options, jar, workDir));
   }
 
   @Override
@@ -88,11 +88,11 @@ final class DemoRun implements DemoCommand.Run {
         "Bank transfer: %s transfers between two banks, seed %s."
             .formatted(plan.size(), options.seed()));
     try {
-      if (demoServers.isEmpty()) {
+      if (servers.isEmpty()) {
         return runOn(options.address().orElseThrow());
       }
-      demoServers.get().start();
-      String nameServers = demoServers.get().nameServers();
+      servers.get().start();
+      String nameServers = servers.get().nameServers();
       out.println(
           (options.cluster()
                   ? "Three servers started; their name servers are at "
@@ -123,7 +123,7 @@ final class DemoRun implements DemoCommand.Run {
 
   @Override
   public void close() {
-    demoServers.ifPresent(DemoServers::close);
+    servers.ifPresent(DemoServers::close);
   }
 
   /** Creates a connection pool for a database. */
@@ -147,9 +147,7 @@ final class DemoRun implements DemoCommand.Run {
 
       // On a server that outlives the demo, each run needs its own topic and group names.
       String run =
-          demoServers.isPresent()
-              ? ""
-              : "-" + Long.toString(begin.toEpochMilli(), Character.MAX_RADIX);
+          servers.isPresent() ? "" : "-" + Long.toString(begin.toEpochMilli(), Character.MAX_RADIX);
       ClientSettings debitSettings =
           new ClientSettings(nameServer, "bank-transfers" + run, "debit-service" + run, "debit-1");
       ClientSettings creditSettings =
@@ -159,14 +157,14 @@ final class DemoRun implements DemoCommand.Run {
               new DebitService(debitSettings, debits, clock, faults, transferTracker);
           CreditService creditService =
               new CreditService(creditSettings, credits, faults, transferTracker);
-          TransferSenders transferSenders = new TransferSenders(debitService, transferTracker)) {
+          TransferSenders senders = new TransferSenders(debitService, transferTracker)) {
         debitService.start();
         debitService.createTopic(QUEUES, SEND_TIMEOUT);
         creditService.start();
         out.println("Two debit instances, one credit instance. Watch the money:");
         try (ProgressBar bar = ProgressBar.show(out, transferTracker, System.getenv())) {
-          firstHalf(debitSettings, debitSide.getJdbcUrl(), transferSenders, bar);
-          secondHalf(transferSenders, bar);
+          firstHalf(debitSettings, debitSide.getJdbcUrl(), senders, bar);
+          secondHalf(senders, bar);
           awaitSettled();
         }
       }
@@ -175,7 +173,7 @@ final class DemoRun implements DemoCommand.Run {
   }
 
   private void firstHalf(
-      ClientSettings settings, String databaseUrl, TransferSenders transferSenders, ProgressBar bar)
+      ClientSettings settings, String databaseUrl, TransferSenders senders, ProgressBar bar)
       throws IOException, InterruptedException {
     List<PlannedTransfer> doomedPlan =
         plan.stream().filter(planned -> planned.scenario().killsItsSender()).toList();
@@ -184,7 +182,7 @@ final class DemoRun implements DemoCommand.Run {
     try (CrashingDebitProcess doomed =
         CrashingDebitProcess.start(second, databaseUrl, workDir, doomedPlan)) {
       List<PlannedTransfer> survivors = survivorTransfers();
-      TransferSenders.await(transferSenders.submit(survivors.subList(0, survivors.size() / 2)));
+      TransferSenders.await(senders.submit(survivors.subList(0, survivors.size() / 2)));
       doomed.killAtCrashPoints(transferTracker);
     }
     bar.printLine(
@@ -194,35 +192,30 @@ final class DemoRun implements DemoCommand.Run {
             + " check-backs.");
   }
 
-  private void secondHalf(TransferSenders transferSenders, ProgressBar bar)
-      throws InterruptedException {
+  private void secondHalf(TransferSenders senders, ProgressBar bar) throws InterruptedException {
     List<PlannedTransfer> survivors = survivorTransfers();
     List<PlannedTransfer> half = survivors.subList(survivors.size() / 2, survivors.size());
-    if (demoServers.isEmpty() || !options.kill()) {
-      TransferSenders.await(transferSenders.submit(half));
+    if (servers.isEmpty() || !options.kill()) {
+      TransferSenders.await(senders.submit(half));
       return;
     }
     int kills = options.cluster() ? CLUSTER_KILLS : 1;
     for (int kill = 0; kill < kills; kill++) {
       killUnderLoad(
-          demoServers.get(),
+          servers.get(),
           half.subList(half.size() * kill / kills, half.size() * (kill + 1) / kills),
-          transferSenders,
+          senders,
           bar);
     }
   }
 
   private void killUnderLoad(
-      DemoServers running,
-      List<PlannedTransfer> load,
-      TransferSenders transferSenders,
-      ProgressBar bar)
+      DemoServers running, List<PlannedTransfer> load, TransferSenders senders, ProgressBar bar)
       throws InterruptedException {
     running.leader(); // waits for a leader before starting the load
     int beforeKill = load.size() * 3 / 4;
     int killAfter = transferTracker.attemptedSoFar() + load.size() / 4;
-    List<Future<?>> pendingTransfers =
-        new ArrayList<>(transferSenders.submit(load.subList(0, beforeKill)));
+    List<Future<?>> pendingTransfers = new ArrayList<>(senders.submit(load.subList(0, beforeKill)));
     transferTracker.await(
         () -> transferTracker.attemptedSoFar() >= killAfter, SEND_TIMEOUT, running::checkAlive);
     ServerProcess leader = running.leader(); // the leader may have changed
@@ -230,7 +223,7 @@ final class DemoRun implements DemoCommand.Run {
     running.kill(leader);
     transferTracker.killed(killedMs, clock.millis());
     String killed = " with SIGKILL after " + transferTracker.attemptedSoFar() + " sends. ";
-    pendingTransfers.addAll(transferSenders.submit(load.subList(beforeKill, load.size())));
+    pendingTransfers.addAll(senders.submit(load.subList(beforeKill, load.size())));
     if (options.cluster()) {
       bar.printLine("Killed the leader" + killed + "The other servers take over.");
       awaitSuccessor(running.kills());
@@ -265,7 +258,7 @@ final class DemoRun implements DemoCommand.Run {
                 transferTracker.settled() == transferTracker.total()
                     && transferTracker.duplicates() >= faults.acknowledgementsLost(),
             SETTLE_TIMEOUT,
-            () -> demoServers.ifPresent(DemoServers::checkAlive));
+            () -> servers.ifPresent(DemoServers::checkAlive));
     if (!settled) {
       List<String> open = transferTracker.open();
       out.println();
@@ -282,18 +275,18 @@ final class DemoRun implements DemoCommand.Run {
   }
 
   private boolean report(Jdbi debitSide, Jdbi creditSide) {
-    MoneyAudit moneyAudit =
+    MoneyAudit audit =
         MoneyAudit.of(debitSide, creditSide, 2L * options.accounts() * OPENING_BALANCE_CENTS);
     Set<String> deliveredButRolledBack = new HashSet<>(transferTracker.delivered());
     deliveredButRolledBack.removeAll(MoneyAudit.committedMessages(debitSide));
     ResultTable table =
         new ResultTable()
             .row("transfers", plan.size())
-            .row("committed", moneyAudit.debits())
-            .row("rolled back", (long) plan.size() - moneyAudit.debits())
+            .row("committed", audit.debits())
+            .row("rolled back", (long) plan.size() - audit.debits())
             .row("settled by check-back", transferTracker.settledByCheckBack())
             .row("duplicates filtered", transferTracker.duplicates())
-            .row("server kills (SIGKILL)", demoServers.map(DemoServers::kills).orElse(0));
+            .row("server kills (SIGKILL)", servers.map(DemoServers::kills).orElse(0));
     if (options.cluster()) {
       table
           .row("next message accepted after", seconds(transferTracker.failoverTimes()))
@@ -303,15 +296,15 @@ final class DemoRun implements DemoCommand.Run {
     out.print(
         table
             .row("seconds", Duration.between(begin, clock.instant()).toSeconds())
-            .row("money before", MoneyFormat.text(moneyAudit.moneyBeforeCents()))
-            .row("money after", MoneyFormat.text(moneyAudit.moneyAfterCents()))
-            .row("money conserved", moneyAudit.conserved() ? "yes" : "NO"));
-    if (!moneyAudit.conserved()) {
+            .row("money before", MoneyFormat.text(audit.moneyBeforeCents()))
+            .row("money after", MoneyFormat.text(audit.moneyAfterCents()))
+            .row("money conserved", audit.conserved() ? "yes" : "NO"));
+    if (!audit.conserved()) {
       out.println();
       out.println("What is wrong:");
-      moneyAudit.summary().forEach(line -> out.println("  " + line));
+      audit.summary().forEach(line -> out.println("  " + line));
     }
-    return moneyAudit.conserved() && (deliveredButRolledBack.isEmpty() || !options.cluster());
+    return audit.conserved() && (deliveredButRolledBack.isEmpty() || !options.cluster());
   }
 
   private static String seconds(List<Duration> times) {

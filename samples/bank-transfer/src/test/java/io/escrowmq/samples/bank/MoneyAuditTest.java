@@ -31,11 +31,11 @@ final class MoneyAuditTest {
     debited(100, true);
     credited(100, 1);
 
-    MoneyAudit moneyAudit = MoneyAudit.of(debitSide, creditSide, 2_000);
+    MoneyAudit audit = MoneyAudit.of(debitSide, creditSide, 2_000);
 
-    assertThat(moneyAudit.findings()).isEmpty();
-    assertThat(moneyAudit.conserved()).isTrue();
-    assertThat(moneyAudit.moneyAfterCents()).isEqualTo(2_000);
+    assertThat(audit.findings()).isEmpty();
+    assertThat(audit.conserved()).isTrue();
+    assertThat(audit.moneyAfterCents()).isEqualTo(2_000);
   }
 
   @Test

@@ -55,19 +55,19 @@ final class FrameDecoder {
   /** Decodes a frame with a valid header. Returns empty if a record is damaged. */
   static Optional<LogFrame> decode(ByteBuffer view, int at, int length) {
     int count = view.getShort(at + FrameLayout.COUNT);
-    List<LogOp> logOps = new ArrayList<>(count);
+    List<LogOp> ops = new ArrayList<>(count);
     List<LogFrame.Decision> decisions = new ArrayList<>(count);
-    LogFrame logFrame =
+    LogFrame frame =
         new LogFrame(
             view.getLong(at + FrameLayout.POSITION),
             length,
             isPad(view, at),
             view.getLong(at + FrameLayout.STORE_TIME),
             durable(view, at),
-            logOps,
+            ops,
             decisions);
     int recordAt = FrameLayout.recordsAt(count);
-    MessageSeries messageSeries = new MessageSeries();
+    MessageSeries series = new MessageSeries();
     for (int i = 0; i < count; i++) {
       long decision = view.getLong(at + FrameLayout.DECISIONS + i * FrameLayout.DECISION_BYTES);
       decisions.add(
@@ -77,14 +77,14 @@ final class FrameDecoder {
       if (recordLength < 0) {
         return Optional.empty();
       }
-      LogOp logOp = record(view, at, recordAt, recordLength, messageSeries);
-      if (!stampsMatch(view, at, logOp, logFrame, decisions.get(i))) {
+      LogOp op = record(view, at, recordAt, recordLength, series);
+      if (!stampsMatch(view, at, op, frame, decisions.get(i))) {
         return Optional.empty();
       }
-      logOps.add(logOp);
+      ops.add(op);
       recordAt += FrameLayout.recordAligned(recordLength);
     }
-    return Optional.of(logFrame);
+    return Optional.of(frame);
   }
 
   /** Returns the record's length, or -1 if the record is damaged. */
@@ -117,28 +117,28 @@ final class FrameDecoder {
   }
 
   private static boolean stampsMatch(
-      ByteBuffer view, int frameAt, LogOp logOp, LogFrame logFrame, LogFrame.Decision decision) {
-    if (!(logOp instanceof LogOp.Append append)) {
+      ByteBuffer view, int frameAt, LogOp op, LogFrame frame, LogFrame.Decision decision) {
+    if (!(op instanceof LogOp.Append append)) {
       return true;
     }
-    int message = frameAt + logOp.recordAt() + RecordType.APPEND.fixedBytes();
+    int message = frameAt + op.recordAt() + RecordType.APPEND.fixedBytes();
     int flags = view.getInt(message + MessageFormat.SYSTEM_FLAG);
     return view.getLong(message + MessageFormat.QUEUE_OFFSET) == decision.queueOffset()
         && view.getLong(message + MessageFormat.QUEUE_OFFSET + Long.BYTES)
-            == logFrame.position() + logOp.recordAt()
+            == frame.position() + op.recordAt()
         && (append.isRestored()
-            || view.getLong(message + MessageFormat.storeTimeAt(flags)) == logFrame.storeTimeMs());
+            || view.getLong(message + MessageFormat.storeTimeAt(flags)) == frame.storeTimeMs());
   }
 
   private static LogOp record(
-      ByteBuffer view, int frameAt, int recordAt, int length, MessageSeries messageSeries) {
+      ByteBuffer view, int frameAt, int recordAt, int length, MessageSeries series) {
     int at = frameAt + recordAt;
     int fields = at + FrameLayout.RECORD_FIELDS;
     RecordType type = RecordType.ofCode(view.get(at + FrameLayout.RECORD_TYPE));
     int extra = view.getInt(at + FrameLayout.RECORD_EXTRA);
     LogOp.Body body = new LogOp.Body(type.fixedBytes(), length - type.fixedBytes());
     return switch (type) {
-      case APPEND, RESTORED -> append(type, recordAt, message(view, at, body), body, messageSeries);
+      case APPEND, RESTORED -> append(type, recordAt, message(view, at, body), body, series);
       case HOLD, RESTORED_HOLD -> hold(view, type, recordAt, at, length);
       case RELEASE -> new LogOp.Release(recordAt, id(view, fields));
       case DISCARD -> new LogOp.Discard(recordAt, id(view, fields));
@@ -194,19 +194,11 @@ final class FrameDecoder {
   }
 
   private static LogOp append(
-      RecordType type,
-      int recordAt,
-      Message message,
-      LogOp.Body body,
-      MessageSeries messageSeries) {
+      RecordType type, int recordAt, Message message, LogOp.Body body, MessageSeries series) {
     QueueId queue = message.queueId();
     return type == RecordType.APPEND
         ? new LogOp.Append(
-            recordAt,
-            queue,
-            body,
-            messageSeries.keysOf(recordAt, queue.topic(), message),
-            LogOp.OF_FRAME)
+            recordAt, queue, body, series.keysOf(recordAt, queue.topic(), message), LogOp.OF_FRAME)
         : new LogOp.Append(
             recordAt, queue, body, IndexKeys.of(queue.topic(), message), message.storeTimeMs());
   }

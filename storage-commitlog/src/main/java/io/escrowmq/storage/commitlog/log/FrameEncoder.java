@@ -28,15 +28,14 @@ public record FrameEncoder(ByteBuffer target, int frameAt) {
   /** Encodes every mutation that has a record, and returns the ops in the same order. */
   public List<LogOp> encode(FramePlan plan) {
     frame(plan.frameBytes(), plan.records());
-    List<LogOp> logOps = new ArrayList<>(plan.records());
-    MessageSeries messageSeries = new MessageSeries();
+    List<LogOp> ops = new ArrayList<>(plan.records());
+    MessageSeries series = new MessageSeries();
     for (int i = 0; i < plan.mutations().size(); i++) {
       if (plan.stored(i)) {
-        logOps.add(
-            encode(plan.mutations().get(i), plan.recordAt(i), plan.length(i), messageSeries));
+        ops.add(encode(plan.mutations().get(i), plan.recordAt(i), plan.length(i), series));
       }
     }
-    return logOps;
+    return ops;
   }
 
   /** Encodes a record that moves a body, which must be the only record of its frame. */
@@ -47,18 +46,18 @@ public record FrameEncoder(ByteBuffer target, int frameAt) {
     int at = frameAt + recordAt;
     LogOp.Body where = new LogOp.Body(RecordType.MOVE_HELD.fixedBytes(), body.size());
     int fields = at + FrameLayout.RECORD_FIELDS;
-    LogOp logOp;
+    LogOp op;
     if (move instanceof LogOp.MoveHeld held) {
       header(at, length, RecordType.MOVE_HELD, 0);
       target.putLong(fields, held.fromPosition());
       putId(fields + Long.BYTES, held.id());
-      logOp = new LogOp.MoveHeld(recordAt, held.fromPosition(), held.id(), where);
+      op = new LogOp.MoveHeld(recordAt, held.fromPosition(), held.id(), where);
     } else if (move instanceof LogOp.MoveVisible visible) {
       header(at, length, RecordType.MOVE_VISIBLE, 0);
       target.putLong(fields, visible.fromPosition());
       target.putLong(fields + Long.BYTES, visible.queueUid());
       target.putLong(fields + 2 * Long.BYTES, visible.queueOffset());
-      logOp =
+      op =
           new LogOp.MoveVisible(
               recordAt, visible.fromPosition(), visible.queueUid(), visible.queueOffset(), where);
     } else {
@@ -66,7 +65,7 @@ public record FrameEncoder(ByteBuffer target, int frameAt) {
     }
     putMessage(at + where.offset(), body);
     sealRecord(at, length, RecordType.ofCode(target.get(at + FrameLayout.RECORD_TYPE)));
-    return List.of(logOp);
+    return List.of(op);
   }
 
   /** Encodes the expiry record that all members apply, as the only record of its frame. */
@@ -98,16 +97,16 @@ public record FrameEncoder(ByteBuffer target, int frameAt) {
     target.putShort(frameAt + FrameLayout.COUNT, (short) records);
   }
 
-  private LogOp encode(Mutation mutation, int recordAt, int length, MessageSeries messageSeries) {
+  private LogOp encode(Mutation mutation, int recordAt, int length, MessageSeries series) {
     int at = frameAt + recordAt;
-    LogOp logOp =
+    LogOp op =
         switch (mutation) {
           case Mutation.Append append ->
               new LogOp.Append(
                   recordAt,
                   append.queue(),
                   append(RecordType.APPEND, append.message(), at, length),
-                  messageSeries.keysOf(recordAt, append.queue().topic(), append.message()),
+                  series.keysOf(recordAt, append.queue().topic(), append.message()),
                   LogOp.OF_FRAME);
           case Mutation.Hold hold ->
               hold(hold.entry(LogOp.OF_FRAME), hold.message(), recordAt, length);
@@ -137,10 +136,10 @@ public record FrameEncoder(ByteBuffer target, int frameAt) {
           case Mutation.RequireHeld ignored -> throw noRecord(mutation);
           case Mutation.Fence ignored -> throw noRecord(mutation);
         };
-    if (!(logOp instanceof LogOp.Release)) {
+    if (!(op instanceof LogOp.Release)) {
       sealRecord(at, length, RecordType.ofCode(target.get(at + FrameLayout.RECORD_TYPE)));
     }
-    return logOp;
+    return op;
   }
 
   private LogOp.Body append(RecordType type, Message message, int at, int length) {

@@ -6,9 +6,9 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /** Reads complete frames in their stored form, for a member that lacks them. Thread-safe. */
-public record FrameReader(LogSegments logSegments) {
+public record FrameReader(LogSegments segments) {
   /** Consecutive frames of one segment in their stored form, and the log position after them. */
-  public record Extent(LogSegment logSegment, ByteBuffer bytes, long end) {}
+  public record Extent(LogSegment segment, ByteBuffer bytes, long end) {}
 
   /**
    * Reads at least one frame.
@@ -19,29 +19,29 @@ public record FrameReader(LogSegments logSegments) {
    * @return empty if this part of the log was deleted
    */
   public Optional<Extent> read(long from, long limit, int wantedBytes) throws IOException {
-    Optional<LogSegment> logSegment = logSegments.at(from);
-    if (logSegment.isEmpty()) {
+    Optional<LogSegment> segment = segments.at(from);
+    if (segment.isEmpty()) {
       return Optional.empty();
     }
-    long at = Math.max(from, logSegment.get().firstFrame());
-    long available = Math.min(logSegment.get().end(), limit) - at;
+    long at = Math.max(from, segment.get().firstFrame());
+    long available = Math.min(segment.get().end(), limit) - at;
     byte[] bytes =
         new byte[(int) Math.min(available, Math.max(wantedBytes, FrameLayout.ALIGNMENT))];
-    if (!logSegments.read(at, bytes, 0, bytes.length)) {
+    if (!segments.read(at, bytes, 0, bytes.length)) {
       return Optional.empty();
     }
     int first = lengthAt(ByteBuffer.wrap(bytes), 0, at);
     if (first > bytes.length && !FrameDecoder.isPad(ByteBuffer.wrap(bytes), 0)) {
       bytes = new byte[first];
-      if (!logSegments.read(at, bytes, 0, first)) {
+      if (!segments.read(at, bytes, 0, first)) {
         return Optional.empty();
       }
     }
-    return Optional.of(completeFrames(logSegment.get(), bytes, at));
+    return Optional.of(completeFrames(segment.get(), bytes, at));
   }
 
   /** Drops a trailing frame that was not read completely. */
-  private Extent completeFrames(LogSegment logSegment, byte[] bytes, long from) {
+  private Extent completeFrames(LogSegment segment, byte[] bytes, long from) {
     ByteBuffer frames = ByteBuffer.wrap(bytes);
     long position = from;
     int end = 0;
@@ -53,15 +53,15 @@ public record FrameReader(LogSegments logSegments) {
       }
       end += size;
       position += length;
-      if (position == logSegment.end()) {
+      if (position == segment.end()) {
         break;
       }
     }
-    return new Extent(logSegment, frames.limit(end), position);
+    return new Extent(segment, frames.limit(end), position);
   }
 
   private int lengthAt(ByteBuffer frames, int at, long position) {
-    int length = FrameDecoder.claimedLength(frames, at, position, logSegments.storeId());
+    int length = FrameDecoder.claimedLength(frames, at, position, segments.storeId());
     if (length < 0) {
       throw new StorageException.Corrupt("the log has no frame at position " + position);
     }

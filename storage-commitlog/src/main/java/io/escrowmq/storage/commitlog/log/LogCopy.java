@@ -16,7 +16,7 @@ import java.util.Set;
  * and the last segment is copied up to the position. No segment may be deleted meanwhile; appends
  * may continue.
  */
-public record LogCopy(LogSegments logSegments, DiskPressure pressure) {
+public record LogCopy(LogSegments segments, DiskPressure pressure) {
 
   private static final int CHUNK_BYTES = 1 << 20;
 
@@ -31,38 +31,38 @@ public record LogCopy(LogSegments logSegments, DiskPressure pressure) {
   public Set<Path> write(long end, Path directory) throws IOException {
     Files.createDirectories(directory);
     Set<Path> finished = new HashSet<>();
-    for (LogSegment logSegment : logSegments.all()) {
-      Path copy = directory.resolve(logSegment.path().getFileName());
-      if (logSegment.end() <= end) {
-        HardLinks.linkOrCopy(logSegment.path(), copy);
+    for (LogSegment segment : segments.all()) {
+      Path copy = directory.resolve(segment.path().getFileName());
+      if (segment.end() <= end) {
+        HardLinks.linkOrCopy(segment.path(), copy);
         finished.add(copy);
-      } else if (logSegment.base() < end) {
-        pressure.checkNewSegment(end - logSegment.base());
-        copyPrefix(logSegment, end, copy);
+      } else if (segment.base() < end) {
+        pressure.checkNewSegment(end - segment.base());
+        copyPrefix(segment, end, copy);
       }
     }
     return finished;
   }
 
-  private static void copyPrefix(LogSegment logSegment, long end, Path copy) throws IOException {
-    if (!logSegment.acquire()) {
-      throw new IllegalStateException(logSegment.path() + " was deleted while it was being copied");
+  private static void copyPrefix(LogSegment segment, long end, Path copy) throws IOException {
+    if (!segment.acquire()) {
+      throw new IllegalStateException(segment.path() + " was deleted while it was being copied");
     }
     try (FileChannel channel =
         FileChannel.open(copy, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
       ByteBuffer chunk = ByteBuffer.allocateDirect(CHUNK_BYTES);
-      long at = logSegment.base();
+      long at = segment.base();
       while (at < end) {
         chunk.clear().limit((int) Math.min(CHUNK_BYTES, end - at));
-        logSegment.readFully(chunk, at);
+        segment.readFully(chunk, at);
         at += chunk.flip().limit();
         write(channel, chunk);
       }
       // Extends the file sparsely: the gap up to the last byte reads as zeros and takes no space.
-      channel.position(logSegment.end() - logSegment.base() - 1);
+      channel.position(segment.end() - segment.base() - 1);
       write(channel, ByteBuffer.allocate(1));
     } finally {
-      logSegment.release();
+      segment.release();
     }
   }
 

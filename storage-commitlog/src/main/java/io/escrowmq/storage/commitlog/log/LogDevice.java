@@ -94,9 +94,9 @@ public final class LogDevice {
   }
 
   /** Writes at a position; {@code end} is the log position after it. */
-  void write(LogSegment logSegment, ByteBuffer source, long position, long end) throws IOException {
-    logSegment.write(source, position);
-    unsynced.putIfAbsent(logSegment.base(), logSegment);
+  void write(LogSegment segment, ByteBuffer source, long position, long end) throws IOException {
+    segment.write(source, position);
+    unsynced.putIfAbsent(segment.base(), segment);
     written = end;
   }
 
@@ -111,10 +111,10 @@ public final class LogDevice {
       if (upTo == durable) {
         return;
       }
-      for (LogSegment logSegment : unsynced.values()) {
-        logSegment.force();
-        if (logSegment.end() <= upTo) {
-          unsynced.remove(logSegment.base());
+      for (LogSegment segment : unsynced.values()) {
+        segment.force();
+        if (segment.end() <= upTo) {
+          unsynced.remove(segment.base());
         }
       }
       durable = upTo;

@@ -10,7 +10,7 @@ import java.util.List;
  * @param length the length in bytes, including padding
  * @param pad whether the frame only fills the rest of its segment
  * @param durable the position that was durable when the frame was decided
- * @param logOps the records
+ * @param ops the records
  * @param decisions the decision for each record
  */
 public record LogFrame(
@@ -19,7 +19,7 @@ public record LogFrame(
     boolean pad,
     long storeTimeMs,
     long durable,
-    List<LogOp> logOps,
+    List<LogOp> ops,
     List<Decision> decisions) {
 
   public long end() {

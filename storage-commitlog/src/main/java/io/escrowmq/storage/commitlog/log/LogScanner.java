@@ -14,10 +14,10 @@ public final class LogScanner {
   /** Receives each valid frame, whose bytes are valid only during the call. */
   @FunctionalInterface
   public interface FrameHandler {
-    void frame(LogFrame logFrame);
+    void frame(LogFrame frame);
   }
 
-  private final LogSegments logSegments;
+  private final LogSegments segments;
   private ByteBuffer buffer = ByteBuffer.allocateDirect(CHUNK_BYTES);
   private long bufferFrom;
   private int bufferLength;
@@ -26,8 +26,8 @@ public final class LogScanner {
   /**
    * Creates a scanner at the position, which must be the start of a frame or the end of the log.
    */
-  public LogScanner(LogSegments logSegments, long from) {
-    this.logSegments = logSegments;
+  public LogScanner(LogSegments segments, long from) {
+    this.segments = segments;
     this.position = from;
   }
 
@@ -42,20 +42,20 @@ public final class LogScanner {
    */
   public boolean scan(long limit, FrameHandler handler) throws IOException {
     while (position < limit) {
-      Optional<LogSegment> logSegment = logSegments.at(position);
-      if (logSegment.isEmpty()) {
+      Optional<LogSegment> segment = segments.at(position);
+      if (segment.isEmpty()) {
         return false;
       }
-      if (position == logSegment.get().base()) {
-        position = logSegment.get().firstFrame();
+      if (position == segment.get().base()) {
+        position = segment.get().firstFrame();
         continue;
       }
-      Optional<LogFrame> logFrame = frameAt(logSegment.get(), position);
-      if (logFrame.isEmpty()) {
+      Optional<LogFrame> frame = frameAt(segment.get(), position);
+      if (frame.isEmpty()) {
         return false;
       }
-      handler.frame(logFrame.get());
-      position = logFrame.get().end();
+      handler.frame(frame.get());
+      position = frame.get().end();
     }
     return true;
   }
@@ -70,17 +70,17 @@ public final class LogScanner {
   public Remainder remainder() throws IOException {
     boolean damaged = false;
     long proven = 0;
-    for (LogSegment logSegment : logSegments.all()) {
-      if (logSegment.end() <= position) {
+    for (LogSegment segment : segments.all()) {
+      if (segment.end() <= position) {
         continue;
       }
-      long at = Math.max(position, logSegment.firstFrame());
-      while (at < logSegment.end()) {
-        load(logSegment, at, (int) Math.min(CHUNK_BYTES, logSegment.end() - at));
+      long at = Math.max(position, segment.firstFrame());
+      while (at < segment.end()) {
+        load(segment, at, (int) Math.min(CHUNK_BYTES, segment.end() - at));
         for (int i = 0; i < bufferLength; i += FrameLayout.ALIGNMENT) {
           if (!isZero(i)) {
             damaged = true;
-            proven = Math.max(proven, provenBy(logSegment, bufferFrom + i, i));
+            proven = Math.max(proven, provenBy(segment, bufferFrom + i, i));
           }
         }
         at = bufferFrom + bufferLength;
@@ -92,18 +92,18 @@ public final class LogScanner {
   /** Overwrites all non-zero data after the last valid frame with zeros, and syncs. */
   public void truncate() throws IOException {
     ByteBuffer zeros = ByteBuffer.allocateDirect(CHUNK_BYTES);
-    for (LogSegment logSegment : logSegments.all()) {
-      long at = Math.max(position, logSegment.firstFrame());
-      while (at < logSegment.end()) {
-        load(logSegment, at, (int) Math.min(CHUNK_BYTES, logSegment.end() - at));
+    for (LogSegment segment : segments.all()) {
+      long at = Math.max(position, segment.firstFrame());
+      while (at < segment.end()) {
+        load(segment, at, (int) Math.min(CHUNK_BYTES, segment.end() - at));
         if (!isZero()) {
           zeros.clear().limit(bufferLength);
-          logSegment.write(zeros, at);
+          segment.write(zeros, at);
         }
         at += bufferLength;
       }
-      if (logSegment.end() > position) {
-        logSegment.force();
+      if (segment.end() > position) {
+        segment.force();
       }
     }
     bufferLength = 0;
@@ -115,35 +115,35 @@ public final class LogScanner {
    * may consider those pages clean.
    */
   public void rewrite(long from) throws IOException {
-    for (LogSegment logSegment : logSegments.all()) {
-      long at = Math.max(from, logSegment.firstFrame());
-      long end = Math.min(position, logSegment.end());
+    for (LogSegment segment : segments.all()) {
+      long at = Math.max(from, segment.firstFrame());
+      long end = Math.min(position, segment.end());
       boolean touched = at < end;
       while (at < end) {
-        load(logSegment, at, (int) Math.min(CHUNK_BYTES, end - at));
-        logSegment.write(buffer.duplicate().clear().limit(bufferLength), at);
+        load(segment, at, (int) Math.min(CHUNK_BYTES, end - at));
+        segment.write(buffer.duplicate().clear().limit(bufferLength), at);
         at += bufferLength;
       }
       if (touched) {
-        logSegment.force();
+        segment.force();
       }
     }
   }
 
   /** Returns an error that describes the damage at the scan position. */
   public StorageException.Corrupt damage() {
-    String file = logSegments.at(position).map(found -> found.path().toString()).orElse("the log");
-    long base = logSegments.at(position).map(LogSegment::base).orElse(0L);
+    String file = segments.at(position).map(found -> found.path().toString()).orElse("the log");
+    long base = segments.at(position).map(LogSegment::base).orElse(0L);
     return new StorageException.Corrupt(
         "%s is damaged at byte %s (log position %s), in data that was acknowledged"
             .formatted(file, position - base, position));
   }
 
-  private Optional<LogFrame> frameAt(LogSegment logSegment, long at) throws IOException {
-    int header = (int) Math.min(FrameLayout.ALIGNMENT, logSegment.end() - at);
-    int index = ensure(logSegment, at, header);
-    int length = FrameDecoder.claimedLength(buffer, index, at, logSegments.storeId());
-    if (length < 0 || length > logSegment.end() - at) {
+  private Optional<LogFrame> frameAt(LogSegment segment, long at) throws IOException {
+    int header = (int) Math.min(FrameLayout.ALIGNMENT, segment.end() - at);
+    int index = ensure(segment, at, header);
+    int length = FrameDecoder.claimedLength(buffer, index, at, segments.storeId());
+    if (length < 0 || length > segment.end() - at) {
       return Optional.empty();
     }
     if (FrameDecoder.isPad(buffer, index)) {
@@ -151,27 +151,27 @@ public final class LogScanner {
           ? FrameDecoder.decode(buffer, index, length)
           : Optional.empty();
     }
-    index = ensure(logSegment, at, length);
+    index = ensure(segment, at, length);
     return FrameDecoder.headerValid(buffer, index, length)
         ? FrameDecoder.decode(buffer, index, length)
         : Optional.empty();
   }
 
   /** Loads the bytes if necessary, and returns their index in the buffer. */
-  private int ensure(LogSegment logSegment, long at, int length) throws IOException {
+  private int ensure(LogSegment segment, long at, int length) throws IOException {
     boolean loaded = at >= bufferFrom && at + length <= bufferFrom + bufferLength;
     if (!loaded) {
-      load(logSegment, at, (int) Math.min(Math.max(CHUNK_BYTES, length), logSegment.end() - at));
+      load(segment, at, (int) Math.min(Math.max(CHUNK_BYTES, length), segment.end() - at));
     }
     return (int) (at - bufferFrom);
   }
 
-  private void load(LogSegment logSegment, long at, int length) throws IOException {
+  private void load(LogSegment segment, long at, int length) throws IOException {
     if (buffer.capacity() < length) {
       buffer = ByteBuffer.allocateDirect(length);
     }
     buffer.clear().limit(length);
-    logSegment.readFully(buffer, at);
+    segment.readFully(buffer, at);
     buffer.clear();
     bufferFrom = at;
     bufferLength = length;
@@ -195,9 +195,9 @@ public final class LogScanner {
     return true;
   }
 
-  private long provenBy(LogSegment logSegment, long at, int index) {
-    int length = FrameDecoder.claimedLength(buffer, index, at, logSegments.storeId());
-    boolean inside = length > 0 && length <= logSegment.end() - at;
+  private long provenBy(LogSegment segment, long at, int index) {
+    int length = FrameDecoder.claimedLength(buffer, index, at, segments.storeId());
+    boolean inside = length > 0 && length <= segment.end() - at;
     int available = bufferLength - index;
     return inside && FrameDecoder.headerValid(buffer, index, available)
         ? FrameDecoder.durable(buffer, index)
@@ -205,16 +205,16 @@ public final class LogScanner {
   }
 
   /** Returns the first frame of a segment, or null if there is none. */
-  public static @Nullable LogFrame firstFrame(LogSegments logSegments, LogSegment logSegment)
+  public static @Nullable LogFrame firstFrame(LogSegments segments, LogSegment segment)
       throws IOException {
-    if (!logSegment.acquire()) {
+    if (!segment.acquire()) {
       return null;
     }
     try {
-      LogScanner scanner = new LogScanner(logSegments, logSegment.firstFrame());
-      return scanner.frameAt(logSegment, logSegment.firstFrame()).orElse(null);
+      LogScanner scanner = new LogScanner(segments, segment.firstFrame());
+      return scanner.frameAt(segment, segment.firstFrame()).orElse(null);
     } finally {
-      logSegment.release();
+      segment.release();
     }
   }
 }

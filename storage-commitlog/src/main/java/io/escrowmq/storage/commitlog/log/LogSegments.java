@@ -56,14 +56,14 @@ public final class LogSegments implements AutoCloseable {
    */
   public static LogSegments open(Disk disk, Path directory, LogKind kind) throws IOException {
     Files.createDirectories(directory);
-    LogSegments logSegments = new LogSegments(disk, directory, kind);
+    LogSegments segments = new LogSegments(disk, directory, kind);
     try {
-      logSegments.openFiles();
+      segments.openFiles();
     } catch (IOException | RuntimeException e) {
-      logSegments.close();
+      segments.close();
       throw e;
     }
-    return logSegments;
+    return segments;
   }
 
   /** Returns the kind of this log: single-node or replicated. */
@@ -89,7 +89,7 @@ public final class LogSegments implements AutoCloseable {
    */
   public long endBefore(long next) {
     return at(next)
-        .filter(logSegment -> logSegment.firstFrame() == next)
+        .filter(segment -> segment.firstFrame() == next)
         .map(LogSegment::base)
         .orElse(next);
   }
@@ -156,21 +156,21 @@ public final class LogSegments implements AutoCloseable {
   int read(long[] positions, byte[][] targets) throws IOException {
     int done = 0;
     while (done < positions.length) {
-      LogSegment logSegment = at(positions[done]).orElse(null);
+      LogSegment segment = at(positions[done]).orElse(null);
       int end = done;
-      while (logSegment != null
+      while (segment != null
           && end < positions.length
-          && positions[end] >= logSegment.base()
-          && positions[end] + targets[end].length <= logSegment.end()) {
+          && positions[end] >= segment.base()
+          && positions[end] + targets[end].length <= segment.end()) {
         end++;
       }
-      if (logSegment == null || end == done || !logSegment.acquire()) {
+      if (segment == null || end == done || !segment.acquire()) {
         break;
       }
       try {
-        logSegment.read(positions, targets, done, end);
+        segment.read(positions, targets, done, end);
       } finally {
-        logSegment.release();
+        segment.release();
       }
       done = end;
     }
@@ -223,32 +223,32 @@ public final class LogSegments implements AutoCloseable {
   }
 
   /** Adds a created segment, which must continue the last one. */
-  public void add(LogSegment logSegment) {
-    if (!byBase.isEmpty() && last().end() != logSegment.base()) {
+  public void add(LogSegment segment) {
+    if (!byBase.isEmpty() && last().end() != segment.base()) {
       throw new IllegalStateException(
-          "segment " + logSegment.path() + " does not start at the end of " + last().path());
+          "segment " + segment.path() + " does not start at the end of " + last().path());
     }
-    byBase.put(logSegment.base(), logSegment);
+    byBase.put(segment.base(), segment);
   }
 
   /** Deletes a segment; reads in progress finish first. */
-  public void delete(LogSegment logSegment) throws IOException {
-    byBase.remove(logSegment.base());
-    logSegment.release();
-    Files.deleteIfExists(logSegment.path());
+  public void delete(LogSegment segment) throws IOException {
+    byBase.remove(segment.base());
+    segment.release();
+    Files.deleteIfExists(segment.path());
     disk.forceDirectory(directory);
   }
 
   /** Deletes the file of a segment that was created but never added. */
-  void discard(LogSegment logSegment) throws IOException {
-    logSegment.release();
-    Files.deleteIfExists(logSegment.path());
+  void discard(LogSegment segment) throws IOException {
+    segment.release();
+    Files.deleteIfExists(segment.path());
   }
 
   @Override
   public void close() {
-    for (LogSegment logSegment : byBase.values()) {
-      logSegment.release();
+    for (LogSegment segment : byBase.values()) {
+      segment.release();
     }
     byBase.clear();
   }
@@ -287,16 +287,16 @@ public final class LogSegments implements AutoCloseable {
     if (byBase.isEmpty()) {
       storeId = header.storeId();
     }
-    LogSegment logSegment = new LogSegment(path, header, file, mappable());
+    LogSegment segment = new LogSegment(path, header, file, mappable());
     boolean continues = byBase.isEmpty() || last().end() == header.base();
     long size = file.size();
     boolean whole = size >= header.capacity();
     boolean named = path.equals(pathOf(header.base())) && header.storeId() == storeId;
     if (continues && whole && named) {
-      byBase.put(header.base(), logSegment);
+      byBase.put(header.base(), segment);
       return;
     }
-    logSegment.release();
+    segment.release();
     if (!named) {
       throw new StorageException.Corrupt(
           "segment " + path + " belongs to another store or was renamed");

@@ -8,7 +8,7 @@ import java.util.Optional;
 /** Assigns log positions to frames, and rolls to the next segment. Sequencer only. */
 public final class LogTail {
 
-  private final LogSegments logSegments;
+  private final LogSegments segments;
   private final SegmentPreallocator preallocator;
   private final NextSegmentPacer pacer;
   private LogSegment active;
@@ -16,11 +16,11 @@ public final class LogTail {
 
   /** Creates a tail at the end of the log, whose segments grow up to the given size. */
   public LogTail(
-      LogSegments logSegments, SegmentPreallocator preallocator, long position, long segmentBytes) {
-    this.logSegments = logSegments;
+      LogSegments segments, SegmentPreallocator preallocator, long position, long segmentBytes) {
+    this.segments = segments;
     this.preallocator = preallocator;
-    this.pacer = new NextSegmentPacer(logSegments, preallocator, segmentBytes);
-    this.active = logSegments.at(position).orElseGet(logSegments::last);
+    this.pacer = new NextSegmentPacer(segments, preallocator, segmentBytes);
+    this.active = segments.at(position).orElseGet(segments::last);
     this.position = Math.max(position, active.firstFrame());
   }
 
@@ -46,10 +46,10 @@ public final class LogTail {
    */
   public boolean roll(int frameBytes, long storeTimeMs, PadHandler pad) throws IOException {
     long capacity = pacer.capacityAfter(active, frameBytes);
-    LogSegment following = logSegments.at(active.end()).orElse(null);
+    LogSegment following = segments.at(active.end()).orElse(null);
     if (following != null
         && following.end() - following.base() < SegmentHeader.BYTES + (long) frameBytes) {
-      logSegments.delete(following);
+      segments.delete(following);
       following = null;
     }
     if (following == null) {
@@ -57,7 +57,7 @@ public final class LogTail {
       if (following == null) {
         return false;
       }
-      logSegments.add(following);
+      segments.add(following);
     }
     if (position < active.end()) {
       pad.pad(active, position, padFrame(storeTimeMs));
@@ -71,7 +71,7 @@ public final class LogTail {
   /** Receives the padding frame that ends a segment. */
   @FunctionalInterface
   public interface PadHandler {
-    void pad(LogSegment logSegment, long position, ByteBuffer frame);
+    void pad(LogSegment segment, long position, ByteBuffer frame);
   }
 
   /** Advances past a frame. The next segment is prepared while the active one fills. */
@@ -87,7 +87,7 @@ public final class LogTail {
 
   private ByteBuffer padFrame(long storeTimeMs) {
     ByteBuffer frame = ByteBuffer.allocateDirect(FrameLayout.ALIGNMENT);
-    FrameSealer sealer = new FrameSealer(frame, logSegments.storeId());
+    FrameSealer sealer = new FrameSealer(frame, segments.storeId());
     sealer.pad(0, (int) (active.end() - position), position, storeTimeMs);
     return frame;
   }

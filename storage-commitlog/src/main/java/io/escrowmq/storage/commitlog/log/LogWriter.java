@@ -24,7 +24,7 @@ public final class LogWriter implements LogOutput, AutoCloseable {
    * @param ringEnd the ring position up to which space is released once the chunk is written
    */
   public record WriteRequest(
-      LogSegment logSegment,
+      LogSegment segment,
       long position,
       @Nullable ByteBuffer external,
       int offset,
@@ -38,26 +38,20 @@ public final class LogWriter implements LogOutput, AutoCloseable {
      */
     public long end() {
       boolean pad = external != null && length > 0 && FrameDecoder.isPad(external, offset);
-      return pad ? logSegment.end() : position + length;
+      return pad ? segment.end() : position + length;
     }
 
     boolean continuedBy(WriteRequest next) {
       return external == null
           && next.external == null
-          && logSegment.equals(next.logSegment)
+          && segment.equals(next.segment)
           && position + length == next.position
           && offset + length == next.offset;
     }
 
     WriteRequest with(WriteRequest next) {
       return new WriteRequest(
-          logSegment,
-          position,
-          null,
-          offset,
-          length + next.length,
-          next.ringEnd,
-          sync || next.sync);
+          segment, position, null, offset, length + next.length, next.ringEnd, sync || next.sync);
     }
   }
 
@@ -206,7 +200,7 @@ public final class LogWriter implements LogOutput, AutoCloseable {
     }
     source.limit(writeRequest.offset() + writeRequest.length()).position(writeRequest.offset());
     long end = writeRequest.position() + writeRequest.length();
-    device.write(writeRequest.logSegment(), source, writeRequest.position(), end);
+    device.write(writeRequest.segment(), source, writeRequest.position(), end);
     memory.clear();
     frameRingBuffer.release(writeRequest.ringEnd());
   }

@@ -17,13 +17,13 @@ final class NextSegmentPacer {
 
   private static final double READY = 0.8;
 
-  private final LogSegments logSegments;
+  private final LogSegments segments;
   private final SegmentPreallocator preallocator;
   private final long segmentBytes;
   private long nextStep;
 
-  NextSegmentPacer(LogSegments logSegments, SegmentPreallocator preallocator, long segmentBytes) {
-    this.logSegments = logSegments;
+  NextSegmentPacer(LogSegments segments, SegmentPreallocator preallocator, long segmentBytes) {
+    this.segments = segments;
     this.preallocator = preallocator;
     this.segmentBytes = segmentBytes;
   }
@@ -39,7 +39,7 @@ final class NextSegmentPacer {
       long length = active.end() - active.base();
       nextStep = position + length / STEPS;
       double filled = (double) (position - active.base()) / length;
-      if (filled > BEGIN && logSegments.at(active.end()).isEmpty()) {
+      if (filled > BEGIN && segments.at(active.end()).isEmpty()) {
         double part = Math.min(1, (filled - BEGIN) / (READY - BEGIN));
         preallocator.prepare(active.end(), capacityAfter(active, 0), part);
       }

@@ -12,7 +12,7 @@ import java.util.function.Predicate;
  * Reads single records and verifies them on every read. Thread-safe. May block for I/O; a page
  * fault on a cold segment blocks the carrier of a virtual thread.
  */
-public record RecordReader(LogSegments logSegments) {
+public record RecordReader(LogSegments segments) {
   /** The kind of record at a position. */
   public sealed interface MessageRecord {
 
@@ -50,7 +50,7 @@ public record RecordReader(LogSegments logSegments) {
   public int fill(long[] positions, byte[][] records) {
     int read;
     try {
-      read = logSegments.read(positions, records);
+      read = segments.read(positions, records);
     } catch (IOException | InternalError e) {
       throw unreadable("the records from log position " + positions[0] + " on", e);
     }
@@ -132,7 +132,7 @@ public record RecordReader(LogSegments logSegments) {
 
   private boolean read(long position, byte[] target, int length) {
     try {
-      return logSegments.read(position, target, 0, length);
+      return segments.read(position, target, 0, length);
     } catch (IOException | InternalError e) {
       throw unreadable(length + " bytes at log position " + position, e);
     }

@@ -16,7 +16,7 @@ import java.util.Optional;
  */
 public final class ReplicaLog {
 
-  private final LogSegments logSegments;
+  private final LogSegments segments;
   private final SegmentPreallocator preallocator;
   private final LogDevice device;
   private final NextSegmentPacer pacer;
@@ -31,15 +31,15 @@ public final class ReplicaLog {
    *     because a later sync would occupy the device for too long
    */
   public ReplicaLog(
-      LogSegments logSegments,
+      LogSegments segments,
       SegmentPreallocator preallocator,
       LogDevice device,
       long segmentBytes,
       long maxUnsyncedBytes) {
-    this.logSegments = logSegments;
+    this.segments = segments;
     this.preallocator = preallocator;
     this.device = device;
-    this.pacer = new NextSegmentPacer(logSegments, preallocator, segmentBytes);
+    this.pacer = new NextSegmentPacer(segments, preallocator, segmentBytes);
     this.maxUnsyncedBytes = maxUnsyncedBytes;
   }
 
@@ -58,11 +58,11 @@ public final class ReplicaLog {
    *     effect
    */
   public long begin(long storeId, long base, long capacity) throws IOException {
-    if (device.written() == 0 && storeId != logSegments.storeId()) {
+    if (device.written() == 0 && storeId != segments.storeId()) {
       deleteFrom(0);
-      logSegments.adopt(storeId);
+      segments.adopt(storeId);
     }
-    Optional<LogSegment> existing = logSegments.at(base).filter(found -> found.base() == base);
+    Optional<LogSegment> existing = segments.at(base).filter(found -> found.base() == base);
     if (existing.isPresent() && existing.get().end() - base == capacity) {
       return existing.get().firstFrame();
     }
@@ -73,7 +73,7 @@ public final class ReplicaLog {
     // member and never replicated.
     deleteFrom(base);
     LogSegment begun = preallocator.await(base, capacity);
-    logSegments.add(begun);
+    segments.add(begun);
     pacer.begin(begun.firstFrame());
     return begun.firstFrame();
   }
@@ -123,12 +123,12 @@ public final class ReplicaLog {
               }
             });
     if (end > written) {
-      if (logSegments.endBefore(first[0]) != written) {
+      if (segments.endBefore(first[0]) != written) {
         throw mismatch("a non-contiguous frame starts", first[0]);
       }
-      LogSegment logSegment =
-          logSegments.at(position).orElseThrow(() -> mismatch("there is no segment", position));
-      device.write(logSegment, frames.duplicate().position(start[0]), first[0], end);
+      LogSegment segment =
+          segments.at(position).orElseThrow(() -> mismatch("there is no segment", position));
+      device.write(segment, frames.duplicate().position(start[0]), first[0], end);
       if (end - device.durable() > maxUnsyncedBytes) {
         device.forceWritten();
       }
@@ -142,7 +142,7 @@ public final class ReplicaLog {
    */
   public void prepareNextSegment() {
     long end = device.written();
-    logSegments.at(end - 1).filter(_ -> end > 0).ifPresent(active -> pacer.filled(active, end));
+    segments.at(end - 1).filter(_ -> end > 0).ifPresent(active -> pacer.filled(active, end));
   }
 
   /** Visits each frame of a buffer. */
@@ -160,7 +160,7 @@ public final class ReplicaLog {
       int length =
           available < FrameLayout.DECISIONS
               ? -1
-              : FrameDecoder.claimedLength(view, at, end, logSegments.storeId());
+              : FrameDecoder.claimedLength(view, at, end, segments.storeId());
       int bytes = length > 0 && FrameDecoder.isPad(view, at) ? FrameLayout.ALIGNMENT : length;
       if (bytes <= 0 || bytes > available) {
         throw mismatch("no frame of this store starts", end);
@@ -173,9 +173,9 @@ public final class ReplicaLog {
   }
 
   private void deleteFrom(long base) throws IOException {
-    for (LogSegment logSegment : List.copyOf(logSegments.all()).reversed()) {
-      if (logSegment.base() >= base) {
-        logSegments.delete(logSegment);
+    for (LogSegment segment : List.copyOf(segments.all()).reversed()) {
+      if (segment.base() >= base) {
+        segments.delete(segment);
       }
     }
   }

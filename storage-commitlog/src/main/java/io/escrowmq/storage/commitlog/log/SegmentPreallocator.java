@@ -29,7 +29,7 @@ public final class SegmentPreallocator implements AutoCloseable {
   /** The fraction of a segment by which preallocation may lag before it switches to large steps. */
   private static final double MAX_LAG_FRACTION = 0.05;
 
-  private final LogSegments logSegments;
+  private final LogSegments segments;
   private final TimeSource time;
   private final DiskPressure pressure;
   private final Runnable onChange;
@@ -46,8 +46,8 @@ public final class SegmentPreallocator implements AutoCloseable {
 
   /** Creates an idle preallocator; {@code onChange} runs after each success or failure. */
   public SegmentPreallocator(
-      LogSegments logSegments, TimeSource time, DiskPressure pressure, Runnable onChange) {
-    this.logSegments = logSegments;
+      LogSegments segments, TimeSource time, DiskPressure pressure, Runnable onChange) {
+    this.segments = segments;
     this.time = time;
     this.pressure = pressure;
     this.onChange = onChange;
@@ -55,7 +55,7 @@ public final class SegmentPreallocator implements AutoCloseable {
 
   /** Creates the first segment of a store, on the caller's thread. */
   public LogSegment createNow(long base, long capacity) throws IOException {
-    return logSegments.create(base, capacity, time.nowMs(), _ -> true);
+    return segments.create(base, capacity, time.nowMs(), _ -> true);
   }
 
   /**
@@ -133,7 +133,7 @@ public final class SegmentPreallocator implements AutoCloseable {
 
   private boolean isSuitable(LogSegment taken, long base, LongPredicate fits) {
     return taken.base() == base
-        && taken.storeId() == logSegments.storeId()
+        && taken.storeId() == segments.storeId()
         && fits.test(taken.end() - taken.base());
   }
 
@@ -163,7 +163,7 @@ public final class SegmentPreallocator implements AutoCloseable {
 
   private void replace(LogSegment small, long base, long capacity) {
     try {
-      logSegments.discard(small);
+      segments.discard(small);
     } catch (IOException e) {
       LOG.warn("cannot delete the unused segment {}", small.path(), e);
     }
@@ -176,7 +176,7 @@ public final class SegmentPreallocator implements AutoCloseable {
       StorageException problem;
       try {
         pressure.checkNewSegment(capacity);
-        finished(logSegments.create(base, capacity, time.nowMs(), this::awaitDemand));
+        finished(segments.create(base, capacity, time.nowMs(), this::awaitDemand));
         return;
       } catch (StorageException.Full e) {
         problem = e;
@@ -208,17 +208,17 @@ public final class SegmentPreallocator implements AutoCloseable {
     return closed;
   }
 
-  private void finished(LogSegment logSegment) {
+  private void finished(LogSegment segment) {
     synchronized (this) {
       busy = false;
       if (failure != null) {
-        LOG.info("segment {} is prepared: there is room again", logSegment.path());
+        LOG.info("segment {} is prepared: there is room again", segment.path());
       }
       failure = null;
       if (closed) {
-        logSegment.release();
+        segment.release();
       } else {
-        ready = logSegment;
+        ready = segment;
       }
       notifyAll();
     }

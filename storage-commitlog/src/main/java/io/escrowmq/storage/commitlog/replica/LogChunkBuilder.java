@@ -36,10 +36,10 @@ final class LogChunkBuilder {
     if (frame.length() == 0) {
       return;
     }
-    LogSegment logSegment = frame.logSegment();
-    if (frame.position() == logSegment.firstFrame()) {
+    LogSegment segment = frame.segment();
+    if (frame.position() == segment.firstFrame()) {
       copyPendingFrames();
-      steps.add(new LogChunk.Segment(logSegment.base(), logSegment.end() - logSegment.base()));
+      steps.add(new LogChunk.Segment(segment.base(), segment.end() - segment.base()));
     }
     pendingFrames.add(frame);
     to = frame.end();

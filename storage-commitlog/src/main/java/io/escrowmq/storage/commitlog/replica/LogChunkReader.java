@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Reads log chunks for members that lack them. Thread-safe. */
-record LogChunkReader(LogSegments logSegments, FrameReader frames) {
+record LogChunkReader(LogSegments segments, FrameReader frames) {
 
   /**
    * Reads approximately the given number of bytes of frames from a position; the limit is the end
@@ -20,15 +20,15 @@ record LogChunkReader(LogSegments logSegments, FrameReader frames) {
     int bytes = 0;
     while (position < limit && (bytes == 0 || bytes < wantedBytes)) {
       FrameReader.Extent found = frames(position, limit, wantedBytes - bytes);
-      if (position == found.logSegment().base()) {
-        long capacity = found.logSegment().end() - found.logSegment().base();
+      if (position == found.segment().base()) {
+        long capacity = found.segment().end() - found.segment().base();
         steps.add(new LogChunk.Segment(position, capacity));
       }
       steps.add(new LogChunk.Frames(found.bytes()));
       bytes += found.bytes().remaining();
       position = found.end();
     }
-    return new LogChunk(logSegments.storeId(), 0, from, position, steps);
+    return new LogChunk(segments.storeId(), 0, from, position, steps);
   }
 
   private FrameReader.Extent frames(long from, long limit, int wantedBytes) {

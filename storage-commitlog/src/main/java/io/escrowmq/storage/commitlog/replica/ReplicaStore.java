@@ -144,7 +144,7 @@ public final class ReplicaStore implements AutoCloseable {
 
   /** Returns the first log position that this member has. Does not block. */
   public long first() {
-    return engine.logSegments().firstPosition();
+    return engine.segments().firstPosition();
   }
 
   /**
@@ -200,7 +200,7 @@ public final class ReplicaStore implements AutoCloseable {
     onEngine(() -> {
       engine.dropAfter(NOTHING, ReplicatingOutput.notLeader());
       engine.resetToApplied();
-      long storeId = engine.logSegments().storeId();
+      long storeId = engine.segments().storeId();
       output.lead(
           new ReplicatingOutput.Leadership(
               epoch, logConsensus, engine::post, this::onProposalFailed),
@@ -241,7 +241,7 @@ public final class ReplicaStore implements AutoCloseable {
    * @throws StorageException.Unavailable of kind USER if that part of the log has been deleted
    */
   public LogChunk read(long from, int bytes) {
-    return new LogChunkReader(engine.logSegments(), engine.frames()).read(from, end(), bytes);
+    return new LogChunkReader(engine.segments(), engine.frames()).read(from, end(), bytes);
   }
 
   /**
@@ -257,8 +257,8 @@ public final class ReplicaStore implements AutoCloseable {
           "the log chunk begins at " + chunk.from() + ", beyond the end of this log at " + end());
     }
     onEngine(this::dropUncommittedBatches);
-    List<LogFrame> logFrames = write(chunk, true);
-    onEngine(() -> replay(logFrames, last));
+    List<LogFrame> frames = write(chunk, true);
+    onEngine(() -> replay(frames, last));
   }
 
   /**
@@ -349,13 +349,13 @@ public final class ReplicaStore implements AutoCloseable {
     LogViews.AppliedEntry appliedEntry =
         new LogViews.AppliedEntry(entry.epoch(), entry.index(), chunk.to());
     boolean own = output.isOwn(chunk);
-    List<LogFrame> logFrames = write(chunk, !own);
+    List<LogFrame> frames = write(chunk, !own);
     onEngine(() -> {
       if (own) {
         output.written(chunk.to(), true);
         engine.commit(appliedEntry);
       } else {
-        replay(logFrames, appliedEntry);
+        replay(frames, appliedEntry);
       }
     });
     return chunk.to();
@@ -375,8 +375,8 @@ public final class ReplicaStore implements AutoCloseable {
   }
 
   /** Applies frames from another member to the views. Engine thread only. */
-  private void replay(List<LogFrame> logFrames, LogViews.AppliedEntry appliedEntry) {
-    engine.replay(logFrames, engine.log().end(), appliedEntry);
+  private void replay(List<LogFrame> frames, LogViews.AppliedEntry appliedEntry) {
+    engine.replay(frames, engine.log().end(), appliedEntry);
     output.written(engine.log().end(), false);
   }
 
@@ -386,7 +386,7 @@ public final class ReplicaStore implements AutoCloseable {
    */
   private List<LogFrame> write(LogChunk chunk, boolean decoded) {
     ReplicaLog log = engine.log();
-    List<LogFrame> logFrames = new ArrayList<>();
+    List<LogFrame> frames = new ArrayList<>();
     try {
       long position = chunk.from();
       for (LogChunk.Step step : chunk.steps()) {
@@ -395,7 +395,7 @@ public final class ReplicaStore implements AutoCloseable {
               position = log.begin(chunk.storeId(), segment.base(), segment.capacity());
           case LogChunk.Frames bytes -> {
             if (decoded) {
-              logFrames.addAll(log.decode(bytes.bytes(), position, engine.applied()));
+              frames.addAll(log.decode(bytes.bytes(), position, engine.applied()));
             }
             position = log.write(bytes.bytes(), position);
           }
@@ -408,7 +408,7 @@ public final class ReplicaStore implements AutoCloseable {
     if (decoded) {
       log.prepareNextSegment();
     }
-    return logFrames;
+    return frames;
   }
 
   /**
@@ -457,9 +457,9 @@ public final class ReplicaStore implements AutoCloseable {
 
   private ReplicaCheckpoint checkpointAt(LogViews.AppliedEntry appliedEntry) {
     EntryId entry = new EntryId(appliedEntry.epoch(), appliedEntry.index());
-    LogSegments logSegments = engine.logSegments();
-    long storeId = end() == 0 ? 0 : logSegments.storeId();
-    return new ReplicaCheckpoint(storeId, entry, appliedEntry.end(), logSegments.firstPosition());
+    LogSegments segments = engine.segments();
+    long storeId = end() == 0 ? 0 : segments.storeId();
+    return new ReplicaCheckpoint(storeId, entry, appliedEntry.end(), segments.firstPosition());
   }
 
   /**

@@ -28,7 +28,7 @@ final class DecisionBuffer {
   private static final int WORDS = 5;
   private static final long DELETED = -1;
 
-  private final RowGenerations rowGenerations =
+  private final RowGenerations generations =
       new RowGenerations(() -> RowBuffer.hashed(WORDS, MAX_ROWS, SLOTS));
   private final List<DeletedDecision> deletedWhileSealed = new ArrayList<>();
 
@@ -38,7 +38,7 @@ final class DecisionBuffer {
   /** Returns the buffered decision for the id, or null. */
   @Nullable HoldDecision find(HoldId id) {
     HoldDecision[] found = new HoldDecision[1];
-    rowGenerations.find(
+    generations.find(
         hash(id),
         (rows, row) -> {
           if (matches(rows, row, id)) {
@@ -51,7 +51,7 @@ final class DecisionBuffer {
 
   /** Visits all decisions in no particular order; a decision may be visited twice. */
   void forEach(BiConsumer<HoldId, HoldDecision> visitor) {
-    rowGenerations.forEach((rows, row) -> {
+    generations.forEach((rows, row) -> {
       if (rows.get(row, TIME) != DELETED) {
         visitor.accept(id(rows, row), decision(rows, row));
       }
@@ -61,7 +61,7 @@ final class DecisionBuffer {
 
   boolean hasBefore(long timeMs) {
     boolean[] found = new boolean[1];
-    forEach((id, holdDecision) -> found[0] |= holdDecision.decidedAtMs() < timeMs);
+    forEach((id, decision) -> found[0] |= decision.decidedAtMs() < timeMs);
     return found[0];
   }
 
@@ -69,8 +69,8 @@ final class DecisionBuffer {
    * Adds a decision, which is visible after {@link RowBuffer#publish()}. Returns false if the
    * buffer is full.
    */
-  boolean add(HoldId id, HoldDecision holdDecision) {
-    RowBuffer rows = rowGenerations.current();
+  boolean add(HoldId id, HoldDecision decision) {
+    RowBuffer rows = generations.current();
     if (rows.isFull()) {
       return false;
     }
@@ -78,23 +78,23 @@ final class DecisionBuffer {
         hash(id),
         id.high(),
         id.low(),
-        holdDecision.queueOffset(),
-        holdDecision.position(),
-        holdDecision.decidedAtMs() << 1 | (holdDecision.released() ? 1 : 0));
+        decision.queueOffset(),
+        decision.position(),
+        decision.decidedAtMs() << 1 | (decision.released() ? 1 : 0));
     return true;
   }
 
   /** Deletes an expired decision, if it is buffered. */
-  void delete(HoldId id, HoldDecision holdDecision) {
-    deleteIn(rowGenerations.current(), id);
-    RowBuffer sealed = rowGenerations.sealed();
+  void delete(HoldId id, HoldDecision decision) {
+    deleteIn(generations.current(), id);
+    RowBuffer sealed = generations.sealed();
     if (sealed != null && deleteIn(sealed, id)) {
-      deletedWhileSealed.add(new DeletedDecision(id, holdDecision));
+      deletedWhileSealed.add(new DeletedDecision(id, decision));
     }
   }
 
-  RowGenerations rowGenerations() {
-    return rowGenerations;
+  RowGenerations generations() {
+    return generations;
   }
 
   /**
@@ -102,7 +102,7 @@ final class DecisionBuffer {
    * deleted meanwhile.
    */
   void dropSealed(BiConsumer<HoldId, HoldDecision> deleteStored) {
-    rowGenerations.dropSealed();
+    generations.dropSealed();
     deletedWhileSealed.forEach(gone -> deleteStored.accept(gone.id(), gone.holdDecision()));
     deletedWhileSealed.clear();
   }
@@ -114,9 +114,9 @@ final class DecisionBuffer {
         row -> {
           if (rows.get(row, TIME) != DELETED) {
             HoldId id = id(rows, row);
-            HoldDecision holdDecision = decision(rows, row);
-            spans.add(id, holdDecision.decidedAtMs());
-            sink.put(ViewFamily.DECIDED, RowKeys.id(id), holdDecision.encode(HoldsView.DISCARDED));
+            HoldDecision decision = decision(rows, row);
+            spans.add(id, decision.decidedAtMs());
+            sink.put(ViewFamily.DECIDED, RowKeys.id(id), decision.encode(HoldsView.DISCARDED));
           }
         });
     for (int row = 0; row < rows.size(); row++) {

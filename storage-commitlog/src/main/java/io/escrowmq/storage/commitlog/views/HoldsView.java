@@ -186,8 +186,8 @@ public final class HoldsView {
   }
 
   /** Returns whether the decision has expired, although it is still stored. */
-  public boolean isExpired(HoldDecision holdDecision) {
-    return holdDecision.decidedAtMs() < expiredBeforeMs;
+  public boolean isExpired(HoldDecision decision) {
+    return decision.decidedAtMs() < expiredBeforeMs;
   }
 
   /** Treats all decisions made before the time as expired. */
@@ -199,10 +199,10 @@ public final class HoldsView {
   public List<DecidedHold> decided(Optional<HoldId> after, int limit) {
     byte[] from = after.map(id -> RowKeys.after(RowKeys.id(id))).orElseGet(() -> new byte[0]);
     TreeMap<byte[], HoldDecision> page = new TreeMap<>(Arrays::compareUnsigned);
-    decisions.forEach((id, holdDecision) -> {
+    decisions.forEach((id, decision) -> {
       byte[] key = RowKeys.id(id);
-      if (!isExpired(holdDecision) && Arrays.compareUnsigned(key, from) >= 0) {
-        page.put(key, holdDecision);
+      if (!isExpired(decision) && Arrays.compareUnsigned(key, from) >= 0) {
+        page.put(key, decision);
         if (page.size() > limit) {
           page.pollLastEntry();
         }
@@ -213,9 +213,9 @@ public final class HoldsView {
         ViewFamily.DECIDED,
         from,
         (key, value) -> {
-          HoldDecision holdDecision = HoldDecision.decode(value);
-          if (stored[0] < limit && !isExpired(holdDecision)) {
-            page.putIfAbsent(key, holdDecision);
+          HoldDecision decision = HoldDecision.decode(value);
+          if (stored[0] < limit && !isExpired(decision)) {
+            page.putIfAbsent(key, decision);
             stored[0]++;
           }
           return stored[0] < limit;
@@ -239,7 +239,7 @@ public final class HoldsView {
 
   void stage(ViewEffect.DecisionRestored decisionRestored, ViewWriteBatch viewWriteBatch) {
     deleteDecisions(decisionRestored.id(), decisionRestored.replacedDecision(), viewWriteBatch);
-    storeDecision(decisionRestored.id(), decisionRestored.holdDecision(), viewWriteBatch);
+    storeDecision(decisionRestored.id(), decisionRestored.decision(), viewWriteBatch);
   }
 
   void stage(ViewEffect.Held held, ViewWriteBatch viewWriteBatch) {
@@ -248,15 +248,15 @@ public final class HoldsView {
     count(held.row(), 1);
   }
 
-  void stage(ViewEffect.HoldChanged holdChanged, ViewWriteBatch viewWriteBatch) {
-    if (buffered.contains(holdChanged.id())) {
-      buffered.replace(holdChanged.id(), holdChanged.after());
+  void stage(ViewEffect.HoldChanged changed, ViewWriteBatch viewWriteBatch) {
+    if (buffered.contains(changed.id())) {
+      buffered.replace(changed.id(), changed.after());
     } else {
-      delete(holdChanged.id(), holdChanged.before(), viewWriteBatch);
-      put(holdChanged.id(), holdChanged.after(), viewWriteBatch);
+      delete(changed.id(), changed.before(), viewWriteBatch);
+      put(changed.id(), changed.after(), viewWriteBatch);
     }
-    count(holdChanged.before(), -1);
-    count(holdChanged.after(), 1);
+    count(changed.before(), -1);
+    count(changed.after(), 1);
   }
 
   /**
@@ -265,7 +265,7 @@ public final class HoldsView {
    */
   void beforeWrite(ViewWriteBatch viewWriteBatch) {
     buffered.publishNew();
-    decisions.rowGenerations().current().publish();
+    decisions.generations().current().publish();
     buffered.evict(false, (id, row) -> put(id, row, viewWriteBatch));
   }
 
@@ -295,7 +295,7 @@ public final class HoldsView {
 
   /** Returns the decisions that are not in the database yet. */
   RowGenerations bufferedDecisions() {
-    return decisions.rowGenerations();
+    return decisions.generations();
   }
 
   /** Writes buffered decisions to the database. Any thread, one at a time. */
@@ -346,8 +346,8 @@ public final class HoldsView {
   }
 
   private void deleteDecisions(
-      HoldId id, Optional<HoldDecision> holdDecision, ViewWriteBatch viewWriteBatch) {
-    holdDecision.ifPresent(old -> {
+      HoldId id, Optional<HoldDecision> decision, ViewWriteBatch viewWriteBatch) {
+    decision.ifPresent(old -> {
       decisions.delete(id, old);
       deleteStored(id, old, viewWriteBatch);
     });
@@ -358,23 +358,23 @@ public final class HoldsView {
     viewWriteBatch.delete(ViewFamily.DECIDED_AT, RowKeys.decidedAt(old.decidedAtMs(), id));
   }
 
-  private void storeDecision(HoldId id, HoldDecision holdDecision, ViewWriteBatch viewWriteBatch) {
-    if (!decisions.add(id, holdDecision)) {
-      decidedIdFilter.add(id, holdDecision.decidedAtMs());
-      viewWriteBatch.put(ViewFamily.DECIDED, RowKeys.id(id), holdDecision.encode(DISCARDED));
-      viewWriteBatch.mark(ViewFamily.DECIDED_AT, RowKeys.decidedAt(holdDecision.decidedAtMs(), id));
+  private void storeDecision(HoldId id, HoldDecision decision, ViewWriteBatch viewWriteBatch) {
+    if (!decisions.add(id, decision)) {
+      decidedIdFilter.add(id, decision.decidedAtMs());
+      viewWriteBatch.put(ViewFamily.DECIDED, RowKeys.id(id), decision.encode(DISCARDED));
+      viewWriteBatch.mark(ViewFamily.DECIDED_AT, RowKeys.decidedAt(decision.decidedAtMs(), id));
     }
   }
 
   /** Stages the end of a hold. */
-  void decide(HoldId id, HoldRow row, HoldDecision holdDecision, ViewWriteBatch viewWriteBatch) {
+  void decide(HoldId id, HoldRow row, HoldDecision decision, ViewWriteBatch viewWriteBatch) {
     if (buffered.contains(id)) {
       buffered.remove(id);
     } else {
       delete(id, row, viewWriteBatch);
     }
     count(row, -1);
-    storeDecision(id, holdDecision, viewWriteBatch);
+    storeDecision(id, decision, viewWriteBatch);
   }
 
   private void put(HoldId id, HoldRow row, ViewWriteBatch viewWriteBatch) {

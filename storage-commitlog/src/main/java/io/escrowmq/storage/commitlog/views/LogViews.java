@@ -75,7 +75,7 @@ public final class LogViews implements AutoCloseable {
   }
 
   /** Returns the operations that retention needs. */
-  public ViewExpiry viewExpiry() {
+  public ViewExpiry expiry() {
     return new ViewExpiry(store, this, viewWriteBatch);
   }
 
@@ -127,13 +127,13 @@ public final class LogViews implements AutoCloseable {
   }
 
   /** Stages an effect, which is invisible until {@link #publish()}. */
-  public void stage(ViewEffect viewEffect) {
-    switch (viewEffect) {
+  public void stage(ViewEffect effect) {
+    switch (effect) {
       case ViewEffect.Visible visible -> stageVisible(visible);
       case ViewEffect.Held held -> holdsView.stage(held, viewWriteBatch);
-      case ViewEffect.HoldChanged holdChanged -> holdsView.stage(holdChanged, viewWriteBatch);
+      case ViewEffect.HoldChanged changed -> holdsView.stage(changed, viewWriteBatch);
       case ViewEffect.Released released -> {
-        holdsView.decide(released.id(), released.row(), released.holdDecision(), viewWriteBatch);
+        holdsView.decide(released.id(), released.row(), released.decision(), viewWriteBatch);
         stageVisible(released.visible());
         ViewEffect.Visible visible = released.visible();
         if (segmentOf.applyAsLong(visible.position()) > visible.body().position()) {
@@ -141,8 +141,7 @@ public final class LogViews implements AutoCloseable {
         }
       }
       case ViewEffect.Discarded discarded ->
-          holdsView.decide(
-              discarded.id(), discarded.row(), discarded.holdDecision(), viewWriteBatch);
+          holdsView.decide(discarded.id(), discarded.row(), discarded.decision(), viewWriteBatch);
       case ViewEffect.RowPut put ->
           viewWriteBatch.put(
               ViewFamily.ROWS,
@@ -152,7 +151,7 @@ public final class LogViews implements AutoCloseable {
           viewWriteBatch.delete(ViewFamily.ROWS, RowKeys.row(deleted.table(), deleted.key()));
       case ViewEffect.Trimmed trimmed ->
           queuesView.stageMin(trimmed.queue().id(), trimmed.newMinOffset());
-      case ViewEffect.QueueBegun queueBegun -> queuesView.stage(queueBegun, viewWriteBatch);
+      case ViewEffect.QueueBegun begun -> queuesView.stage(begun, viewWriteBatch);
       case ViewEffect.DecisionRestored decisionRestored ->
           holdsView.stage(decisionRestored, viewWriteBatch);
       case ViewEffect.Expired expired -> {

@@ -181,11 +181,11 @@ public final class QueuesView {
     queue.stageTail(block);
   }
 
-  void stage(ViewEffect.QueueBegun queueBegun, ViewWriteBatch viewWriteBatch) {
-    QueueState queue = queueBegun.queue();
+  void stage(ViewEffect.QueueBegun begun, ViewWriteBatch viewWriteBatch) {
+    QueueState queue = begun.queue();
     name(queue, viewWriteBatch);
     touch(queue);
-    queue.stageBegin(queueBegun.firstOffset());
+    queue.stageBegin(begun.firstOffset());
   }
 
   void stage(ViewEffect.BodyMoved moved, ViewWriteBatch viewWriteBatch) {

@@ -21,10 +21,10 @@ public sealed interface ViewEffect {
   /** A hold changes its wake-up time, kind, attributes or body location. */
   record HoldChanged(HoldId id, HoldRow before, HoldRow after) implements ViewEffect {}
 
-  record Released(HoldId id, HoldRow row, HoldDecision holdDecision, Visible visible)
+  record Released(HoldId id, HoldRow row, HoldDecision decision, Visible visible)
       implements ViewEffect {}
 
-  record Discarded(HoldId id, HoldRow row, HoldDecision holdDecision) implements ViewEffect {}
+  record Discarded(HoldId id, HoldRow row, HoldDecision decision) implements ViewEffect {}
 
   record RowPut(String table, Bytes key, long version, Bytes value) implements ViewEffect {}
 
@@ -36,8 +36,7 @@ public sealed interface ViewEffect {
   record QueueBegun(QueueState queue, long firstOffset) implements ViewEffect {}
 
   /** A decision restored from another store, which replaces an expired decision for the same id. */
-  record DecisionRestored(
-      HoldId id, HoldDecision holdDecision, Optional<HoldDecision> replacedDecision)
+  record DecisionRestored(HoldId id, HoldDecision decision, Optional<HoldDecision> replacedDecision)
       implements ViewEffect {}
 
   /** The body of a visible message has moved. */

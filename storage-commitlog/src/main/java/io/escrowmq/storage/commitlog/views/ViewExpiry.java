@@ -17,12 +17,12 @@ import java.util.function.BiConsumer;
 public final class ViewExpiry {
 
   private final ViewStore store;
-  private final LogViews logViews;
+  private final LogViews views;
   private final ViewWriteBatch viewWriteBatch;
 
-  ViewExpiry(ViewStore store, LogViews logViews, ViewWriteBatch viewWriteBatch) {
+  ViewExpiry(ViewStore store, LogViews views, ViewWriteBatch viewWriteBatch) {
     this.store = store;
-    this.logViews = logViews;
+    this.views = views;
     this.viewWriteBatch = viewWriteBatch;
   }
 
@@ -34,7 +34,7 @@ public final class ViewExpiry {
 
   /** Visits live holds whose body lies before the position. */
   public void heldBefore(long position, BiConsumer<HoldId, BodyRef> visitor) {
-    logViews
+    views
         .holdsView()
         .forEach((id, row) -> {
           if (row.body().position() < position) {
@@ -74,10 +74,10 @@ public final class ViewExpiry {
   /** Returns the offset range of the messages before the position, by queue. */
   public Map<QueueId, QueueBounds> before(long position) {
     Map<QueueId, QueueBounds> before = new HashMap<>();
-    for (QueueId name : logViews.queuesView().names()) {
-      Optional<QueueState> queue = logViews.queuesView().find(name);
+    for (QueueId name : views.queuesView().names()) {
+      Optional<QueueState> queue = views.queuesView().find(name);
       if (queue.isPresent() && queue.get().bounds().size() > 0) {
-        long first = logViews.queuesView().firstAtOrAfter(queue.get(), position);
+        long first = views.queuesView().firstAtOrAfter(queue.get(), position);
         QueueBounds expired = new QueueBounds(queue.get().bounds().min(), first);
         if (expired.size() > 0) {
           before.put(name, expired);
@@ -94,10 +94,10 @@ public final class ViewExpiry {
    * @param firstTimeMs the store time of the first remaining frame
    */
   public void apply(Map<QueueId, Long> minimums, long position, long firstTimeMs) {
-    minimums.forEach(logViews.queuesView()::stageMin);
+    minimums.forEach(views.queuesView()::stageMin);
     viewWriteBatch.deleteRange(ViewFamily.BODIES, new byte[0], ViewKeys.body(position, 0, 0));
-    logViews.keys().dropBefore(firstTimeMs, viewWriteBatch);
-    logViews.publish();
+    views.keys().dropBefore(firstTimeMs, viewWriteBatch);
+    views.publish();
   }
 
   /**
@@ -105,16 +105,15 @@ public final class ViewExpiry {
    * database.
    */
   public void expireDecisions(long beforeMs) {
-    logViews.holdsView().expire(beforeMs);
+    views.holdsView().expire(beforeMs);
   }
 
   /** See {@link HoldsView#deleteDecisions}. Publishes immediately. */
   public Optional<Bytes> deleteDecisions(long beforeMs, int limit, Bytes from) {
-    Optional<Bytes> next =
-        logViews.holdsView().deleteDecisions(beforeMs, limit, from, viewWriteBatch);
-    logViews.publish();
+    Optional<Bytes> next = views.holdsView().deleteDecisions(beforeMs, limit, from, viewWriteBatch);
+    views.publish();
     if (next.isEmpty()) {
-      logViews.holdsView().onDecisionsDeleted(beforeMs);
+      views.holdsView().onDecisionsDeleted(beforeMs);
     }
     return next;
   }
@@ -133,11 +132,11 @@ public final class ViewExpiry {
   }
 
   private Optional<BodyRef> neededBody(long uid, long offset, long bodyPosition, long position) {
-    return logViews
+    return views
         .queuesView()
         .find(uid)
         .filter(queue -> offset >= queue.bounds().min())
-        .flatMap(queue -> logViews.queuesView().entry(queue, offset))
+        .flatMap(queue -> views.queuesView().entry(queue, offset))
         .filter(entry -> entry.position() >= position)
         .map(IndexEntry::body)
         .filter(body -> body.position() == bodyPosition);

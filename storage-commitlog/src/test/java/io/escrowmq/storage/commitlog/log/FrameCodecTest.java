@@ -53,29 +53,29 @@ class FrameCodecTest {
     LogFrame decoded = decode(frame).orElseThrow();
     assertThat(decoded.position()).isEqualTo(POSITION);
     assertThat(decoded.storeTimeMs()).isEqualTo(STORE_TIME);
-    assertThat(decoded.logOps()).hasSize(9);
-    LogOp.Append append = (LogOp.Append) decoded.logOps().get(0);
+    assertThat(decoded.ops()).hasSize(9);
+    LogOp.Append append = (LogOp.Append) decoded.ops().get(0);
     assertThat(append.queue()).isEqualTo(QUEUE);
     assertThat(append.keys().size()).isEqualTo(3);
     Message stamped = Message.wrap(frame.slice(append.recordAt() + 16, append.body().size()));
     assertThat(SampleMessages.unstamped(stamped)).isEqualTo(message);
     assertThat(stamped.queueOffset()).isZero();
     assertThat(stamped.position()).isEqualTo(POSITION + append.recordAt());
-    LogOp.Hold hold = (LogOp.Hold) decoded.logOps().get(1);
+    LogOp.Hold hold = (LogOp.Hold) decoded.ops().get(1);
     assertThat(hold.entry())
         .isEqualTo(new HoldEntry(ID, QUEUE, HoldKind.DELAY, LogOp.OF_FRAME, 77, attributes));
     assertThat(hold.keys().hash(0)).isEqualTo(append.keys().hash(0));
-    assertThat(((LogOp.Release) decoded.logOps().get(2)).id()).isEqualTo(ID);
-    assertThat(((LogOp.Discard) decoded.logOps().get(3)).id()).isEqualTo(ID);
-    assertThat(decoded.logOps().get(4))
+    assertThat(((LogOp.Release) decoded.ops().get(2)).id()).isEqualTo(ID);
+    assertThat(((LogOp.Discard) decoded.ops().get(3)).id()).isEqualTo(ID);
+    assertThat(decoded.ops().get(4))
         .extracting("kind", "wakeAtMs", "attributes")
         .containsExactly(HoldKind.PARKED, Mutation.Hold.NEVER, Bytes.EMPTY);
-    assertThat(decoded.logOps().get(5))
+    assertThat(decoded.ops().get(5))
         .extracting("table", "key", "value")
         .containsExactly("table", Bytes.utf8("key"), Bytes.utf8("value"));
-    assertThat(decoded.logOps().get(6)).extracting("value").isEqualTo(Bytes.EMPTY);
-    assertThat(decoded.logOps().get(7)).extracting("key").isEqualTo(Bytes.utf8("key"));
-    assertThat(decoded.logOps().get(8))
+    assertThat(decoded.ops().get(6)).extracting("value").isEqualTo(Bytes.EMPTY);
+    assertThat(decoded.ops().get(7)).extracting("key").isEqualTo(Bytes.utf8("key"));
+    assertThat(decoded.ops().get(8))
         .extracting("queue", "newMinOffset")
         .containsExactly(new QueueId("Überweisung", 7), 99L);
   }
@@ -95,19 +95,19 @@ class FrameCodecTest {
             new Mutation.Restore.Decided(ID, released),
             new Mutation.Restore.Decided(ID, discarded));
 
-    List<LogOp> logOps = decode(frame).orElseThrow().logOps();
-    assertThat(logOps.get(0))
+    List<LogOp> ops = decode(frame).orElseThrow().ops();
+    assertThat(ops.get(0))
         .extracting("queue", "firstOffset")
         .containsExactly(new QueueId("Überweisung", 7), 1L << 40);
-    LogOp.Append restored = (LogOp.Append) logOps.get(1);
+    LogOp.Append restored = (LogOp.Append) ops.get(1);
     assertThat(restored.storeTimeMs()).isEqualTo(STORE_TIME - 5_000);
     assertThat(restored.keys().size()).isEqualTo(3);
     Message stamped = Message.wrap(frame.slice(restored.recordAt() + 16, restored.body().size()));
     assertThat(stamped)
         .isEqualTo(message.stamped(0, POSITION + restored.recordAt(), STORE_TIME - 5_000));
-    assertThat(logOps.get(2)).extracting("entry").isEqualTo(entry);
-    assertThat(logOps.get(3)).extracting("id", "status").containsExactly(ID, released);
-    assertThat(logOps.get(4)).extracting("id", "status").containsExactly(ID, discarded);
+    assertThat(ops.get(2)).extracting("entry").isEqualTo(entry);
+    assertThat(ops.get(3)).extracting("id", "status").containsExactly(ID, released);
+    assertThat(ops.get(4)).extracting("id", "status").containsExactly(ID, discarded);
   }
 
   @Test
@@ -115,10 +115,10 @@ class FrameCodecTest {
     Message body = SampleMessages.message(QUEUE, "moved");
     ByteBuffer frame = ByteBuffer.allocate(FrameEncoder.moveFrameBytes(body));
     LogOp move = new LogOp.MoveVisible(0, 11, 22, 33, new LogOp.Body(0, 0));
-    List<LogOp> logOps = new FrameEncoder(frame.duplicate(), 0).encodeMove(move, body);
-    seal(frame, logOps);
-    assertThat(decode(frame).orElseThrow().logOps()).isEqualTo(logOps);
-    assertThat(logOps.getFirst())
+    List<LogOp> ops = new FrameEncoder(frame.duplicate(), 0).encodeMove(move, body);
+    seal(frame, ops);
+    assertThat(decode(frame).orElseThrow().ops()).isEqualTo(ops);
+    assertThat(ops.getFirst())
         .extracting("fromPosition", "queueUid", "queueOffset")
         .containsExactly(11L, 22L, 33L);
   }
@@ -126,10 +126,10 @@ class FrameCodecTest {
   @Test
   void whatAllMembersForgetComesBack() {
     ByteBuffer frame = ByteBuffer.allocate(FrameEncoder.EXPIRED_FRAME_BYTES);
-    List<LogOp> logOps = new FrameEncoder(frame.duplicate(), 0).encodeExpired(11, 22, 33);
-    seal(frame, logOps);
-    assertThat(decode(frame).orElseThrow().logOps()).isEqualTo(logOps);
-    assertThat(logOps.getFirst())
+    List<LogOp> ops = new FrameEncoder(frame.duplicate(), 0).encodeExpired(11, 22, 33);
+    seal(frame, ops);
+    assertThat(decode(frame).orElseThrow().ops()).isEqualTo(ops);
+    assertThat(ops.getFirst())
         .extracting("boundary", "firstTimeMs", "decisionsBeforeMs")
         .containsExactly(11L, 22L, 33L);
   }
@@ -200,14 +200,14 @@ class FrameCodecTest {
     Map<Integer, Long> rows =
         Map.of(0, IndexKeys.hash("t", Field.UNIQUE_ID, id.apply(0)), 1, stem, 257, stem);
     assertThat(rows(written)).isEqualTo(rows);
-    assertThat(rows(FrameDecoder.decode(frame, 0, frame.capacity()).orElseThrow().logOps()))
+    assertThat(rows(FrameDecoder.decode(frame, 0, frame.capacity()).orElseThrow().ops()))
         .isEqualTo(rows);
   }
 
-  private static Map<Integer, Long> rows(List<LogOp> logOps) {
+  private static Map<Integer, Long> rows(List<LogOp> ops) {
     Map<Integer, Long> rows = new HashMap<>();
-    for (int i = 0; i < logOps.size(); i++) {
-      if (logOps.get(i) instanceof LogOp.Append append && append.keys().size() > 0) {
+    for (int i = 0; i < ops.size(); i++) {
+      if (ops.get(i) instanceof LogOp.Append append && append.keys().size() > 0) {
         rows.put(i, append.keys().hash(0));
       }
     }
@@ -225,19 +225,19 @@ class FrameCodecTest {
     return frame;
   }
 
-  private static void seal(ByteBuffer frame, List<LogOp> logOps) {
+  private static void seal(ByteBuffer frame, List<LogOp> ops) {
     FrameSealer sealer = new FrameSealer(frame.duplicate(), STORE_ID);
-    for (int i = 0; i < logOps.size(); i++) {
-      LogOp logOp = logOps.get(i);
+    for (int i = 0; i < ops.size(); i++) {
+      LogOp op = ops.get(i);
       sealer.decide(0, i, 1, 0);
-      if (logOp instanceof LogOp.Append append) {
+      if (op instanceof LogOp.Append append) {
         long timeMs = append.isRestored() ? append.storeTimeMs() : STORE_TIME;
-        sealer.stampAppend(logOp.recordAt(), 0, POSITION + logOp.recordAt(), timeMs);
-      } else if (logOp instanceof LogOp.Release) {
-        sealer.stampRelease(logOp.recordAt(), 1, 2);
+        sealer.stampAppend(op.recordAt(), 0, POSITION + op.recordAt(), timeMs);
+      } else if (op instanceof LogOp.Release) {
+        sealer.stampRelease(op.recordAt(), 1, 2);
       }
     }
-    sealer.seal(0, logOps.size(), POSITION, STORE_TIME, 0);
+    sealer.seal(0, ops.size(), POSITION, STORE_TIME, 0);
   }
 
   private static Optional<LogFrame> decode(ByteBuffer frame) {

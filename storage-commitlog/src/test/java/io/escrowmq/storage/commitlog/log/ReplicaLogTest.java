@@ -33,22 +33,22 @@ class ReplicaLogTest {
 
   private final FaultyDisk disk = new FaultyDisk(1);
   private final List<AutoCloseable> opened = new ArrayList<>();
-  private LogSegments logSegments;
+  private LogSegments segments;
   private LogDevice device;
   private ReplicaLog log;
 
   @BeforeEach
   void open() throws IOException {
-    logSegments = LogSegments.open(disk, directory.resolve("log"), LogKind.REPLICATED);
+    segments = LogSegments.open(disk, directory.resolve("log"), LogKind.REPLICATED);
     DiskPressure pressure =
         new DiskPressure(disk, directory, new DiskPressure.Limits(101, 101, 101));
     SegmentPreallocator supply =
-        new SegmentPreallocator(logSegments, TimeSource.system(), pressure, () -> {});
-    DurableMark mark = new DurableMark(disk, directory.resolve("mark"), logSegments::storeId);
-    opened.addAll(List.of(logSegments, mark, supply));
-    logSegments.add(supply.createNow(0, OWN_SEGMENT_BYTES));
+        new SegmentPreallocator(segments, TimeSource.system(), pressure, () -> {});
+    DurableMark mark = new DurableMark(disk, directory.resolve("mark"), segments::storeId);
+    opened.addAll(List.of(segments, mark, supply));
+    segments.add(supply.createNow(0, OWN_SEGMENT_BYTES));
     device = new LogDevice(mark, 0, () -> {});
-    log = new ReplicaLog(logSegments, supply, device, OWN_SEGMENT_BYTES, MOST_UNSYNCED_BYTES);
+    log = new ReplicaLog(segments, supply, device, OWN_SEGMENT_BYTES, MOST_UNSYNCED_BYTES);
   }
 
   @AfterEach
@@ -61,9 +61,9 @@ class ReplicaLogTest {
   @Test
   void segmentsHaveTheSizeAndTheStoreThatWereAgreed() throws IOException {
     long first = log.begin(STORE_ID, 0, AGREED_SEGMENT_BYTES);
-    assertThat(first).isEqualTo(logSegments.first().firstFrame());
-    assertThat(logSegments.storeId()).isEqualTo(STORE_ID);
-    assertThat(logSegments.last().end()).isEqualTo(AGREED_SEGMENT_BYTES);
+    assertThat(first).isEqualTo(segments.first().firstFrame());
+    assertThat(segments.storeId()).isEqualTo(STORE_ID);
+    assertThat(segments.last().end()).isEqualTo(AGREED_SEGMENT_BYTES);
 
     long end = log.write(frame(first, 1000), first);
     assertThat(log.end()).isEqualTo(end);
@@ -100,9 +100,9 @@ class ReplicaLogTest {
         WriteBatch.of(new Mutation.Append(QUEUE, SampleMessages.sized(QUEUE, bodyBytes)));
     FramePlan plan = new FramePlan(batch);
     ByteBuffer frame = ByteBuffer.allocate(plan.frameBytes());
-    List<LogOp> logOps = new FrameEncoder(frame.duplicate(), 0).encode(plan);
+    List<LogOp> ops = new FrameEncoder(frame.duplicate(), 0).encode(plan);
     FrameSealer sealer = new FrameSealer(frame.duplicate(), STORE_ID);
-    int recordAt = logOps.getFirst().recordAt();
+    int recordAt = ops.getFirst().recordAt();
     sealer.decide(0, 0, 1, 0);
     sealer.stampAppend(recordAt, 0, position + recordAt, 5);
     sealer.seal(0, 1, position, 5, 0);

@@ -57,14 +57,13 @@ class DamagedViewsTest {
   @Test
   void aLastRowThatCannotBeReadIsAnError() throws Exception {
     byte[] last = RowKeys.decidedAt(Long.MAX_VALUE, new HoldId(-1, -1));
-    try (LogViews logViews = LogViews.open(directory, at -> 0)) {
+    try (LogViews views = LogViews.open(directory, at -> 0)) {
       for (int i = 0; i < 10_000; i++) {
-        HoldDecision holdDecision = new HoldDecision(true, 1, 5, i);
-        logViews.stage(
-            new ViewEffect.DecisionRestored(new HoldId(1, i), holdDecision, Optional.empty()));
+        HoldDecision decision = new HoldDecision(true, 1, 5, i);
+        views.stage(new ViewEffect.DecisionRestored(new HoldId(1, i), decision, Optional.empty()));
       }
-      logViews.publish();
-      logViews.checkpoint(new LogViews.Checkpoint(1, 1, 1), true);
+      views.publish();
+      views.checkpoint(new LogViews.Checkpoint(1, 1, 1), true);
     }
     damageLastBlock(ViewFamily.DECIDED_AT);
     try (ViewStore store = ViewStore.open(directory)) {

@@ -47,9 +47,9 @@ class DecidedIdFilterTest {
     List<HoldId> ids =
         IntStream.range(0, MANY).mapToObj(i -> new HoldId(random.nextLong(), i)).toList();
     decide(ids);
-    try (LogViews logViews = LogViews.open(directory, at -> 0)) {
-      assertThat(ids).allMatch(id -> logViews.holdsView().decision(id).isPresent());
-      assertThat(logViews.holdsView().decision(new HoldId(random.nextLong(), -1))).isEmpty();
+    try (LogViews views = LogViews.open(directory, at -> 0)) {
+      assertThat(ids).allMatch(id -> views.holdsView().decision(id).isPresent());
+      assertThat(views.holdsView().decision(new HoldId(random.nextLong(), -1))).isEmpty();
     }
   }
 
@@ -58,58 +58,57 @@ class DecidedIdFilterTest {
     long day = Duration.ofDays(1).toMillis();
     HoldId old = new HoldId(1L << 61, 1);
     HoldId recent = new HoldId(1L << 62, 2);
-    try (LogViews logViews = LogViews.open(directory, at -> 0)) {
-      DecidedIdFilter spans = logViews.holdsView().decidedIdFilter();
-      logViews.stage(new ViewEffect.DecisionRestored(old, decidedAt(day), Optional.empty()));
-      logViews.stage(
-          new ViewEffect.DecisionRestored(recent, decidedAt(30 * day), Optional.empty()));
-      logViews.publish();
+    try (LogViews views = LogViews.open(directory, at -> 0)) {
+      DecidedIdFilter spans = views.holdsView().decidedIdFilter();
+      views.stage(new ViewEffect.DecisionRestored(old, decidedAt(day), Optional.empty()));
+      views.stage(new ViewEffect.DecisionRestored(recent, decidedAt(30 * day), Optional.empty()));
+      views.publish();
 
-      logViews.viewExpiry().deleteDecisions(20 * day, MANY, Bytes.EMPTY);
-      assertThat(logViews.holdsView().decision(old))
+      views.expiry().deleteDecisions(20 * day, MANY, Bytes.EMPTY);
+      assertThat(views.holdsView().decision(old))
           .as("in memory, kept until it is stored")
           .isPresent();
-      logViews.checkpoint(new LogViews.Checkpoint(1, 1, 1), true);
+      views.checkpoint(new LogViews.Checkpoint(1, 1, 1), true);
       assertThat(spans.mayHave(old)).isTrue();
 
-      logViews.viewExpiry().deleteDecisions(2 * day, MANY, Bytes.EMPTY);
+      views.expiry().deleteDecisions(2 * day, MANY, Bytes.EMPTY);
       assertThat(spans.mayHave(old)).as("its week is not over").isTrue();
-      logViews.viewExpiry().deleteDecisions(20 * day, MANY, Bytes.EMPTY);
+      views.expiry().deleteDecisions(20 * day, MANY, Bytes.EMPTY);
       assertThat(spans.mayHave(old)).isFalse();
       assertThat(spans.mayHave(recent)).isTrue();
-      assertThat(logViews.holdsView().decision(recent)).isPresent();
+      assertThat(views.holdsView().decision(recent)).isPresent();
     }
   }
 
   /** One that is older than where the step began waits for the next run: nobody looked there. */
   @Test
   void aStepOfForgettingGoesOnWhereTheLastOneEnded() {
-    try (LogViews logViews = LogViews.open(directory, at -> 0)) {
+    try (LogViews views = LogViews.open(directory, at -> 0)) {
       for (int i = 1; i <= 3; i++) {
-        store(logViews, i);
+        store(views, i);
       }
-      Optional<Bytes> next = logViews.viewExpiry().deleteDecisions(10, 2, Bytes.EMPTY);
+      Optional<Bytes> next = views.expiry().deleteDecisions(10, 2, Bytes.EMPTY);
       assertThat(next).isPresent();
-      assertThat(left(logViews)).containsExactly(3);
-      store(logViews, 0);
-      assertThat(logViews.viewExpiry().deleteDecisions(10, 2, next.get())).isEmpty();
-      assertThat(left(logViews)).containsExactly(0);
-      assertThat(logViews.viewExpiry().deleteDecisions(10, 2, Bytes.EMPTY)).isEmpty();
-      assertThat(left(logViews)).isEmpty();
+      assertThat(left(views)).containsExactly(3);
+      store(views, 0);
+      assertThat(views.expiry().deleteDecisions(10, 2, next.get())).isEmpty();
+      assertThat(left(views)).containsExactly(0);
+      assertThat(views.expiry().deleteDecisions(10, 2, Bytes.EMPTY)).isEmpty();
+      assertThat(left(views)).isEmpty();
     }
   }
 
-  private static void store(LogViews logViews, int number) {
-    logViews.stage(
+  private static void store(LogViews views, int number) {
+    views.stage(
         new ViewEffect.DecisionRestored(
             new HoldId(number, 1), decidedAt(number), Optional.empty()));
-    logViews.publish();
-    logViews.checkpoint(new LogViews.Checkpoint(1, 1, 1), true);
+    views.publish();
+    views.checkpoint(new LogViews.Checkpoint(1, 1, 1), true);
   }
 
-  private static List<Integer> left(LogViews logViews) {
+  private static List<Integer> left(LogViews views) {
     return IntStream.range(0, 4)
-        .filter(number -> logViews.holdsView().decision(new HoldId(number, 1)).isPresent())
+        .filter(number -> views.holdsView().decision(new HoldId(number, 1)).isPresent())
         .boxed()
         .toList();
   }
@@ -126,12 +125,12 @@ class DecidedIdFilterTest {
   }
 
   private void decide(List<HoldId> ids) {
-    try (LogViews logViews = LogViews.open(directory, at -> 0)) {
+    try (LogViews views = LogViews.open(directory, at -> 0)) {
       ids.forEach(
-          id -> logViews.stage(new ViewEffect.DecisionRestored(id, DECISION, Optional.empty())));
-      logViews.publish();
-      logViews.checkpoint(new LogViews.Checkpoint(1, 1, 1), true);
-      assertThat(ids).allMatch(id -> logViews.holdsView().decision(id).isPresent());
+          id -> views.stage(new ViewEffect.DecisionRestored(id, DECISION, Optional.empty())));
+      views.publish();
+      views.checkpoint(new LogViews.Checkpoint(1, 1, 1), true);
+      assertThat(ids).allMatch(id -> views.holdsView().decision(id).isPresent());
     }
   }
 }

@@ -44,9 +44,9 @@ class YoungViewsTest {
 
   @TempDir Path directory;
 
-  private LogViews logViews;
+  private LogViews views;
   private final List<Key> keys = new ArrayList<>();
-  private final TreeMap<HoldId, HoldDecision> holdDecisions =
+  private final TreeMap<HoldId, HoldDecision> decisions =
       new TreeMap<>(
           Comparator.comparing(HoldId::high, Long::compareUnsigned)
               .thenComparing(HoldId::low, Long::compareUnsigned));
@@ -56,12 +56,12 @@ class YoungViewsTest {
 
   @BeforeEach
   void open() {
-    logViews = LogViews.open(directory, at -> 0);
+    views = LogViews.open(directory, at -> 0);
   }
 
   @AfterEach
   void close() {
-    logViews.close();
+    views.close();
   }
 
   @ParameterizedTest
@@ -71,7 +71,7 @@ class YoungViewsTest {
     for (int step = 0; step < 25; step++) {
       switch (random.nextInt(8)) {
         case 0 -> checkpoint();
-        case 1, 2 -> logViews.isReadyForCheckpoint();
+        case 1, 2 -> views.isReadyForCheckpoint();
         case 3 -> add(random, MANY);
         default -> add(random, random.nextInt(50));
       }
@@ -95,7 +95,7 @@ class YoungViewsTest {
             int count = known.get();
             if (count > 0) {
               HoldId id = id(choice.nextInt(count));
-              assertThat(logViews.holdsView().decision(id)).as("%s of %d", id, count).isPresent();
+              assertThat(views.holdsView().decision(id)).as("%s of %d", id, count).isPresent();
               lookUps++;
             }
           }
@@ -105,13 +105,13 @@ class YoungViewsTest {
       for (int i = 0; i < MANY / 100; i++) {
         int first = known.get();
         for (int k = 0; k < 100; k++) {
-          logViews.stage(
+          views.stage(
               new ViewEffect.DecisionRestored(id(first + k), decision(random), Optional.empty()));
         }
-        logViews.publish();
+        views.publish();
         known.set(first + 100);
       }
-      Awaitility.await().atMost(Duration.ofMinutes(1)).until(logViews::isReadyForCheckpoint);
+      Awaitility.await().atMost(Duration.ofMinutes(1)).until(views::isReadyForCheckpoint);
       checkpoint();
     }
     known.set(-1);
@@ -121,15 +121,15 @@ class YoungViewsTest {
   @Test
   void onlyACheckpointSurvives() {
     add(new Random(1), MANY);
-    Awaitility.await().atMost(Duration.ofMinutes(1)).until(logViews::isReadyForCheckpoint);
+    Awaitility.await().atMost(Duration.ofMinutes(1)).until(views::isReadyForCheckpoint);
     checkpoint();
-    int kept = holdDecisions.size();
+    int kept = decisions.size();
     assertThat(decided(Optional.empty(), MANY * 2)).hasSize(kept);
     add(new Random(2), MANY);
-    Awaitility.await().atMost(Duration.ofMinutes(1)).until(logViews::isReadyForCheckpoint);
-    assertThat(decided(Optional.empty(), MANY * 2)).hasSize(holdDecisions.size());
-    logViews.close();
-    logViews = LogViews.open(directory, at -> 0);
+    Awaitility.await().atMost(Duration.ofMinutes(1)).until(views::isReadyForCheckpoint);
+    assertThat(decided(Optional.empty(), MANY * 2)).hasSize(decisions.size());
+    views.close();
+    views = LogViews.open(directory, at -> 0);
     assertThat(decided(Optional.empty(), MANY * 2)).hasSize(kept);
   }
 
@@ -150,11 +150,11 @@ class YoungViewsTest {
   }
 
   private void add(Random random, int count) {
-    QueueState queue = logViews.queuesView().findOrCreate(QUEUE, 1);
+    QueueState queue = views.queuesView().findOrCreate(QUEUE, 1);
     for (int i = 0; i < count; i++) {
       Key key = new Key(random.nextInt(HASHES) * 7919L, time(random), position++);
       keys.add(key);
-      logViews.stage(
+      views.stage(
           new ViewEffect.Visible(
               queue,
               queue.takeOffset(),
@@ -163,32 +163,32 @@ class YoungViewsTest {
               key.timeMs(),
               IndexKeys.wrap(new long[] {key.hash()})));
       HoldId id = new HoldId(random.nextLong(), random.nextInt(10));
-      HoldDecision holdDecision = decision(random);
-      holdDecisions.put(id, holdDecision);
-      logViews.stage(new ViewEffect.DecisionRestored(id, holdDecision, Optional.empty()));
+      HoldDecision decision = decision(random);
+      decisions.put(id, decision);
+      views.stage(new ViewEffect.DecisionRestored(id, decision, Optional.empty()));
     }
-    logViews.publish();
+    views.publish();
   }
 
   /** An expired decision goes when its id is held again, wherever it is by then. */
   private void forgetSome(Random random) {
-    List<HoldId> ids = List.copyOf(holdDecisions.keySet());
+    List<HoldId> ids = List.copyOf(decisions.keySet());
     for (int i = 0; i < Math.min(3, ids.size()); i++) {
       HoldId id = ids.get(random.nextInt(ids.size()));
-      HoldDecision old = holdDecisions.remove(id);
+      HoldDecision old = decisions.remove(id);
       if (old == null) {
         continue;
       }
       HoldEntry entry = new HoldEntry(id, QUEUE, HoldKind.TRANSACTION, 1, 1, Bytes.EMPTY);
       HoldRow row = new HoldRow(entry, new BodyRef(1, 0, 1), IndexKeys.NONE);
-      logViews.stage(new ViewEffect.Held(id, row, Optional.of(old)));
-      logViews.publish();
-      assertThat(logViews.holdsView().decision(id).filter(found -> !found.equals(old))).isEmpty();
+      views.stage(new ViewEffect.Held(id, row, Optional.of(old)));
+      views.publish();
+      assertThat(views.holdsView().decision(id).filter(found -> !found.equals(old))).isEmpty();
       if (random.nextBoolean()) {
         HoldDecision again = decision(random);
-        holdDecisions.put(id, again);
-        logViews.stage(new ViewEffect.Discarded(id, row, again));
-        logViews.publish();
+        decisions.put(id, again);
+        views.stage(new ViewEffect.Discarded(id, row, again));
+        views.publish();
       }
     }
   }
@@ -214,38 +214,36 @@ class YoungViewsTest {
               .map(key -> new KeyIndex.SearchPosition(key.timeMs(), key.position()))
               .findFirst();
       int end = before + limit;
-      logViews.keys().find(hash, fromMs, toMs, after, at -> found.add(at) && found.size() < end);
+      views.keys().find(hash, fromMs, toMs, after, at -> found.add(at) && found.size() < end);
     }
     assertThat(found).isEqualTo(expected.stream().map(Key::position).toList());
   }
 
   private void compareDecisions(Random random) {
-    holdDecisions.entrySet().stream()
-        .skip(holdDecisions.isEmpty() ? 0 : random.nextInt(holdDecisions.size()))
+    decisions.entrySet().stream()
+        .skip(decisions.isEmpty() ? 0 : random.nextInt(decisions.size()))
         .limit(20)
         .forEach(entry ->
-            assertThat(logViews.holdsView().decision(entry.getKey())).contains(entry.getValue()));
-    List<HoldId> ids = List.copyOf(holdDecisions.keySet());
+            assertThat(views.holdsView().decision(entry.getKey())).contains(entry.getValue()));
+    List<HoldId> ids = List.copyOf(decisions.keySet());
     Optional<HoldId> after =
         ids.isEmpty() || random.nextBoolean()
             ? Optional.empty()
             : Optional.of(ids.get(random.nextInt(ids.size())));
     int limit = 1 + random.nextInt(500);
     Map<HoldId, HoldDecision> rest =
-        after
-            .<Map<HoldId, HoldDecision>>map(id -> holdDecisions.tailMap(id, false))
-            .orElse(holdDecisions);
+        after.<Map<HoldId, HoldDecision>>map(id -> decisions.tailMap(id, false)).orElse(decisions);
     assertThat(decided(after, limit))
         .extracting(DecidedHold::id)
         .isEqualTo(rest.keySet().stream().limit(limit).toList());
   }
 
   private List<DecidedHold> decided(Optional<HoldId> after, int limit) {
-    return logViews.holdsView().decided(after, limit);
+    return views.holdsView().decided(after, limit);
   }
 
   private void checkpoint() {
-    logViews.checkpoint(new LogViews.Checkpoint(1, position, START_MS), true);
+    views.checkpoint(new LogViews.Checkpoint(1, position, START_MS), true);
   }
 
   private static HoldId id(int number) {

@@ -37,16 +37,16 @@ public final class BucketFinder {
     Map.Entry<Long, Integer> entry = known == null ? null : known.floorEntry(offset);
     return entry == null
         ? Optional.empty()
-        : all.stream().filter(jdbcBucket -> jdbcBucket.no() == entry.getValue()).findFirst();
+        : all.stream().filter(bucket -> bucket.no() == entry.getValue()).findFirst();
   }
 
   /** Records that an offset was found at a position. */
   public void found(QueueId queue, long offset, long position) {
-    Optional<JdbcBucket> jdbcBucket = bucketRegistry.of(position);
-    if (jdbcBucket.isEmpty()) {
+    Optional<JdbcBucket> bucket = bucketRegistry.of(position);
+    if (bucket.isEmpty()) {
       return;
     }
-    int no = jdbcBucket.get().no();
+    int no = bucket.get().no();
     ConcurrentNavigableMap<Long, Integer> known =
         found.computeIfAbsent(queue, ignored -> new ConcurrentSkipListMap<>());
     Map.Entry<Long, Integer> entry = known.floorEntry(offset);

@@ -37,8 +37,8 @@ public final class BucketRegistry {
     return changeable;
   }
 
-  public void publish(List<JdbcBucket> jdbcBuckets, boolean mayChange) {
-    if (!jdbcBuckets.isEmpty() && !mayChange && changeable) {
+  public void publish(List<JdbcBucket> buckets, boolean mayChange) {
+    if (!buckets.isEmpty() && !mayChange && changeable) {
       LOG.warn(
           "this server's database role may not create and drop tables, so expired messages"
               + " are deleted one by one. To let retention drop whole partitions, make the role"
@@ -46,7 +46,7 @@ public final class BucketRegistry {
               + " create on the schema");
     }
     changeable = mayChange;
-    all = List.copyOf(jdbcBuckets);
+    all = List.copyOf(buckets);
   }
 
   /**
@@ -63,11 +63,11 @@ public final class BucketRegistry {
   }
 
   public Optional<JdbcBucket> of(long position) {
-    return all.stream().filter(jdbcBucket -> jdbcBucket.contains(position)).findFirst();
+    return all.stream().filter(bucket -> bucket.contains(position)).findFirst();
   }
 
   /** Returns the oldest bucket if it is sealed. */
   public Optional<JdbcBucket> oldestSealed(long lastPosition) {
-    return all.stream().findFirst().filter(jdbcBucket -> jdbcBucket.isSealed(lastPosition));
+    return all.stream().findFirst().filter(bucket -> bucket.isSealed(lastPosition));
   }
 }

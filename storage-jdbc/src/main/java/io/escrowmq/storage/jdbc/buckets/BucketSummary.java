@@ -16,7 +16,7 @@ import java.util.Map;
  * @param next for each queue id, the offset after the queue's last message in this bucket
  */
 public record BucketSummary(
-    JdbcBucket jdbcBucket,
+    JdbcBucket bucket,
     long deletions,
     long messages,
     long bytes,
@@ -26,20 +26,20 @@ public record BucketSummary(
   private static final long PAGE = 100_000;
 
   /** Counts one page at a time, so that no statement runs for long. */
-  public static BucketSummary read(ReaderPool readerPool, JdbcBucket jdbcBucket, long deletions) {
+  public static BucketSummary read(ReaderPool readerPool, JdbcBucket bucket, long deletions) {
     Sums sums = new Sums();
     long[] ends =
         readerPool.read(handle ->
             handle
                 .select(
                     "select coalesce(min(position), 0), coalesce(max(position), -1) from %s"
-                        .formatted(jdbcBucket.messages()))
+                        .formatted(bucket.messages()))
                 .map((row, _) -> new long[] {row.getLong(1), row.getLong(2)})
                 .one());
     String select =
         ("select queue_id, max(queue_offset) + 1, count(*), sum(size_bytes), max(store_ms)"
                 + " from %s where position between ? and ? group by queue_id")
-            .formatted(jdbcBucket.messages());
+            .formatted(bucket.messages());
     for (long from = ends[0]; from <= ends[1]; from += PAGE) {
       long first = from;
       long last = Math.min(from + PAGE - 1, ends[1]);
@@ -47,7 +47,7 @@ public record BucketSummary(
           handle.select(select, first, last).reduceResultSet(sums, (sum, row, _) -> sum.add(row)));
     }
     return new BucketSummary(
-        jdbcBucket, deletions, sums.messages, sums.bytes, sums.newestMs, Map.copyOf(sums.next));
+        bucket, deletions, sums.messages, sums.bytes, sums.newestMs, Map.copyOf(sums.next));
   }
 
   private static final class Sums {

@@ -42,9 +42,9 @@ public record BucketTables(Handle handle) {
   }
 
   /** Returns the size of a bucket's messages on disk, in bytes. */
-  public long bytes(JdbcBucket jdbcBucket) {
+  public long bytes(JdbcBucket bucket) {
     return handle
-        .select("select pg_table_size(?::regclass)", jdbcBucket.messages())
+        .select("select pg_table_size(?::regclass)", bucket.messages())
         .mapTo(long.class)
         .one();
   }
@@ -53,18 +53,15 @@ public record BucketTables(Handle handle) {
    * Creates a bucket in the open transaction. Does not wait for readers, because each table is
    * created first and then attached.
    */
-  public void create(JdbcBucket jdbcBucket) {
+  public void create(JdbcBucket bucket) {
     setLockTimeout();
-    create("mq_message", jdbcBucket.messages(), jdbcBucket);
-    create("mq_message_key", jdbcBucket.keys(), jdbcBucket);
+    create("mq_message", bucket.messages(), bucket);
+    create("mq_message_key", bucket.keys(), bucket);
     handle.execute(
-        "insert into mq_bucket values (?, ?, ?)",
-        jdbcBucket.no(),
-        jdbcBucket.first(),
-        jdbcBucket.end());
+        "insert into mq_bucket values (?, ?, ?)", bucket.no(), bucket.first(), bucket.end());
   }
 
-  private void create(String table, String part, JdbcBucket jdbcBucket) {
+  private void create(String table, String part, JdbcBucket bucket) {
     handle.execute("create table %s (like %s including all)".formatted(part, table));
     handle.execute(
         String.format(
@@ -72,17 +69,17 @@ public record BucketTables(Handle handle) {
             "alter table %s attach partition %s for values from (%d) to (%d)",
             table,
             part,
-            jdbcBucket.first(),
-            jdbcBucket.end()));
+            bucket.first(),
+            bucket.end()));
   }
 
   /** Drops a bucket in the open transaction. Waits briefly for sessions that read messages. */
-  public void drop(JdbcBucket jdbcBucket) {
+  public void drop(JdbcBucket bucket) {
     setLockTimeout();
     // Locks the tables in the same order as lookups by key do.
     handle.execute("lock table only mq_message_key, only mq_message in access exclusive mode");
-    handle.execute("drop table %s, %s".formatted(jdbcBucket.keys(), jdbcBucket.messages()));
-    handle.execute("delete from mq_bucket where bucket_no = ?", jdbcBucket.no());
+    handle.execute("drop table %s, %s".formatted(bucket.keys(), bucket.messages()));
+    handle.execute("delete from mq_bucket where bucket_no = ?", bucket.no());
   }
 
   private void setLockTimeout() {

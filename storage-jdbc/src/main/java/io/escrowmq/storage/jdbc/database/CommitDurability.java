@@ -17,11 +17,11 @@ import org.jdbi.v3.core.Handle;
 public record CommitDurability(Set<Mishap> written, Set<Mishap> durable, Optional<String> warning) {
 
   /** Queries the database. The connection must not be in a transaction. */
-  public static CommitDurability of(SqlDialect sqlDialect, Handle handle) throws SQLException {
+  public static CommitDurability of(SqlDialect dialect, Handle handle) throws SQLException {
     return new CommitDurability(
-        sqlDialect.survives(handle, false),
-        sqlDialect.survives(handle, true),
-        sqlDialect.durabilityWarning(handle));
+        dialect.survives(handle, false),
+        dialect.survives(handle, true),
+        dialect.durabilityWarning(handle));
   }
 
   public Set<Mishap> survives(Durability durability) {

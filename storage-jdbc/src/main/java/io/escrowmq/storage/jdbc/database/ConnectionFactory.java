@@ -30,19 +30,19 @@ public final class ConnectionFactory {
   private static final long MAX_RECOVERY_MS = TimeUnit.MINUTES.toMillis(10);
 
   private final JdbcOptions options;
-  private final DatabaseDriver databaseDriver;
-  private final Optional<LeasedShard> leasedShard;
-  private volatile @Nullable SqlDialect sqlDialect;
+  private final DatabaseDriver driver;
+  private final Optional<LeasedShard> shard;
+  private volatile @Nullable SqlDialect dialect;
 
   /** Creates a factory for the schema that the URL names. */
   public ConnectionFactory(JdbcOptions options) {
     this(options, Optional.empty());
   }
 
-  private ConnectionFactory(JdbcOptions options, Optional<LeasedShard> leasedShard) {
+  private ConnectionFactory(JdbcOptions options, Optional<LeasedShard> shard) {
     this.options = options;
-    this.databaseDriver = DatabaseDriver.of(options.url());
-    this.leasedShard = leasedShard;
+    this.driver = DatabaseDriver.of(options.url());
+    this.shard = shard;
   }
 
   /** Returns a factory for a shard of the same database. */
@@ -54,8 +54,8 @@ public final class ConnectionFactory {
     return options;
   }
 
-  public Optional<LeasedShard> leasedShard() {
-    return leasedShard;
+  public Optional<LeasedShard> shard() {
+    return shard;
   }
 
   /**
@@ -63,25 +63,25 @@ public final class ConnectionFactory {
    * servers.
    */
   public boolean embedded() {
-    return databaseDriver.embedded();
+    return driver.embedded();
   }
 
   /** Returns the name of a schema, quoted for statements. */
   public String quoted(String schema) {
-    return databaseDriver.quoted(schema);
+    return driver.quoted(schema);
   }
 
   /** Returns the schema of a connection, or its database on MariaDB; null if it has none. */
   public @Nullable String schema(Handle handle) throws SQLException {
-    return databaseDriver.schema(handle.getConnection());
+    return driver.schema(handle.getConnection());
   }
 
   /**
    * Returns the dialect, querying the database if no connection has done so yet. Throws {@code
    * Unavailable} if the database is unreachable.
    */
-  public SqlDialect sqlDialect() {
-    SqlDialect known = sqlDialect;
+  public SqlDialect dialect() {
+    SqlDialect known = dialect;
     if (known != null) {
       return known;
     }
@@ -94,7 +94,7 @@ public final class ConnectionFactory {
 
   /** Returns the dialect if it is already known, without querying the database. */
   public Optional<SqlDialect> knownDialect() {
-    return Optional.ofNullable(sqlDialect);
+    return Optional.ofNullable(dialect);
   }
 
   /**
@@ -103,8 +103,8 @@ public final class ConnectionFactory {
    * @throws StoreTakenOverException if it has
    */
   public void requireLease(Handle handle) throws SQLException {
-    if (leasedShard.isPresent()) {
-      leasedShard.get().require(handle, quoted(leasedShard.get().cluster()));
+    if (shard.isPresent()) {
+      shard.get().require(handle, quoted(shard.get().cluster()));
     }
   }
 
@@ -142,13 +142,13 @@ public final class ConnectionFactory {
    * administrator.
    */
   public Handle open(String role) throws SQLException {
-    return openWith(databaseDriver.properties(options, role));
+    return openWith(driver.properties(options, role));
   }
 
   /** Opens a connection like {@link #open}, but does not create a missing embedded database. */
   Handle openExisting(String role) throws SQLException {
-    Properties properties = databaseDriver.properties(options, role);
-    if (databaseDriver.embedded()) {
+    Properties properties = driver.properties(options, role);
+    if (driver.embedded()) {
       properties.setProperty("IFEXISTS", "TRUE");
     }
     return openWith(properties);
@@ -156,8 +156,8 @@ public final class ConnectionFactory {
 
   private Handle openWith(Properties properties) throws SQLException {
     properties.putAll(options.url().parameters());
-    properties.putAll(databaseDriver.fixedProperties());
-    List<String> hosts = databaseDriver.hosts(options.url());
+    properties.putAll(driver.fixedProperties());
+    List<String> hosts = driver.hosts(options.url());
     SQLException last = null;
     for (String host : hosts) {
       try {
@@ -177,11 +177,11 @@ public final class ConnectionFactory {
       throws SQLException {
     Handle handle = JdbiFactory.create(() -> DriverManager.getConnection(host, properties)).open();
     try {
-      if (oneOfSeveral && !databaseDriver.acceptsWrites(handle)) {
+      if (oneOfSeveral && !driver.acceptsWrites(handle)) {
         throw new SQLNonTransientConnectionException(host + " is read-only", "08001");
       }
-      if (leasedShard.isPresent()) {
-        databaseDriver.setSchema(handle.getConnection(), leasedShard.get().schema());
+      if (shard.isPresent()) {
+        driver.setSchema(handle.getConnection(), shard.get().schema());
       }
       dialectOf(handle).prepare(handle);
       return handle;
@@ -192,10 +192,10 @@ public final class ConnectionFactory {
   }
 
   private SqlDialect dialectOf(Handle handle) throws SQLException {
-    SqlDialect known = sqlDialect;
+    SqlDialect known = dialect;
     if (known == null) {
-      known = SerializationFailures.withRetries(() -> databaseDriver.dialect(handle, options));
-      sqlDialect = known;
+      known = SerializationFailures.withRetries(() -> driver.dialect(handle, options));
+      dialect = known;
     }
     return known;
   }

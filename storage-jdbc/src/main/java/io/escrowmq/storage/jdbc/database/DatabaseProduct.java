@@ -39,10 +39,10 @@ public record DatabaseProduct(Kind kind, String version) {
     if (url.startsWith("jdbc:postgresql:")) {
       return likePostgres(version);
     }
-    DatabaseProduct databaseProduct = likeMySql(version);
-    return databaseProduct.kind == Kind.MARIADB && isGaleraNode(handle)
+    DatabaseProduct product = likeMySql(version);
+    return product.kind == Kind.MARIADB && isGaleraNode(handle)
         ? new DatabaseProduct(Kind.GALERA, version)
-        : databaseProduct;
+        : product;
   }
 
   /** For example {@code PostgreSQL 15.2-YB-2.25.1.0-b0 on ...}, {@code CockroachDB CCL v25.4.0}. */

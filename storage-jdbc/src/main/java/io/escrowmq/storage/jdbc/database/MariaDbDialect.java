@@ -64,10 +64,10 @@ public final class MariaDbDialect implements SqlDialect {
    */
   private volatile int packetBytes = 1024;
 
-  private final DatabaseProduct databaseProduct;
+  private final DatabaseProduct product;
 
-  MariaDbDialect(DatabaseProduct databaseProduct) {
-    this.databaseProduct = databaseProduct;
+  MariaDbDialect(DatabaseProduct product) {
+    this.product = product;
   }
 
   @Override
@@ -156,12 +156,12 @@ public final class MariaDbDialect implements SqlDialect {
   @Override
   public void requireSupported(Handle handle) throws SQLException {
     String remedy = "Choose a database that docs/operating/databases.md lists.";
-    if (databaseProduct.kind() == DatabaseProduct.Kind.TIDB
-        || databaseProduct.kind() == DatabaseProduct.Kind.OCEANBASE) {
+    if (product.kind() == DatabaseProduct.Kind.TIDB
+        || product.kind() == DatabaseProduct.Kind.OCEANBASE) {
       throw StorageException.fatal(
           ("the database is %s, for which there is no dialect: it speaks MySQL's protocol, but not"
                   + " the SQL of MariaDB that this engine uses. Nothing was written")
-              .formatted(databaseProduct.description()),
+              .formatted(product.description()),
           remedy
               + " The supported distributed databases are MariaDB with Galera, YugabyteDB and"
               + " CockroachDB.");
@@ -170,9 +170,7 @@ public final class MariaDbDialect implements SqlDialect {
     int version = server.getDatabaseMajorVersion() * 100 + server.getDatabaseMinorVersion();
     if (!server.getDatabaseProductName().equals("MariaDB") || version < MIN_VERSION) {
       throw StorageException.fatal(
-          "the database is "
-              + databaseProduct.description()
-              + "; this dialect needs MariaDB 10.6 or later",
+          "the database is " + product.description() + "; this dialect needs MariaDB 10.6 or later",
           remedy);
     }
   }
@@ -240,7 +238,7 @@ public final class MariaDbDialect implements SqlDialect {
   }
 
   private boolean isGalera() {
-    return databaseProduct.kind() == DatabaseProduct.Kind.GALERA;
+    return product.kind() == DatabaseProduct.Kind.GALERA;
   }
 
   /**

@@ -90,7 +90,7 @@ public final class ReaderPool implements SqlReads, AutoCloseable {
 
   @Override
   public Object id(HoldId id) {
-    return connectionFactory.sqlDialect().id(HoldIdCodec.uuid(id));
+    return connectionFactory.dialect().id(HoldIdCodec.uuid(id));
   }
 
   @Override

@@ -130,10 +130,10 @@ public final class SchemaManager {
               ? "the database has no EscrowMQ tables"
               : "the tables have version " + found + ", this server needs " + VERSION,
           "Have an administrator run the script that './mq storage ddl --vendor "
-              + connectionFactory.sqlDialect().vendor()
+              + connectionFactory.dialect().vendor()
               + "' prints, or set escrowmq.storage.jdbc.schema=migrate.");
     }
-    if (connectionFactory.sqlDialect().locks().isPresent()) {
+    if (connectionFactory.dialect().locks().isPresent()) {
       migrate(found);
     } else {
       runScript(handle);
@@ -145,7 +145,7 @@ public final class SchemaManager {
       Flyway.configure(SchemaManager.class.getClassLoader())
           .dataSource(new PlainDataSource(connectionFactory, "migration"))
           .locations(
-              "classpath:" + FOLDER + connectionFactory.sqlDialect().vendor() + tableSet.suffix())
+              "classpath:" + FOLDER + connectionFactory.dialect().vendor() + tableSet.suffix())
           .table(tableSet.history())
           // The schema may contain other tables, and an administrator may have run the first
           // scripts manually.
@@ -173,7 +173,7 @@ public final class SchemaManager {
    */
   private void runScript(Handle handle) {
     String script =
-        part(tableSet, connectionFactory.sqlDialect().vendor()).replaceAll("(?m)^\\s*--.*$", "");
+        part(tableSet, connectionFactory.dialect().vendor()).replaceAll("(?m)^\\s*--.*$", "");
     for (String statement : script.strip().split(";", -1)) {
       if (!statement.isBlank()) {
         run(handle, statement.strip());
@@ -212,7 +212,7 @@ public final class SchemaManager {
   private String grantOrScript() {
     return "Grant the right to create tables in the schema, or have an administrator run the"
         + " script that './mq storage ddl --vendor "
-        + connectionFactory.sqlDialect().vendor()
+        + connectionFactory.dialect().vendor()
         + "' prints.";
   }
 
@@ -230,9 +230,9 @@ public final class SchemaManager {
   }
 
   private int checkServerAndReadVersion(Handle handle) throws SQLException {
-    connectionFactory.sqlDialect().requireSupported(handle);
+    connectionFactory.dialect().requireSupported(handle);
     int found = readVersion(handle);
-    Optional<String> limitation = connectionFactory.sqlDialect().encodingLimitation(handle);
+    Optional<String> limitation = connectionFactory.dialect().encodingLimitation(handle);
     if (limitation.isPresent() && found == NONE) {
       throw StorageException.fatal(
           limitation.get()

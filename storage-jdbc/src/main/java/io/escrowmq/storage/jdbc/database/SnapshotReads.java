@@ -17,11 +17,11 @@ public final class SnapshotReads implements SqlReads, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotReads.class);
 
   private final Handle handle;
-  private final SqlDialect sqlDialect;
+  private final SqlDialect dialect;
 
-  private SnapshotReads(Handle handle, SqlDialect sqlDialect) {
+  private SnapshotReads(Handle handle, SqlDialect dialect) {
     this.handle = handle;
-    this.sqlDialect = sqlDialect;
+    this.dialect = dialect;
   }
 
   /** Begins the transaction; throws {@code Unavailable} if the database does not answer. */
@@ -29,12 +29,12 @@ public final class SnapshotReads implements SqlReads, AutoCloseable {
     try {
       Handle handle = connectionFactory.openExisting("backup");
       try {
-        connectionFactory.sqlDialect().beginSnapshot(handle);
+        connectionFactory.dialect().beginSnapshot(handle);
       } catch (SQLException | JdbiException e) {
         handle.close();
         throw e;
       }
-      return new SnapshotReads(handle, connectionFactory.sqlDialect());
+      return new SnapshotReads(handle, connectionFactory.dialect());
     } catch (SQLException | JdbiException e) {
       throw SqlFailure.unavailable("the database did not begin a snapshot", e);
     }
@@ -51,7 +51,7 @@ public final class SnapshotReads implements SqlReads, AutoCloseable {
 
   @Override
   public Object id(HoldId id) {
-    return sqlDialect.id(HoldIdCodec.uuid(id));
+    return dialect.id(HoldIdCodec.uuid(id));
   }
 
   /** Does nothing, because a snapshot remains usable after the store is closed. */

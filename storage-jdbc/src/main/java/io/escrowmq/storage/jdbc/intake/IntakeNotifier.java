@@ -62,7 +62,7 @@ public final class IntakeNotifier {
   private boolean supportsNotifications() {
     return connectionFactory
         .knownDialect()
-        .filter(sqlDialect -> sqlDialect.intake().supportsNotifications())
+        .filter(dialect -> dialect.intake().supportsNotifications())
         .isPresent();
   }
 

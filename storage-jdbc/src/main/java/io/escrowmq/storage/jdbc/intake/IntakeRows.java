@@ -77,8 +77,8 @@ public final class IntakeRows {
     return readerPool;
   }
 
-  private SqlDialect sqlDialect() {
-    return readerPool.connectionFactory().sqlDialect();
+  private SqlDialect dialect() {
+    return readerPool.connectionFactory().dialect();
   }
 
   /** Returns the qualified name of one of the tables, for statements. */
@@ -115,7 +115,7 @@ public final class IntakeRows {
                 + ddl());
       }
       readerPool
-          .read(handle -> sqlDialect().intake().missingPrivileges(handle, this::table))
+          .read(handle -> dialect().intake().missingPrivileges(handle, this::table))
           .ifPresent(missing -> {
             throw StorageException.fatal(
                 "the server's role may not use the intake: " + missing,
@@ -133,8 +133,7 @@ public final class IntakeRows {
 
   /** Logs the recommendations for the administrator, once. */
   private void advise() {
-    List<String> found =
-        readerPool.read(handle -> sqlDialect().intake().advice(handle, this::table));
+    List<String> found = readerPool.read(handle -> dialect().intake().advice(handle, this::table));
     if (!found.equals(advice)) {
       advice = found;
       found.forEach(sentence -> LOG.warn("{}: {}", table(""), sentence));
@@ -170,14 +169,14 @@ public final class IntakeRows {
   public List<IntakeRow> read(int maxRows, long maxBytes) {
     if (lowWatermark.beginPoll(time.nanos())) {
       readerPool
-          .read(handle -> sqlDialect().intake().writers(handle, table("")))
+          .read(handle -> dialect().intake().writers(handle, table("")))
           .ifPresent(lowWatermark::onWriters);
     }
     String page =
         "select "
             + READABLE
             + " from (select *, sum(octet_length(body)) over (order by id) as bytes from (select *, "
-            + sqlDialect().intake().defect()
+            + dialect().intake().defect()
             + " as defect from "
             + table("")
             + where()
@@ -197,8 +196,7 @@ public final class IntakeRows {
    * watermark.
    */
   private String where() {
-    return " where id > ?"
-        + (scope.parts() == 1 ? "" : " and " + sqlDialect().intake().inPart(scope));
+    return " where id > ?" + (scope.parts() == 1 ? "" : " and " + dialect().intake().inPart(scope));
   }
 
   /** Deletes rows in a separate transaction. */
@@ -207,7 +205,7 @@ public final class IntakeRows {
     String delete = "delete from " + table("") + " where enqueued_at_ms <= ? and <oneOf>";
     int _ =
         readerPool.read(handle ->
-            sqlDialect()
+            dialect()
                 .bindOneOf(
                     handle.createUpdate(delete).bind(0, moved.newestMs()),
                     1,
@@ -346,6 +344,6 @@ public final class IntakeRows {
 
   private String ddl() {
     String schema = scope.schema().isEmpty() ? "..." : scope.schema();
-    return "./mq intake ddl --vendor " + sqlDialect().vendor() + " --schema " + schema;
+    return "./mq intake ddl --vendor " + dialect().vendor() + " --schema " + schema;
   }
 }

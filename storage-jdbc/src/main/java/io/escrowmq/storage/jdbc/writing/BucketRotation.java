@@ -56,45 +56,45 @@ final class BucketRotation {
 
   /** Reads the existing buckets and publishes them. */
   static BucketRotation begin(
-      Handle handle, SqlDialect sqlDialect, BucketRegistry bucketRegistry, long lastPosition) {
+      Handle handle, SqlDialect dialect, BucketRegistry bucketRegistry, long lastPosition) {
     BucketTables tables = new BucketTables(handle);
-    boolean allowed = sqlDialect.partitions() && tables.mayChange();
-    bucketRegistry.publish(sqlDialect.partitions() ? tables.read() : List.of(), allowed);
+    boolean allowed = dialect.partitions() && tables.mayChange();
+    bucketRegistry.publish(dialect.partitions() ? tables.read() : List.of(), allowed);
     // Another owner of the store may have deleted messages in the meantime.
     bucketRegistry.deleted();
-    BucketRotation bucketRotation = new BucketRotation(bucketRegistry, handle, allowed);
+    BucketRotation rotation = new BucketRotation(bucketRegistry, handle, allowed);
     Optional<JdbcBucket> active = bucketRegistry.of(lastPosition + 1);
     if (active.isPresent()) {
-      bucketRotation.loadActive(handle, active.get());
+      rotation.loadActive(handle, active.get());
     }
-    return bucketRotation;
+    return rotation;
   }
 
-  private void loadActive(Handle handle, JdbcBucket jdbcBucket) {
-    active = jdbcBucket;
-    activeBytes = tables.bytes(jdbcBucket);
-    oldestMs = storeMs(handle, jdbcBucket, "asc");
-    newestMs = storeMs(handle, jdbcBucket, "desc");
+  private void loadActive(Handle handle, JdbcBucket bucket) {
+    active = bucket;
+    activeBytes = tables.bytes(bucket);
+    oldestMs = storeMs(handle, bucket, "asc");
+    newestMs = storeMs(handle, bucket, "desc");
   }
 
-  private static long storeMs(Handle handle, JdbcBucket jdbcBucket, String order) {
+  private static long storeMs(Handle handle, JdbcBucket bucket, String order) {
     return handle
         .select(
             "select store_ms from %s order by position %s fetch first 1 rows only"
-                .formatted(jdbcBucket.messages(), order))
+                .formatted(bucket.messages(), order))
         .mapTo(long.class)
         .findFirst()
         .orElse(-1L);
   }
 
   /** Switches a group that is about to begin to the next bucket if the current one is full. */
-  void rotateIfFull(StoreCounters storeCounters) {
+  void rotateIfFull(StoreCounters counters) {
     JdbcBucket current = active;
     if (current != null
-        && reached(storeCounters, 1)
+        && reached(counters, 1)
         && bucketRegistry.of(current.end()).isPresent()
-        && storeCounters.lastPosition < current.end() - 1) {
-      storeCounters.lastPosition = current.end() - 1;
+        && counters.lastPosition < current.end() - 1) {
+      counters.lastPosition = current.end() - 1;
     }
   }
 
@@ -126,17 +126,17 @@ final class BucketRotation {
     JdbcBucket current = active;
     if (current == null
         || !allowed
-        || !reached(session.storeCounters(), 2)
+        || !reached(session.counters(), 2)
         || bucketRegistry.of(current.end()).isPresent()
         || (retryAtNs != null && nowNs - retryAtNs < 0)) {
       return;
     }
     JdbcBucket next = current.next();
     try {
-      StoreCounters storeCounters = session.storeCounters().copy();
-      session.write(storeCounters);
+      StoreCounters counters = session.counters().copy();
+      session.write(counters);
       tables.create(next);
-      session.commit(storeCounters);
+      session.commit(counters);
     } catch (SQLException | JdbiException e) {
       if (SqlFailure.of(e) == SqlFailure.LOST) {
         throw e;
@@ -165,13 +165,13 @@ final class BucketRotation {
    * Whether the active bucket has reached its limit of bytes, positions or time, divided by {@code
    * parts}.
    */
-  private boolean reached(StoreCounters storeCounters, int parts) {
+  private boolean reached(StoreCounters counters, int parts) {
     JdbcBucket current = active;
     if (current == null) {
       return false;
     }
-    long used = storeCounters.lastPosition + 1 - current.first();
-    return activeBytes >= limits.bytes(storeCounters.visibleBytes) / parts
+    long used = counters.lastPosition + 1 - current.first();
+    return activeBytes >= limits.bytes(counters.visibleBytes) / parts
         || used >= (current.end() - current.first()) / 10 * 9 / parts
         || (used >= MIN_MESSAGES_FOR_AGE && newestMs - oldestMs >= limits.spanMs() / parts);
   }

@@ -23,7 +23,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Evaluates the batches of a group and applies them in memory, to the group's overlay. */
-record GroupBatchEvaluator(GroupOverlay groupOverlay, long clockMs, StoredDecisions storedDecisions)
+record GroupBatchEvaluator(GroupOverlay overlay, long clockMs, StoredDecisions decisions)
     implements Preconditions.Known {
   /**
    * Checks all preconditions against the state before the batch, and then applies the changes in
@@ -37,22 +37,22 @@ record GroupBatchEvaluator(GroupOverlay groupOverlay, long clockMs, StoredDecisi
     if (rejected.isPresent()) {
       return new WriteReceipt(false, nowMs(), rejected.get());
     }
-    groupOverlay.storeCounters.storeMs = nowMs();
+    overlay.counters.storeMs = nowMs();
     List<Outcome> outcomes = new ArrayList<>(mutations.size());
     for (int i = 0; i < mutations.size(); i++) {
       outcomes.add(change(batch, i));
     }
-    return new WriteReceipt(true, groupOverlay.storeCounters.storeMs, outcomes);
+    return new WriteReceipt(true, overlay.counters.storeMs, outcomes);
   }
 
   /** Returns the store's time, which follows the clock but never goes backwards. */
   private long nowMs() {
-    return Math.max(groupOverlay.storeCounters.storeMs, clockMs);
+    return Math.max(overlay.counters.storeMs, clockMs);
   }
 
   @Override
   public Optional<TableRow> row(String table, Bytes key) {
-    RowState row = groupOverlay.row(new RowKey(table, key));
+    RowState row = overlay.row(new RowKey(table, key));
     Bytes value = row.value == null ? Bytes.EMPTY : row.value;
     return row.version == Mutation.Require.ABSENT
         ? Optional.empty()
@@ -61,30 +61,29 @@ record GroupBatchEvaluator(GroupOverlay groupOverlay, long clockMs, StoredDecisi
 
   @Override
   public HoldStatus status(HoldId id) {
-    IdState state = groupOverlay.id(id);
-    return state.held == null ? storedDecisions.remembered(state.decision) : HoldStatus.HELD;
+    IdState state = overlay.id(id);
+    return state.held == null ? decisions.remembered(state.decision) : HoldStatus.HELD;
   }
 
   private Outcome change(PreparedBatch batch, int index) {
     return switch (batch.mutations().get(index)) {
       case Mutation.Append append -> {
         MessageRow row = batch.row(index);
-        yield append(groupOverlay.head(append.queue()), row, groupOverlay.storeCounters.storeMs);
+        yield append(overlay.head(append.queue()), row, overlay.counters.storeMs);
       }
-      case Mutation.Hold hold ->
-          hold(hold.entry(groupOverlay.storeCounters.storeMs), batch.row(index));
+      case Mutation.Hold hold -> hold(hold.entry(overlay.counters.storeMs), batch.row(index));
       case Mutation.Release release -> release(release.id());
       case Mutation.Discard discard -> discard(discard.id());
       case Mutation.Reschedule reschedule -> reschedule(reschedule);
       case Mutation.Put put -> {
-        RowState row = groupOverlay.row(new RowKey(put.table(), put.key()));
-        row.version = ++groupOverlay.storeCounters.lastVersion;
+        RowState row = overlay.row(new RowKey(put.table(), put.key()));
+        row.version = ++overlay.counters.lastVersion;
         row.value = put.value();
         row.changed = true;
         yield Outcome.APPLIED;
       }
       case Mutation.Delete delete -> {
-        RowState row = groupOverlay.row(new RowKey(delete.table(), delete.key()));
+        RowState row = overlay.row(new RowKey(delete.table(), delete.key()));
         row.version = Mutation.Require.ABSENT;
         row.value = null;
         row.changed = true;
@@ -93,10 +92,7 @@ record GroupBatchEvaluator(GroupOverlay groupOverlay, long clockMs, StoredDecisi
       case Mutation.Trim trim -> trim(trim);
       case Mutation.Restore.Begin begin -> begin(begin);
       case Mutation.Restore.Visible visible ->
-          append(
-              groupOverlay.head(visible.queue()),
-              batch.row(index),
-              visible.message().storeTimeMs());
+          append(overlay.head(visible.queue()), batch.row(index), visible.message().storeTimeMs());
       case Mutation.Restore.Held held -> hold(held.entry(), batch.row(index));
       case Mutation.Restore.Decided decided -> decided(decided);
       case Mutation.Require ignored -> Outcome.APPLIED;
@@ -106,12 +102,12 @@ record GroupBatchEvaluator(GroupOverlay groupOverlay, long clockMs, StoredDecisi
   }
 
   private Outcome begin(Mutation.Restore.Begin begin) {
-    Head head = groupOverlay.existingHead(begin.queue());
+    Head head = overlay.existingHead(begin.queue());
     if (head != null && head.next > 0) {
       return Outcome.NOT_APPLIED;
     }
     if (begin.firstOffset() > 0) {
-      groupOverlay.head(begin.queue()).begin(begin.firstOffset());
+      overlay.head(begin.queue()).begin(begin.firstOffset());
     }
     return Outcome.APPLIED;
   }
@@ -129,11 +125,10 @@ record GroupBatchEvaluator(GroupOverlay groupOverlay, long clockMs, StoredDecisi
       int sizeBytes,
       String properties) {
     long offset = head.next++;
-    long position = ++groupOverlay.storeCounters.lastPosition;
-    groupOverlay.storeCounters.visibleMessages++;
-    groupOverlay.storeCounters.visibleBytes += sizeBytes;
-    groupOverlay.visible.add(
-        new Visible(head, offset, position, storeMs, message, hold, properties));
+    long position = ++overlay.counters.lastPosition;
+    overlay.counters.visibleMessages++;
+    overlay.counters.visibleBytes += sizeBytes;
+    overlay.visible.add(new Visible(head, offset, position, storeMs, message, hold, properties));
     return Outcome.appended(offset, position);
   }
 
@@ -142,35 +137,35 @@ record GroupBatchEvaluator(GroupOverlay groupOverlay, long clockMs, StoredDecisi
     if (known.result() != Outcome.Result.UNKNOWN) {
       return known;
     }
-    groupOverlay.id(decided.id()).decision = decided.status();
+    overlay.id(decided.id()).decision = decided.status();
     return Outcome.APPLIED;
   }
 
   private Outcome hold(HoldEntry entry, MessageRow row) {
-    IdState state = groupOverlay.id(entry.id());
+    IdState state = overlay.id(entry.id());
     Outcome known = stateOf(entry.id(), Outcome.of(Outcome.Result.ALREADY_HELD));
     if (known.result() != Outcome.Result.UNKNOWN) {
       return known;
     }
-    groupOverlay.head(entry.queue());
+    overlay.head(entry.queue());
     state.held = new HeldRow(entry, row.fields().sizeBytes(), row.fields().properties(), row);
     state.decision = HoldStatus.UNKNOWN;
-    groupOverlay.storeCounters.holds++;
+    overlay.counters.holds++;
     return Outcome.APPLIED;
   }
 
   private Outcome release(HoldId id) {
-    IdState state = groupOverlay.id(id);
+    IdState state = overlay.id(id);
     HeldRow held = state.held;
     if (held == null) {
       return stateOf(id, Outcome.NOT_APPLIED);
     }
     Outcome outcome =
         append(
-            groupOverlay.head(held.entry().queue()),
+            overlay.head(held.entry().queue()),
             held.message(),
             held.message() == null ? id : null,
-            groupOverlay.storeCounters.storeMs,
+            overlay.counters.storeMs,
             held.sizeBytes(),
             held.properties());
     decide(
@@ -179,29 +174,27 @@ record GroupBatchEvaluator(GroupOverlay groupOverlay, long clockMs, StoredDecisi
             HoldStatus.State.RELEASED,
             outcome.queueOffset(),
             outcome.position(),
-            groupOverlay.storeCounters.storeMs));
+            overlay.counters.storeMs));
     return outcome;
   }
 
   private Outcome discard(HoldId id) {
-    IdState state = groupOverlay.id(id);
+    IdState state = overlay.id(id);
     if (state.held == null) {
       return stateOf(id, Outcome.NOT_APPLIED);
     }
-    decide(
-        state,
-        new HoldStatus(HoldStatus.State.DISCARDED, -1, -1, groupOverlay.storeCounters.storeMs));
+    decide(state, new HoldStatus(HoldStatus.State.DISCARDED, -1, -1, overlay.counters.storeMs));
     return Outcome.APPLIED;
   }
 
   private void decide(IdState state, HoldStatus decision) {
     state.held = null;
     state.decision = decision;
-    groupOverlay.storeCounters.holds--;
+    overlay.counters.holds--;
   }
 
   private Outcome reschedule(Mutation.Reschedule change) {
-    IdState state = groupOverlay.id(change.id());
+    IdState state = overlay.id(change.id());
     HeldRow held = state.held;
     if (held == null) {
       return stateOf(change.id(), Outcome.NOT_APPLIED);
@@ -213,7 +206,7 @@ record GroupBatchEvaluator(GroupOverlay groupOverlay, long clockMs, StoredDecisi
   }
 
   private Outcome trim(Mutation.Trim trim) {
-    Head head = groupOverlay.existingHead(trim.queue());
+    Head head = overlay.existingHead(trim.queue());
     if (head != null) {
       head.min = Math.max(head.min, Math.min(trim.newMinOffset(), head.next));
     }

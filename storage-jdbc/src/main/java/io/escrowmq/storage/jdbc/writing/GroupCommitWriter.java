@@ -32,7 +32,7 @@ public final class GroupCommitWriter implements Runnable {
   private final JobQueue jobs;
   private final ReceiptDispatcher receiptDispatcher;
   private final StoreHealthTracker condition;
-  private final WriteDeadlineWatchdog writeDeadlineWatchdog;
+  private final WriteDeadlineWatchdog watchdog;
   private final TimeSource time;
   private @Nullable WriterSession session;
 
@@ -59,13 +59,13 @@ public final class GroupCommitWriter implements Runnable {
     this.jobs = jobs;
     this.receiptDispatcher = receiptDispatcher;
     this.condition = dependencies.condition();
-    this.writeDeadlineWatchdog = dependencies.writeDeadlineWatchdog();
+    this.watchdog = dependencies.watchdog();
     this.time = dependencies.time();
   }
 
   /** The writer's dependencies: the store's health, the watchdog and the clock. */
   public record WriterDependencies(
-      StoreHealthTracker condition, WriteDeadlineWatchdog writeDeadlineWatchdog, TimeSource time) {}
+      StoreHealthTracker condition, WriteDeadlineWatchdog watchdog, TimeSource time) {}
 
   @Override
   public void run() {
@@ -74,16 +74,16 @@ public final class GroupCommitWriter implements Runnable {
       // the meantime.
       reconnect();
       List<WriterJob> group = jobs.take(session == null ? RECONNECT_MS : IDLE_MS);
-      writeDeadlineWatchdog.workStarted(group);
+      watchdog.workStarted(group);
       try {
         work(group);
         heartbeatIfDue();
       } catch (RuntimeException e) {
         LOG.error("the writer hit an unexpected error; the group is rejected", e);
         onConnectionLost(e);
-        group.forEach(writerJob -> writerJob.fail(e));
+        group.forEach(job -> job.fail(e));
       } finally {
-        writeDeadlineWatchdog.workFinished();
+        watchdog.workFinished();
       }
     }
     WriterSession last = session;
@@ -110,8 +110,8 @@ public final class GroupCommitWriter implements Runnable {
       return;
     }
     long nowNs = time.nanos();
-    if (open.storeCounters().lastGroup != newestGroup) {
-      newestGroup = open.storeCounters().lastGroup;
+    if (open.counters().lastGroup != newestGroup) {
+      newestGroup = open.counters().lastGroup;
       newestSinceNs = nowNs;
     } else if (nowNs - newestSinceNs >= TimeUnit.MILLISECONDS.toNanos(IDLE_MS)) {
       ping();
@@ -163,7 +163,7 @@ public final class GroupCommitWriter implements Runnable {
     PreparedGroup preparedGroup;
     try {
       open.createNextBucketIfDue(time.nanos());
-      preparedGroup = open.prepare(group, time.nowMs(), cache.storedDecisions());
+      preparedGroup = open.prepare(group, time.nowMs(), cache.decisions());
     } catch (SQLException | JdbiException e) {
       recover(group, SqlFailure.unwrap(e), attempt);
       return;
@@ -186,13 +186,13 @@ public final class GroupCommitWriter implements Runnable {
    * receipts.
    */
   private void finish(PreparedGroup preparedGroup) {
-    GroupOverlay committed = preparedGroup.groupOverlay();
+    GroupOverlay committed = preparedGroup.overlay();
     if (preparedGroup.changes()) {
       cache.tail().keep(committed);
       committed.ids.values().forEach(this::lowerDueTimeBound);
       cache.queueHeadCache().publish(committed.headsAfter());
     }
-    condition.written(committed.storeCounters);
+    condition.written(committed.counters);
     receiptDispatcher.complete(preparedGroup);
   }
 
@@ -259,7 +259,7 @@ public final class GroupCommitWriter implements Runnable {
    */
   private void resolveInDoubtCommit(
       PreparedGroup preparedGroup, WriterSession lost, SQLException failure, int attempt) {
-    long group = preparedGroup.groupOverlay().storeCounters.lastGroup;
+    long group = preparedGroup.overlay().counters.lastGroup;
     onConnectionLost(failure);
     long begunNs = time.nanos();
     long timeoutNs =
@@ -272,7 +272,7 @@ public final class GroupCommitWriter implements Runnable {
       fail(
           preparedGroup.group(),
           SqlFailure.unavailable("the outcome of a commit is not known", failure));
-    } else if (!preparedGroup.changes() || found.previous().storeCounters().lastGroup == group) {
+    } else if (!preparedGroup.changes() || found.previous().counters().lastGroup == group) {
       LOG.info("group {} was committed although its connection was lost", group);
       finish(preparedGroup);
     } else if (attempt < MAX_ATTEMPTS) {
@@ -291,7 +291,7 @@ public final class GroupCommitWriter implements Runnable {
     }
     try {
       boolean more = open.withRetries(maintenance.work());
-      condition.written(open.storeCounters());
+      condition.written(open.counters());
       maintenance.done().complete(more);
     } catch (SQLException | JdbiException e) {
       if (SqlFailure.of(e) == SqlFailure.LOST) {

@@ -27,24 +27,24 @@ import org.jdbi.v3.core.Handle;
 import org.jspecify.annotations.Nullable;
 
 /** Writes the changes of a group, with one set-based statement per table. */
-record GroupFlusher(Handle handle, SqlDialect sqlDialect, BucketRegistry bucketRegistry) {
+record GroupFlusher(Handle handle, SqlDialect dialect, BucketRegistry bucketRegistry) {
   /** Writes everything except the row of counters. */
-  void write(GroupOverlay groupOverlay) throws SQLException {
-    writeHeads(groupOverlay);
-    writeMessages(groupOverlay);
-    writeIds(groupOverlay);
-    writeRows(groupOverlay);
-    trim(groupOverlay);
+  void write(GroupOverlay overlay) throws SQLException {
+    writeHeads(overlay);
+    writeMessages(overlay);
+    writeIds(overlay);
+    writeRows(overlay);
+    trim(overlay);
   }
 
   /**
    * Writes only new queues and new minimum offsets, because the next offset is derived from the
    * messages.
    */
-  private void writeHeads(GroupOverlay groupOverlay) throws SQLException {
+  private void writeHeads(GroupOverlay overlay) throws SQLException {
     List<@Nullable Object[]> fresh = new ArrayList<>();
     List<@Nullable Object[]> changed = new ArrayList<>();
-    for (Head head : groupOverlay.heads.values()) {
+    for (Head head : overlay.heads.values()) {
       if (head.before == null) {
         fresh.add(values(head.id, head.queue.topic(), head.queue.queue(), head.min, head.next));
       } else if (head.min > head.before.min()) {
@@ -55,14 +55,14 @@ record GroupFlusher(Handle handle, SqlDialect sqlDialect, BucketRegistry bucketR
     execute(BulkStatement.TRIM_QUEUE, changed);
   }
 
-  private void writeMessages(GroupOverlay groupOverlay) throws SQLException {
-    if (groupOverlay.visible.isEmpty()) {
+  private void writeMessages(GroupOverlay overlay) throws SQLException {
+    if (overlay.visible.isEmpty()) {
       return;
     }
     List<@Nullable Object[]> messages = new ArrayList<>();
     List<@Nullable Object[]> releases = new ArrayList<>();
     List<@Nullable Object[]> keys = new ArrayList<>();
-    for (Visible visible : groupOverlay.visible) {
+    for (Visible visible : overlay.visible) {
       if (visible.message() != null) {
         messages.add(
             joined(
@@ -80,12 +80,11 @@ record GroupFlusher(Handle handle, SqlDialect sqlDialect, BucketRegistry bucketR
     }
     // A group lies in one bucket, so inserting there directly saves the database from routing each
     // row.
-    Optional<JdbcBucket> jdbcBucket = bucketRegistry.of(groupOverlay.visible.getFirst().position());
-    if (jdbcBucket.isPresent()
-        && jdbcBucket.get().contains(groupOverlay.visible.getLast().position())) {
-      execute(BulkStatement.INSERT_MESSAGE.into(jdbcBucket.get().messages()), messages);
-      execute(BulkStatement.RELEASE.into(jdbcBucket.get().messages()), releases);
-      execute(BulkStatement.INSERT_KEY.into(jdbcBucket.get().keys()), keys);
+    Optional<JdbcBucket> bucket = bucketRegistry.of(overlay.visible.getFirst().position());
+    if (bucket.isPresent() && bucket.get().contains(overlay.visible.getLast().position())) {
+      execute(BulkStatement.INSERT_MESSAGE.into(bucket.get().messages()), messages);
+      execute(BulkStatement.RELEASE.into(bucket.get().messages()), releases);
+      execute(BulkStatement.INSERT_KEY.into(bucket.get().keys()), keys);
     } else {
       execute(BulkStatement.INSERT_MESSAGE, messages);
       execute(BulkStatement.RELEASE, releases);
@@ -99,13 +98,13 @@ record GroupFlusher(Handle handle, SqlDialect sqlDialect, BucketRegistry bucketR
         : visible.message().hashes();
   }
 
-  private void writeIds(GroupOverlay groupOverlay) throws SQLException {
+  private void writeIds(GroupOverlay overlay) throws SQLException {
     List<@Nullable Object[]> gone = new ArrayList<>();
     List<@Nullable Object[]> changed = new ArrayList<>();
     List<@Nullable Object[]> fresh = new ArrayList<>();
     List<@Nullable Object[]> forgotten = new ArrayList<>();
     List<@Nullable Object[]> decided = new ArrayList<>();
-    for (Map.Entry<HoldId, IdState> changedId : groupOverlay.ids.entrySet()) {
+    for (Map.Entry<HoldId, IdState> changedId : overlay.ids.entrySet()) {
       HoldId id = changedId.getKey();
       IdState state = changedId.getValue();
       HeldRow held = state.held;
@@ -120,7 +119,7 @@ record GroupFlusher(Handle handle, SqlDialect sqlDialect, BucketRegistry bucketR
                 entry.attributes().toArray(),
                 HoldIdCodec.uuid(id)));
       } else if (state.heldBefore == null && held != null) {
-        fresh.add(fresh(groupOverlay, held));
+        fresh.add(fresh(overlay, held));
       }
       if (!state.decision.equals(state.decisionBefore)) {
         writeDecision(id, state, forgotten, decided);
@@ -133,7 +132,7 @@ record GroupFlusher(Handle handle, SqlDialect sqlDialect, BucketRegistry bucketR
     execute(BulkStatement.INSERT_DECISION, decided);
   }
 
-  private static @Nullable Object[] fresh(GroupOverlay groupOverlay, HeldRow held) {
+  private static @Nullable Object[] fresh(GroupOverlay overlay, HeldRow held) {
     HoldEntry entry = held.entry();
     MessageRow message = held.message();
     if (message == null) {
@@ -146,7 +145,7 @@ record GroupFlusher(Handle handle, SqlDialect sqlDialect, BucketRegistry bucketR
             entry.wakeAtMs(),
             entry.heldAtMs(),
             entry.attributes().toArray(),
-            groupOverlay.head(entry.queue()).id),
+            overlay.head(entry.queue()).id),
         message.toColumns());
   }
 
@@ -170,10 +169,10 @@ record GroupFlusher(Handle handle, SqlDialect sqlDialect, BucketRegistry bucketR
     }
   }
 
-  private void writeRows(GroupOverlay groupOverlay) throws SQLException {
+  private void writeRows(GroupOverlay overlay) throws SQLException {
     List<@Nullable Object[]> put = new ArrayList<>();
     List<@Nullable Object[]> deleted = new ArrayList<>();
-    for (Map.Entry<RowKey, RowState> entry : groupOverlay.rows.entrySet()) {
+    for (Map.Entry<RowKey, RowState> entry : overlay.rows.entrySet()) {
       RowState row = entry.getValue();
       if (!row.changed) {
         continue;
@@ -194,17 +193,17 @@ record GroupFlusher(Handle handle, SqlDialect sqlDialect, BucketRegistry bucketR
    * Deletes the messages below a raised minimum offset. Their index rows are deleted by the next
    * retention run.
    */
-  private void trim(GroupOverlay groupOverlay) {
-    for (Head head : groupOverlay.heads.values()) {
+  private void trim(GroupOverlay overlay) {
+    for (Head head : overlay.heads.values()) {
       if (head.isTrimmed()) {
-        count(groupOverlay.storeCounters, head);
+        count(overlay.counters, head);
         handle.execute(
             "delete from mq_message where queue_id = ? and queue_offset < ?", head.id, head.min);
       }
     }
   }
 
-  private void count(StoreCounters storeCounters, Head head) {
+  private void count(StoreCounters counters, Head head) {
     long[] sums =
         handle
             .select(
@@ -214,8 +213,8 @@ record GroupFlusher(Handle handle, SqlDialect sqlDialect, BucketRegistry bucketR
                 head.min)
             .map((row, _) -> new long[] {row.getLong(1), row.getLong(2)})
             .one();
-    storeCounters.visibleMessages -= sums[0];
-    storeCounters.visibleBytes -= sums[1];
+    counters.visibleMessages -= sums[0];
+    counters.visibleBytes -= sums[1];
   }
 
   /** Executes a statement that must change exactly as many rows as it was given. */
@@ -230,7 +229,7 @@ record GroupFlusher(Handle handle, SqlDialect sqlDialect, BucketRegistry bucketR
 
   private int dialectExecute(BulkStatement bulkStatement, List<@Nullable Object[]> rows)
       throws SQLException {
-    return rows.isEmpty() ? 0 : sqlDialect.execute(handle, bulkStatement, rows);
+    return rows.isEmpty() ? 0 : dialect.execute(handle, bulkStatement, rows);
   }
 
   private static @Nullable Object[] values(@Nullable Object... values) {

@@ -54,10 +54,10 @@ record GroupLog(Handle handle, boolean guarded) {
   private static final String TRIM = "delete from mq_group where group_no > ? and group_no <= ?";
 
   /** The newest row, and the epoch of the session that wrote it. */
-  record Newest(long epoch, StoreCounters storeCounters) {
+  record Newest(long epoch, StoreCounters counters) {
 
     long number() {
-      return storeCounters.lastGroup;
+      return counters.lastGroup;
     }
 
     /**
@@ -78,49 +78,47 @@ record GroupLog(Handle handle, boolean guarded) {
   }
 
   private static Newest read(ResultSet row) throws SQLException {
-    StoreCounters storeCounters = new StoreCounters();
-    storeCounters.lastGroup = row.getLong("group_no");
-    storeCounters.lastPosition = row.getLong("last_position");
-    storeCounters.lastVersion = row.getLong("last_version");
-    storeCounters.lastQueueId = row.getInt("last_queue_id");
-    storeCounters.storeMs = row.getLong("store_ms");
-    storeCounters.visibleMessages = row.getLong("visible_messages");
-    storeCounters.visibleBytes = row.getLong("visible_bytes");
-    storeCounters.holds = row.getLong("holds");
-    return new Newest(row.getLong("epoch"), storeCounters);
+    StoreCounters counters = new StoreCounters();
+    counters.lastGroup = row.getLong("group_no");
+    counters.lastPosition = row.getLong("last_position");
+    counters.lastVersion = row.getLong("last_version");
+    counters.lastQueueId = row.getInt("last_queue_id");
+    counters.storeMs = row.getLong("store_ms");
+    counters.visibleMessages = row.getLong("visible_messages");
+    counters.visibleBytes = row.getLong("visible_bytes");
+    counters.holds = row.getLong("holds");
+    return new Newest(row.getLong("epoch"), counters);
   }
 
   /**
    * Inserts the row of the last group. Throws {@link StoreTakenOverException} if another session
    * has already written it.
    */
-  void add(long epoch, StoreCounters storeCounters) throws SQLException {
-    if (!insert(epoch, storeCounters)) {
+  void add(long epoch, StoreCounters counters) throws SQLException {
+    if (!insert(epoch, counters)) {
       throw new StoreTakenOverException(
-          "group " + storeCounters.lastGroup + " cannot be written with epoch " + epoch);
+          "group " + counters.lastGroup + " cannot be written with epoch " + epoch);
     }
-    if (storeCounters.lastGroup % TRIM_STEP == 0) {
+    if (counters.lastGroup % TRIM_STEP == 0) {
       handle.execute(
-          TRIM,
-          storeCounters.lastGroup - MIN_KEPT_ROWS - TRIM_STEP,
-          storeCounters.lastGroup - MIN_KEPT_ROWS);
+          TRIM, counters.lastGroup - MIN_KEPT_ROWS - TRIM_STEP, counters.lastGroup - MIN_KEPT_ROWS);
     }
   }
 
-  private boolean insert(long epoch, StoreCounters storeCounters) {
+  private boolean insert(long epoch, StoreCounters counters) {
     try {
       int added =
           handle
               .createUpdate(guarded ? WRITE_IF_NEXT : WRITE)
-              .bind("groupNo", storeCounters.lastGroup)
+              .bind("groupNo", counters.lastGroup)
               .bind("epoch", epoch)
-              .bind("position", storeCounters.lastPosition)
-              .bind("version", storeCounters.lastVersion)
-              .bind("queueId", storeCounters.lastQueueId)
-              .bind("storeMs", storeCounters.storeMs)
-              .bind("messages", storeCounters.visibleMessages)
-              .bind("bytes", storeCounters.visibleBytes)
-              .bind("holds", storeCounters.holds)
+              .bind("position", counters.lastPosition)
+              .bind("version", counters.lastVersion)
+              .bind("queueId", counters.lastQueueId)
+              .bind("storeMs", counters.storeMs)
+              .bind("messages", counters.visibleMessages)
+              .bind("bytes", counters.visibleBytes)
+              .bind("holds", counters.holds)
               .execute();
       return added == 1;
     } catch (JdbiException e) {

@@ -21,15 +21,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class GroupOverlay {
 
-  final StoreCounters storeCounters;
+  final StoreCounters counters;
   final Map<QueueId, Head> heads = new LinkedHashMap<>();
   final Map<HoldId, IdState> ids = new LinkedHashMap<>();
   final Map<RowKey, RowState> rows = new LinkedHashMap<>();
   final List<Visible> visible = new ArrayList<>();
   private final QueueHeadCache committed;
 
-  GroupOverlay(StoreCounters storeCounters, QueueHeadCache committed) {
-    this.storeCounters = storeCounters;
+  GroupOverlay(StoreCounters counters, QueueHeadCache committed) {
+    this.counters = counters;
     this.committed = committed;
   }
 
@@ -115,7 +115,7 @@ final class GroupOverlay {
     Head head = heads.get(queue);
     if (head == null) {
       QueueHead before = committed.find(queue);
-      head = new Head(queue, before == null ? ++storeCounters.lastQueueId : before.id(), before);
+      head = new Head(queue, before == null ? ++counters.lastQueueId : before.id(), before);
       heads.put(queue, head);
     }
     return head;

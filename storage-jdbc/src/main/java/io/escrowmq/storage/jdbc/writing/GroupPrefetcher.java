@@ -25,7 +25,7 @@ import org.jdbi.v3.core.Handle;
 import org.jdbi.v3.core.mapper.RowMapper;
 
 /** Reads the data that the batches of a group need: holds, decisions, required rows and leases. */
-record GroupPrefetcher(Handle handle, SqlDialect sqlDialect, QueueHeadCache queueHeadCache) {
+record GroupPrefetcher(Handle handle, SqlDialect dialect, QueueHeadCache queueHeadCache) {
 
   private static final String HOLDS =
       "select hold_id, kind, wake_at_ms, held_at_ms, attributes, queue_id, size_bytes, properties"
@@ -37,7 +37,7 @@ record GroupPrefetcher(Handle handle, SqlDialect sqlDialect, QueueHeadCache queu
           + TableOwnership.TABLE
           + "' then row_value end as lease from mq_row where table_name = ? and <oneOf>";
 
-  void fill(GroupOverlay groupOverlay, List<WriterJob.Write> group) {
+  void fill(GroupOverlay overlay, List<WriterJob.Write> group) {
     Set<HoldId> ids = new LinkedHashSet<>();
     Map<String, Set<Bytes>> rows = new LinkedHashMap<>();
     for (WriterJob.Write job : group) {
@@ -46,10 +46,10 @@ record GroupPrefetcher(Handle handle, SqlDialect sqlDialect, QueueHeadCache queu
       }
     }
     if (!ids.isEmpty()) {
-      readIds(groupOverlay, ids);
+      readIds(overlay, ids);
     }
     for (Map.Entry<String, Set<Bytes>> table : rows.entrySet()) {
-      readRows(groupOverlay, table.getKey(), table.getValue());
+      readRows(overlay, table.getKey(), table.getValue());
     }
   }
 
@@ -76,18 +76,18 @@ record GroupPrefetcher(Handle handle, SqlDialect sqlDialect, QueueHeadCache queu
     }
   }
 
-  private void readIds(GroupOverlay groupOverlay, Set<HoldId> ids) {
+  private void readIds(GroupOverlay overlay, Set<HoldId> ids) {
     UUID[] uuids = ids.stream().map(HoldIdCodec::uuid).toArray(UUID[]::new);
     Map<HoldId, HeldRow> held = byId(HOLDS, uuids, (row, _) -> held(row));
     Map<HoldId, HoldStatus> decided = byId(DECISIONS, uuids, (row, _) -> StoredDecisions.read(row));
     for (HoldId id : ids) {
       HoldStatus decision = decided.getOrDefault(id, HoldStatus.UNKNOWN);
-      groupOverlay.ids.put(id, new IdState(held.get(id), decision));
+      overlay.ids.put(id, new IdState(held.get(id), decision));
     }
   }
 
   private <T> Map<HoldId, T> byId(String select, UUID[] ids, RowMapper<T> mapper) {
-    return sqlDialect
+    return dialect
         .bindOneOf(handle.select(select), 0, "hold_id", ColumnType.UUID, ids)
         .map(
             (row, context) -> Map.entry(HoldIdCodec.read(row, "hold_id"), mapper.map(row, context)))
@@ -102,15 +102,15 @@ record GroupPrefetcher(Handle handle, SqlDialect sqlDialect, QueueHeadCache queu
         null);
   }
 
-  private void readRows(GroupOverlay groupOverlay, String table, Set<Bytes> keys) {
+  private void readRows(GroupOverlay overlay, String table, Set<Bytes> keys) {
     for (Bytes key : keys) {
-      groupOverlay.rows.put(new RowKey(table, key), new RowState(Mutation.Require.ABSENT, null));
+      overlay.rows.put(new RowKey(table, key), new RowState(Mutation.Require.ABSENT, null));
     }
     byte[][] values = keys.stream().map(Bytes::toArray).toArray(byte[][]::new);
-    sqlDialect
+    dialect
         .bindOneOf(handle.select(ROWS, table), 1, "row_key", ColumnType.BYTES, values)
         .reduceResultSet(
-            groupOverlay.rows,
+            overlay.rows,
             (rows, row, _) -> {
               byte[] lease = row.getBytes("lease");
               rows.put(

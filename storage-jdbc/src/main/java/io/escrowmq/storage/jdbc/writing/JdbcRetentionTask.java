@@ -86,11 +86,11 @@ public final class JdbcRetentionTask {
    * Drops the oldest bucket if it has expired. Returns true if the next bucket should be examined.
    */
   private boolean dropOldest(RetentionDeleter.RetentionCutoffs cutoffs) {
-    StoreCounters storeCounters = condition.storeCounters();
-    Optional<JdbcBucket> oldest = bucketRegistry.oldestSealed(storeCounters.lastPosition);
+    StoreCounters counters = condition.counters();
+    Optional<JdbcBucket> oldest = bucketRegistry.oldestSealed(counters.lastPosition);
     if (oldest.isEmpty()
         || !bucketRegistry.changeable()
-        || !isExpired(oldest.get(), storeCounters, cutoffs)) {
+        || !isExpired(oldest.get(), counters, cutoffs)) {
       return false;
     }
     BucketSummary summary = count(oldest.get());
@@ -100,52 +100,50 @@ public final class JdbcRetentionTask {
       return false;
     });
     if (outcome[0] instanceof RetentionDeleter.Drop.Refused(SQLException reason)) {
-      warnNotDropped(summary.jdbcBucket(), reason);
+      warnNotDropped(summary.bucket(), reason);
       return false;
     }
     return true;
   }
 
   private boolean isExpired(
-      JdbcBucket jdbcBucket,
-      StoreCounters storeCounters,
-      RetentionDeleter.RetentionCutoffs cutoffs) {
+      JdbcBucket bucket, StoreCounters counters, RetentionDeleter.RetentionCutoffs cutoffs) {
     RetentionPolicy policy = bucketRegistry.limits().policy();
     Optional<Long> newestMs =
         readerPool.read(handle ->
             handle
                 .select(
                     "select store_ms from %s order by position desc fetch first 1 rows only"
-                        .formatted(jdbcBucket.messages()))
+                        .formatted(bucket.messages()))
                 .mapTo(long.class)
                 .findFirst());
     return newestMs.isEmpty()
         || newestMs.get() < cutoffs.messagesMs()
-        || (storeCounters.visibleBytes > policy.maxBytes()
-            && storeCounters.visibleBytes - count(jdbcBucket).bytes() >= policy.maxBytes());
+        || (counters.visibleBytes > policy.maxBytes()
+            && counters.visibleBytes - count(bucket).bytes() >= policy.maxBytes());
   }
 
-  private BucketSummary count(JdbcBucket jdbcBucket) {
+  private BucketSummary count(JdbcBucket bucket) {
     BucketSummary known = counted;
     long deletions = bucketRegistry.deletions();
-    if (known == null || !known.jdbcBucket().equals(jdbcBucket) || known.deletions() != deletions) {
-      known = BucketSummary.read(readerPool, jdbcBucket, deletions);
+    if (known == null || !known.bucket().equals(bucket) || known.deletions() != deletions) {
+      known = BucketSummary.read(readerPool, bucket, deletions);
       counted = known;
     }
     return known;
   }
 
   /** Logs once per bucket why it cannot be dropped. */
-  private void warnNotDropped(JdbcBucket jdbcBucket, SQLException reason) {
-    if (jdbcBucket.equals(lastWarnedBucket)) {
+  private void warnNotDropped(JdbcBucket bucket, SQLException reason) {
+    if (bucket.equals(lastWarnedBucket)) {
       return;
     }
-    lastWarnedBucket = jdbcBucket;
+    lastWarnedBucket = bucket;
     if (SqlFailure.of(reason) != SqlFailure.RETRY) {
       LOG.warn(
           "table {} is past the retention but cannot be dropped: {}. Fix the cause; every"
               + " retention run retries the drop, and overdue messages are deleted one by one",
-          jdbcBucket.messages(),
+          bucket.messages(),
           SqlFailure.firstLine(reason));
       return;
     }
@@ -153,7 +151,7 @@ public final class JdbcRetentionTask {
         readerPool
             .read(handle ->
                 handle
-                    .select(BLOCKING_SESSION, jdbcBucket.messages(), jdbcBucket.keys())
+                    .select(BLOCKING_SESSION, bucket.messages(), bucket.keys())
                     .map((row, _) ->
                         "session %s of user %s (%s, %s, in a transaction since %s)"
                             .formatted(
@@ -168,7 +166,7 @@ public final class JdbcRetentionTask {
         "table {} is past the retention but cannot be dropped while it is in use by {};"
             + " every retention run retries the drop. To end a session that stays in a"
             + " transaction: select pg_terminate_backend(pid)",
-        jdbcBucket.messages(),
+        bucket.messages(),
         blocker);
   }
 }

@@ -37,19 +37,19 @@ public final class JobQueue {
    * @throws StorageException.Overloaded if the queue is full
    * @throws StorageException.Closed if the store was closed
    */
-  public void add(WriterJob writerJob) {
+  public void add(WriterJob job) {
     lock.lock();
     try {
       if (closed) {
         throw new StorageException.Closed();
       }
-      if (pendingBytes + writerJob.bytes() > options.pendingBytes()) {
+      if (pendingBytes + job.bytes() > options.pendingBytes()) {
         throw new StorageException.Overloaded(
             "the database does not keep up: " + pendingBytes + " bytes are waiting to be written",
             RETRY_AFTER);
       }
-      pendingBytes += writerJob.bytes();
-      pending.add(writerJob);
+      pendingBytes += job.bytes();
+      pending.add(job);
       arrived.signal();
     } finally {
       lock.unlock();

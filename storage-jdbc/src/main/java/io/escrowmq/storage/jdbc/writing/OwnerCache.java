@@ -9,4 +9,4 @@ public record OwnerCache(
     TailCache tail,
     DueTimeLowerBounds dueTimeLowerBounds,
     BucketRegistry bucketRegistry,
-    StoredDecisions storedDecisions) {}
+    StoredDecisions decisions) {}

@@ -34,21 +34,21 @@ public final class QueueHeadLoader {
   }
 
   /** Loads the buckets and queues of a snapshot into its cache. */
-  public static void publish(Handle handle, SqlDialect sqlDialect, OwnerCache snapshot) {
-    List<JdbcBucket> jdbcBuckets =
-        sqlDialect.partitions() ? new BucketTables(handle).read() : List.<JdbcBucket>of();
-    snapshot.bucketRegistry().publish(jdbcBuckets, true);
-    snapshot.queueHeadCache().publish(read(handle, jdbcBuckets));
+  public static void publish(Handle handle, SqlDialect dialect, OwnerCache snapshot) {
+    List<JdbcBucket> buckets =
+        dialect.partitions() ? new BucketTables(handle).read() : List.<JdbcBucket>of();
+    snapshot.bucketRegistry().publish(buckets, true);
+    snapshot.queueHeadCache().publish(read(handle, buckets));
   }
 
   /** Reads all heads. A queue without messages has its next offset in its own row. */
-  static Map<QueueId, QueueHead> read(Handle handle, List<JdbcBucket> jdbcBuckets) {
+  static Map<QueueId, QueueHead> read(Handle handle, List<JdbcBucket> buckets) {
     QueueHeadLoader ends = new QueueHeadLoader(handle);
-    if (jdbcBuckets.isEmpty()) {
+    if (buckets.isEmpty()) {
       ends.queues(ALL);
     } else {
       ends.queues(QUEUES);
-      ends.searchIn(jdbcBuckets);
+      ends.searchIn(buckets);
     }
     Map<QueueId, QueueHead> found = new HashMap<>();
     ends.heads.forEach((id, head) -> found.put(ends.names.get(id), head));
@@ -73,22 +73,22 @@ public final class QueueHeadLoader {
    * Searches the buckets from newest to oldest. The newest bucket with messages of a queue has its
    * last message, so most queues are found immediately.
    */
-  private void searchIn(List<JdbcBucket> jdbcBuckets) {
+  private void searchIn(List<JdbcBucket> buckets) {
     List<Integer> queueIds = List.copyOf(heads.keySet());
-    for (JdbcBucket jdbcBucket : jdbcBuckets.reversed()) {
+    for (JdbcBucket bucket : buckets.reversed()) {
       if (queueIds.isEmpty()) {
         return;
       }
-      queueIds = searchIn(jdbcBucket, queueIds);
+      queueIds = searchIn(bucket, queueIds);
     }
   }
 
-  private List<Integer> searchIn(JdbcBucket jdbcBucket, List<Integer> queueIds) {
+  private List<Integer> searchIn(JdbcBucket bucket, List<Integer> queueIds) {
     // One index lookup per queue.
     String select =
         ("select q.queue_id, (select max(m.queue_offset) + 1 from %s m where m.queue_id ="
                 + " q.queue_id) from unnest(?) as q(queue_id)")
-            .formatted(jdbcBucket.messages());
+            .formatted(bucket.messages());
     return handle
         .select(select, ColumnType.INT.array(queueIds.toArray()))
         .reduceResultSet(

@@ -24,7 +24,7 @@ public final class ReceiptDispatcher implements AutoCloseable {
   public void complete(PreparedGroup preparedGroup) {
     Map<QueueId, Long> grown = new LinkedHashMap<>();
     preparedGroup
-        .groupOverlay()
+        .overlay()
         .visible
         .forEach(visible -> grown.put(visible.head().queue, visible.offset() + 1));
     thread.execute(() -> {

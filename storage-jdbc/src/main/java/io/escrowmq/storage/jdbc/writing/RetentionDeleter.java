@@ -40,7 +40,7 @@ public final class RetentionDeleter {
 
   private final RetentionPolicy policy;
   private final BucketRegistry bucketRegistry;
-  private final StoredDecisions storedDecisions;
+  private final StoredDecisions decisions;
   private final Duration decisionRetention;
   private final QueueHeadCache queueHeadCache;
 
@@ -61,7 +61,7 @@ public final class RetentionDeleter {
   public RetentionDeleter(OwnerCache cache, Duration decisionRetention) {
     this.policy = cache.bucketRegistry().limits().policy();
     this.bucketRegistry = cache.bucketRegistry();
-    this.storedDecisions = cache.storedDecisions();
+    this.decisions = cache.decisions();
     this.decisionRetention = decisionRetention;
     this.queueHeadCache = cache.queueHeadCache();
   }
@@ -73,7 +73,7 @@ public final class RetentionDeleter {
             clock.storedBefore(policy.maxAge()),
             clock.storedBefore(Duration.ofMillis(bucketRegistry.limits().overdueMs())),
             clock.storedBefore(decisionRetention));
-    storedDecisions.forgetBefore(cutoffs.decisionsMs());
+    decisions.forgetBefore(cutoffs.decisionsMs());
     return cutoffs;
   }
 
@@ -104,21 +104,21 @@ public final class RetentionDeleter {
 
   /** Drops the oldest bucket with all its contents. */
   public Drop drop(WriterSession session, BucketSummary summary) throws SQLException {
-    JdbcBucket jdbcBucket = summary.jdbcBucket();
+    JdbcBucket bucket = summary.bucket();
     List<JdbcBucket> all = bucketRegistry.all();
     if (summary.deletions() != bucketRegistry.deletions()
         || all.isEmpty()
-        || !all.getFirst().equals(jdbcBucket)) {
+        || !all.getFirst().equals(bucket)) {
       session.rollback();
       return new Drop.Stale();
     }
-    StoreCounters storeCounters = session.storeCounters().copy();
-    storeCounters.visibleMessages -= summary.messages();
-    storeCounters.visibleBytes -= summary.bytes();
+    StoreCounters counters = session.counters().copy();
+    counters.visibleMessages -= summary.messages();
+    counters.visibleBytes -= summary.bytes();
     Map<QueueId, QueueHead> raised = raise(session, summary.next());
-    session.write(storeCounters);
+    session.write(counters);
     try {
-      new BucketTables(session.handle()).drop(jdbcBucket);
+      new BucketTables(session.handle()).drop(bucket);
     } catch (JdbiException e) {
       if (SqlFailure.of(e) == SqlFailure.LOST) {
         throw e;
@@ -126,21 +126,21 @@ public final class RetentionDeleter {
       session.rollback();
       return new Drop.Refused(SqlFailure.unwrap(e));
     }
-    session.commit(storeCounters);
+    session.commit(counters);
     bucketRegistry.publish(all.subList(1, all.size()), true);
     publish(raised);
-    messagesGone = Math.max(messagesGone, jdbcBucket.end() - 1);
-    keysGone = Math.max(keysGone, jdbcBucket.end());
-    LOG.info("dropped {} with {} messages", jdbcBucket.messages(), summary.messages());
+    messagesGone = Math.max(messagesGone, bucket.end() - 1);
+    keysGone = Math.max(keysGone, bucket.end());
+    LOG.info("dropped {} with {} messages", bucket.messages(), summary.messages());
     return new Drop.Done();
   }
 
   /** Deletes one page of messages. Returns true if there may be more. */
   public boolean deleteMessages(WriterSession session, RetentionCutoffs cutoffs)
       throws SQLException {
-    StoreCounters storeCounters = session.storeCounters().copy();
+    StoreCounters counters = session.counters().copy();
     Map<Integer, Long> minimums = new HashMap<>();
-    long cut = oldest(session, cutoffs, storeCounters, minimums);
+    long cut = oldest(session, cutoffs, counters, minimums);
     if (minimums.isEmpty()) {
       session.rollback();
       return false;
@@ -149,8 +149,8 @@ public final class RetentionDeleter {
         .handle()
         .execute("delete from mq_message where position > ? and position <= ?", messagesGone, cut);
     Map<QueueId, QueueHead> raised = raise(session, minimums);
-    session.write(storeCounters);
-    session.commit(storeCounters);
+    session.write(counters);
+    session.commit(counters);
     bucketRegistry.deleted();
     publish(raised);
     messagesGone = cut;
@@ -166,7 +166,7 @@ public final class RetentionDeleter {
         handle
             .select(
                 "select coalesce(min(position), ?) from mq_message where position > ?",
-                session.storeCounters().lastPosition + 1,
+                session.counters().lastPosition + 1,
                 messagesGone)
             .mapTo(long.class)
             .one();
@@ -176,9 +176,9 @@ public final class RetentionDeleter {
         "delete from mq_decision where decided_ms >= ? and decided_ms < ?",
         decisionsGoneMs,
         cutoffs.decisionsMs());
-    StoreCounters storeCounters = session.storeCounters().copy();
-    session.write(storeCounters);
-    session.commit(storeCounters);
+    StoreCounters counters = session.counters().copy();
+    session.write(counters);
+    session.commit(counters);
     keysGone = oldest;
     decisionsGoneMs = cutoffs.decisionsMs();
     return false;
@@ -187,12 +187,12 @@ public final class RetentionDeleter {
   private long oldest(
       WriterSession session,
       RetentionCutoffs cutoffs,
-      StoreCounters storeCounters,
+      StoreCounters counters,
       Map<Integer, Long> minimums) {
     // Messages in a bucket that will be dropped as a whole are left alone, unless they are overdue.
     boolean whole =
         bucketRegistry.changeable()
-            && bucketRegistry.oldestSealed(session.storeCounters().lastPosition).isPresent();
+            && bucketRegistry.oldestSealed(session.counters().lastPosition).isPresent();
     long oldMs = whole ? cutoffs.overdueMs() : cutoffs.messagesMs();
     long maxBytes = whole ? bucketRegistry.limits().overdueBytes() : policy.maxBytes();
     String select =
@@ -203,10 +203,10 @@ public final class RetentionDeleter {
         ResultSet row = result.get();
         long cut = -1;
         while (row.next()
-            && (row.getLong("store_ms") < oldMs || storeCounters.visibleBytes > maxBytes)) {
+            && (row.getLong("store_ms") < oldMs || counters.visibleBytes > maxBytes)) {
           cut = row.getLong("position");
-          storeCounters.visibleMessages--;
-          storeCounters.visibleBytes -= row.getInt("size_bytes");
+          counters.visibleMessages--;
+          counters.visibleBytes -= row.getInt("size_bytes");
           minimums.put(row.getInt("queue_id"), row.getLong("queue_offset") + 1);
         }
         return cut;
@@ -228,7 +228,7 @@ public final class RetentionDeleter {
       }
     }
     if (!rows.isEmpty()
-        && session.sqlDialect().execute(session.handle(), BulkStatement.TRIM_QUEUE, rows)
+        && session.dialect().execute(session.handle(), BulkStatement.TRIM_QUEUE, rows)
             != rows.size()) {
       throw new StoreTakenOverException(
           "the stored queue heads differ from those that retention expected");

@@ -54,10 +54,10 @@ public final class StoreClaim {
    */
   void begin(Handle handle, GroupLog groups) throws SQLException {
     connectionFactory.requireLease(handle);
-    Optional<SessionLocks> locks = connectionFactory.sqlDialect().locks();
+    Optional<SessionLocks> locks = connectionFactory.dialect().locks();
     if (locks.isPresent()) {
       lock(handle, locks.get());
-    } else if (connectionFactory.leasedShard().isEmpty() && ownEpoch == GroupLog.NO_OWNER) {
+    } else if (connectionFactory.shard().isEmpty() && ownEpoch == GroupLog.NO_OWNER) {
       awaitOwnerSilence(groups);
     }
   }
@@ -70,8 +70,7 @@ public final class StoreClaim {
    */
   void follow(Handle handle, Newest newest) throws SQLException {
     connectionFactory.requireLease(handle);
-    if (connectionFactory.leasedShard().isPresent()
-        || connectionFactory.sqlDialect().locks().isPresent()) {
+    if (connectionFactory.shard().isPresent() || connectionFactory.dialect().locks().isPresent()) {
       return;
     }
     if (ownEpoch == GroupLog.NO_OWNER) {
@@ -101,7 +100,7 @@ public final class StoreClaim {
     }
     // With a lease, any session that still holds the lock has lost the shard: its server has
     // stopped, hangs or is partitioned.
-    if (connectionFactory.leasedShard().isPresent()) {
+    if (connectionFactory.shard().isPresent()) {
       locks.evict(handle);
       if (locks.tryLockStore(handle)) {
         return;

@@ -16,14 +16,14 @@ public final class StoreHealthTracker {
 
   private volatile CommitDurability durability;
   private volatile StorageHealth health;
-  private volatile StoreCounters storeCounters;
+  private volatile StoreCounters counters;
   private volatile @Nullable StorageHealth hanging;
   private volatile boolean closed;
 
-  public StoreHealthTracker(CommitDurability durability, StoreCounters storeCounters) {
+  public StoreHealthTracker(CommitDurability durability, StoreCounters counters) {
     this.durability = durability;
     this.health = whenUp(durability);
-    this.storeCounters = storeCounters;
+    this.counters = counters;
   }
 
   private static StorageHealth whenUp(CommitDurability durability) {
@@ -85,12 +85,12 @@ public final class StoreHealthTracker {
   }
 
   /** Returns the counters as of the last commit. The caller must not modify them. */
-  public StoreCounters storeCounters() {
-    return storeCounters;
+  public StoreCounters counters() {
+    return counters;
   }
 
   public void written(StoreCounters committed) {
-    storeCounters = committed;
+    counters = committed;
     if (!health.writable()) {
       up(durability);
     }

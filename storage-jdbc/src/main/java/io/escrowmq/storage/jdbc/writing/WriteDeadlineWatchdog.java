@@ -55,8 +55,8 @@ public final class WriteDeadlineWatchdog implements AutoCloseable {
   /**
    * Records that the writer starts to process these jobs; none if it only checks the connection.
    */
-  public synchronized void workStarted(List<WriterJob> writerJobs) {
-    work = new Work(writerJobs, time.nanos());
+  public synchronized void workStarted(List<WriterJob> jobs) {
+    work = new Work(jobs, time.nanos());
   }
 
   /** Records that the writer has finished. */

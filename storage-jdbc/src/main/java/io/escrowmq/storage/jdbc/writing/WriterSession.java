@@ -26,34 +26,34 @@ import org.jdbi.v3.core.JdbiException;
 public final class WriterSession {
 
   private final Handle handle;
-  private final SqlDialect sqlDialect;
+  private final SqlDialect dialect;
   private final QueueHeadCache queueHeadCache;
   private final BucketRegistry bucketRegistry;
   private final GroupLog groups;
   private final InitialState initial;
-  private StoreCounters storeCounters;
+  private StoreCounters counters;
 
   private WriterSession(
       Handle handle,
-      SqlDialect sqlDialect,
+      SqlDialect dialect,
       QueueHeadCache queueHeadCache,
       BucketRegistry bucketRegistry,
       InitialState initial,
-      StoreCounters storeCounters) {
+      StoreCounters counters) {
     this.handle = handle;
-    this.sqlDialect = sqlDialect;
+    this.dialect = dialect;
     this.queueHeadCache = queueHeadCache;
     this.bucketRegistry = bucketRegistry;
-    this.groups = groupLog(handle, sqlDialect);
+    this.groups = groupLog(handle, dialect);
     this.initial = initial;
-    this.storeCounters = storeCounters;
+    this.counters = counters;
   }
 
   /** The state of the store when the session was opened. */
   private record InitialState(
       GroupLog.Newest newest,
       Map<QueueId, Long> grown,
-      BucketRotation bucketRotation,
+      BucketRotation rotation,
       CommitDurability durability) {}
 
   /** The result of a batch. */
@@ -68,13 +68,13 @@ public final class WriterSession {
   /**
    * A group that is ready to commit.
    *
-   * @param groupOverlay the group's changes
+   * @param overlay the group's changes
    * @param results one result per job
    * @param changes false if there is nothing to commit
    * @param durable whether the commit must reach the disk
    */
   public record PreparedGroup(
-      GroupOverlay groupOverlay,
+      GroupOverlay overlay,
       List<WriterJob.Write> group,
       List<BatchResult> results,
       boolean changes,
@@ -94,40 +94,40 @@ public final class WriterSession {
       throws SQLException {
     Handle handle = claim.connectionFactory().open("writer");
     try {
-      SqlDialect sqlDialect = claim.connectionFactory().sqlDialect();
-      GroupLog groups = groupLog(handle, sqlDialect);
+      SqlDialect dialect = claim.connectionFactory().dialect();
+      GroupLog groups = groupLog(handle, dialect);
       claim.begin(handle, groups);
-      sqlDialect.prepareWriter(handle);
-      CommitDurability durability = CommitDurability.of(sqlDialect, handle);
+      dialect.prepareWriter(handle);
+      CommitDurability durability = CommitDurability.of(dialect, handle);
       // Auto-commit stays off, and transactions end on the connection. Handle.begin() and commit()
       // would switch auto-commit twice per group, which costs two round trips on MariaDB. Without
       // begin(), Handle.commit() and rollback() do nothing.
       handle.getConnection().setAutoCommit(false);
       GroupLog.Newest newest = groups.newest();
       claim.follow(handle, newest);
-      StoreCounters storeCounters = newest.storeCounters().copy();
-      storeCounters.lastGroup++;
+      StoreCounters counters = newest.counters().copy();
+      counters.lastGroup++;
       // From here on, no other session can commit a group that this session does not know of.
-      groups.add(newest.nextEpoch(), storeCounters);
-      BucketRotation bucketRotation =
-          BucketRotation.begin(handle, sqlDialect, bucketRegistry, storeCounters.lastPosition);
+      groups.add(newest.nextEpoch(), counters);
+      BucketRotation rotation =
+          BucketRotation.begin(handle, dialect, bucketRegistry, counters.lastPosition);
       Map<QueueId, QueueHead> ends = QueueHeadLoader.read(handle, bucketRegistry.all());
       claim.beforeFirstCommit(newest.nextEpoch());
       handle.getConnection().commit();
-      sqlDialect.ensureDurability(handle, true);
+      dialect.ensureDurability(handle, true);
       claim.afterFirstCommit();
       InitialState initialState =
-          new InitialState(newest, publish(ends, queueHeadCache), bucketRotation, durability);
+          new InitialState(newest, publish(ends, queueHeadCache), rotation, durability);
       return new WriterSession(
-          handle, sqlDialect, queueHeadCache, bucketRegistry, initialState, storeCounters);
+          handle, dialect, queueHeadCache, bucketRegistry, initialState, counters);
     } catch (SQLException | RuntimeException e) {
       handle.close();
       throw e;
     }
   }
 
-  private static GroupLog groupLog(Handle handle, SqlDialect sqlDialect) {
-    return new GroupLog(handle, sqlDialect.locks().isEmpty());
+  private static GroupLog groupLog(Handle handle, SqlDialect dialect) {
+    return new GroupLog(handle, dialect.locks().isEmpty());
   }
 
   /** Returns the last group before this session, with the epoch of its writer. */
@@ -150,35 +150,34 @@ public final class WriterSession {
   }
 
   /** Returns the committed counters. The caller must not modify them. */
-  public StoreCounters storeCounters() {
-    return storeCounters;
+  public StoreCounters counters() {
+    return counters;
   }
 
   public Handle handle() {
     return handle;
   }
 
-  public SqlDialect sqlDialect() {
-    return sqlDialect;
+  public SqlDialect dialect() {
+    return dialect;
   }
 
   /** Creates the next bucket if it is due. */
   public void createNextBucketIfDue(long nowNs) throws SQLException {
-    initial.bucketRotation.createNextIfDue(this, nowNs);
+    initial.rotation.createNextIfDue(this, nowNs);
   }
 
   /** Executes the group in a transaction that is not committed yet. */
-  public PreparedGroup prepare(
-      List<WriterJob.Write> group, long clockMs, StoredDecisions storedDecisions)
+  public PreparedGroup prepare(List<WriterJob.Write> group, long clockMs, StoredDecisions decisions)
       throws SQLException {
-    GroupOverlay groupOverlay = new GroupOverlay(storeCounters.copy(), queueHeadCache);
+    GroupOverlay overlay = new GroupOverlay(counters.copy(), queueHeadCache);
     boolean durable = group.stream().anyMatch(job -> job.batch().durable());
     if (!durable) {
-      sqlDialect.relaxDurability(handle);
+      dialect.relaxDurability(handle);
     }
-    initial.bucketRotation.rotateIfFull(groupOverlay.storeCounters);
-    new GroupPrefetcher(handle, sqlDialect, queueHeadCache).fill(groupOverlay, group);
-    GroupBatchEvaluator work = new GroupBatchEvaluator(groupOverlay, clockMs, storedDecisions);
+    initial.rotation.rotateIfFull(overlay.counters);
+    new GroupPrefetcher(handle, dialect, queueHeadCache).fill(overlay, group);
+    GroupBatchEvaluator work = new GroupBatchEvaluator(overlay, clockMs, decisions);
     List<BatchResult> results = new ArrayList<>(group.size());
     boolean changes = false;
     for (WriterJob.Write job : group) {
@@ -194,28 +193,27 @@ public final class WriterSession {
       }
     }
     if (changes) {
-      GroupFlusher groupFlusher = new GroupFlusher(handle, sqlDialect, bucketRegistry);
-      if (groupOverlay.heads.values().stream().anyMatch(GroupOverlay.Head::isTrimmed)) {
+      GroupFlusher groupFlusher = new GroupFlusher(handle, dialect, bucketRegistry);
+      if (overlay.heads.values().stream().anyMatch(GroupOverlay.Head::isTrimmed)) {
         // Deleting messages changes the counters, so they are written last.
-        groupFlusher.write(groupOverlay);
-        write(groupOverlay.storeCounters);
+        groupFlusher.write(overlay);
+        write(overlay.counters);
       } else {
         // A writer that has lost the store finds out before it sends all the data.
-        write(groupOverlay.storeCounters);
-        groupFlusher.write(groupOverlay);
+        write(overlay.counters);
+        groupFlusher.write(overlay);
       }
     }
-    return new PreparedGroup(groupOverlay, group, results, changes, durable);
+    return new PreparedGroup(overlay, group, results, changes, durable);
   }
 
   public void commit(PreparedGroup preparedGroup) throws SQLException {
     commit();
     if (preparedGroup.changes()) {
-      sqlDialect.ensureDurability(handle, preparedGroup.durable());
-      storeCounters = preparedGroup.groupOverlay().storeCounters;
-      initial.bucketRotation.written(preparedGroup.groupOverlay());
-      if (preparedGroup.groupOverlay().heads.values().stream()
-          .anyMatch(GroupOverlay.Head::isTrimmed)) {
+      dialect.ensureDurability(handle, preparedGroup.durable());
+      counters = preparedGroup.overlay().counters;
+      initial.rotation.written(preparedGroup.overlay());
+      if (preparedGroup.overlay().heads.values().stream().anyMatch(GroupOverlay.Head::isTrimmed)) {
         bucketRegistry.deleted();
       }
     }
@@ -224,8 +222,8 @@ public final class WriterSession {
   /** Commits a maintenance job that changed the counters. */
   public void commit(StoreCounters changed) throws SQLException {
     commit();
-    sqlDialect.ensureDurability(handle, true);
-    storeCounters = changed;
+    dialect.ensureDurability(handle, true);
+    counters = changed;
   }
 
   /**
@@ -236,7 +234,7 @@ public final class WriterSession {
     try {
       handle.getConnection().commit();
     } catch (SQLException e) {
-      if (SqlFailure.of(e) == SqlFailure.RETRY && !sqlDialect.isRolledBack(e)) {
+      if (SqlFailure.of(e) == SqlFailure.RETRY && !dialect.isRolledBack(e)) {
         throw new SQLNonTransientConnectionException(SqlFailure.firstLine(e), "08007", e);
       }
       throw e;
@@ -245,7 +243,7 @@ public final class WriterSession {
 
   /** Writes the counters as the next group, if this session still owns the store. */
   public void write(StoreCounters changed) throws SQLException {
-    changed.lastGroup = storeCounters.lastGroup + 1;
+    changed.lastGroup = counters.lastGroup + 1;
     groups.add(epoch(), changed);
   }
 
@@ -282,7 +280,7 @@ public final class WriterSession {
   private void mark(long epoch) throws SQLException {
     boolean _ =
         withRetries(_ -> {
-          StoreCounters same = storeCounters.copy();
+          StoreCounters same = counters.copy();
           same.lastGroup++;
           groups.add(epoch, same);
           commit(same);

@@ -150,37 +150,37 @@ class TailCacheTest {
   }
 
   private GroupOverlay appended(QueueId queue, String text) {
-    GroupOverlay groupOverlay = new GroupOverlay(new StoreCounters(), queueHeadCache);
+    GroupOverlay overlay = new GroupOverlay(new StoreCounters(), queueHeadCache);
     MessageRow row = MessageRow.of(SampleMessages.message(queue, text));
-    show(groupOverlay, queue, row, null);
-    return groupOverlay;
+    show(overlay, queue, row, null);
+    return overlay;
   }
 
   private GroupOverlay held(String text) {
-    GroupOverlay groupOverlay = new GroupOverlay(new StoreCounters(), queueHeadCache);
+    GroupOverlay overlay = new GroupOverlay(new StoreCounters(), queueHeadCache);
     IdState state = new IdState(null, HoldStatus.UNKNOWN);
     MessageRow row = MessageRow.of(SampleMessages.message(QUEUE, text));
     HoldEntry entry = new HoldEntry(HOLD, QUEUE, HoldKind.TRANSACTION, 1, 1, Bytes.EMPTY);
     state.held = new HeldRow(entry, 1, "{}", row);
-    groupOverlay.ids.put(HOLD, state);
-    return groupOverlay;
+    overlay.ids.put(HOLD, state);
+    return overlay;
   }
 
   private GroupOverlay released() {
-    GroupOverlay groupOverlay = new GroupOverlay(new StoreCounters(), queueHeadCache);
-    show(groupOverlay, QUEUE, null, HOLD);
-    return decided(groupOverlay);
+    GroupOverlay overlay = new GroupOverlay(new StoreCounters(), queueHeadCache);
+    show(overlay, QUEUE, null, HOLD);
+    return decided(overlay);
   }
 
-  private GroupOverlay decided(GroupOverlay groupOverlay) {
-    groupOverlay.ids.put(HOLD, new IdState(null, HoldStatus.UNKNOWN));
-    return groupOverlay;
+  private GroupOverlay decided(GroupOverlay overlay) {
+    overlay.ids.put(HOLD, new IdState(null, HoldStatus.UNKNOWN));
+    return overlay;
   }
 
   private void show(
-      GroupOverlay groupOverlay, QueueId queue, @Nullable MessageRow row, @Nullable HoldId hold) {
-    Head head = groupOverlay.head(queue);
-    groupOverlay.visible.add(new Visible(head, head.next++, ++position, 77, row, hold, "{}"));
+      GroupOverlay overlay, QueueId queue, @Nullable MessageRow row, @Nullable HoldId hold) {
+    Head head = overlay.head(queue);
+    overlay.visible.add(new Visible(head, head.next++, ++position, 77, row, hold, "{}"));
     queueHeadCache.publish(Map.of(queue, head.after()));
   }
 

@@ -23,7 +23,7 @@ class WriteDeadlineWatchdogTest {
   private final StoreHealthTracker condition =
       new StoreHealthTracker(
           new CommitDurability(Set.of(), Set.of(), Optional.empty()), new StoreCounters());
-  private final WriteDeadlineWatchdog writeDeadlineWatchdog =
+  private final WriteDeadlineWatchdog watchdog =
       new WriteDeadlineWatchdog(
           new JobQueue(JdbcOptions.of(Map.of("url", "jdbc:postgresql://nowhere/none"))),
           new ReceiptDispatcher(),
@@ -33,31 +33,31 @@ class WriteDeadlineWatchdogTest {
 
   @AfterEach
   void close() {
-    writeDeadlineWatchdog.close();
+    watchdog.close();
   }
 
   @Test
   void aDatabaseThatStaysSilentHangsUntilItAnswers() {
-    writeDeadlineWatchdog.workStarted(List.of());
+    watchdog.workStarted(List.of());
     for (int look = 0; look <= 10; look++) {
       assertThat(condition.isDown()).isFalse();
       time.advanceMs(DEADLINE_MS / 10);
-      writeDeadlineWatchdog.check();
+      watchdog.check();
     }
     assertThat(condition.isDown()).isTrue();
     assertThat(condition.reason()).contains("has not answered for 1100 ms");
-    writeDeadlineWatchdog.workFinished();
+    watchdog.workFinished();
     assertThat(condition.health()).isEqualTo(StorageHealth.UP);
   }
 
   @Test
   void aServerThatStoodStillDoesNotBlameTheDatabase() {
-    writeDeadlineWatchdog.workStarted(List.of());
+    watchdog.workStarted(List.of());
     time.advance(Duration.ofHours(2));
-    writeDeadlineWatchdog.check();
+    watchdog.check();
     assertThat(condition.isDown()).as("right after the pause").isFalse();
     time.advanceMs(DEADLINE_MS / 10);
-    writeDeadlineWatchdog.check();
+    watchdog.check();
     assertThat(condition.isDown()).as("when the answer had time to arrive").isTrue();
   }
 }

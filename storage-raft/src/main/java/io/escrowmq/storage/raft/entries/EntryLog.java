@@ -39,7 +39,7 @@ public final class EntryLog implements AutoCloseable {
   private final List<EntryFile> files = new ArrayList<>();
 
   private final Deque<EntryFile> spare = new ArrayDeque<>();
-  private final EntryBatch entryBatch = new EntryBatch();
+  private final EntryBatch batch = new EntryBatch();
   private long newestNumber;
   private int opening;
   private volatile long first;
@@ -166,18 +166,18 @@ public final class EntryLog implements AutoCloseable {
 
   public void append(List<EntryData> entries) throws IOException {
     applyChange(() -> {
-      entryBatch.begin(files.getLast());
+      batch.begin(files.getLast());
       for (EntryData entryData : entries) {
-        long end = entryBatch.end() + EntryRecordHeader.recordBytes(entryData.bytes().length);
-        if (end > fileBytes && entryBatch.end() > FileHeader.PAGE_BYTES) {
+        long end = batch.end() + EntryRecordHeader.recordBytes(entryData.bytes().length);
+        if (end > fileBytes && batch.end() > FileHeader.PAGE_BYTES) {
           finishBatch();
           EntryFile next = begin(last + 1, files.getLast().header(), first);
           replaceFrom(files.size(), next);
-          entryBatch.begin(files.getLast());
+          batch.begin(files.getLast());
         }
-        long index = last + entryBatch.heads().size() + 1;
+        long index = last + batch.heads().size() + 1;
         int crc = EntryRecordHeader.bodyCrc(ByteBuffer.wrap(entryData.bytes()));
-        entryBatch.add(
+        batch.add(
             files.getLast(),
             new EntryRecordHeader(
                 entryData.bytes().length, index, last, opening, entryData.marked(), crc),
@@ -189,10 +189,10 @@ public final class EntryLog implements AutoCloseable {
 
   private void finishBatch() throws IOException {
     EntryFile file = files.getLast();
-    entryBatch.sync(file);
+    batch.sync(file);
     lock.writeLock().lock();
     try {
-      entryBatch.heads().forEach(file::add);
+      batch.heads().forEach(file::add);
       last = file.last();
     } finally {
       lock.writeLock().unlock();

@@ -58,15 +58,15 @@ public final class MemberTls implements MemberAuthentication {
   }
 
   private static Contexts contexts(MutualTlsIdentity own) throws SSLException {
-    TlsIdentity tlsIdentity = own.identity();
+    TlsIdentity identity = own.identity();
     return new Contexts(
-        SslContextBuilder.forServer(tlsIdentity.key(), tlsIdentity.chain())
+        SslContextBuilder.forServer(identity.key(), identity.chain())
             .trustManager(own.authorities())
             .clientAuth(ClientAuth.REQUIRE)
             .protocols(PROTOCOLS)
             .build(),
         SslContextBuilder.forClient()
-            .keyManager(tlsIdentity.key(), tlsIdentity.chain())
+            .keyManager(identity.key(), identity.chain())
             .trustManager(own.authorities())
             .endpointIdentificationAlgorithm(null)
             .protocols(PROTOCOLS)

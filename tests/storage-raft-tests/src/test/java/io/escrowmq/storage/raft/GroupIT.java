@@ -143,7 +143,7 @@ final class GroupIT {
             .setGroupId("shard-0")
             .setServerId(group.peer((leader + 2) % 3).toString())
             .setPeerId(voter.toString())
-            .setTerm(group.group(leader).leaderProposer().map(LeaderProposer::epoch).orElse(0L) + 1)
+            .setTerm(group.group(leader).proposer().map(LeaderProposer::epoch).orElse(0L) + 1)
             .setLastLogTerm(Long.MAX_VALUE)
             .setLastLogIndex(Long.MAX_VALUE)
             .setPreVote(false)
@@ -239,7 +239,7 @@ final class GroupIT {
       var _ = group.await("no room", () -> group.group(full).diskFull().orElse(null));
 
       int leader = group.awaitLeader();
-      long epoch = group.group(leader).leaderProposer().orElseThrow().epoch();
+      long epoch = group.group(leader).proposer().orElseThrow().epoch();
       group.group(leader).transferLeadership(epoch, Optional.of(group.peer(full)));
       write(group, 5);
       assertThat(group.awaitLeader()).isNotEqualTo(full);

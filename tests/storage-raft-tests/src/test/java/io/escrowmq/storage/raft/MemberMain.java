@@ -53,15 +53,15 @@ final class MemberMain {
     int life = Integer.parseInt(arguments[2]);
     List<Endpoint> members = Arrays.stream(arguments).skip(3).map(MemberMain::endpoint).toList();
     AtomicReference<ShardGroup> group = new AtomicReference<>();
-    MemberTransport memberTransport = new MemberTransport(members.get(self), Optional.empty());
+    MemberTransport transport = new MemberTransport(members.get(self), Optional.empty());
     group.set(
         new ShardGroup(
             settings(folder, self, members),
-            memberTransport,
+            transport,
             StorageContext.system(),
             TimeSource.system(),
             () -> {}));
-    memberTransport.listen(call -> group.get().handle(call));
+    transport.listen(call -> group.get().handle(call));
     group.get().start();
     AtomicBoolean over = new AtomicBoolean();
     List<Thread> writers = new ArrayList<>();

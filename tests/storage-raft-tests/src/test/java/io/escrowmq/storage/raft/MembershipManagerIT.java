@@ -249,8 +249,8 @@ final class MembershipManagerIT {
 
   /** Answers as a server that waits to be added; it never becomes more than that. */
   private static MemberTransport newcomer(Endpoint at, String name, int shards) {
-    MemberTransport memberTransport = new MemberTransport(at, Optional.empty());
-    memberTransport.listen(call ->
+    MemberTransport transport = new MemberTransport(at, Optional.empty());
+    transport.listen(call ->
         switch (call) {
           case MemberCall.Heartbeat _ ->
               new MemberState(
@@ -263,7 +263,7 @@ final class MembershipManagerIT {
           case MemberCall.GetHistory _ -> new History(false, false).encode();
           default -> throw new IOException("not yet");
         });
-    return memberTransport;
+    return transport;
   }
 
   @Test

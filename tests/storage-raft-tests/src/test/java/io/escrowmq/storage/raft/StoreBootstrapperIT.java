@@ -94,7 +94,7 @@ final class StoreBootstrapperIT {
             group.await("a refusal", () -> group.group(each).failure().orElse(null));
         assertThat(refusal).hasMessageContaining("also has data");
       }
-      assertThat(IntStream.range(0, 3).mapToObj(it -> group.group(it).leaderProposer()))
+      assertThat(IntStream.range(0, 3).mapToObj(it -> group.group(it).proposer()))
           .containsOnly(Optional.empty());
 
       // The remedy of the message.

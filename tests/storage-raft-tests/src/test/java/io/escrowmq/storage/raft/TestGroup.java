@@ -78,12 +78,12 @@ final class TestGroup implements AutoCloseable {
 
   /** Opens the port and begins; the member may still have to wait for others. */
   void start(int member, StorageContext context) {
-    MemberTransport memberTransport = new MemberTransport(addresses.get(member), Optional.empty());
+    MemberTransport transport = new MemberTransport(addresses.get(member), Optional.empty());
     ShardGroup group =
-        new ShardGroup(settings(member), memberTransport, context, TimeSource.system(), () -> {});
-    memberTransport.listen(group::handle);
+        new ShardGroup(settings(member), transport, context, TimeSource.system(), () -> {});
+    transport.listen(group::handle);
     group.start();
-    members.set(member, new Member(memberTransport, group));
+    members.set(member, new Member(transport, group));
   }
 
   GroupSettings settings(int member) {
@@ -134,7 +134,7 @@ final class TestGroup implements AutoCloseable {
               int leader = awaitLeader();
               if (leader != wanted) {
                 group(leader)
-                    .leaderProposer()
+                    .proposer()
                     .ifPresent(now ->
                         group(leader).transferLeadership(now.epoch(), Optional.of(peer(wanted))));
               }

@@ -91,7 +91,7 @@ final class CheckCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     refuseUnmatched();
-    CheckTarget checkTarget = OptionParsing.parse(spec, place::target);
+    CheckTarget target = OptionParsing.parse(spec, place::target);
     CheckRun.Plan plan =
         OptionParsing.parse(
             spec,
@@ -101,15 +101,14 @@ final class CheckCommand implements Callable<Integer> {
                     duration("--time-limit", timeLimit),
                     duration("--measure", measure)));
     CommandLine line = spec.commandLine();
-    try (CheckSqlSession checkSqlSession = CheckSqlSession.connect(checkTarget, time)) {
+    try (CheckSqlSession checkSqlSession = CheckSqlSession.connect(target, time)) {
       CheckedSchema schema = CheckedSchema.find(checkSqlSession);
       if (clean) {
         line.getOut().println(CheckRun.clean(schema, line.getErr()));
         return ExitCode.OK;
       }
-      CheckReport checkReport =
-          new CheckReport(line.getOut(), line.getErr(), reportFile, checkTarget);
-      return new CheckRun(schema, plan, checkReport).run() ? ExitCode.OK : ExitCode.FAILED;
+      CheckReport report = new CheckReport(line.getOut(), line.getErr(), reportFile, target);
+      return new CheckRun(schema, plan, report).run() ? ExitCode.OK : ExitCode.FAILED;
     } catch (CheckFailure e) {
       throw new CliException(e.exitCode(), String.valueOf(e.getMessage()), e.remedy());
     }

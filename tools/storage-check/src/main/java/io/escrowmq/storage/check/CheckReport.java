@@ -32,7 +32,7 @@ final class CheckReport {
 
   private final PrintWriter out;
   private final PrintWriter err;
-  private final CheckTarget checkTarget;
+  private final CheckTarget target;
   private final StringBuilder printed = new StringBuilder();
   private final List<Entry> entries = new ArrayList<>();
   private @Nullable Path file;
@@ -41,11 +41,11 @@ final class CheckReport {
   private record Entry(String suite, String title, CheckResult result, long nanos) {}
 
   /** Creates a report that is written to the given file, if there is one. */
-  CheckReport(PrintWriter out, PrintWriter err, @Nullable Path file, CheckTarget checkTarget) {
+  CheckReport(PrintWriter out, PrintWriter err, @Nullable Path file, CheckTarget target) {
     this.out = out;
     this.err = err;
     this.file = file;
-    this.checkTarget = checkTarget;
+    this.target = target;
   }
 
   /**
@@ -76,8 +76,8 @@ final class CheckReport {
     err.println(text);
   }
 
-  synchronized void add(String suite, String title, CheckResult checkResult, long nanos) {
-    entries.add(new Entry(suite, title, checkResult, nanos));
+  synchronized void add(String suite, String title, CheckResult result, long nanos) {
+    entries.add(new Entry(suite, title, result, nanos));
   }
 
   /** Prints the summary line of a suite whose tests were added. */
@@ -187,23 +187,23 @@ final class CheckReport {
   private String details() {
     StringBuilder text = new StringBuilder("\nEvery test that was run or left out:\n");
     for (Entry entry : entries) {
-      CheckResult checkResult = entry.result();
+      CheckResult result = entry.result();
       text.append(
           String.format(
               Locale.ROOT,
               "%-8s %6.1f s  %s\n",
-              checkResult.verdict().name().replace('_', ' '),
+              result.verdict().name().replace('_', ' '),
               entry.nanos() / 1e9,
               entry.title()));
-      text.append(checkResult.reason().indent(19)).append(checkResult.details().indent(19));
+      text.append(result.reason().indent(19)).append(result.details().indent(19));
     }
-    return checkTarget.maskSecrets(text.toString());
+    return target.maskSecrets(text.toString());
   }
 
   private void print(String format, Object... values) {
     // A test that did not stop when it was interrupted may still report.
     if (!ended) {
-      String line = checkTarget.maskSecrets(String.format(Locale.ROOT, format, values));
+      String line = target.maskSecrets(String.format(Locale.ROOT, format, values));
       out.println(line);
       printed.append(line).append('\n');
     }

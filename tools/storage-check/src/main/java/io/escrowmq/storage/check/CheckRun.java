@@ -43,7 +43,7 @@ final class CheckRun {
 
   private final CheckedSchema schema;
   private final Plan plan;
-  private final CheckReport checkReport;
+  private final CheckReport report;
   private final TimeSource time;
   private final List<String> problems = new CopyOnWriteArrayList<>();
   private volatile boolean signalled;
@@ -57,10 +57,10 @@ final class CheckRun {
    */
   record Plan(List<String> suites, Duration limit, Duration measure) {}
 
-  CheckRun(CheckedSchema schema, Plan plan, CheckReport checkReport) {
+  CheckRun(CheckedSchema schema, Plan plan, CheckReport report) {
     this.schema = schema;
     this.plan = plan;
-    this.checkReport = checkReport;
+    this.report = report;
     this.time = schema.database().time();
   }
 
@@ -77,8 +77,8 @@ final class CheckRun {
       return state(schema);
     }
     progress.println("making sure that no check is running in " + schema);
-    try (SchemaClaim schemaClaim = SchemaClaim.inherit(schema)) {
-      remove(schema, schemaClaim, new StoreTables(schema, schemaClaim));
+    try (SchemaClaim claim = SchemaClaim.inherit(schema)) {
+      remove(schema, claim, new StoreTables(schema, claim));
     }
     return state(schema);
   }
@@ -93,9 +93,9 @@ final class CheckRun {
     CountDownLatch ended = new CountDownLatch(1);
     Thread hook = Thread.ofPlatform().name("check-signal").unstarted(() -> onSignal(ended));
     Runtime.getRuntime().addShutdownHook(hook);
-    try (SchemaClaim schemaClaim = SchemaClaim.take(schema);
+    try (SchemaClaim claim = SchemaClaim.take(schema);
         OutputCapture outputCapture = OutputCapture.begin()) {
-      return run(schemaClaim, outputCapture);
+      return run(claim, outputCapture);
     } finally {
       // The hook stays registered: it cannot be removed during shutdown, and from here on it
       // returns immediately.
@@ -103,18 +103,18 @@ final class CheckRun {
     }
   }
 
-  private boolean run(SchemaClaim schemaClaim, OutputCapture outputCapture) {
+  private boolean run(SchemaClaim claim, OutputCapture outputCapture) {
     StoreTables tables;
     ContractKitRunner contractKitRunner;
     List<ContractKitRunner.Case> cases;
     try {
-      checkReport.begin(Instant.ofEpochMilli(time.nowMs()));
+      report.begin(Instant.ofEpochMilli(time.nowMs()));
       describe();
-      tables = new StoreTables(schema, schemaClaim);
+      tables = new StoreTables(schema, claim);
       contractKitRunner = new ContractKitRunner();
       cases = contractKitRunner.cases(plan.suites());
     } catch (RuntimeException e) {
-      schemaClaim.release();
+      claim.release();
       throw e;
     }
     CheckedStores stores = new CheckedStores(tables, schema.database().target());
@@ -129,9 +129,9 @@ final class CheckRun {
               }
             });
     watch(tests, stores);
-    String state = cleanUp(schemaClaim, tables, stores);
+    String state = cleanUp(claim, tables, stores);
     int planned = cases.size() + (plan.suites().contains(SuiteNames.RATES) ? 1 : 0);
-    return checkReport.end(plan, planned, problems, state);
+    return report.end(plan, planned, problems, state);
   }
 
   private static void requireTemporaryFolder() {
@@ -149,15 +149,15 @@ final class CheckRun {
 
   private void describe() {
     CheckSqlSession checkSqlSession = schema.database();
-    CheckTarget checkTarget = checkSqlSession.target();
-    checkReport.fact(
+    CheckTarget target = checkSqlSession.target();
+    report.fact(
         "database",
         checkSqlSession.run(
             "report its product and version", handle -> DatabaseProduct.of(handle).description()));
-    checkReport.fact("dialect", checkSqlSession.dialect());
-    checkReport.fact("URL", checkTarget.toString());
-    if (!checkTarget.shownSettings().isEmpty()) {
-      checkReport.fact("settings", checkTarget.shownSettings());
+    report.fact("dialect", checkSqlSession.dialect());
+    report.fact("URL", target.toString());
+    if (!target.shownSettings().isEmpty()) {
+      report.fact("settings", target.shownSettings());
     }
     String driver =
         checkSqlSession.run(
@@ -166,7 +166,7 @@ final class CheckRun {
               DatabaseMetaData about = handle.getConnection().getMetaData();
               return about.getDriverName() + " " + about.getDriverVersion();
             });
-    checkReport.fact(
+    report.fact(
         "client",
         "%s, Java %s, %s processors"
             .formatted(driver, Runtime.version(), Runtime.getRuntime().availableProcessors()));
@@ -177,8 +177,7 @@ final class CheckRun {
       trips[i] = time.nanos() - began;
     }
     Arrays.sort(trips);
-    checkReport.fact(
-        "round trip", String.format(Locale.ROOT, "%.2f ms", trips[ROUND_TRIPS / 2] / 1e6));
+    report.fact("round trip", String.format(Locale.ROOT, "%.2f ms", trips[ROUND_TRIPS / 2] / 1e6));
   }
 
   private void work(
@@ -187,7 +186,7 @@ final class CheckRun {
       StoreTables tables,
       CheckedStores stores,
       OutputCapture outputCapture) {
-    checkReport.fact("survives", survives(tables.make()));
+    report.fact("survives", survives(tables.make()));
     for (String suite : plan.suites()) {
       if (suite.equals(SuiteNames.RATES)) {
         measure(tables, stores, outputCapture, !cases.isEmpty());
@@ -199,12 +198,12 @@ final class CheckRun {
         activity =
             "test %s of %s, %s".formatted(cases.indexOf(test) + 1, cases.size(), test.title());
         long began = time.nanos();
-        CheckResult checkResult = contractKitRunner.run(test, tables, stores);
+        CheckResult result = contractKitRunner.run(test, tables, stores);
         requireRunning(stores);
-        checkReport.add(
-            suite, test.title(), checkResult.withNotes(outputCapture.take()), time.nanos() - began);
+        report.add(
+            suite, test.title(), result.withNotes(outputCapture.take()), time.nanos() - began);
       }
-      checkReport.suite(suite, own.size());
+      report.suite(suite, own.size());
     }
   }
 
@@ -219,19 +218,19 @@ final class CheckRun {
     }
     tables.empty();
     List<ThroughputBenchmark.Rate> rates = List.of();
-    CheckResult checkResult = CheckResult.PASSED;
+    CheckResult result = CheckResult.PASSED;
     try {
       rates = new ThroughputBenchmark(schema.database(), stores, plan.measure()).measure();
     } catch (CheckFailure | StorageException | CompletionException | IllegalStateException e) {
-      checkResult = CheckResult.failed(e);
+      result = CheckResult.failed(e);
     }
     requireRunning(stores);
     String title = SuiteNames.RATES + ": what is acknowledged under load is stored";
-    checkReport.add(
-        SuiteNames.RATES, title, checkResult.withNotes(outputCapture.take()), time.nanos() - began);
-    checkReport.suite(SuiteNames.RATES, 1);
+    report.add(
+        SuiteNames.RATES, title, result.withNotes(outputCapture.take()), time.nanos() - began);
+    report.suite(SuiteNames.RATES, 1);
     if (!rates.isEmpty()) {
-      checkReport.rates(rates);
+      report.rates(rates);
     }
   }
 
@@ -287,10 +286,10 @@ final class CheckRun {
             : "The time was up at "
                 + activity
                 + ".\n    Give more with --time-limit, or run fewer suites with --only.");
-    checkReport.progress("stopping, and removing the tables of the check");
+    report.progress("stopping, and removing the tables of the check");
     tests.interrupt();
     if (!hasEnded(tests, GRACE)) {
-      checkReport.progress("the test does not stop; removing its tables anyway");
+      report.progress("the test does not stop; removing its tables anyway");
     }
   }
 
@@ -305,7 +304,7 @@ final class CheckRun {
       }
       if (passed.compareTo(next) > 0) {
         next = passed.plus(PROGRESS);
-        checkReport.progress(
+        report.progress(
             String.format(
                 Locale.ROOT,
                 "  ... %d:%02d, %s",
@@ -337,10 +336,10 @@ final class CheckRun {
     }
   }
 
-  private String cleanUp(SchemaClaim schemaClaim, StoreTables tables, CheckedStores stores) {
+  private String cleanUp(SchemaClaim claim, StoreTables tables, CheckedStores stores) {
     try {
       stores.closeAll();
-      remove(schema, schemaClaim, tables);
+      remove(schema, claim, tables);
       return state(schema);
     } catch (CheckFailure e) {
       problems.add("Not cleaned up: " + explained(e));
@@ -350,15 +349,15 @@ final class CheckRun {
     }
   }
 
-  private static void remove(CheckedSchema schema, SchemaClaim schemaClaim, StoreTables tables) {
-    schemaClaim.require();
+  private static void remove(CheckedSchema schema, SchemaClaim claim, StoreTables tables) {
+    claim.require();
     schema.database().execute("drop table if exists " + ThroughputBenchmark.TABLE);
     if (tables.belongToServer()) {
-      schemaClaim.release();
+      claim.release();
       throw tables.takenByServer();
     }
     tables.remove();
-    schemaClaim.release();
+    claim.release();
   }
 
   private static String state(CheckedSchema schema) {

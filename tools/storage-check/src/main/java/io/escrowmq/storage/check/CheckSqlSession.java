@@ -36,14 +36,14 @@ final class CheckSqlSession implements AutoCloseable {
 
   private static final int UNKNOWN_DATABASE_CODE = 1049;
 
-  private final CheckTarget checkTarget;
+  private final CheckTarget target;
   private final ConnectionFactory connectionFactory;
   private final TimeSource time;
   private @Nullable Handle handle;
 
   private CheckSqlSession(
-      CheckTarget checkTarget, ConnectionFactory connectionFactory, TimeSource time) {
-    this.checkTarget = checkTarget;
+      CheckTarget target, ConnectionFactory connectionFactory, TimeSource time) {
+    this.target = target;
     this.connectionFactory = connectionFactory;
     this.time = time;
   }
@@ -53,30 +53,27 @@ final class CheckSqlSession implements AutoCloseable {
    *
    * @throws CheckFailure if the database is unreachable, or the engine does not support it
    */
-  static CheckSqlSession connect(CheckTarget checkTarget, TimeSource time) {
-    ConnectionFactory connectionFactory = new ConnectionFactory(checkTarget.options());
+  static CheckSqlSession connect(CheckTarget target, TimeSource time) {
+    ConnectionFactory connectionFactory = new ConnectionFactory(target.options());
     try (Handle first = connectionFactory.open("check")) {
-      connectionFactory.sqlDialect().requireSupported(first);
+      connectionFactory.dialect().requireSupported(first);
     } catch (SQLException | JdbiException e) {
-      throw unreachable(checkTarget, SqlFailure.unwrap(e));
+      throw unreachable(target, SqlFailure.unwrap(e));
     } catch (StorageException e) {
       throw new CheckFailure(ExitCode.FAILED, String.valueOf(e.getMessage()), e.remedy(), e);
     }
-    return new CheckSqlSession(checkTarget, connectionFactory, time);
+    return new CheckSqlSession(target, connectionFactory, time);
   }
 
-  private static CheckFailure unreachable(CheckTarget checkTarget, SQLException e) {
+  private static CheckFailure unreachable(CheckTarget target, SQLException e) {
     String message =
-        "cannot connect to "
-            + checkTarget
-            + ": "
-            + checkTarget.maskSecrets(SqlFailure.firstLine(e));
+        "cannot connect to " + target + ": " + target.maskSecrets(SqlFailure.firstLine(e));
     if ("3D000".equals(e.getSQLState()) || e.getErrorCode() == UNKNOWN_DATABASE_CODE) {
       return new CheckFailure(
           ExitCode.NOT_FOUND, message, "Create the database, or correct its name in --url.", e);
     }
     // PostgreSQL's driver reports 08004 if the server requests a password and none is configured.
-    if (isDenied(e) || (!checkTarget.isMariaDb() && "08004".equals(e.getSQLState()))) {
+    if (isDenied(e) || (!target.isMariaDb() && "08004".equals(e.getSQLState()))) {
       return new CheckFailure(
           ExitCode.NO_PERMISSION,
           message,
@@ -100,11 +97,11 @@ final class CheckSqlSession implements AutoCloseable {
 
   /** Returns an additional session, for another thread. */
   CheckSqlSession another() {
-    return new CheckSqlSession(checkTarget, connectionFactory, time);
+    return new CheckSqlSession(target, connectionFactory, time);
   }
 
   CheckTarget target() {
-    return checkTarget;
+    return target;
   }
 
   TimeSource time() {
@@ -113,7 +110,7 @@ final class CheckSqlSession implements AutoCloseable {
 
   /** Returns the name of the engine's dialect for this database. */
   String dialect() {
-    return connectionFactory.sqlDialect().vendor();
+    return connectionFactory.dialect().vendor();
   }
 
   /** Executes a single statement, such as DDL. */
@@ -129,7 +126,7 @@ final class CheckSqlSession implements AutoCloseable {
             + " ("
             + columns
             + ")"
-            + (checkTarget.isMariaDb() ? " engine = InnoDB" : ""));
+            + (target.isMariaDb() ? " engine = InnoDB" : ""));
   }
 
   /** Like {@link #run}, but in one transaction. */
@@ -166,15 +163,12 @@ final class CheckSqlSession implements AutoCloseable {
 
   private CheckFailure failed(String purpose, SQLException e) {
     String message =
-        "the database failed to "
-            + purpose
-            + ": "
-            + checkTarget.maskSecrets(SqlFailure.firstLine(e));
+        "the database failed to " + purpose + ": " + target.maskSecrets(SqlFailure.firstLine(e));
     return isDenied(e)
         ? new CheckFailure(
             ExitCode.NO_PERMISSION,
             message,
-            checkTarget.isMariaDb()
+            target.isMariaDb()
                 ? "Give the user all rights in this database: grant all on DATABASE.* to USER;"
                 : "Make the user the owner of the schema: alter schema SCHEMA owner to USER;",
             e)
@@ -184,7 +178,7 @@ final class CheckSqlSession implements AutoCloseable {
   private Handle handle() throws SQLException {
     if (handle == null) {
       handle = connectionFactory.open("check");
-      connectionFactory.sqlDialect().prepareWriter(handle);
+      connectionFactory.dialect().prepareWriter(handle);
       handle.getConnection().setNetworkTimeout(Runnable::run, NETWORK_TIMEOUT_MS);
     }
     return handle;

@@ -44,12 +44,12 @@ record CheckTarget(Map<String, String> given) {
     settings.forEach(CheckTarget::requireUseful);
     List<String> all = new ArrayList<>(settings);
     all.add(PREFIX + "url=" + url);
-    CheckTarget checkTarget =
+    CheckTarget target =
         new CheckTarget(
             StoreOption.location("--url", JdbcStorageProvider.ID, all).settings().options());
     JdbcOptions options;
     try {
-      options = checkTarget.options();
+      options = target.options();
     } catch (InvalidOptions e) {
       throw new IllegalArgumentException(
           e.reasons().entrySet().stream()
@@ -64,8 +64,8 @@ record CheckTarget(Map<String, String> given) {
     if (options.username().isEmpty() && !options.password().isEmpty()) {
       throw new IllegalArgumentException("A password outside the URL needs --user");
     }
-    checkTarget.requireOneSchema();
-    return checkTarget;
+    target.requireOneSchema();
+    return target;
   }
 
   private static void requireUseful(String setting) {

@@ -36,12 +36,12 @@ record CheckedSchema(CheckSqlSession database, String name) {
    * @throws CheckFailure if that is not the schema of the URL
    */
   static CheckedSchema find(CheckSqlSession checkSqlSession) {
-    CheckTarget checkTarget = checkSqlSession.target();
-    String query = checkTarget.isMariaDb() ? "select database()" : "select current_schema()";
+    CheckTarget target = checkSqlSession.target();
+    String query = target.isMariaDb() ? "select database()" : "select current_schema()";
     Optional<String> current =
         checkSqlSession.run(
             "name its schema", handle -> handle.select(query).mapTo(String.class).findFirst());
-    if (checkTarget.isMariaDb()) {
+    if (target.isMariaDb()) {
       return new CheckedSchema(
           checkSqlSession,
           current.orElseThrow(() ->
@@ -50,7 +50,7 @@ record CheckedSchema(CheckSqlSession database, String name) {
                   "the URL names no database",
                   "Name an empty one, as in jdbc:mariadb://db:3306/mq_check.")));
     }
-    String typed = checkTarget.schema().strip();
+    String typed = target.schema().strip();
     String name =
         typed.matches("\".+\"")
             ? typed.substring(1, typed.length() - 1)

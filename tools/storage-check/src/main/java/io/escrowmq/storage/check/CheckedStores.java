@@ -20,12 +20,12 @@ final class CheckedStores implements StorageProvider {
   private final StorageProvider engine = new JdbcStorageProvider();
   private final Set<Storage> open = ConcurrentHashMap.newKeySet();
   private final StoreTables tables;
-  private final CheckTarget checkTarget;
+  private final CheckTarget target;
   private volatile boolean stopped;
 
-  CheckedStores(StoreTables tables, CheckTarget checkTarget) {
+  CheckedStores(StoreTables tables, CheckTarget target) {
     this.tables = tables;
-    this.checkTarget = checkTarget;
+    this.target = target;
   }
 
   @Override
@@ -37,7 +37,7 @@ final class CheckedStores implements StorageProvider {
   public Storage open(StorageSettings settings, StorageContext context) {
     requireRunning();
     Storage opened = engine.open(settings, context);
-    if (!Objects.equals(settings.options().get("url"), checkTarget.given().get("url"))) {
+    if (!Objects.equals(settings.options().get("url"), target.given().get("url"))) {
       return opened;
     }
     Storage guarded = new Guarded(opened);
@@ -73,7 +73,7 @@ final class CheckedStores implements StorageProvider {
   }
 
   CheckTarget target() {
-    return checkTarget;
+    return target;
   }
 
   private final class Guarded extends ForwardingStorage {

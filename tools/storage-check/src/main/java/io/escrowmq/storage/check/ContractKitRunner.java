@@ -99,9 +99,9 @@ final class ContractKitRunner implements AutoCloseable {
       stores.closeAll();
       tables.empty();
       CheckedEngine engine = new CheckedEngine(stores, storeSlot, options);
-      CheckResult checkResult = run(test, engine);
-      if (checkResult.verdict() != Verdict.PASSED) {
-        return checkResult.withNotes(
+      CheckResult result = run(test, engine);
+      if (result.verdict() != Verdict.PASSED) {
+        return result.withNotes(
             engine.used(StoreSlot.SECOND)
                 ? "in the checked schema: the " + storeSlot + " store\n"
                 : "");
@@ -118,7 +118,7 @@ final class ContractKitRunner implements AutoCloseable {
 
   private CheckResult run(Case test, CheckedEngine engine) {
     CheckedContract.use(session, engine);
-    List<CheckResult> checkResults = new ArrayList<>();
+    List<CheckResult> results = new ArrayList<>();
     TestExecutionListener listener =
         new TestExecutionListener() {
           @Override
@@ -126,19 +126,18 @@ final class ContractKitRunner implements AutoCloseable {
             Throwable why = result.getThrowable().orElse(null);
             if (why != null) {
               boolean aborted = result.getStatus() == TestExecutionResult.Status.ABORTED;
-              checkResults.add(
+              results.add(
                   aborted
                       ? CheckResult.leftOut(String.valueOf(why.getMessage()))
                       : CheckResult.failed(why));
             } else if (ended.isTest()) {
-              checkResults.add(CheckResult.PASSED);
+              results.add(CheckResult.PASSED);
             }
           }
         };
     session.getLauncher().execute(request(DiscoverySelectors.selectUniqueId(test.id())), listener);
     return Stream.of(Verdict.FAILED, Verdict.LEFT_OUT, Verdict.PASSED)
-        .flatMap(
-            worst -> checkResults.stream().filter(checkResult -> checkResult.verdict() == worst))
+        .flatMap(worst -> results.stream().filter(checkResult -> checkResult.verdict() == worst))
         .findFirst()
         .orElseGet(
             () -> CheckResult.failed(new IllegalStateException("JUnit did not run the test")));

@@ -63,18 +63,18 @@ final class SchemaClaim implements AutoCloseable {
       requireEmpty(schema, schema.tables());
       throw e;
     }
-    SchemaClaim schemaClaim = new SchemaClaim(schema);
+    SchemaClaim claim = new SchemaClaim(schema);
     try {
       // A server may also have been faster.
       SortedSet<String> others = schema.tables();
       others.remove(TABLE);
       requireEmpty(schema, others);
-      schemaClaim.begin();
+      claim.begin();
     } catch (CheckFailure e) {
-      schemaClaim.release();
+      claim.release();
       throw e;
     }
-    return schemaClaim;
+    return claim;
   }
 
   /**
@@ -95,9 +95,9 @@ final class SchemaClaim implements AutoCloseable {
             "It removes its tables itself when it ends, or when you stop it with Ctrl-C.");
       }
     }
-    SchemaClaim schemaClaim = new SchemaClaim(schema);
-    schemaClaim.begin();
-    return schemaClaim;
+    SchemaClaim claim = new SchemaClaim(schema);
+    claim.begin();
+    return claim;
   }
 
   static void requireEmpty(CheckedSchema schema, SortedSet<String> found) {

@@ -49,7 +49,7 @@ final class StoreTables {
 
   private final CheckedSchema schema;
   private final CheckSqlSession checkSqlSession;
-  private final SchemaClaim schemaClaim;
+  private final SchemaClaim claim;
   private final List<String> views = new ArrayList<>();
   private final List<String> contents = new ArrayList<>();
   private final List<String> firstRows = new ArrayList<>();
@@ -57,10 +57,10 @@ final class StoreTables {
   private Set<String> asMade = Set.of();
   private boolean removed;
 
-  StoreTables(CheckedSchema schema, SchemaClaim schemaClaim) {
+  StoreTables(CheckedSchema schema, SchemaClaim claim) {
     this.schema = schema;
     this.checkSqlSession = schema.database();
-    this.schemaClaim = schemaClaim;
+    this.claim = claim;
     for (String statement :
         SchemaManager.script(checkSqlSession.dialect()).replaceAll("--.*", "").split(";", -1)) {
       Matcher create = CREATE.matcher(statement.strip());
@@ -106,7 +106,7 @@ final class StoreTables {
       // The engine has added or dropped partitions.
       Set<Mishap> _ = make();
     }
-    schemaClaim.require();
+    claim.require();
     boolean _ =
         checkSqlSession.inTransaction(
             "empty the tables",
@@ -195,7 +195,7 @@ final class StoreTables {
 
   /** Drops the existing tables by name, without cascading to objects that others built on them. */
   private void drop() {
-    schemaClaim.require();
+    claim.require();
     if (belongToServer()) {
       throw takenByServer();
     }

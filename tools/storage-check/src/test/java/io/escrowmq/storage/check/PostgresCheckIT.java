@@ -116,13 +116,12 @@ final class PostgresCheckIT {
   /** A database that fails only as the target of a copy. */
   @Test
   void aTestWithTwoStoresHasEachOfThemInTheDatabase() {
-    CheckTarget checkTarget = CheckTarget.of(url(), List.of());
-    try (CheckSqlSession checkSqlSession =
-            CheckSqlSession.connect(checkTarget, TimeSource.system());
-        SchemaClaim schemaClaim = SchemaClaim.take(CheckedSchema.find(checkSqlSession));
+    CheckTarget target = CheckTarget.of(url(), List.of());
+    try (CheckSqlSession checkSqlSession = CheckSqlSession.connect(target, TimeSource.system());
+        SchemaClaim claim = SchemaClaim.take(CheckedSchema.find(checkSqlSession));
         ContractKitRunner contractKitRunner = new ContractKitRunner()) {
-      StoreTables tables = new StoreTables(CheckedSchema.find(checkSqlSession), schemaClaim);
-      CheckedStores stores = new CheckedStores(tables, checkTarget);
+      StoreTables tables = new StoreTables(CheckedSchema.find(checkSqlSession), claim);
+      CheckedStores stores = new CheckedStores(tables, target);
       tables.make();
       ContractKitRunner.Case test =
           contractKitRunner.cases(List.of("Copy")).stream()
@@ -138,9 +137,9 @@ final class PostgresCheckIT {
                   + " return new; end $$; create trigger lose before insert on %1$s.mq_message_key"
                   + " for each row execute function %1$s.lose()")
               .formatted(schema));
-      CheckResult checkResult = contractKitRunner.run(test, tables, stores);
-      assertThat(checkResult.verdict()).isEqualTo(Verdict.FAILED);
-      assertThat(checkResult.details()).contains("the SECOND store");
+      CheckResult result = contractKitRunner.run(test, tables, stores);
+      assertThat(result.verdict()).isEqualTo(Verdict.FAILED);
+      assertThat(result.details()).contains("the SECOND store");
     }
   }
 
@@ -254,8 +253,8 @@ final class PostgresCheckIT {
   void whatAKilledCheckLeftIsRemoved() {
     try (CheckSqlSession checkSqlSession =
             CheckSqlSession.connect(CheckTarget.of(url(), List.of()), TimeSource.system());
-        SchemaClaim schemaClaim = SchemaClaim.take(CheckedSchema.find(checkSqlSession))) {
-      new StoreTables(CheckedSchema.find(checkSqlSession), schemaClaim).make();
+        SchemaClaim claim = SchemaClaim.take(CheckedSchema.find(checkSqlSession))) {
+      new StoreTables(CheckedSchema.find(checkSqlSession), claim).make();
     }
     assertThat(tables()).contains(SchemaClaim.TABLE, "mq_message");
 

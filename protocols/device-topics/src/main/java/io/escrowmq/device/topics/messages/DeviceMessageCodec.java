@@ -104,9 +104,9 @@ public final class DeviceMessageCodec {
    */
   public static PublishedMessage of(Message message, String path) {
     Map<String, String> stored = MessageProperties.parse(message.propertiesText());
-    DeviceEnvelope deviceEnvelope = envelope(stored.get(PropertyNames.DEVICE));
+    DeviceEnvelope envelope = envelope(stored.get(PropertyNames.DEVICE));
     List<PublishProperties.Property> properties =
-        new ArrayList<>(deviceEnvelope.publishProperties().properties());
+        new ArrayList<>(envelope.publishProperties().properties());
     if (properties.isEmpty()) {
       addUserProperties(stored, properties);
     }
@@ -118,12 +118,12 @@ public final class DeviceMessageCodec {
         new DeviceMessage(
             path,
             body,
-            deviceEnvelope.qos(),
-            deviceEnvelope.retain(),
-            deviceEnvelope.publishProperties().with(properties));
+            envelope.qos(),
+            envelope.retain(),
+            envelope.publishProperties().with(properties));
     // A delayed message gets its store time when it is due; a retained copy has no store time.
     long sinceMs = message.storeTimeMs() > 0 ? message.storeTimeMs() : message.bornTimeMs();
-    return new PublishedMessage(deviceMessage, deviceEnvelope.publisher(), sinceMs);
+    return new PublishedMessage(deviceMessage, envelope.publisher(), sinceMs);
   }
 
   private static DeviceEnvelope envelope(@Nullable String text) {

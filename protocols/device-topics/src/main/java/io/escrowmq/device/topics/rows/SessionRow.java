@@ -60,10 +60,7 @@ public record SessionRow(
    *     once all have been sent
    */
   public record StoredSubscription(
-      TopicFilter topicFilter,
-      Map<QueueId, Long> from,
-      @Nullable String retainedAfter,
-      long sinceMs) {}
+      TopicFilter filter, Map<QueueId, Long> from, @Nullable String retainedAfter, long sinceMs) {}
 
   /**
    * A message that was sent and is not fully acknowledged.
@@ -157,14 +154,14 @@ public record SessionRow(
   }
 
   private static void write(StoredSubscription subscription, ByteWriter out) {
-    TopicFilter topicFilter = subscription.topicFilter();
+    TopicFilter filter = subscription.filter();
     String after = subscription.retainedAfter();
     int flags =
-        topicFilter.qos()
-            | bit(topicFilter.noLocal(), NO_LOCAL)
-            | bit(topicFilter.retainAsPublished(), AS_PUBLISHED)
+        filter.qos()
+            | bit(filter.noLocal(), NO_LOCAL)
+            | bit(filter.retainAsPublished(), AS_PUBLISHED)
             | bit(after != null, SCANNING);
-    out.text16(topicFilter.text()).int8(flags).int32(topicFilter.id());
+    out.text16(filter.text()).int8(flags).int32(filter.id());
     if (after != null) {
       out.text16(after).int64(subscription.sinceMs());
     }
@@ -219,12 +216,12 @@ public record SessionRow(
   private static StoredSubscription readSubscription(ByteReader in) {
     String text = in.text16();
     int flags = in.uint8();
-    TopicFilter topicFilter =
+    TopicFilter filter =
         new TopicFilter(
             text, flags & QOS, (flags & NO_LOCAL) != 0, (flags & AS_PUBLISHED) != 0, in.int32());
     String after = (flags & SCANNING) == 0 ? null : in.text16();
     long sinceMs = after == null ? 0 : in.int64();
-    return new StoredSubscription(topicFilter, offsets(in), after, sinceMs);
+    return new StoredSubscription(filter, offsets(in), after, sinceMs);
   }
 
   private static StoredDelivery readDelivery(ByteReader in) {

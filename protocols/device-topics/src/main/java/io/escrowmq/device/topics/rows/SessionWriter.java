@@ -114,14 +114,14 @@ public final class SessionWriter {
     if (next.values.isEmpty() && next.waiting.isEmpty()) {
       return;
     }
-    WriteRound writeRound = next;
-    writing = writeRound;
+    WriteRound round = next;
+    writing = round;
     next = new WriteRound();
-    Deque<List<Mutation>> batches = batches(writeRound);
+    Deque<List<Mutation>> batches = batches(round);
     if (batches.isEmpty()) {
-      owner.execute(() -> write(writeRound, batches));
+      owner.execute(() -> write(round, batches));
     } else {
-      write(writeRound, batches);
+      write(round, batches);
     }
   }
 
@@ -129,8 +129,8 @@ public final class SessionWriter {
    * Splits a round into batches. Reader offsets go last, because they apply to every session whose
    * row does not override them.
    */
-  private static Deque<List<Mutation>> batches(WriteRound writeRound) {
-    List<Map.Entry<Row, Optional<Bytes>>> ordered = new ArrayList<>(writeRound.values.entrySet());
+  private static Deque<List<Mutation>> batches(WriteRound round) {
+    List<Map.Entry<Row, Optional<Bytes>>> ordered = new ArrayList<>(round.values.entrySet());
     ordered.sort(
         Comparator.comparing(it -> it.getKey().table().equals(DeviceTable.READERS.table())));
     Deque<List<Mutation>> batches = new ArrayDeque<>();
@@ -155,15 +155,15 @@ public final class SessionWriter {
     return batches;
   }
 
-  private void write(WriteRound writeRound, Deque<List<Mutation>> batches) {
+  private void write(WriteRound round, Deque<List<Mutation>> batches) {
     if (batches.isEmpty()) {
       writing = null;
-      writeRound.waiting.forEach(SessionWriter::run);
+      round.waiting.forEach(SessionWriter::run);
       return;
     }
     var _ =
         rows.write(batches.getFirst())
-            .whenCompleteAsync((_, refusal) -> written(writeRound, batches, refusal), owner);
+            .whenCompleteAsync((_, refusal) -> written(round, batches, refusal), owner);
   }
 
   private static void run(Runnable task) {
@@ -176,14 +176,14 @@ public final class SessionWriter {
   }
 
   private void written(
-      WriteRound writeRound, Deque<List<Mutation>> batches, @Nullable Throwable refusal) {
+      WriteRound round, Deque<List<Mutation>> batches, @Nullable Throwable refusal) {
     if (refusal == null) {
       if (failure != null) {
         LOG.info("Device sessions can be written again");
       }
       failure = null;
       batches.removeFirst();
-      write(writeRound, batches);
+      write(round, batches);
       return;
     }
     if (failure == null) {
@@ -191,6 +191,6 @@ public final class SessionWriter {
     }
     failure = String.valueOf(refusal.getMessage());
     CompletableFuture.delayedExecutor(RETRY_BACKOFF_MS, TimeUnit.MILLISECONDS, owner)
-        .execute(() -> write(writeRound, batches));
+        .execute(() -> write(round, batches));
   }
 }

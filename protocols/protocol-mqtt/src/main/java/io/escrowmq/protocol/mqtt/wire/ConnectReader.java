@@ -38,36 +38,36 @@ final class ConnectReader {
   }
 
   /** Reads the fields after the protocol level. */
-  static MqttPacket.Connect read(MqttVersion mqttVersion, PacketFieldReader in) {
+  static MqttPacket.Connect read(MqttVersion version, PacketFieldReader in) {
     int flags = in.oneByte();
-    check(mqttVersion, flags);
+    check(version, flags);
     int keepAlive = in.twoBytes();
     boolean clean = (flags & CLEAN) != 0;
-    MqttPacket.ConnectProperties connectProperties = readConnectProperties(mqttVersion, in, clean);
+    MqttPacket.ConnectProperties connectProperties = readConnectProperties(version, in, clean);
     String clientId = in.text();
     Optional<ConnectRequest.Will> will =
-        (flags & WILL) == 0 ? Optional.empty() : Optional.of(will(mqttVersion, in, flags));
+        (flags & WILL) == 0 ? Optional.empty() : Optional.of(will(version, in, flags));
     String user = (flags & USER) == 0 ? "" : in.text();
     String password = (flags & PASSWORD) == 0 ? "" : new String(in.binary(), UTF_8);
     in.end();
     return new MqttPacket.Connect(
-        mqttVersion, clientId, clean, keepAlive, connectProperties, will, user, password);
+        version, clientId, clean, keepAlive, connectProperties, will, user, password);
   }
 
-  private static void check(MqttVersion mqttVersion, int flags) {
+  private static void check(MqttVersion version, int flags) {
     boolean strayWill = (flags & WILL) == 0 && (flags & (WILL_QOS | WILL_RETAIN)) != 0;
     boolean strayPassword =
-        mqttVersion == MqttVersion.V3_1_1 && (flags & (USER | PASSWORD)) == PASSWORD;
+        version == MqttVersion.V3_1_1 && (flags & (USER | PASSWORD)) == PASSWORD;
     if ((flags & RESERVED) != 0 || (flags & WILL_QOS) == WILL_QOS || strayWill || strayPassword) {
       throw MqttException.malformed("the flags of a CONNECT contradict each other");
     }
   }
 
   private static MqttPacket.ConnectProperties readConnectProperties(
-      MqttVersion mqttVersion, PacketFieldReader in, boolean clean) {
+      MqttVersion version, PacketFieldReader in, boolean clean) {
     PacketProperties properties =
         PacketProperties.read(
-            mqttVersion,
+            version,
             in,
             MqttProperty.SESSION_EXPIRY,
             MqttProperty.RECEIVE_MAXIMUM,
@@ -89,17 +89,16 @@ final class ConnectReader {
     }
     return new MqttPacket.ConnectProperties(
         properties.number(
-            MqttProperty.SESSION_EXPIRY, mqttVersion == MqttVersion.V5 || clean ? 0 : NO_EXPIRY),
+            MqttProperty.SESSION_EXPIRY, version == MqttVersion.V5 || clean ? 0 : NO_EXPIRY),
         (int) properties.aboveZero(MqttProperty.RECEIVE_MAXIMUM, DEFAULT_RECEIVE_MAXIMUM),
         properties.aboveZero(MqttProperty.MAXIMUM_PACKET_SIZE, Long.MAX_VALUE),
         properties.number(MqttProperty.REQUEST_PROBLEM_INFORMATION, 1) == 1);
   }
 
-  private static ConnectRequest.Will will(
-      MqttVersion mqttVersion, PacketFieldReader in, int flags) {
+  private static ConnectRequest.Will will(MqttVersion version, PacketFieldReader in, int flags) {
     PacketProperties properties =
         PacketProperties.read(
-            mqttVersion,
+            version,
             in,
             MqttProperty.WILL_DELAY,
             MqttProperty.PAYLOAD_FORMAT,

@@ -17,7 +17,7 @@ public sealed interface MqttPacket {
    * @param connectProperties for 3.1.1, the values that the flags imply
    */
   record Connect(
-      MqttVersion mqttVersion,
+      MqttVersion version,
       String clientId,
       boolean cleanStart,
       int keepAliveSeconds,
@@ -30,7 +30,7 @@ public sealed interface MqttPacket {
     /** Omits the password. */
     @Override
     public String toString() {
-      return "CONNECT of " + clientId + " with " + mqttVersion;
+      return "CONNECT of " + clientId + " with " + version;
     }
   }
 
@@ -85,9 +85,9 @@ public sealed interface MqttPacket {
   /**
    * Input that is not a valid packet; no packet follows.
    *
-   * @param mqttVersion the client's version, as far as it is known
+   * @param version the client's version, as far as it is known
    */
-  record Malformed(MqttVersion mqttVersion, MqttException mqttException) implements MqttPacket {}
+  record Malformed(MqttVersion version, MqttException mqttException) implements MqttPacket {}
 
   /** The end of the input. */
   record Closed() implements MqttPacket {}

@@ -18,7 +18,7 @@ public final class PacketDecoder extends ByteToMessageDecoder {
   private static final int CONNECT = 0x10;
 
   private final int maxBytes;
-  private MqttVersion mqttVersion = MqttVersion.V3_1_1;
+  private MqttVersion version = MqttVersion.V3_1_1;
   private boolean connected;
   private boolean broken;
   private long packets;
@@ -46,7 +46,7 @@ public final class PacketDecoder extends ByteToMessageDecoder {
       }
     } catch (MqttException e) {
       broken = true;
-      out.add(new MqttPacket.Malformed(mqttVersion, e));
+      out.add(new MqttPacket.Malformed(version, e));
     }
     if (broken) {
       in.skipBytes(in.readableBytes());
@@ -73,10 +73,10 @@ public final class PacketDecoder extends ByteToMessageDecoder {
     PacketFieldReader packetFieldReader = new PacketFieldReader(in.readSlice(length));
     packets++;
     if (connected) {
-      return Optional.of(new PacketReader(mqttVersion).read(first, packetFieldReader));
+      return Optional.of(new PacketReader(version).read(first, packetFieldReader));
     }
     connected = true;
-    mqttVersion = ConnectReader.version(packetFieldReader);
-    return Optional.of(ConnectReader.read(mqttVersion, packetFieldReader));
+    version = ConnectReader.version(packetFieldReader);
+    return Optional.of(ConnectReader.read(version, packetFieldReader));
   }
 }

@@ -25,9 +25,9 @@ final class PacketProperties {
    * @param allowed the properties that this packet may have, in addition to user properties
    */
   static PacketProperties read(
-      MqttVersion mqttVersion, PacketFieldReader packet, MqttProperty... allowed) {
+      MqttVersion version, PacketFieldReader packet, MqttProperty... allowed) {
     PacketProperties properties = new PacketProperties();
-    int length = mqttVersion == MqttVersion.V5 ? packet.varInt() : 0;
+    int length = version == MqttVersion.V5 ? packet.varInt() : 0;
     PacketFieldReader in = packet.next(length);
     if (length > MAX_BYTES) {
       throw new MqttException(
@@ -40,25 +40,25 @@ final class PacketProperties {
         properties.userProperties.add(new PublishProperties.Property(in.text(), in.text()));
         continue;
       }
-      MqttProperty mqttProperty =
+      MqttProperty property =
           Arrays.stream(allowed)
               .filter(it -> it.id == id)
               .findFirst()
               .orElseThrow(
                   () -> MqttException.malformed("this packet cannot have the property " + id));
-      if (properties.single.put(mqttProperty, value(mqttProperty, in)) != null) {
-        throw MqttException.protocol("a packet has the property " + mqttProperty + " twice");
+      if (properties.single.put(property, value(property, in)) != null) {
+        throw MqttException.protocol("a packet has the property " + property + " twice");
       }
     }
     return properties;
   }
 
-  private static Object value(MqttProperty mqttProperty, PacketFieldReader in) {
-    return switch (mqttProperty.kind) {
+  private static Object value(MqttProperty property, PacketFieldReader in) {
+    return switch (property.kind) {
       case FLAG -> {
         long flag = in.oneByte();
         if (flag > 1) {
-          throw MqttException.protocol("the property " + mqttProperty + " is neither 0 nor 1");
+          throw MqttException.protocol("the property " + property + " is neither 0 nor 1");
         }
         yield flag;
       }
@@ -71,19 +71,19 @@ final class PacketProperties {
     };
   }
 
-  boolean has(MqttProperty mqttProperty) {
-    return single.containsKey(mqttProperty);
+  boolean has(MqttProperty property) {
+    return single.containsKey(property);
   }
 
-  long number(MqttProperty mqttProperty, long absent) {
-    return (Long) single.getOrDefault(mqttProperty, absent);
+  long number(MqttProperty property, long absent) {
+    return (Long) single.getOrDefault(property, absent);
   }
 
-  long aboveZero(MqttProperty mqttProperty, long absent) {
-    if (number(mqttProperty, 1) == 0) {
-      throw MqttException.protocol("the property " + mqttProperty + " must not be 0");
+  long aboveZero(MqttProperty property, long absent) {
+    if (number(property, 1) == 0) {
+      throw MqttException.protocol("the property " + property + " must not be 0");
     }
-    return number(mqttProperty, absent);
+    return number(property, absent);
   }
 
   /** Returns the properties of a message or a will. */

@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /** Decodes the packets that a client sends after CONNECT. Stateless. */
-record PacketReader(MqttVersion mqttVersion) {
+record PacketReader(MqttVersion version) {
 
   private static final int MAX_FILTERS = 1_000;
   private static final int DUP = 0x08;
@@ -36,7 +36,7 @@ record PacketReader(MqttVersion mqttVersion) {
    * @param first the first byte, with type and flags
    */
   MqttPacket read(int first, PacketFieldReader in) {
-    MqttPacket mqttPacket =
+    MqttPacket packet =
         first >> 4 == 3
             ? publish(first, in)
             : switch (first) {
@@ -58,7 +58,7 @@ record PacketReader(MqttVersion mqttVersion) {
                       "invalid packet type or flags in the first byte: " + first);
             };
     in.end();
-    return mqttPacket;
+    return packet;
   }
 
   static boolean hasWildcard(String path) {
@@ -74,7 +74,7 @@ record PacketReader(MqttVersion mqttVersion) {
     int packetId = qos == 0 ? 0 : in.packetId();
     PacketProperties properties =
         PacketProperties.read(
-            mqttVersion,
+            version,
             in,
             MqttProperty.PAYLOAD_FORMAT,
             MqttProperty.MESSAGE_EXPIRY,
@@ -117,13 +117,13 @@ record PacketReader(MqttVersion mqttVersion) {
   private int reason(PacketFieldReader in, Set<Integer> reasons) {
     int reason = code(in, reasons);
     if (in.hasMore()) {
-      PacketProperties _ = PacketProperties.read(mqttVersion, in, MqttProperty.REASON_STRING);
+      PacketProperties _ = PacketProperties.read(version, in, MqttProperty.REASON_STRING);
     }
     return reason;
   }
 
   private int code(PacketFieldReader in, Set<Integer> reasons) {
-    int code = mqttVersion == MqttVersion.V5 && in.hasMore() ? in.oneByte() : 0;
+    int code = version == MqttVersion.V5 && in.hasMore() ? in.oneByte() : 0;
     if (!reasons.contains(code)) {
       throw MqttException.protocol("this packet cannot have the reason code " + code);
     }
@@ -134,24 +134,24 @@ record PacketReader(MqttVersion mqttVersion) {
     int packetId = in.packetId();
     int id =
         (int)
-            PacketProperties.read(mqttVersion, in, MqttProperty.SUBSCRIPTION_ID)
+            PacketProperties.read(version, in, MqttProperty.SUBSCRIPTION_ID)
                 .aboveZero(MqttProperty.SUBSCRIPTION_ID, 0);
     return new MqttPacket.Subscribe(
         packetId, filters(in, () -> subscribeRequest(in.text(), in.oneByte(), id)));
   }
 
   private SubscribeRequest subscribeRequest(String text, int options, int id) {
-    if ((options & (mqttVersion == MqttVersion.V5 ? 0xC0 : 0xFC)) != 0) {
+    if ((options & (version == MqttVersion.V5 ? 0xC0 : 0xFC)) != 0) {
       throw MqttException.malformed("a subscription has reserved option bits set");
     }
-    TopicFilter topicFilter =
+    TopicFilter filter =
         new TopicFilter(
             text, options & 3, (options & NO_LOCAL) != 0, (options & AS_PUBLISHED) != 0, id);
-    if (topicFilter.qos() == 3 || (topicFilter.isShared() && topicFilter.noLocal())) {
+    if (filter.qos() == 3 || (filter.isShared() && filter.noLocal())) {
       throw MqttException.protocol("a subscription has QoS 3, or is shared and sets No Local");
     }
     return new SubscribeRequest(
-        topicFilter,
+        filter,
         switch (options >> 4) {
           case 0 -> SubscribeRequest.RetainHandling.ALWAYS;
           case 1 -> SubscribeRequest.RetainHandling.IF_NEW;
@@ -164,7 +164,7 @@ record PacketReader(MqttVersion mqttVersion) {
 
   private MqttPacket unsubscribe(PacketFieldReader in) {
     int packetId = in.packetId();
-    PacketProperties _ = PacketProperties.read(mqttVersion, in);
+    PacketProperties _ = PacketProperties.read(version, in);
     return new MqttPacket.Unsubscribe(packetId, filters(in, in::text));
   }
 
@@ -188,7 +188,7 @@ record PacketReader(MqttVersion mqttVersion) {
     long expiry =
         in.hasMore()
             ? PacketProperties.read(
-                    mqttVersion,
+                    version,
                     in,
                     MqttProperty.SESSION_EXPIRY,
                     MqttProperty.REASON_STRING,

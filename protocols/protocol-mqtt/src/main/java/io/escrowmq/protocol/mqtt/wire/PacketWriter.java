@@ -17,14 +17,14 @@ import java.util.OptionalLong;
  * @param maxBytes the client's maximum packet size; reason strings that would exceed it are omitted
  * @param wantsReasons whether acknowledgements may carry reason strings
  */
-public record PacketWriter(MqttVersion mqttVersion, long maxBytes, boolean wantsReasons) {
+public record PacketWriter(MqttVersion version, long maxBytes, boolean wantsReasons) {
 
   private static final int MAX_REASON_CHARS = 1_000;
   private static final byte[] NOTHING = {};
 
   /** Returns a writer for a client that has not declared its limits. */
-  public static PacketWriter of(MqttVersion mqttVersion) {
-    return new PacketWriter(mqttVersion, Long.MAX_VALUE, true);
+  public static PacketWriter of(MqttVersion version) {
+    return new PacketWriter(version, Long.MAX_VALUE, true);
   }
 
   /**
@@ -63,13 +63,13 @@ public record PacketWriter(MqttVersion mqttVersion, long maxBytes, boolean wants
    * reason.
    */
   public byte[] connAckRefused(ReasonCode reasonCode, String text) {
-    int code = mqttVersion == MqttVersion.V5 ? reasonCode.code() : reasonCode.returnCode();
+    int code = version == MqttVersion.V5 ? reasonCode.code() : reasonCode.returnCode();
     return code < 0 ? NOTHING : withReasonString(0x20, new byte[] {0, (byte) code}, text, NOTHING);
   }
 
   /** Encodes a DISCONNECT; empty for MQTT 3.1.1, where the server just closes the connection. */
   public byte[] disconnect(ReasonCode reasonCode, String text) {
-    return mqttVersion == MqttVersion.V5
+    return version == MqttVersion.V5
         ? withReasonString(0xE0, new byte[] {(byte) reasonCode.code()}, text, NOTHING)
         : NOTHING;
   }
@@ -113,7 +113,7 @@ public record PacketWriter(MqttVersion mqttVersion, long maxBytes, boolean wants
   public byte[] subAck(int packetId, List<Integer> codes, String text) {
     ByteWriter tail = new ByteWriter();
     codes.forEach(code ->
-        tail.int8(mqttVersion == MqttVersion.V5 ? code : Math.min(code, ReasonCode.FIRST_FAILURE)));
+        tail.int8(version == MqttVersion.V5 ? code : Math.min(code, ReasonCode.FIRST_FAILURE)));
     return withReasonString(
         0x90, new ByteWriter().int16(packetId).toArray(), wantsReasons ? text : "", tail.toArray());
   }
@@ -121,7 +121,7 @@ public record PacketWriter(MqttVersion mqttVersion, long maxBytes, boolean wants
   /** UNSUBACK. */
   public byte[] unsubAck(int packetId, List<Boolean> existed) {
     ByteWriter tail = new ByteWriter();
-    if (mqttVersion == MqttVersion.V5) {
+    if (version == MqttVersion.V5) {
       existed.forEach(
           it -> tail.int8((it ? ReasonCode.SUCCESS : ReasonCode.NO_SUBSCRIPTION_EXISTED).code()));
     }
@@ -136,7 +136,7 @@ public record PacketWriter(MqttVersion mqttVersion, long maxBytes, boolean wants
       fields.int16(message.packetId());
     }
     byte[] head =
-        (mqttVersion == MqttVersion.V5 ? with(fields, properties(message)) : fields).toArray();
+        (version == MqttVersion.V5 ? with(fields, properties(message)) : fields).toArray();
     int first =
         0x30 | (message.duplicate() ? 8 : 0) | (message.qos() << 1) | (message.retain() ? 1 : 0);
     return new ByteWriter()
@@ -199,7 +199,7 @@ public record PacketWriter(MqttVersion mqttVersion, long maxBytes, boolean wants
 
   private ByteWriter with(ByteWriter fields, ByteWriter properties) {
     byte[] bytes = properties.toArray();
-    return mqttVersion == MqttVersion.V5 ? fields.varint(bytes.length).raw(bytes) : fields;
+    return version == MqttVersion.V5 ? fields.varint(bytes.length).raw(bytes) : fields;
   }
 
   private static byte[] packet(int first, ByteWriter fields) {

@@ -116,28 +116,28 @@ public sealed interface RemotingRequest {
   sealed interface Unparsed extends RemotingRequest {}
 
   /** Requests 11 and 361: pulls messages from one queue, optionally with long polling. */
-  record Pull(RequestFields requestFields) implements Unparsed {}
+  record Pull(RequestFields fields) implements Unparsed {}
 
   /**
    * Requests 36, 37 and 370: send-back, transaction decision or recall of a previously sent
    * message.
    */
-  record FollowUp(RequestFields requestFields) implements Unparsed {}
+  record FollowUp(RequestFields fields) implements Unparsed {}
 
   /** A request for a consumer offset or a queue offset, or a message lookup by position or key. */
-  record LookUp(RequestFields requestFields) implements Unparsed {}
+  record LookUp(RequestFields fields) implements Unparsed {}
 
   /** Any request of a POP consumer. */
-  record Pop(RequestFields requestFields) implements Unparsed {}
+  record Pop(RequestFields fields) implements Unparsed {}
 
   /** Any request about a multi-message transaction. */
-  record MultiMessage(RequestFields requestFields, ByteBuffer body) implements Unparsed {}
+  record MultiMessage(RequestFields fields, ByteBuffer body) implements Unparsed {}
 
   /** Any request of a stream application instance. */
   record Streaming(int code, ByteBuffer body) implements Unparsed {}
 
   /** Any other request, which may be an admin request. */
-  record Admin(RequestFields requestFields) implements Unparsed {}
+  record Admin(RequestFields fields) implements Unparsed {}
 
   /** A queue as clients identify it. */
   record QueueRef(String topic, String brokerName, int queue) {

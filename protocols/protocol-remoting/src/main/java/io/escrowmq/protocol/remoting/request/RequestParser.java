@@ -31,42 +31,41 @@ public final class RequestParser {
    * @throws ProtocolException if a field or the body is missing or malformed
    */
   public RemotingRequest parse(RemotingCommand command, ByteBuffer body) {
-    RequestFields requestFields = new RequestFields(command, LenientJsonParser.NONE);
+    RequestFields fields = new RequestFields(command, LenientJsonParser.NONE);
     return switch (command.code()) {
       case RequestCodes.SEND_MESSAGE,
           RequestCodes.SEND_MESSAGE_V2,
           RequestCodes.SEND_BATCH_MESSAGE,
           RequestCodes.SEND_REPLY_MESSAGE,
           RequestCodes.SEND_REPLY_MESSAGE_V2 ->
-          send(command.code(), requestFields, body);
+          send(command.code(), fields, body);
       case RequestCodes.PULL_MESSAGE, RequestCodes.LITE_PULL_MESSAGE ->
-          new RemotingRequest.Pull(requestFields);
-      case RequestCodes.UPDATE_AND_CREATE_TOPIC -> createTopic(requestFields);
+          new RemotingRequest.Pull(fields);
+      case RequestCodes.UPDATE_AND_CREATE_TOPIC -> createTopic(fields);
       case RequestCodes.GET_ROUTEINFO_BY_TOPIC ->
-          new RemotingRequest.Route(requestFields.text("topic"), requestFields.wantsQuotedKeys());
+          new RemotingRequest.Route(fields.text("topic"), fields.wantsQuotedKeys());
       case RequestCodes.HEART_BEAT ->
           HeartbeatBodyParser.parse(bodies.object(body, "the heartbeat"));
       case RequestCodes.UNREGISTER_CLIENT ->
           new RemotingRequest.Unregister(
-              requestFields.text("clientID"),
-              requestFields.textOrNull("producerGroup"),
-              requestFields.textOrNull("consumerGroup"));
+              fields.text("clientID"),
+              fields.textOrNull("producerGroup"),
+              fields.textOrNull("consumerGroup"));
       case RequestCodes.CHECK_CLIENT_CONFIG -> checkSubscription(body);
       case RequestCodes.GET_CONSUMER_LIST_BY_GROUP ->
-          new RemotingRequest.ConsumerList(requestFields.text("consumerGroup"));
+          new RemotingRequest.ConsumerList(fields.text("consumerGroup"));
       case RequestCodes.LOCK_BATCH_MQ -> new RemotingRequest.LockQueues(locks(body));
       case RequestCodes.UNLOCK_BATCH_MQ -> new RemotingRequest.UnlockQueues(locks(body));
-      default -> classify(command, requestFields, body);
+      default -> classify(command, fields, body);
     };
   }
 
-  private RemotingRequest classify(
-      RemotingCommand command, RequestFields requestFields, ByteBuffer body) {
+  private RemotingRequest classify(RemotingCommand command, RequestFields fields, ByteBuffer body) {
     return switch (command.code()) {
       case RequestCodes.END_TRANSACTION,
           RequestCodes.RECALL_MESSAGE,
           RequestCodes.CONSUMER_SEND_MSG_BACK ->
-          new RemotingRequest.FollowUp(requestFields);
+          new RemotingRequest.FollowUp(fields);
       case RequestCodes.QUERY_CONSUMER_OFFSET,
           RequestCodes.UPDATE_CONSUMER_OFFSET,
           RequestCodes.SEARCH_OFFSET_BY_TIMESTAMP,
@@ -75,12 +74,12 @@ public final class RequestParser {
           RequestCodes.GET_EARLIEST_MSG_STORETIME,
           RequestCodes.VIEW_MESSAGE_BY_ID,
           RequestCodes.QUERY_MESSAGE ->
-          new RemotingRequest.LookUp(requestFields);
+          new RemotingRequest.LookUp(fields);
       case RequestCodes.OPEN_TRANSACTION,
           RequestCodes.ADD_TO_TRANSACTION,
           RequestCodes.DECIDE_TRANSACTION,
           RequestCodes.VIEW_TRANSACTION ->
-          new RemotingRequest.MultiMessage(requestFields, body);
+          new RemotingRequest.MultiMessage(fields, body);
       case RequestCodes.TAKE_TASKS,
           RequestCodes.COMMIT_TASKS,
           RequestCodes.READ_STATE,
@@ -121,33 +120,33 @@ public final class RequestParser {
   }
 
   /** Parses a send request, using the field names of the given request code. */
-  public static Send send(int code, RequestFields requestFields, ByteBuffer body) {
+  public static Send send(int code, RequestFields fields, ByteBuffer body) {
     boolean reply =
         code == RequestCodes.SEND_REPLY_MESSAGE || code == RequestCodes.SEND_REPLY_MESSAGE_V2;
     boolean full = code == RequestCodes.SEND_MESSAGE || code == RequestCodes.SEND_REPLY_MESSAGE;
     boolean batch =
         code == RequestCodes.SEND_BATCH_MESSAGE
-            || requestFields.flag(fieldName(full, "batch", "m"), false);
+            || fields.flag(fieldName(full, "batch", "m"), false);
     Send.Kind kind = reply ? Send.Kind.REPLY : batch ? Send.Kind.BATCH : Send.Kind.SINGLE;
     return new Send(
         kind,
-        requestFields.text(fieldName(full, "producerGroup", "a")),
-        requestFields.text(fieldName(full, "topic", "b")),
-        requestFields.textOr(fieldName(full, "defaultTopic", "c"), ""),
-        requestFields.numberOr(fieldName(full, "defaultTopicQueueNums", "d"), 0),
-        requestFields.number(fieldName(full, "queueId", "e")),
-        requestFields.number(fieldName(full, "sysFlag", "f")),
-        requestFields.longNumber(fieldName(full, "bornTimestamp", "g")),
-        requestFields.numberOr(fieldName(full, "flag", "h"), 0),
-        requestFields.textOr(fieldName(full, "properties", "i"), ""),
-        requestFields.numberOr(fieldName(full, "reconsumeTimes", "j"), 0),
-        requestFields.numberOr(fieldName(full, "maxReconsumeTimes", "l"), -1),
-        parseAttempt(requestFields),
+        fields.text(fieldName(full, "producerGroup", "a")),
+        fields.text(fieldName(full, "topic", "b")),
+        fields.textOr(fieldName(full, "defaultTopic", "c"), ""),
+        fields.numberOr(fieldName(full, "defaultTopicQueueNums", "d"), 0),
+        fields.number(fieldName(full, "queueId", "e")),
+        fields.number(fieldName(full, "sysFlag", "f")),
+        fields.longNumber(fieldName(full, "bornTimestamp", "g")),
+        fields.numberOr(fieldName(full, "flag", "h"), 0),
+        fields.textOr(fieldName(full, "properties", "i"), ""),
+        fields.numberOr(fieldName(full, "reconsumeTimes", "j"), 0),
+        fields.numberOr(fieldName(full, "maxReconsumeTimes", "l"), -1),
+        parseAttempt(fields),
         body);
   }
 
-  private static Send.Attempt parseAttempt(RequestFields requestFields) {
-    return switch (requestFields.textOr("repeated", "")) {
+  private static Send.Attempt parseAttempt(RequestFields fields) {
+    return switch (fields.textOr("repeated", "")) {
       case "" -> Send.Attempt.UNTOLD;
       case "false" -> Send.Attempt.FIRST;
       case "true" -> Send.Attempt.LATER;
@@ -155,7 +154,7 @@ public final class RequestParser {
           throw new ProtocolException(
               Fault.BAD_FIELD,
               "request %s refused: the header field 'repeated' must be true or false"
-                  .formatted(requestFields.code()));
+                  .formatted(fields.code()));
     };
   }
 
@@ -164,14 +163,14 @@ public final class RequestParser {
     return full ? name : letter;
   }
 
-  private static RemotingRequest createTopic(RequestFields requestFields) {
+  private static RemotingRequest createTopic(RequestFields fields) {
     return new RemotingRequest.CreateTopic(
-        requestFields.text("topic"),
-        requestFields.number("readQueueNums"),
-        requestFields.number("writeQueueNums"),
-        requestFields.number("perm"),
-        requestFields.flag("order", false),
-        attributes(requestFields.textOr("attributes", "")));
+        fields.text("topic"),
+        fields.number("readQueueNums"),
+        fields.number("writeQueueNums"),
+        fields.number("perm"),
+        fields.flag("order", false),
+        attributes(fields.textOr("attributes", "")));
   }
 
   private static Map<String, String> attributes(String text) {

@@ -50,7 +50,7 @@ final class AsciiJsonHeaderEncoder {
     raw(FLAG);
     number(command.flag());
     raw(LANGUAGE);
-    text(command.clientLanguage().name());
+    text(command.language().name());
     raw(OPAQUE);
     number(command.opaque());
     String remark = command.remark();

@@ -33,7 +33,7 @@ final class BinaryHeaderCodec {
               .formatted(header.readableBytes(), FIXED_BYTES));
     }
     int code = RequestCodes.restore(header.readUnsignedShort());
-    ClientLanguage clientLanguage = ClientLanguage.ofCode(header.readByte());
+    ClientLanguage language = ClientLanguage.ofCode(header.readByte());
     int version = header.readUnsignedShort();
     int opaque = header.readInt();
     int flag = header.readInt();
@@ -42,7 +42,7 @@ final class BinaryHeaderCodec {
     Map<String, String> fields = fields(header.readSlice(mapBytes), limits);
     return new RemotingCommand(
         code,
-        clientLanguage,
+        language,
         version,
         opaque,
         flag,
@@ -125,7 +125,7 @@ final class BinaryHeaderCodec {
 
   static void encode(RemotingCommand command, ByteBuf out) {
     out.writeShort(command.code());
-    out.writeByte(command.clientLanguage().code());
+    out.writeByte(command.language().code());
     out.writeShort(command.version());
     out.writeInt(command.opaque());
     out.writeInt(command.flag());

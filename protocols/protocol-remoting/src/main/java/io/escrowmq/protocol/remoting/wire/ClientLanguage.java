@@ -36,9 +36,9 @@ public enum ClientLanguage {
 
   /** Returns the language for a byte of a binary header. */
   public static ClientLanguage ofCode(int code) {
-    for (ClientLanguage clientLanguage : ALL) {
-      if (clientLanguage.code == code) {
-        return clientLanguage;
+    for (ClientLanguage language : ALL) {
+      if (language.code == code) {
+        return language;
       }
     }
     return OTHER;
@@ -46,9 +46,9 @@ public enum ClientLanguage {
 
   /** Returns the language for a name in a JSON header. */
   public static ClientLanguage ofName(String name) {
-    for (ClientLanguage clientLanguage : ALL) {
-      if (clientLanguage.name().equals(name)) {
-        return clientLanguage;
+    for (ClientLanguage language : ALL) {
+      if (language.name().equals(name)) {
+        return language;
       }
     }
     return OTHER;

@@ -43,7 +43,7 @@ final class FastJsonHeaderDecoder {
 
   private boolean codeSeen;
   private int code;
-  private ClientLanguage clientLanguage = ClientLanguage.JAVA;
+  private ClientLanguage language = ClientLanguage.JAVA;
   private int version;
   private int opaque;
   private int flag;
@@ -74,7 +74,7 @@ final class FastJsonHeaderDecoder {
     return unsupported || !codeSeen
         ? null
         : new RemotingCommand(
-            code, clientLanguage, version, opaque, flag, remark, fields, HeaderEncoding.JSON);
+            code, language, version, opaque, flag, remark, fields, HeaderEncoding.JSON);
   }
 
   private void member(String name) {
@@ -86,7 +86,7 @@ final class FastJsonHeaderDecoder {
       case "flag" -> flag = number();
       case "opaque" -> opaque = number();
       case "version" -> version = number();
-      case "language" -> clientLanguage = ClientLanguage.ofName(text());
+      case "language" -> language = ClientLanguage.ofName(text());
       case "remark" -> remark = text();
       case "extFields" -> fields = fields();
       case "serializeTypeCurrentRPC" -> {

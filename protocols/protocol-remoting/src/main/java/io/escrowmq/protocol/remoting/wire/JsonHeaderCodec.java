@@ -66,7 +66,7 @@ final class JsonHeaderCodec {
             "code", command.code(),
             "extFields", command.extFields().isEmpty() ? null : fields,
             "flag", command.flag(),
-            "language", command.clientLanguage().name(),
+            "language", command.language().name(),
             "opaque", command.opaque(),
             "remark", command.remark(),
             "serializeTypeCurrentRPC", "JSON",
@@ -82,7 +82,7 @@ final class JsonHeaderCodec {
     private final @Nullable FrameLimits limits;
 
     private int code;
-    private ClientLanguage clientLanguage = ClientLanguage.JAVA;
+    private ClientLanguage language = ClientLanguage.JAVA;
     private int version;
     private int opaque;
     private int flag;
@@ -111,7 +111,7 @@ final class JsonHeaderCodec {
         throw invalidHeader("the JSON header has no member 'code'");
       }
       return new RemotingCommand(
-          code, clientLanguage, version, opaque, flag, remark, fields, HeaderEncoding.JSON);
+          code, language, version, opaque, flag, remark, fields, HeaderEncoding.JSON);
     }
 
     private void member(String name) {
@@ -120,7 +120,7 @@ final class JsonHeaderCodec {
         case "version" -> version = number(name);
         case "opaque" -> opaque = number(name);
         case "flag" -> flag = number(name);
-        case "language" -> clientLanguage = clientLanguage();
+        case "language" -> language = language();
         default -> {
           if (limits == null || !text(name, limits)) {
             parser.skipChildren();
@@ -159,7 +159,7 @@ final class JsonHeaderCodec {
       }
     }
 
-    private ClientLanguage clientLanguage() {
+    private ClientLanguage language() {
       if (parser.hasToken(JsonToken.VALUE_NUMBER_INT)) {
         return ClientLanguage.ofCode(parser.getIntValue());
       }

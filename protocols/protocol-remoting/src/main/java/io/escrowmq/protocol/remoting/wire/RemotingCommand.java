@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param code the request or response code; POP codes that the binary encoding truncated to 16 bits
  *     are already restored
- * @param clientLanguage the programming language that the peer reports
+ * @param language the programming language that the peer reports
  * @param version the peer's release as an ordinal of the official version list, or 0 if unknown
  * @param opaque correlates a response with its request; chosen by the sender of the request
  * @param flag bit 0 = response, bit 1 = one-way (no response)
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record RemotingCommand(
     int code,
-    ClientLanguage clientLanguage,
+    ClientLanguage language,
     int version,
     int opaque,
     int flag,

@@ -71,7 +71,7 @@ final class GoldenFrameTest {
     RemotingFrame frame = decode(Golden.bytes("send" + suffix(encoding)));
     RemotingCommand command = frame.command();
     assertThat(command.code()).isEqualTo(310);
-    assertThat(command.clientLanguage()).isEqualTo(ClientLanguage.JAVA);
+    assertThat(command.language()).isEqualTo(ClientLanguage.JAVA);
     assertThat(command.version()).isEqualTo(513);
     assertThat(command.opaque()).isEqualTo(41);
     assertThat(command.response()).isFalse();

@@ -111,7 +111,7 @@ final class MalformedFrameTest {
                 "{'code':34,flag:0,\"language\":\"KLINGON\",\"version\":\"401\",\"more\":[{}],"
                     + "\"remark\":null,\"extFields\":{\"n\":7,\"b\":true,\"gone\":null},}"));
     assertThat(frame.command().code()).isEqualTo(34);
-    assertThat(frame.command().clientLanguage()).isEqualTo(ClientLanguage.OTHER);
+    assertThat(frame.command().language()).isEqualTo(ClientLanguage.OTHER);
     assertThat(frame.command().version()).isEqualTo(401);
     assertThat(frame.command().extFields())
         .containsOnlyKeys("n", "b")

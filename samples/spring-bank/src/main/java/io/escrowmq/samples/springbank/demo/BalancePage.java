@@ -29,15 +29,14 @@ final class BalancePage implements AutoCloseable {
   private static final JsonMapper JSON = new JsonMapper();
 
   private final HttpServer server;
-  private final Supplier<BalanceView> balanceView;
+  private final Supplier<BalanceView> view;
   private final Map<String, Runnable> buttons;
   private final byte[] html;
 
-  private BalancePage(
-      HttpServer server, Supplier<BalanceView> balanceView, Map<String, Runnable> buttons)
+  private BalancePage(HttpServer server, Supplier<BalanceView> view, Map<String, Runnable> buttons)
       throws IOException {
     this.server = server;
-    this.balanceView = balanceView;
+    this.view = view;
     this.buttons = buttons;
     try (InputStream file = BalancePage.class.getResourceAsStream("page.html")) {
       this.html = Objects.requireNonNull(file, "page.html").readAllBytes();
@@ -50,8 +49,7 @@ final class BalancePage implements AutoCloseable {
    * @param port 0 for a free port
    * @param buttons the action for each POST request
    */
-  static BalancePage open(
-      int port, Supplier<BalanceView> balanceView, Map<String, Runnable> buttons)
+  static BalancePage open(int port, Supplier<BalanceView> view, Map<String, Runnable> buttons)
       throws IOException {
     HttpServer server;
     try {
@@ -62,10 +60,10 @@ final class BalancePage implements AutoCloseable {
           "Choose another port with --port, or omit the option to use a free one.",
           e);
     }
-    BalancePage balancePage = new BalancePage(server, balanceView, buttons);
-    server.createContext("/", balancePage::handle);
+    BalancePage page = new BalancePage(server, view, buttons);
+    server.createContext("/", page::handle);
     server.start();
-    return balancePage;
+    return page;
   }
 
   /** Returns the page's URL. */
@@ -83,7 +81,7 @@ final class BalancePage implements AutoCloseable {
         button.run();
         reply(exchange, 200, "text/plain", "done");
       } else if (request.equals("GET /view")) {
-        reply(exchange, 200, "application/json", JSON.writeValueAsString(balanceView.get()));
+        reply(exchange, 200, "application/json", JSON.writeValueAsString(view.get()));
       } else if (request.equals("GET /")) {
         reply(exchange, 200, "text/html", new String(html, UTF_8));
       } else {

@@ -36,11 +36,11 @@ record BankEnvironment(
     settings.add("--escrowmq.transactions.check-first=2s");
     settings.add("--escrowmq.transactions.check-interval=3s");
     Optional<String> postgres = options.postgres();
-    BankDatabases bankDatabases =
+    BankDatabases databases =
         postgres.isPresent() ? BankDatabases.postgres(postgres.get()) : BankDatabases.h2(folder);
     try {
       if (postgres.isPresent()) {
-        makeIntake(options, bankDatabases);
+        makeIntake(options, databases);
         settings.add("--escrowmq.intake.debit-bank.schema=" + BankDatabases.DEBIT_SCHEMA);
       }
       ServerProcess server = startServer(options, folder, settings);
@@ -51,14 +51,13 @@ record BankEnvironment(
       withCustomers.add("--" + CustomerSimulator.CLOSED + "=" + closing);
       return new BankEnvironment(
           server,
-          bankDatabases,
+          databases,
           new BankProcess(
-              DebitBank.class, options.java(), withCustomers, bankDatabases.debit(), folder),
-          new BankProcess(
-              CreditBank.class, options.java(), servers, bankDatabases.credit(), folder),
+              DebitBank.class, options.java(), withCustomers, databases.debit(), folder),
+          new BankProcess(CreditBank.class, options.java(), servers, databases.credit(), folder),
           closing);
     } catch (RuntimeException e) {
-      bankDatabases.close();
+      databases.close();
       throw e;
     }
   }
@@ -77,7 +76,7 @@ record BankEnvironment(
   }
 
   /** Creates the function escrowmq_send, as an administrator does with {@code ./mq intake ddl}. */
-  private static void makeIntake(DemoOptions options, BankDatabases bankDatabases) {
+  private static void makeIntake(DemoOptions options, BankDatabases databases) {
     String script;
     try {
       script =
@@ -93,7 +92,7 @@ record BankEnvironment(
           "Read the command's output above.",
           e);
     }
-    try (SingleConnectionDataSource source = BankDatabases.connect(bankDatabases.debit())) {
+    try (SingleConnectionDataSource source = BankDatabases.connect(databases.debit())) {
       JdbcClient.create(source).sql(script).update();
     }
   }

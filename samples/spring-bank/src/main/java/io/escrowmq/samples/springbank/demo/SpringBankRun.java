@@ -45,17 +45,17 @@ final class SpringBankRun implements DemoCommand.Run {
       BankScenario bankScenario =
           new BankScenario(
               options, running, () -> BankBalances.read(debitBank, creditBank), out, ended);
-      try (BalancePage balancePage = openPage(running, bankScenario)) {
-        out.println("Watch the money: " + balancePage.address());
+      try (BalancePage page = openPage(running, bankScenario)) {
+        out.println("Watch the money: " + page.address());
         if (options.duration().isEmpty()) {
           out.println("Press Ctrl-C to stop.");
         }
         long startCents = bankScenario.open();
         Duration took = bankScenario.pay();
         bankScenario.settle();
-        TransferAudit transferAudit = TransferAudit.of(debitBank, creditBank, startCents);
-        report(running, transferAudit, startCents, took);
-        return transferAudit.conserved();
+        TransferAudit audit = TransferAudit.of(debitBank, creditBank, startCents);
+        report(running, audit, startCents, took);
+        return audit.conserved();
       }
     }
   }
@@ -91,8 +91,8 @@ final class SpringBankRun implements DemoCommand.Run {
   }
 
   private void report(
-      BankEnvironment running, TransferAudit transferAudit, long startCents, Duration took) {
-    BankBalances end = transferAudit.books();
+      BankEnvironment running, TransferAudit audit, long startCents, Duration took) {
+    BankBalances end = audit.books();
     out.println();
     List.of(
             TransferAudit.row("transfers", String.format(Locale.ROOT, "%,d", end.sent())),
@@ -103,7 +103,7 @@ final class SpringBankRun implements DemoCommand.Run {
             TransferAudit.row(
                 "money after", MoneyFormat.text(end.debitCents() + end.creditCents())),
             TransferAudit.row("still in flight", MoneyFormat.text(end.inFlightCents())),
-            transferAudit.text())
+            audit.text())
         .forEach(out::print);
   }
 

@@ -21,24 +21,23 @@ class BalancePageTest {
 
   private final AtomicInteger kills = new AtomicInteger();
   private final HttpClient browser = HttpClient.newHttpClient();
-  private BalancePage balancePage;
+  private BalancePage page;
 
   @BeforeEach
   void open() throws IOException {
-    BalanceView balanceView =
+    BalanceView view =
         new BalanceView(
             "one way",
             100L,
             new BankBalances(70, 20, 3, 30, 2, 20),
             new BalanceView.Side(State.OPEN, 1),
             new BalanceView.Side(State.STARTING, 2));
-    balancePage =
-        BalancePage.open(0, () -> balanceView, Map.of("POST /kill/debit", kills::incrementAndGet));
+    page = BalancePage.open(0, () -> view, Map.of("POST /kill/debit", kills::incrementAndGet));
   }
 
   @AfterEach
   void close() {
-    balancePage.close();
+    page.close();
   }
 
   private HttpResponse<String> ask(HttpRequest.Builder request) throws Exception {
@@ -46,7 +45,7 @@ class BalancePageTest {
   }
 
   private HttpRequest.Builder to(String path) {
-    return HttpRequest.newBuilder(URI.create(balancePage.address() + path));
+    return HttpRequest.newBuilder(URI.create(page.address() + path));
   }
 
   @Test
@@ -70,7 +69,7 @@ class BalancePageTest {
 
   @Test
   void aTakenPortIsSaid() {
-    int port = URI.create(balancePage.address()).getPort();
+    int port = URI.create(page.address()).getPort();
 
     assertThatThrownBy(() -> BalancePage.open(port, () -> null, Map.of()))
         .isInstanceOf(DemoFailure.class)

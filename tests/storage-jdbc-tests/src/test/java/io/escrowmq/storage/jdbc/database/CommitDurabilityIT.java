@@ -78,10 +78,10 @@ class CommitDurabilityIT {
   }
 
   private CommitDurability postgres(String more) throws SQLException {
-    SqlDialect sqlDialect = new PostgresDialect();
+    SqlDialect dialect = new PostgresDialect();
     try (Handle handle = Jdbi.open(PostgresServer.urlFor(directory) + more)) {
-      sqlDialect.prepareWriter(handle);
-      return CommitDurability.of(sqlDialect, handle);
+      dialect.prepareWriter(handle);
+      return CommitDurability.of(dialect, handle);
     }
   }
 

@@ -75,7 +75,7 @@ public abstract class AtomicityContract extends StorageContract {
 
   @Test
   void nothingOfARejectedBatchHappens() {
-    StateBefore stateBefore = prepare();
+    StateBefore before = prepare();
     List<Mutation> mutations = everyChange();
     mutations.add(new Mutation.Require(TABLE, Bytes.utf8("row"), Mutation.Require.ABSENT));
     WriteReceipt receipt = write(mutations.toArray(Mutation[]::new));
@@ -85,28 +85,28 @@ public abstract class AtomicityContract extends StorageContract {
     assertThat(receipt.outcomes().subList(0, mutations.size() - 1))
         .containsOnly(Outcome.NOT_APPLIED);
     assertThat(receipt.outcomes().getLast().result()).isEqualTo(Result.PRECONDITION_FAILED);
-    stateBefore.assertUnchanged();
+    before.assertUnchanged();
   }
 
   @Test
   void nothingOfAFencedBatchHappens() {
-    StateBefore stateBefore = prepare();
+    StateBefore before = prepare();
     List<Mutation> mutations = everyChange();
     mutations.add(new Mutation.Fence("scope", 17));
     assertThatThrownBy(() -> write(mutations.toArray(Mutation[]::new)))
         .isInstanceOf(StorageException.Fenced.class);
-    stateBefore.assertUnchanged();
+    before.assertUnchanged();
   }
 
   @Test
   void nothingOfATooLargeBatchHappens() {
-    StateBefore stateBefore = prepare();
+    StateBefore before = prepare();
     List<Mutation> mutations = everyChange();
     Bytes tooLarge = Bytes.wrap(new byte[Tables.MAX_VALUE_BYTES + 1]);
     mutations.add(new Mutation.Put(TABLE, Bytes.utf8("large"), tooLarge));
     assertThatThrownBy(() -> write(mutations.toArray(Mutation[]::new)))
         .isInstanceOf(StorageException.TooLarge.class);
-    stateBefore.assertUnchanged();
+    before.assertUnchanged();
   }
 
   @Test

@@ -205,15 +205,15 @@ public abstract class RetentionContract extends StorageContract {
   @Test
   void readersHearWhatIsForgotten() {
     openWith(MAX_AGE, Long.MAX_VALUE);
-    StubReaders stubReaders = new StubReaders();
-    Registration registration = storage().maintenance().readBy(stubReaders);
+    StubReaders readers = new StubReaders();
+    Registration registration = storage().maintenance().readBy(readers);
     appendSized(ORDERS, countBeyondSlack(), BODY_BYTES);
     time().advance(MAX_AGE.multipliedBy(2));
     append(ORDERS, "young");
     storage().maintenance().retain();
     QueueBounds reported = new QueueBounds(0, bounds(ORDERS).min());
     assertThat(reported.size()).isPositive();
-    assertThat(stubReaders.forgotten).isEqualTo(Map.of(ORDERS, reported));
+    assertThat(readers.forgotten).isEqualTo(Map.of(ORDERS, reported));
 
     registration.close();
     appendSized(ORDERS, countBeyondSlack(), BODY_BYTES);
@@ -221,7 +221,7 @@ public abstract class RetentionContract extends StorageContract {
     append(ORDERS, "young");
     storage().maintenance().retain();
     assertThat(bounds(ORDERS).min()).isGreaterThan(reported.max());
-    assertThat(stubReaders.forgotten).isEqualTo(Map.of(ORDERS, reported));
+    assertThat(readers.forgotten).isEqualTo(Map.of(ORDERS, reported));
   }
 
   @Test
@@ -237,19 +237,19 @@ public abstract class RetentionContract extends StorageContract {
         .as("nothing is deleted while no readers are registered")
         .isZero();
 
-    StubReaders stubReaders = new StubReaders();
-    Registration _ = storage().maintenance().readBy(stubReaders);
-    stubReaders.read.put(ORDERS, bounds(ORDERS).max());
+    StubReaders readers = new StubReaders();
+    Registration _ = storage().maintenance().readBy(readers);
+    readers.read.put(ORDERS, bounds(ORDERS).max());
     retainAgain();
     assertThat(bounds(PAYMENTS).min())
         .as("nothing is deleted while the oldest message is unread")
         .isZero();
-    assertThat(stubReaders.forgotten).isEmpty();
+    assertThat(readers.forgotten).isEmpty();
 
-    stubReaders.read.put(PAYMENTS, 1L);
+    readers.read.put(PAYMENTS, 1L);
     retainAgain();
     assertThat(bounds(PAYMENTS).min()).isEqualTo(1);
-    assertThat(stubReaders.forgotten).containsEntry(PAYMENTS, new QueueBounds(0, 1));
+    assertThat(readers.forgotten).containsEntry(PAYMENTS, new QueueBounds(0, 1));
   }
 
   @Test
