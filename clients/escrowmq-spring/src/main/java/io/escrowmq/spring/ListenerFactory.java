@@ -2,6 +2,7 @@ package io.escrowmq.spring;
 
 import java.lang.reflect.Method;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import java.util.function.Supplier;
 import org.springframework.beans.factory.ObjectProvider;
@@ -40,7 +41,7 @@ record ListenerFactory(
   }
 
   ListenerContainer container(AnnotatedMethod one, ListenerDefaults defaults) {
-    rejectAsyncResult(one.method());
+    rejectAsyncResult(one.method(), ReactiveAdapterRegistry.getSharedInstance());
     ListenerConfigReader reader = new ListenerConfigReader(this::resolved, defaults);
     ListenerConfig listenerConfig =
         one.listener()
@@ -72,11 +73,15 @@ record ListenerFactory(
   /**
    * Rejects an asynchronous result: the message would be acknowledged, and the transaction ended,
    * before the work is done.
+   *
+   * @param adapters recognizes reactive types; without Reactor it has no adapter for {@link
+   *     CompletionStage}
    */
-  static void rejectAsyncResult(Method method) {
+  static void rejectAsyncResult(Method method, ReactiveAdapterRegistry adapters) {
     Class<?> type = method.getReturnType();
     if (Future.class.isAssignableFrom(type)
-        || ReactiveAdapterRegistry.getSharedInstance().getAdapter(type) != null) {
+        || CompletionStage.class.isAssignableFrom(type)
+        || adapters.getAdapter(type) != null) {
       throw new SetupException(
           method + " returns a " + type.getSimpleName() + ", whose completion is not awaited",
           "Do the work before the method returns, for example with block() or join().");

@@ -15,12 +15,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import org.apache.rocketmq.common.message.MessageConst;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.core.ReactiveAdapter;
+import org.springframework.core.ReactiveAdapterRegistry;
 import org.springframework.messaging.converter.MessageConversionException;
 import org.springframework.messaging.converter.StringMessageConverter;
 import org.springframework.messaging.handler.annotation.support.DefaultMessageHandlerMethodFactory;
@@ -185,10 +188,30 @@ class ListenerRulesTest {
   @ParameterizedTest
   @ValueSource(strings = {"later", "reactive"})
   void workThatNobodyWaitsForIsRefused(String method) {
-    assertThatThrownBy(() -> ListenerFactory.rejectAsyncResult(method(method)))
+    ReactiveAdapterRegistry adapters = ReactiveAdapterRegistry.getSharedInstance();
+    assertThatThrownBy(() -> ListenerFactory.rejectAsyncResult(method(method), adapters))
         .isInstanceOf(SetupException.class)
         .hasMessageContaining("completion is not awaited");
-    ListenerFactory.rejectAsyncResult(method("plain"));
+    ListenerFactory.rejectAsyncResult(method("plain"), adapters);
+  }
+
+  @EscrowListener(topic = "t", group = "stage")
+  CompletionStage<Void> stage(String text) {
+    return new CompletableFuture<>();
+  }
+
+  @Test
+  void aCompletionStageIsRefusedWithoutReactor() {
+    ReactiveAdapterRegistry withoutReactor =
+        new ReactiveAdapterRegistry() {
+          @Override
+          public ReactiveAdapter getAdapter(Class<?> reactiveType) {
+            return null;
+          }
+        };
+    assertThatThrownBy(() -> ListenerFactory.rejectAsyncResult(method("stage"), withoutReactor))
+        .isInstanceOf(SetupException.class)
+        .hasMessageContaining("completion is not awaited");
   }
 
   @Test
