@@ -103,7 +103,7 @@ class MessageRowTest {
     MessageRow row = MessageRow.of(SampleMessages.message(QUEUE, "text"));
     @Nullable Object[] columns = row.toColumns();
     columns[MessageRow.COLUMNS.indexOf("size_bytes")] = 17;
-    assertThatThrownBy(() -> readBack(columns)).hasMessageContaining("its row says 17");
+    assertThatThrownBy(() -> readBack(columns)).hasMessageContaining("its row records 17");
   }
 
   @Test
