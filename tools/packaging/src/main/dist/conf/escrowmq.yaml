@@ -217,9 +217,9 @@
 #escrowmq.grpc.enabled: true
 # Port for gRPC clients; 0 picks a free one. If it is not set and another program uses 8081, the server starts without gRPC and logs that. If it is not set and remoting.port is 0, a free port is used. With cluster.more-broker-names or cluster.shards it has to be set: the listeners of further names are on port + 1, + 2 and so on, those of shards on port + 1 + the shard's number.
 #escrowmq.grpc.port: 8081
-# PEM file of the certificate chain for gRPC clients. Default: that of remoting, else a self-signed one.
+# PEM file of the certificate chain for gRPC clients. Default: that of remoting, else one that the server makes for itself.
 #escrowmq.grpc.tls-certificate:
-# PEM file of its key: PKCS#8 without a password. Default: that of remoting, else a self-signed one.
+# PEM file of its key: PKCS#8 without a password. Default: that of remoting, else one that the server makes for itself.
 #escrowmq.grpc.tls-key:
 # off: no TLS. permissive: with and without TLS on the same port; RocketMQ's Java client uses TLS unless told otherwise. enforced: connections without TLS are refused. Default: permissive on loopback or where remoting takes connections without TLS, else enforced.
 #escrowmq.grpc.tls:

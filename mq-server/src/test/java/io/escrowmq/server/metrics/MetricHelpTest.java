@@ -15,7 +15,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class MetricHelpTest {
 
   private static final Pattern FIGURE =
-      Pattern.compile("(?:figures\\.put\\(|Map\\.of\\(|,)\\s*\"([a-z]+(?:-[a-z]+)*)\",");
+      Pattern.compile(
+          "(?:(?:figures|statistics)\\.put\\(|Map\\.of\\(|,)\\s*\"([a-z]+(?:-[a-z]+)*)\",");
 
   @ParameterizedTest
   @ValueSource(

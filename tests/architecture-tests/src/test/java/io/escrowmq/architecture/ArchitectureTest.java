@@ -43,7 +43,7 @@ final class ArchitectureTest {
    * Where time and randomness enter the program; everything else receives them through its
    * constructor.
    */
-  private static final String PROVIDERS = ".*(Clock|TimeSource|Randomness)";
+  private static final String PROVIDERS = ".*(Clock|TimeSource|Randomness|RandomBytesSource)";
 
   private static final Map<String, Set<String>> AMBIENT_CALLS =
       Map.of(
@@ -123,10 +123,7 @@ final class ArchitectureTest {
 
   @Test
   void namesSayWhatAClassIs() {
-    noClasses()
-        .should()
-        .haveNameMatching(".*(Helper|Helpers|Util|Utils|Impl)")
-        .check(SERVER);
+    noClasses().should().haveNameMatching(".*(Helper|Helpers|Util|Utils|Impl)").check(SERVER);
   }
 
   @Test

@@ -307,7 +307,7 @@ final class SecuredClusterIT {
       } catch (MQClientException e) {
         assertThat(e)
             .hasRootCauseInstanceOf(MQClientException.class)
-            .hasStackTraceContaining("unknown or disabled here");
+            .hasStackTraceContaining("that user is unknown or disabled");
       } finally {
         Shutdown.start(producer::shutdown);
       }

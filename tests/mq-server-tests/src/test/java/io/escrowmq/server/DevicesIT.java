@@ -60,7 +60,7 @@ final class DevicesIT {
       assertThat(server.get("/api/v1/devices?cursor=x").statusCode()).isEqualTo(400);
 
       assertThat(mq(server, "device", "end", "--preview", "hall/7"))
-          .contains("would end", "up to 1 messages");
+          .contains("would end", "up to 1 pending messages");
       assertThat(mq(server, "device", "end", "--yes", "--reason=scrapped", "hall/7"))
           .startsWith("0");
       assertThat(mq(server, "device", "show", "hall/7"))

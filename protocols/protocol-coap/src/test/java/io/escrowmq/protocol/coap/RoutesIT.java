@@ -157,7 +157,7 @@ final class RoutesIT {
     "POST, g/g/a?wait=61, 4.00 'wait' is 61",
     "POST, g/g/unknown, 4.04 topic unknown does not exist",
     "DELETE, r/g/a/1.2.3, 4.00 the receipt is invalid",
-    "GET, elsewhere, 4.04 The routes are"
+    "GET, elsewhere, 4.04 Unknown route. The routes are"
   })
   void aRefusalSaysWhy(CoAP.Code method, String path, String answer) throws Exception {
     try (Sensor sensor = server.sensor()) {

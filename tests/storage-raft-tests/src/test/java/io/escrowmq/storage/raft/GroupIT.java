@@ -207,7 +207,7 @@ final class GroupIT {
       write(group, 40); // several segments
       StorageException.Full reason =
           group.await("no room", () -> group.group(full).diskFull().orElse(null));
-      assertThat(reason).hasMessageContaining("room");
+      assertThat(reason).hasMessageContaining("but a new segment needs");
       boolean _ =
           group.await(
               "the description to say so",

@@ -114,7 +114,7 @@ final class StoreBootstrapperIT {
       }
       group.startAll();
       Exception refusal = group.await("a refusal", () -> group.group(0).failure().orElse(null));
-      assertThat(refusal).hasMessageContaining("a part of another store");
+      assertThat(refusal).hasMessageContaining("only part of another store");
       assertThat(group.group(1).member()).isEmpty();
     }
   }

@@ -13,7 +13,8 @@ public final class GrpcOptions {
   /** The name of the protocol. */
   public static final String ID = "grpc";
 
-  private static final String OWN_CERTIFICATE = "that of `remoting`, else a self-signed one";
+  private static final String OWN_CERTIFICATE =
+      "that of `remoting`, else one that the server makes for itself";
 
   static final StorageOption PORT =
       StorageOption.port(
