@@ -91,8 +91,9 @@ final class ListenerJob {
         settle(
             remaining(),
             InFlightMessage
-                ::drop); // so that the rest is redelivered in order, after the messages that are no
-                         // longer valid
+                // so that the rest is redelivered in order, after the messages that are no longer
+                // valid
+                ::drop);
       }
       return true;
     }

@@ -191,8 +191,8 @@ final class QueueReader {
       if (!queueOwnership.isSafe()) {
         close();
       } else if (!queueOffsetTracker
-          .isClosed()) { // after closing, the broker would mistake a periodic commit for the final
-                         // commit
+          // after closing, the broker would mistake a periodic commit for the final commit
+          .isClosed()) {
         queueOwnership.commitIfDue(queueOffsetTracker.committableOffset(), nowNanos);
       }
     }

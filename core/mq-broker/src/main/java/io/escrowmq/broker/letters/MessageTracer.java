@@ -146,8 +146,8 @@ record MessageTracer(
     try {
       return readContext.filters().of(subscription).matches(message);
     } catch (BrokerException _) {
-      return true; // pulls with an invalid filter are rejected, so the message has not been
-                   // filtered
+      // pulls with an invalid filter are rejected, so the message has not been filtered
+      return true;
       // out
     }
   }
