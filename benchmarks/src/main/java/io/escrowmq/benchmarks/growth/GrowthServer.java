@@ -60,9 +60,8 @@ final class GrowthServer implements AutoCloseable {
   }
 
   /** Returns the request API of the official client and its tools. */
-  @SuppressWarnings(
-      "deprecation") // Deprecated in favour of mqadmin's library, which is not a dependency of this
-  // module.
+  // Deprecated in favour of mqadmin's library, which is not a dependency of this module.
+  @SuppressWarnings("deprecation")
   MQClientAPIImpl api() {
     return producer.getDefaultMQProducerImpl().getMqClientFactory().getMQClientAPIImpl();
   }
