@@ -15,13 +15,25 @@ public final class BatchLimits {
    * @throws IllegalArgumentException if a mutation is inconsistent or has an invalid table name
    */
   public static long check(WriteBatch batch) {
+    return check(batch, false);
+  }
+
+  /**
+   * Like {@link #check(WriteBatch)}, for an engine that may have {@link Capability#RECORD_BATCHES}.
+   *
+   * @param recordBatches whether appends may contain envelopes
+   */
+  public static long check(WriteBatch batch, boolean recordBatches) {
     size(
         "the list of mutations",
         batch.mutations().size(),
         batch.large() ? WriteBatch.MAX_LARGE_MUTATIONS : WriteBatch.MAX_MUTATIONS);
     long total = 0;
     for (Mutation mutation : batch.mutations()) {
-      total += check(mutation);
+      total +=
+          recordBatches && mutation instanceof Mutation.Append append
+              ? addressed(append.queue(), append.message())
+              : check(mutation);
     }
     size("the batch", total, WriteBatch.MAX_BYTES);
     return total;
@@ -61,6 +73,15 @@ public final class BatchLimits {
   }
 
   private static long message(QueueId queue, Message message) {
+    if (message.isRecordBatch()) {
+      throw new IllegalArgumentException(
+          "a record batch can only be appended, and only to an engine with the capability"
+              + " RECORD_BATCHES; store its entries as single messages");
+    }
+    return addressed(queue, message);
+  }
+
+  private static long addressed(QueueId queue, Message message) {
     if (message.queue() != queue.queue() || !message.topic().equals(queue.topic())) {
       throw new IllegalArgumentException(
           "the message belongs to queue "

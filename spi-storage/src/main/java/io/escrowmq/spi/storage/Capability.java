@@ -21,5 +21,13 @@ public enum Capability {
    * The engine accepts a {@link WriteBatch#large} batch with up to {@link
    * WriteBatch#MAX_LARGE_MUTATIONS} mutations.
    */
-  LARGE_BATCHES
+  LARGE_BATCHES,
+
+  /**
+   * The engine accepts the envelope of a {@link io.escrowmq.spi.storage.batch.RecordBatch} in a
+   * {@link Mutation.Append}. The outcome has the offset and position of the first entry, and the
+   * other entries follow at consecutive offsets and positions. An open store may gain this
+   * capability, but never loses it.
+   */
+  RECORD_BATCHES
 }

@@ -48,8 +48,27 @@ public final class Message {
    */
   public static Message wrap(ByteBuffer record) {
     Message message = new Message(record.slice());
-    message.checkLengths();
+    message.checkLengths(false);
     return message;
+  }
+
+  /**
+   * Like {@link #wrap}, for the envelope of a record batch.
+   *
+   * @throws IllegalArgumentException if the record is no envelope, or its lengths do not add up
+   */
+  public static Message wrapRecordBatch(ByteBuffer record) {
+    Message message = new Message(record.slice());
+    message.checkLengths(true);
+    return message;
+  }
+
+  /**
+   * Whether this is the envelope of a {@link io.escrowmq.spi.storage.batch.RecordBatch}. Only
+   * {@link MessageLog#readRecordBatches} returns envelopes.
+   */
+  public boolean isRecordBatch() {
+    return bytes.getInt(MessageFormat.MAGIC) == MessageFormat.MAGIC_RECORD_BATCH;
   }
 
   /**
@@ -289,7 +308,7 @@ public final class Message {
   }
 
   private int topicLengthSize() {
-    return bytes.getInt(MessageFormat.MAGIC) == MessageFormat.MAGIC_V2 ? Short.BYTES : Byte.BYTES;
+    return bytes.getInt(MessageFormat.MAGIC) == MessageFormat.MAGIC_V1 ? Byte.BYTES : Short.BYTES;
   }
 
   private int topicAt() {
@@ -321,17 +340,20 @@ public final class Message {
     }
   }
 
-  private void checkLengths() {
+  private void checkLengths(boolean envelope) {
     int size = bytes.limit();
     require(
         size >= MessageFormat.MIN_SIZE,
         "the size in bytes is below the minimum of " + MessageFormat.MIN_SIZE);
     require(
         bytes.getInt(MessageFormat.TOTAL_SIZE) == size,
-        "the total size field does not match the actual size " + size);
+        "the total size field does not match the actual size");
     int magic = bytes.getInt(MessageFormat.MAGIC);
     require(
-        magic == MessageFormat.MAGIC_V1 || magic == MessageFormat.MAGIC_V2, "unknown magic number");
+        envelope
+            ? isRecordBatch()
+            : magic == MessageFormat.MAGIC_V1 || magic == MessageFormat.MAGIC_V2,
+        "unknown magic number");
     int bodyAt = bodyAt();
     require(bodyAt <= size, "the record is too short for its host addresses");
     int bodyLength = bodyLength();

@@ -1,6 +1,7 @@
 package io.escrowmq.spi.storage;
 
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The result of a read. The messages' bytes are valid until {@link #close()}; use {@link
@@ -13,6 +14,16 @@ public interface MessageBatch extends AutoCloseable {
 
   /** The queue's bounds at the time of the read. */
   QueueBounds bounds();
+
+  /**
+   * Returns the location of a message's bytes, if a file has the same bytes and the range stays
+   * valid until {@link #close()}.
+   *
+   * @param index the index in {@link #messages()}
+   */
+  default Optional<FileRange> fileRange(int index) {
+    return Optional.empty();
+  }
 
   /** Releases the bytes. Idempotent. */
   @Override

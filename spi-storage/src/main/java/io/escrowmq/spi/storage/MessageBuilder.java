@@ -105,13 +105,27 @@ public final class MessageBuilder {
    * @throws StorageException.TooLarge if the properties do not fit
    */
   public MessageDraft draft() {
+    return encode(false);
+  }
+
+  /**
+   * Like {@link #build()}, for the envelope of a {@link io.escrowmq.spi.storage.batch.RecordBatch}.
+   * The body is the batch's payload, and the properties follow each entry's own.
+   *
+   * @throws StorageException.TooLarge if the properties do not fit
+   */
+  public Message buildRecordBatch() {
+    return encode(true).withPreparedTransactionOffset(0);
+  }
+
+  private MessageDraft encode(boolean envelope) {
     byte[] topic = queue.topic().getBytes(UTF_8);
     byte[] properties = propertiesText.getBytes(UTF_8);
     if (properties.length > MessageFormat.MAX_PROPERTIES_BYTES) {
       throw new StorageException.TooLarge(
           "the properties text", properties.length, MessageFormat.MAX_PROPERTIES_BYTES);
     }
-    boolean wideTopic = topic.length > MAX_V1_TOPIC_BYTES;
+    boolean wideTopic = envelope || topic.length > MAX_V1_TOPIC_BYTES;
     int flags = withHostBits();
     int size =
         MessageFormat.bodyLengthAt(flags)
@@ -123,7 +137,8 @@ public final class MessageBuilder {
             + properties.length;
     ByteBuffer record = ByteBuffer.allocate(size);
     record.putInt(size);
-    record.putInt(wideTopic ? MessageFormat.MAGIC_V2 : MessageFormat.MAGIC_V1);
+    int magic = wideTopic ? MessageFormat.MAGIC_V2 : MessageFormat.MAGIC_V1;
+    record.putInt(envelope ? MessageFormat.MAGIC_RECORD_BATCH : magic);
     int checksum = Message.checksum(body);
     record.putInt(checksum & Message.STORED_CHECKSUM);
     record.putInt(queue.queue()).putInt(flag);

@@ -25,6 +25,12 @@ public final class MessageFormat {
   /** Second layout: two bytes for the topic length. */
   public static final int MAGIC_V2 = 0xDAA320AB;
 
+  /**
+   * The envelope of a {@link io.escrowmq.spi.storage.batch.RecordBatch}: the second layout, with
+   * the batch's payload as the body. Official clients never receive this layout.
+   */
+  public static final int MAGIC_RECORD_BATCH = 0xDAA320B1;
+
   /** System flag bit: the body is compressed. */
   public static final int FLAG_COMPRESSED = 0x1;
 
@@ -49,24 +55,33 @@ public final class MessageFormat {
   /** The maximum size of the properties text in bytes. */
   public static final int MAX_PROPERTIES_BYTES = Short.MAX_VALUE;
 
-  static final int TOTAL_SIZE = 0;
-  static final int MAGIC = 4;
-  static final int BODY_CRC = 8;
+  /** The byte offset of the total size (4 bytes). */
+  public static final int TOTAL_SIZE = 0;
+
+  /** The byte offset of the magic number (4 bytes). */
+  public static final int MAGIC = 4;
+
+  /** The byte offset of the body's checksum (4 bytes). */
+  public static final int BODY_CRC = 8;
 
   /** The byte offset of the queue number (4 bytes). */
   public static final int QUEUE = 12;
 
-  static final int FLAG = 16;
+  /** The byte offset of the application's flag (4 bytes). */
+  public static final int FLAG = 16;
 
   /** The byte offset of the queue offset (8 bytes), which is followed by the position (8 bytes). */
   public static final int QUEUE_OFFSET = 20;
 
-  static final int POSITION = 28;
+  /** The byte offset of the position (8 bytes). */
+  public static final int POSITION = 28;
 
   /** The byte offset of the system flag (4 bytes). */
   public static final int SYSTEM_FLAG = 36;
 
-  static final int BORN_TIME = 40;
+  /** The byte offset of the born time (8 bytes). */
+  public static final int BORN_TIME = 40;
+
   static final int BORN_HOST = 48;
   static final int MIN_SIZE = 91;
 
@@ -96,7 +111,8 @@ public final class MessageFormat {
     return reconsumeTimesAt(systemFlag) + Integer.BYTES;
   }
 
-  static int bodyLengthAt(int systemFlag) {
+  /** Returns the byte offset of the body length (4 bytes) in a record with this system flag. */
+  public static int bodyLengthAt(int systemFlag) {
     return preparedOffsetAt(systemFlag) + Long.BYTES;
   }
 }

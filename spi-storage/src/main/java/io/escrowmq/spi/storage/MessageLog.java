@@ -17,6 +17,15 @@ public interface MessageLog {
   MessageBatch read(QueueId queue, long fromOffset, ReadLimits limits);
 
   /**
+   * Like {@link #read}, but returns each stored record batch as its envelope. The first envelope
+   * may begin before the offset, and the last one may exceed the limit of messages. The engine need
+   * not verify an envelope's payload, so the final reader checks the body's checksum.
+   */
+  default MessageBatch readRecordBatches(QueueId queue, long fromOffset, ReadLimits limits) {
+    return read(queue, fromOffset, limits);
+  }
+
+  /**
    * Returns the first readable offset and the next offset to be assigned; (0, 0) for an unknown
    * queue.
    */

@@ -10,7 +10,8 @@ public sealed interface Mutation {
   /**
    * Appends the message, which becomes visible at the queue's next offset.
    *
-   * @param message its topic and queue number must equal the queue's
+   * @param message its topic and queue number must equal the queue's; with {@link
+   *     Capability#RECORD_BATCHES} it may be an envelope, which takes one offset for each entry
    */
   record Append(QueueId queue, Message message) implements Mutation {}
 

@@ -71,6 +71,14 @@ final class NamedSending implements SendServices {
   }
 
   @Override
+  public CompletionStage<SendReceipt> sendRecordBatches(SendRequest request, boolean repeated) {
+    return broker
+        .sending()
+        .sendRecordBatches(toInternal(request), repeated)
+        .thenApply(this::toExternal);
+  }
+
+  @Override
   public CompletionStage<Void> sendBack(SendBackRequest request) {
     return broker.sending().sendBack(request);
   }

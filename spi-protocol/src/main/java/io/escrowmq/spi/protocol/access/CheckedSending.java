@@ -196,6 +196,13 @@ record CheckedSending(BrokerServices broker, PermissionChecker permissionChecker
   }
 
   @Override
+  public CompletionStage<SendReceipt> sendRecordBatches(SendRequest request, boolean repeated) {
+    return PermissionChecker.checkThenCall(
+        () -> permissionChecker.requireTopic(request.topic(), PermissionChecker.PUB),
+        () -> broker.sending().sendRecordBatches(request, repeated));
+  }
+
+  @Override
   public CompletionStage<Void> sendBack(SendBackRequest request) {
     return PermissionChecker.checkThenCall(
         () -> permissionChecker.requireGroup(request.consumerGroup(), PermissionChecker.SUB),
