@@ -364,7 +364,7 @@ final class StorageCopyTest {
     try (Stream<Path> files = Files.list(log);
         FileChannel segment =
             FileChannel.open(
-                files.sorted().findFirst().orElseThrow(),
+                files.filter(Files::isRegularFile).sorted().findFirst().orElseThrow(),
                 StandardOpenOption.READ,
                 StandardOpenOption.WRITE)) {
       ByteBuffer one = ByteBuffer.allocate(1);

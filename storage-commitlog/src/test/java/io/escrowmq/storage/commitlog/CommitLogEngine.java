@@ -60,7 +60,10 @@ public record CommitLogEngine() implements EngineUnderTest {
   @Override
   public List<Path> logFiles(Path directory) {
     try (Stream<Path> files = Files.list(directory.resolve("log"))) {
-      return files.sorted().toList();
+      return files
+          .filter(file -> file.toString().endsWith(".seg") && !Files.isDirectory(file))
+          .sorted()
+          .toList();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -1,5 +1,6 @@
 package io.escrowmq.storage.commitlog.log;
 
+import io.escrowmq.spi.storage.Disk;
 import io.escrowmq.spi.storage.HardLinks;
 import io.escrowmq.spi.storage.StorageException;
 import java.io.IOException;
@@ -30,6 +31,7 @@ public record LogCopy(LogSegments segments, DiskPressure pressure) {
    */
   public Set<Path> write(long end, Path directory) throws IOException {
     Files.createDirectories(directory);
+    FormatMarker.write(Disk.real(), directory);
     Set<Path> finished = new HashSet<>();
     for (LogSegment segment : segments.all()) {
       Path copy = directory.resolve(segment.path().getFileName());

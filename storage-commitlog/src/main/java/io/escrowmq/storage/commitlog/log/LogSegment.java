@@ -32,6 +32,7 @@ public final class LogSegment {
   private final AtomicInteger references = new AtomicInteger(1);
   private volatile @Nullable MemorySegment mapping;
   private volatile @Nullable Arena arena;
+  private volatile @Nullable FileChannel readChannel;
 
   LogSegment(Path path, SegmentHeader header, DiskFile file, boolean mappable) {
     this.path = path;
@@ -139,6 +140,50 @@ public final class LogSegment {
     }
   }
 
+  /** Returns whether reads at the position use the mapping. */
+  boolean isMapped(long position) {
+    return mappable && position >= base();
+  }
+
+  /** Returns a range of the mapping. The caller holds a reference. */
+  MemorySegment mapped(long position, int length) throws IOException {
+    return mapping().asSlice(position - base(), length);
+  }
+
+  /** Returns the channel for {@code sendfile}. The caller holds a reference. */
+  FileChannel transferChannel() throws IOException {
+    FileChannel channel = readChannel;
+    return channel != null && channel.isOpen() ? channel : openReadChannel();
+  }
+
+  /**
+   * Releases the log's own reference before the file loses its name. Remaining readers cannot open
+   * the file afterwards, so it is opened for them here.
+   */
+  void detach() throws IOException {
+    if (references.compareAndSet(1, 0)) {
+      closeFiles();
+      return;
+    }
+    try {
+      if (mappable) {
+        var _ = mapping();
+        var _ = openReadChannel();
+      }
+    } finally {
+      release();
+    }
+  }
+
+  private synchronized FileChannel openReadChannel() throws IOException {
+    FileChannel channel = readChannel;
+    if (channel == null || !channel.isOpen()) {
+      channel = FileChannel.open(path, StandardOpenOption.READ);
+      readChannel = channel;
+    }
+    return channel;
+  }
+
   private MemorySegment mapping() throws IOException {
     MemorySegment mapped = mapping;
     return mapped != null ? mapped : map();
@@ -167,7 +212,7 @@ public final class LogSegment {
       arena = null;
       owner.close();
     }
-    try {
+    try (FileChannel _ = readChannel) {
       file.close();
     } catch (IOException e) {
       throw new UncheckedIOException("cannot close " + path, e);

@@ -52,13 +52,16 @@ public final class LogSegments implements AutoCloseable {
    *
    * @throws StorageException.Corrupt if a file is missing, too short or has a damaged header
    * @throws StorageException.Unavailable if the log is replicated and a single node's log was
-   *     requested; a replicated log may begin with the segments of a single node
+   *     requested, or if a newer server has opened the log; a replicated log may begin with the
+   *     segments of a single node
    */
   public static LogSegments open(Disk disk, Path directory, LogKind kind) throws IOException {
     Files.createDirectories(directory);
     LogSegments segments = new LogSegments(disk, directory, kind);
     try {
+      FormatMarker.check(directory);
       segments.openFiles();
+      FormatMarker.write(disk, directory);
     } catch (IOException | RuntimeException e) {
       segments.close();
       throw e;
@@ -131,6 +134,14 @@ public final class LogSegments implements AutoCloseable {
     return entry == null || position >= entry.getValue().end()
         ? Optional.empty()
         : Optional.of(entry.getValue());
+  }
+
+  /** Pins the segment that contains the position. Returns empty if the segment was deleted. */
+  public Optional<PinnedSegment> pin(long position) {
+    LogSegment segment = at(position).orElse(null);
+    return segment != null && segment.acquire()
+        ? Optional.of(new PinnedSegment(segment))
+        : Optional.empty();
   }
 
   /** Reads bytes of the log. Returns false if the segment was deleted. */
@@ -234,7 +245,7 @@ public final class LogSegments implements AutoCloseable {
   /** Deletes a segment; reads in progress finish first. */
   public void delete(LogSegment segment) throws IOException {
     byBase.remove(segment.base());
-    segment.release();
+    segment.detach();
     Files.deleteIfExists(segment.path());
     disk.forceDirectory(directory);
   }
@@ -358,7 +369,10 @@ public final class LogSegments implements AutoCloseable {
   private List<Path> listFiles() throws IOException {
     try (Stream<Path> files = Files.list(directory)) {
       return new ArrayList<>(
-          files.filter(path -> path.toString().endsWith(SUFFIX)).sorted().toList());
+          files
+              .filter(path -> path.toString().endsWith(SUFFIX) && !FormatMarker.isMarker(path))
+              .sorted()
+              .toList());
     }
   }
 

@@ -44,7 +44,7 @@ record GroupEngine(StorageProvider provider) implements EngineUnderTest {
   @Override
   public List<Path> logFiles(Path directory) {
     try (Stream<Path> files = Files.list(directory.resolve("member-0/store/log"))) {
-      return files.sorted().toList();
+      return files.filter(Files::isRegularFile).sorted().toList();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -1,0 +1,94 @@
+package io.escrowmq.storage.commitlog.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.escrowmq.spi.storage.Disk;
+import io.escrowmq.spi.storage.StorageException;
+import io.escrowmq.spi.storage.testkit.FaultyDisk;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The format version of a log, and pins of its segments. */
+class LogSegmentsTest {
+
+  private static final int CAPACITY = 64 * 1024;
+  private static final long POSITION = CAPACITY + 5000;
+  private static final byte[] DATA = {1, 2, 3, 4, 5};
+
+  @TempDir Path directory;
+
+  /** Such servers open every entry that ends in ".seg", in the order of the names. */
+  @Test
+  void aServerBeforeVersion3FailsAtTheMarkerAndPrintsItsName() throws IOException {
+    open(Disk.real()).close();
+    Path first;
+    try (Stream<Path> entries = Files.list(directory)) {
+      first = entries.filter(it -> it.toString().endsWith(".seg")).sorted().findFirst().get();
+    }
+    assertThatThrownBy(() -> Disk.real().open(first).close())
+        .isInstanceOf(IOException.class)
+        .hasMessageContaining("format-version-3-needs-a-newer-server");
+  }
+
+  @Test
+  void aNewerFormatIsRefusedByItsVersion() throws IOException {
+    Files.createDirectory(directory.resolve("0-format-version-4-needs-a-newer-server.seg"));
+    Path unknown = Files.writeString(directory.resolve("0".repeat(20) + ".seg"), "a new header");
+    assertThatThrownBy(() -> LogSegments.open(Disk.real(), directory, LogKind.SINGLE))
+        .isInstanceOf(StorageException.Unavailable.class)
+        .hasMessageContaining("format version 4");
+    assertThat(unknown).hasContent("a new header");
+  }
+
+  @Test
+  void aPinOutlivesItsSegmentAndTheLog() throws IOException {
+    PinnedSegment pin;
+    try (LogSegments segments = open(Disk.real());
+        PinnedSegment original = segments.pin(POSITION).orElseThrow()) {
+      pin = original.duplicate();
+      segments.delete(segments.first());
+      assertThat(segments.pin(POSITION)).isEmpty();
+    }
+    pin.load(POSITION, DATA.length);
+    assertThat(pin.isLoaded(POSITION, DATA.length)).isTrue();
+    assertThat(pin.bytes(POSITION, DATA.length)).isEqualTo(ByteBuffer.wrap(DATA));
+    assertThat(pin.isTransferable(POSITION)).isTrue();
+    FileChannel channel = pin.channel();
+    ByteArrayOutputStream sent = new ByteArrayOutputStream();
+    channel.transferTo(pin.fileOffset(POSITION), DATA.length, Channels.newChannel(sent));
+    assertThat(sent.toByteArray()).isEqualTo(DATA);
+
+    pin.close();
+    assertThat(channel.isOpen()).isFalse();
+    assertThatThrownBy(pin::channel).isInstanceOf(IllegalStateException.class);
+  }
+
+  @Test
+  void aPinIsReleasedOnlyOnce() throws IOException {
+    try (LogSegments segments = open(new FaultyDisk(1))) {
+      PinnedSegment first = segments.pin(POSITION).orElseThrow();
+      first.close();
+      first.close();
+      try (PinnedSegment second = segments.pin(POSITION).orElseThrow()) {
+        assertThat(second.isTransferable(POSITION)).isFalse();
+        assertThat(second.bytes(POSITION, DATA.length)).isEqualTo(ByteBuffer.wrap(DATA));
+      }
+    }
+  }
+
+  private LogSegments open(Disk disk) throws IOException {
+    LogSegments segments = LogSegments.open(disk, directory, LogKind.SINGLE);
+    segments.add(segments.create(CAPACITY, CAPACITY, 0, _ -> true));
+    segments.first().write(ByteBuffer.wrap(DATA), POSITION);
+    return segments;
+  }
+}
