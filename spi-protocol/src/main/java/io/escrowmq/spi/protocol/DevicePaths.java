@@ -37,18 +37,14 @@ public final class DevicePaths {
   public static final String FILTER_TYPE = "MQTT";
 
   /** The wildcard for a single level. */
-  public static final String ONE = "+";
+  public static final String ONE = PathLevels.ONE;
 
   /** The wildcard for zero or more levels, at the end of a filter. */
-  public static final String ALL = "#";
+  public static final String ALL = PathLevels.ALL;
 
-  /**
-   * Topics and tags cannot be empty. These placeholders for an empty level cannot result from any
-   * other path.
-   */
-  private static final String EMPTY_TOPIC = "%00";
-
+  /** A tag cannot be empty. This placeholder for an empty level cannot result from another path. */
   private static final String EMPTY_TAG = "+";
+
   private static final int MAX_TOPIC_LENGTH = 127;
 
   private DevicePaths() {}
@@ -151,7 +147,7 @@ public final class DevicePaths {
    * topics.
    */
   public static Optional<String> levelOf(String topic) {
-    if (topic.equals(EMPTY_TOPIC)) {
+    if (topic.equals(PathLevels.EMPTY_NAME)) {
       return Optional.of("");
     }
     try {
@@ -172,7 +168,7 @@ public final class DevicePaths {
    */
   public static String pathOf(String level, String tag) {
     if (tag.isEmpty()) {
-      return level.isEmpty() ? EMPTY_TOPIC : level;
+      return level.isEmpty() ? PathLevels.EMPTY_NAME : level;
     }
     StringBuilder path = new StringBuilder(level).append('/');
     for (int at = 0; at < tag.length() && !tag.equals(EMPTY_TAG); ) {

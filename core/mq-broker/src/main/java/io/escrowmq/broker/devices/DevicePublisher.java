@@ -53,7 +53,11 @@ final class DevicePublisher {
     String path = authorize(caller, send.request());
     if (send.retain() && !retained.isLoaded()) {
       DeviceSend owned =
-          new DeviceSend(SendRequestEncoder.withCopiedBody(send.request()), true, send.rows());
+          new DeviceSend(
+              SendRequestEncoder.withCopiedBody(send.request()),
+              true,
+              send.rows(),
+              send.mayExpire());
       return BrokerExceptions.unwrapped(
           retained.loadAsync().thenCompose(_ -> publish(caller, owned)));
     }
@@ -151,7 +155,9 @@ final class DevicePublisher {
     }
     Message message = write.message();
     RetainedMessageStore.PathChange change =
-        message.bodyLength() > 0 ? retained.put(path, user, message) : retained.delete(path);
+        message.bodyLength() > 0
+            ? retained.put(path, user, message, send.mayExpire())
+            : retained.delete(path);
     return BrokerExceptions.unwrapped(
         BrokerExceptions.translateStage(() -> write(write, change.mutations(), send))
             .whenComplete(

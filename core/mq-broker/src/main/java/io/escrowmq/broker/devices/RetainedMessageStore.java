@@ -11,6 +11,8 @@ import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.WriteBatch;
+import io.escrowmq.spi.storage.WriteReceipt;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -18,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,6 +34,7 @@ final class RetainedMessageStore implements RetainedMessages {
   private static final Logger LOG = LoggerFactory.getLogger(RetainedMessageStore.class);
   private static final String PREFIX = "escrowmq.retained.";
   private static final int PAGE_SIZE = 1_000;
+  private static final int MAX_EXPIRY_CHECKS = 10_000;
 
   /** The heap that a path takes in the index, without its characters. */
   private static final int ENTRY_BYTES = 100;
@@ -44,6 +48,9 @@ final class RetainedMessageStore implements RetainedMessages {
   private final RetainedPathIndex index = new RetainedPathIndex();
   private final Object loadLock = new Object();
   private volatile boolean loaded;
+
+  /** The path after which the search for expired messages continues. */
+  private volatile String expiryCursor = "";
 
   /**
    * A change of one path.
@@ -100,6 +107,7 @@ final class RetainedMessageStore implements RetainedMessages {
   /** Stored messages are kept even if they exceed the limits. */
   private synchronized void addStored(RetainedPathIndex.PathEntry entry) {
     if (index.find(entry.path) == null) {
+      entry.expiryCheckMs = Long.MIN_VALUE;
       index.add(entry);
       count.add(entry.owner, 1);
       memory.add(entry.owner, heapBytes(entry.path));
@@ -111,7 +119,7 @@ final class RetainedMessageStore implements RetainedMessages {
   }
 
   /** Begins to make the message the path's retained message. Does not block. */
-  PathChange put(String path, String user, Message message) {
+  PathChange put(String path, String user, Message message, boolean mayExpire) {
     if (message.bodyLength() > maxBodyBytes) {
       throw new BrokerException(
           ErrorCode.MESSAGE_ILLEGAL,
@@ -129,6 +137,9 @@ final class RetainedMessageStore implements RetainedMessages {
       entry.parts = Math.max(oldParts, RetainedTables.partsOf(message.size()));
       entry.putsInFlight++;
       entry.puts++;
+      if (mayExpire) {
+        entry.expiryCheckMs = Long.MIN_VALUE;
+      }
     }
     return new PathChange(
         RetainedTables.put(entry, oldParts, message), applied -> putCompleted(entry, applied));
@@ -240,6 +251,57 @@ final class RetainedMessageStore implements RetainedMessages {
   @Override
   public Optional<Message> find(String path) {
     return BrokerExceptions.translate(() -> tables.find(path));
+  }
+
+  @Override
+  public int deleteExpired(long nowMs, ToLongFunction<Message> remainingMs) {
+    load();
+    int checks = 0;
+    List<CompletionStage<Boolean>> deletions = new ArrayList<>();
+    do {
+      for (RetainedPathIndex.PathEntry entry : nextDueEntries(nowMs)) {
+        checks++;
+        checkExpiry(entry, nowMs, remainingMs).ifPresent(deletions::add);
+      }
+    } while (!expiryCursor.isEmpty() && checks < MAX_EXPIRY_CHECKS);
+    return (int) deletions.stream().filter(BrokerExceptions::await).count();
+  }
+
+  /** Advances the cursor by one block of the index, and resets the cursor after the last block. */
+  private synchronized List<RetainedPathIndex.PathEntry> nextDueEntries(long nowMs) {
+    List<RetainedPathIndex.PathEntry> block = index.blockAfter(expiryCursor);
+    expiryCursor = block.isEmpty() ? "" : block.getLast().path;
+    return block.stream().filter(it -> it.expiryCheckMs <= nowMs).toList();
+  }
+
+  /** Begins to delete the message if it has expired, or else notes the time of its expiry. */
+  private Optional<CompletionStage<Boolean>> checkExpiry(
+      RetainedPathIndex.PathEntry entry, long nowMs, ToLongFunction<Message> remainingMs) {
+    int puts;
+    synchronized (this) {
+      if (entry.putsInFlight > 0) {
+        return Optional.empty();
+      }
+      puts = entry.puts;
+    }
+    // The version is read before the message, so that a newer message is never deleted.
+    Mutation unchanged = BrokerExceptions.translate(() -> tables.requireUnchanged(entry.path));
+    long leftMs = find(entry.path).map(remainingMs::applyAsLong).orElse(Long.MAX_VALUE);
+    if (leftMs <= 0) {
+      PathChange change = delete(entry.path);
+      WriteBatch batch = WriteBatch.builder().add(unchanged).addAll(change.mutations()).build();
+      return Optional.of(
+          BrokerExceptions.translateStage(() -> storage.write(batch))
+              .thenApply(WriteReceipt::applied)
+              .whenComplete(
+                  (applied, failure) -> change.completed().accept(failure == null && applied)));
+    }
+    synchronized (this) {
+      if (entry.puts == puts) {
+        entry.expiryCheckMs = leftMs == Long.MAX_VALUE ? leftMs : nowMs + leftMs;
+      }
+    }
+    return Optional.empty();
   }
 
   long size() {

@@ -43,6 +43,9 @@ final class RetainedPathIndex {
 
     boolean removed;
 
+    /** The monotonic time from which the message may have expired. */
+    long expiryCheckMs = Long.MAX_VALUE;
+
     PathEntry(String path, String owner) {
       this.path = path;
       this.owner = owner;
@@ -118,6 +121,18 @@ final class RetainedPathIndex {
         source.signatures, from, target.signatures, target.entries.size(), moved.size());
     target.entries.addAll(moved);
     moved.clear();
+  }
+
+  /** Returns the entries that follow a path in one block; none only if no path follows. */
+  List<PathEntry> blockAfter(String path) {
+    String start = path + '\0';
+    for (Block block : blocks.tailMap(blockOf(start).getKey(), true).values()) {
+      int at = block.rank(start);
+      if (at < block.entries.size()) {
+        return List.copyOf(block.entries.subList(at, block.entries.size()));
+      }
+    }
+    return List.of();
   }
 
   /** Returns the first entries after the given path that match the filter. */

@@ -79,6 +79,13 @@ record RetainedTables(Tables tables) {
     return new Mutation.Require(PATHS, Bytes.utf8(path), Mutation.Require.ABSENT);
   }
 
+  /** Returns the precondition that the path's message stays the one that is stored. */
+  Mutation requireUnchanged(String path) {
+    Bytes key = Bytes.utf8(path);
+    return new Mutation.Require(
+        PATHS, key, tables.get(PATHS, key).map(TableRow::version).orElse(Mutation.Require.ABSENT));
+  }
+
   /** Returns the stored paths with a prefix, in byte order. */
   List<RetainedPathIndex.PathEntry> scan(String prefix, String after, int limit) {
     Optional<Bytes> last = Optional.of(after).filter(it -> !it.isEmpty()).map(Bytes::utf8);

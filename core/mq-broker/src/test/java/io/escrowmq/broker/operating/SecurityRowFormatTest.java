@@ -1,5 +1,6 @@
 package io.escrowmq.broker.operating;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,6 +10,7 @@ import io.escrowmq.spi.protocol.security.AddressRange;
 import io.escrowmq.spi.protocol.security.PolicyEntry;
 import io.escrowmq.spi.protocol.security.PolicyEntry.Decision;
 import io.escrowmq.spi.protocol.security.ResourcePattern;
+import io.escrowmq.spi.protocol.security.ResourceType;
 import io.escrowmq.spi.protocol.security.Role;
 import io.escrowmq.spi.protocol.security.Secret;
 import io.escrowmq.spi.protocol.security.User;
@@ -42,6 +44,40 @@ final class SecurityRowFormatTest {
     TableRow row = row("01 00 0006 736563726574 05");
     assertThat(UserCodec.value(user)).isEqualTo(row.value());
     assertThat(UserCodec.decode(row).roles()).isEqualTo(roles);
+  }
+
+  @Test
+  void anImportedHashIsStoredAsItsTextWithAFlag() {
+    String hash =
+        "$6$GV14iWeefJsJBo8R$fD3masNNavR7oCdGlkxRevinUYc5NjEDhfAr6EfDg2e56I3fmP9Q2eKL2aaqIgmhMtsmoVbwDmFmdKdh/DI7bA==";
+    TableRow row = row("01 04 006c" + HexFormat.of().formatHex(hash.getBytes(UTF_8)));
+    User user =
+        new User("n", Secret.ofHash(hash).orElseThrow(), User.Type.NORMAL, User.Status.ENABLED);
+    assertThat(UserCodec.value(user)).isEqualTo(row.value());
+    assertThat(UserCodec.decode(row).secret().is("secret-of-bert")).isTrue();
+    assertThat(UserCodec.decode(row).secret().is(hash)).isFalse();
+  }
+
+  @Test
+  void aUserWithoutASecretHasAnExclamationMarkAsItsHash() {
+    TableRow row = row("01 04 0001 21");
+    assertThat(UserCodec.value(new User("n", Secret.NONE, User.Type.NORMAL, User.Status.ENABLED)))
+        .isEqualTo(row.value());
+    assertThat(UserCodec.decode(row).secret()).isEqualTo(Secret.NONE);
+    assertThatThrownBy(() -> UserCodec.decode(row("01 04 0001 3f")))
+        .hasMessageContaining("unknown kind of hash");
+  }
+
+  @Test
+  void aPathEntryKeepsItsWildcardsAndPlaceholders() {
+    ResourcePattern filter =
+        new ResourcePattern(ResourceType.TOPIC, ResourcePattern.Match.FILTER, "a/+/%u/#");
+    PolicyEntry entry =
+        new PolicyEntry(filter, Set.of(Action.of("Sub").orElseThrow()), List.of(), Decision.ALLOW);
+    TableRow row =
+        row("01 00000001 000d 506174683a612f2b2f25752f23 00 00000001 0003537562 00000000 00000000");
+    assertThat(AclCodec.value(new Acl("n", List.of(entry), List.of()))).isEqualTo(row.value());
+    assertThat(AclCodec.decode(row).custom()).containsExactly(entry);
   }
 
   @Test

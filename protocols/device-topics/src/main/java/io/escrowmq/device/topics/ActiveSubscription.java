@@ -44,12 +44,15 @@ final class ActiveSubscription {
     this.from = Map.copyOf(storedSubscription.from());
     this.retainedAfter = storedSubscription.retainedAfter();
     this.sinceMs = storedSubscription.sinceMs();
-    this.heapBytes =
-        SUBSCRIPTION_BYTES
-            + (long) LEVEL_BYTES * DevicePaths.levels(filter.text()).size()
-            + (long) CHARACTER_BYTES * filter.text().length()
-            + (long) OFFSET_BYTES * from.size()
-            + (filter.isShared() ? SharedSubscription.CONSUMER_BYTES : 0);
+    this.heapBytes = heapBytesOf(filter) + (long) OFFSET_BYTES * from.size();
+  }
+
+  /** Returns the heap that is counted for a subscription without start offsets. */
+  static long heapBytesOf(TopicFilter filter) {
+    return SUBSCRIPTION_BYTES
+        + (long) LEVEL_BYTES * DevicePaths.levels(filter.text()).size()
+        + (long) CHARACTER_BYTES * filter.text().length()
+        + (filter.isShared() ? SharedSubscription.CONSUMER_BYTES : 0);
   }
 
   SessionRow.StoredSubscription stored() {
@@ -60,7 +63,7 @@ final class ActiveSubscription {
    * Returns whether a message must wait because this subscription's retained messages are older.
    */
   boolean sendsRetainedBefore(QueueId queue, long offset) {
-    return retainedAfter != null && (backlog == null || backlog.isDeliveredBefore(queue, offset));
+    return retainedAfter != null && (backlog == null || !backlog.contains(queue, offset));
   }
 
   /** Returns false for a message that is older than the subscription. */

@@ -9,10 +9,13 @@ import io.escrowmq.spi.protocol.DevicePaths;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.devices.DeviceQuota;
 import io.escrowmq.spi.storage.QueueId;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** Adds and removes the subscriptions of connected sessions, within the limits on filters. */
@@ -132,7 +135,10 @@ final class DeviceSubscriptions {
 
   private ActiveSubscription create(
       ConnectedSession session, TopicFilter filter, Map<String, SubscriptionBacklog> backlogs) {
-    requireRoomForFilter(session);
+    Optional<BrokerException> refusal = checkFilterCount(session, 1);
+    if (refusal.isPresent()) {
+      throw refusal.get();
+    }
     Map<QueueId, Long> from = Map.of();
     if (!filter.isShared()) {
       topicFeedRegistry.open(filter);
@@ -149,16 +155,50 @@ final class DeviceSubscriptions {
     return subscription;
   }
 
-  private void requireRoomForFilter(ConnectedSession session) {
+  private Optional<BrokerException> checkFilterCount(ConnectedSession session, int added) {
     DeviceQuota.Limit limit = sessionContext.settings().maxFilters();
-    long count = session.filters.all().size() + 1L;
+    long count = (long) session.filters.all().size() + added;
     sessionContext.deviceProblemTracker().recordUse(limit, session.identity.key().user(), count);
-    if (count > limit.value()) {
-      throw new BrokerException(
-          ErrorCode.THROTTLED,
-          "the session has " + limit.value() + " filters, which is the limit",
-          "Use wildcards, or raise " + limit.setting() + ".");
+    return count <= limit.value()
+        ? Optional.empty()
+        : Optional.of(
+            new BrokerException(
+                ErrorCode.THROTTLED,
+                "the session has " + limit.value() + " filters, which is the limit",
+                "Use wildcards, or raise " + limit.setting() + "."));
+  }
+
+  /**
+   * Checks the filters of a packet against the limits, without adding a filter.
+   *
+   * @param refusals for each request, the reason why it is already rejected
+   * @return these refusals, and those of the limits
+   */
+  List<Optional<BrokerException>> checkLimits(
+      ConnectedSession session,
+      List<SubscribeRequest> requests,
+      List<Optional<BrokerException>> refusals) {
+    List<Optional<BrokerException>> checked = new ArrayList<>(refusals);
+    Set<String> added = new HashSet<>();
+    long reservedBytes = 0;
+    for (int i = 0; i < requests.size(); i++) {
+      TopicFilter filter = requests.get(i).filter();
+      if (refusals.get(i).isEmpty()
+          && session.filters.find(filter.text()) == null
+          && !added.contains(filter.text())) {
+        long bytes = ActiveSubscription.heapBytesOf(filter);
+        checked.set(
+            i,
+            checkFilterCount(session, added.size() + 1)
+                .or(() -> sessionContext.filterMemory().reserve(session, bytes)));
+        if (checked.get(i).isEmpty()) {
+          added.add(filter.text());
+          reservedBytes += bytes;
+        }
+      }
     }
+    sessionContext.filterMemory().release(session, reservedBytes);
+    return checked;
   }
 
   private static boolean sendsRetained(SubscribeRequest.RetainHandling when, boolean fresh) {

@@ -17,7 +17,7 @@ import java.util.stream.IntStream;
 
 /**
  * Reads one page of a topic, with the messages of its queues in the order in which they were
- * stored. That order is the store time, and within a millisecond the sequence number that device
+ * stored. That order is the store time, and within a millisecond the sequence number that MQTT
  * messages carry. Not thread-safe.
  */
 final class QueueMerger {

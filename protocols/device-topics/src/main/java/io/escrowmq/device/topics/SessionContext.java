@@ -3,6 +3,7 @@ package io.escrowmq.device.topics;
 import io.escrowmq.device.topics.messages.DeviceMessage;
 import io.escrowmq.device.topics.messages.DeviceMessageCodec;
 import io.escrowmq.device.topics.messages.MessageClock;
+import io.escrowmq.device.topics.messages.PublishProperties;
 import io.escrowmq.device.topics.messages.SystemPaths;
 import io.escrowmq.device.topics.rows.SessionStore;
 import io.escrowmq.device.topics.rows.SessionWriter;
@@ -106,7 +107,13 @@ record SessionContext(
       return CompletableFuture.failedFuture(e);
     }
     return services
-        .publish(clientIdentity.caller(), new DeviceSend(request, message.retain(), rows))
+        .publish(
+            clientIdentity.caller(),
+            new DeviceSend(
+                request,
+                message.retain(),
+                rows,
+                message.publishProperties().expirySeconds() != PublishProperties.NO_EXPIRY))
         .thenApply(stored -> {
           if (stored) {
             counters.count(Event.MESSAGES_STORED);

@@ -61,6 +61,7 @@ final class SessionDispatcher {
     List<TopicFilter> filters = new ArrayList<>(matching.size());
     for (ActiveSubscription subscription : matching) {
       if (subscription.sendsRetainedBefore(queue, offset)) {
+        session.filters.onWaitingForRetained(queue, offset);
         session.wake();
         return false;
       }

@@ -28,6 +28,7 @@ final class SessionEventLoop {
 
   private final SessionQueueReaders readers;
   private final RetainedMessageSender retainedSender;
+  private final RetainedMessageCleaner retainedCleaner;
 
   /** The reason why no session can begin; null once the stored state has been read. */
   private @Nullable String notReadyReason;
@@ -47,6 +48,7 @@ final class SessionEventLoop {
     this.sessionLifecycle = new SessionLifecycle(sessionContext, topicFeedRegistry, subscriptions);
     this.retainedSender =
         new RetainedMessageSender(sessionContext, topicFeedRegistry, sessionDispatcher);
+    this.retainedCleaner = new RetainedMessageCleaner(sessionContext);
     this.readers = new SessionQueueReaders(sessionContext, topicFeedRegistry, sessionDispatcher);
     this.notReadyReason = sessionContext.settings().maxStoredPerUser() > 0 ? "" : null;
     this.tickNanos = sessionContext.time().nanos();
@@ -79,6 +81,7 @@ final class SessionEventLoop {
         tickNanos = now;
         recover();
         sessionLifecycle.expire();
+        retainedCleaner.runIfDue();
         ReadySessions.drainAttached(sessionContext.readySessions().polling)
             .forEach(ConnectedSession::wake);
       }

@@ -3,6 +3,7 @@ package io.escrowmq.device.topics;
 import io.escrowmq.device.topics.messages.TopicFilter;
 import io.escrowmq.device.topics.rows.SubscribedTopics;
 import io.escrowmq.spi.protocol.DevicePaths;
+import io.escrowmq.spi.storage.QueueId;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -43,6 +44,15 @@ final class SessionFilters {
     byText.remove(subscription.filter.text());
     count(subscription.filter, -1);
     sendingRetained.remove(subscription);
+  }
+
+  /** Tells all backlogs, so that two subscriptions never wait for each other's messages. */
+  void onWaitingForRetained(QueueId queue, long offset) {
+    for (ActiveSubscription subscription : sendingRetained) {
+      if (subscription.backlog != null) {
+        subscription.backlog.onWaiting(queue, offset);
+      }
+    }
   }
 
   private void count(TopicFilter filter, int delta) {

@@ -148,7 +148,18 @@ public final class SessionHandle {
    */
   public CompletionStage<List<SubscribeRequest.Result>> subscribe(List<SubscribeRequest> requests) {
     return subscriptionValidator
-        .validate(session.identity.clientIdentity(), requests)
+        .validate(
+            session.identity.clientIdentity(),
+            requests,
+            refusals ->
+                sessionEventLoop
+                    .sessionContext
+                    .sessionTaskQueue()
+                    .submit(future -> {
+                      requireAttached();
+                      future.complete(
+                          sessionEventLoop.subscriptions.checkLimits(session, requests, refusals));
+                    }))
         .thenCompose(refusals ->
             change(() -> {
               Map<String, SubscriptionBacklog> backlogs = new HashMap<>();
@@ -172,14 +183,18 @@ public final class SessionHandle {
             .toList());
   }
 
+  private void requireAttached() {
+    if (!session.isAttached()) {
+      throw BrokerFailures.notServing("this connection has lost its session");
+    }
+  }
+
   private <T> CompletionStage<T> change(Supplier<T> change) {
     return sessionEventLoop
         .sessionContext
         .sessionTaskQueue()
         .submit(future -> {
-          if (!session.isAttached()) {
-            throw BrokerFailures.notServing("this connection has lost its session");
-          }
+          requireAttached();
           T result = change.get();
           session.emitWhenDurable(ConnectedSession.MIN_PACKET_BYTES, () -> future.complete(result));
         });

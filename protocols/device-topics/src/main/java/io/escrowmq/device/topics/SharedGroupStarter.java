@@ -2,11 +2,14 @@ package io.escrowmq.device.topics;
 
 import io.escrowmq.device.topics.messages.TopicFilter;
 import io.escrowmq.device.topics.rows.DeviceTable;
+import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.DevicePaths;
 import io.escrowmq.spi.protocol.DeviceServices;
+import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Mutation;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.slf4j.Logger;
@@ -18,6 +21,7 @@ import org.slf4j.LoggerFactory;
  */
 record SharedGroupStarter(SessionContext sessionContext) {
   private static final Logger LOG = LoggerFactory.getLogger(SharedGroupStarter.class);
+  private static final int MAX_ROWS = 1_000;
   private static final Bytes STARTED = Bytes.of((byte) 1);
 
   /** Changes nothing if the group exists. Blocks. */
@@ -31,7 +35,24 @@ record SharedGroupStarter(SessionContext sessionContext) {
             ? SharedSubscription.topicsOfWildcard(services.log())
             : List.of(DevicePaths.topicOf(filter.paths()));
     if (!services.groups().startAtEnd(filter.group(), topics)) {
+      requireRoomForRow();
       write(new Mutation.Put(DeviceTable.SHARES.table(), keyOf(filter), STARTED));
+    }
+  }
+
+  private void requireRoomForRow() {
+    if (sessionContext
+            .services()
+            .rows()
+            .scan(DeviceTable.SHARES.table(), Bytes.EMPTY, Optional.empty(), MAX_ROWS)
+            .size()
+        == MAX_ROWS) {
+      throw new BrokerException(
+          ErrorCode.ILLEGAL_OPERATION,
+          "the topic does not exist, and "
+              + MAX_ROWS
+              + " shared subscriptions already wait for their topics",
+          "Create the topic with ./mq topic create, and subscribe again.");
     }
   }
 

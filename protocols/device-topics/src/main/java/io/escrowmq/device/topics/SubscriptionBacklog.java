@@ -45,16 +45,21 @@ final class SubscriptionBacklog {
     return startOffsets;
   }
 
-  /**
-   * Records that the session is being offered a message, and returns whether the whole backlog
-   * precedes that message.
-   */
-  boolean isDeliveredBefore(QueueId queue, long offset) {
+  /** Returns whether a message is older than the subscription. */
+  boolean contains(QueueId queue, long offset) {
     QueueOffsets ends = endsByTopic.get(queue.topic());
-    if (ends != null && offset >= ends.get(queue.queue())) {
+    return ends != null && offset < ends.get(queue.queue());
+  }
+
+  /**
+   * Records that a message waits for retained messages. A message that is newer than the
+   * subscription ends the backlog of its topic, because no other message of the topic can pass the
+   * waiting one.
+   */
+  void onWaiting(QueueId queue, long offset) {
+    if (!contains(queue, offset)) {
       endsByTopic.remove(queue.topic());
     }
-    return endsByTopic.isEmpty();
   }
 
   /** Returns whether the session has been offered the backlog of all topics that can be read. */

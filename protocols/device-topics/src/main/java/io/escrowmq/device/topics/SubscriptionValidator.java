@@ -10,7 +10,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /**
  * Validates a client's filters before they reach the session event loop, and starts the groups of
@@ -20,35 +22,67 @@ import java.util.concurrent.Executor;
  */
 record SubscriptionValidator(SessionContext sessionContext, Optional<DeviceCluster> others) {
 
-  /** Returns for each request the reason for its rejection, if any. Never blocks. */
+  /**
+   * Returns for each request the reason for its rejection, if any. Never blocks.
+   *
+   * @param limits adds the refusals of the limits on filters. Called before anything is written for
+   *     a filter
+   */
   CompletionStage<List<Optional<BrokerException>>> validate(
-      ClientIdentity clientIdentity, List<SubscribeRequest> requests) {
-    boolean blocks = others.isPresent() || requests.stream().anyMatch(it -> it.filter().isShared());
-    Executor executor = blocks ? sessionContext.blocking() : Runnable::run;
-    return CompletableFuture.supplyAsync(
+      ClientIdentity clientIdentity,
+      List<SubscribeRequest> requests,
+      Function<List<Optional<BrokerException>>, CompletionStage<List<Optional<BrokerException>>>>
+          limits) {
+    Supplier<List<Optional<BrokerException>>> checks =
         () ->
             requests.stream()
-                .map(request -> validateFilter(clientIdentity, request.filter()))
-                .toList(),
-        executor);
+                .map(it -> refusalOf(() -> check(clientIdentity, it.filter())))
+                .toList();
+    if (others.isEmpty() && requests.stream().noneMatch(it -> it.filter().isShared())) {
+      return CompletableFuture.supplyAsync(checks, Runnable::run);
+    }
+    return CompletableFuture.supplyAsync(checks, sessionContext.blocking())
+        .thenCompose(limits)
+        .thenApplyAsync(
+            refusals ->
+                IntStream.range(0, requests.size())
+                    .mapToObj(i ->
+                        refusals
+                            .get(i)
+                            .or(() -> refusalOf(() -> prepare(requests.get(i).filter()))))
+                    .toList(),
+            sessionContext.blocking());
   }
 
-  private Optional<BrokerException> validateFilter(
-      ClientIdentity clientIdentity, TopicFilter filter) {
+  private static Optional<BrokerException> refusalOf(Runnable step) {
     try {
-      filter.check();
-      requirePermission(clientIdentity.caller(), filter);
-      others.ifPresent(cluster -> requireSingleBroker(cluster, filter.paths()));
-      if (filter.isShared()) {
-        sessionContext.services().groups().requireUsable(filter.group());
-        new SharedGroupStarter(sessionContext).start(filter);
-      }
+      step.run();
       return Optional.empty();
     } catch (BrokerException e) {
       if (!BrokerFailures.isPermanent(e)) {
         throw e;
       }
       return Optional.of(e);
+    }
+  }
+
+  private void check(ClientIdentity clientIdentity, TopicFilter filter) {
+    filter.check();
+    requirePermission(clientIdentity.caller(), filter);
+    others.ifPresent(cluster -> requireSingleBroker(cluster, filter.paths()));
+    if (filter.isShared()) {
+      sessionContext.services().groups().requireUsable(filter.group());
+    }
+  }
+
+  /** Writes what must exist before an accepted filter is added. Blocks. */
+  private void prepare(TopicFilter filter) {
+    if (others.isPresent()) {
+      // The first producer could otherwise create the topic on any broker.
+      sessionContext.services().log().createIfAllowed(DevicePaths.topicOf(filter.paths()));
+    }
+    if (filter.isShared()) {
+      new SharedGroupStarter(sessionContext).start(filter);
     }
   }
 
@@ -85,8 +119,6 @@ record SubscriptionValidator(SessionContext sessionContext, Optional<DeviceClust
               + " too, so devices would miss the messages stored there",
           "Create topics for devices on the first broker only.");
     }
-    // Creates the topic here, because the first producer could otherwise create it on any broker.
-    sessionContext.services().log().createIfAllowed(topic);
   }
 
   /** Reports topics that appeared on other brokers after devices had subscribed. Blocks. */

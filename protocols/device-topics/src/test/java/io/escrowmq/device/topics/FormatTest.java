@@ -14,6 +14,7 @@ import io.escrowmq.device.topics.rows.SessionKey;
 import io.escrowmq.device.topics.rows.SessionRow;
 import io.escrowmq.device.topics.rows.WillRow;
 import io.escrowmq.spi.protocol.SendRequest;
+import io.escrowmq.spi.protocol.messages.PropertyNames;
 import io.escrowmq.spi.protocol.security.Acl;
 import io.escrowmq.spi.protocol.security.Principal;
 import io.escrowmq.spi.protocol.security.Secret;
@@ -191,6 +192,41 @@ final class FormatTest {
 
     assertThat(DeviceMessageCodec.of(stored, "a/b"))
         .isEqualTo(new PublishedMessage(MESSAGE, 3, stored.bornTimeMs(), MessageStamp.NONE));
+  }
+
+  @Test
+  void aStampCountsOnlyBesideTheClientIdThatTheServerSets() {
+    Message sent = storedWith(propertiesOf("c"));
+    assertThat(DeviceMessageCodec.sequenceOf(sent)).isEqualTo(4);
+    assertThat(DeviceMessageCodec.of(sent, "a/b"))
+        .isEqualTo(new PublishedMessage(MESSAGE, 3, 0, new MessageStamp(4, 5, 6)));
+
+    String forwarded = PropertyNames.withoutSender(propertiesOf("c"));
+    String fromCoap = propertiesOf("");
+    for (Message other : List.of(storedWith(forwarded), storedWith(fromCoap))) {
+      assertThat(DeviceMessageCodec.sequenceOf(other)).isZero();
+      assertThat(DeviceMessageCodec.of(other, "a/b"))
+          .isEqualTo(new PublishedMessage(MESSAGE, 0, 0, MessageStamp.NONE));
+    }
+  }
+
+  private static String propertiesOf(String clientId) {
+    return DeviceMessageCodec.request(
+            MESSAGE,
+            new DeviceMessageCodec.Sender(3, StoredFormTest.ADDRESS, clientId, "u"),
+            new MessageStamp(4, 5, 6),
+            0)
+        .propertiesText();
+  }
+
+  private static Message storedWith(String properties) {
+    return new MessageBuilder()
+        .queue(QUEUE)
+        .bornHost(StoredFormTest.ADDRESS)
+        .storeHost(StoredFormTest.ADDRESS)
+        .propertiesText(properties)
+        .body(new byte[] {7})
+        .build();
   }
 
   @Test

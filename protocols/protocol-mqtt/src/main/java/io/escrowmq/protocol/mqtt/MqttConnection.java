@@ -13,6 +13,7 @@ import io.escrowmq.protocol.net.ClientCertificates;
 import io.escrowmq.protocol.net.PeerFaultLog;
 import io.escrowmq.protocol.net.TrafficMetric;
 import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.security.Caller;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -282,7 +283,12 @@ final class MqttConnection extends ChannelInboundHandlerAdapter {
   void report(BrokerException refusal) {
     mqttContext
         .faults()
-        .report(PeerFaultLog.Kind.ACCESS, mqttClientState.address, refusal.describe());
+        .report(
+            refusal.code() == ErrorCode.NO_PERMISSION
+                ? PeerFaultLog.Kind.ACCESS
+                : PeerFaultLog.Kind.REQUEST,
+            mqttClientState.address,
+            refusal.describe());
   }
 
   /** Closes the connection because a request of the client has failed. */

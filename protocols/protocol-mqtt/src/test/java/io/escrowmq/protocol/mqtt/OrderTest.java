@@ -1,11 +1,17 @@
 package io.escrowmq.protocol.mqtt;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.escrowmq.dev.mqtt.ConnectBuilder;
 import io.escrowmq.dev.mqtt.MqttTestClient;
 import io.escrowmq.dev.mqtt.PacketBytes;
 import io.escrowmq.dev.mqtt.ServerPacket;
+import io.escrowmq.spi.protocol.SendRequestBuilder;
+import io.escrowmq.spi.storage.MessageProperties;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -90,6 +96,39 @@ final class OrderTest extends WithServer {
           .expect(ServerPacket.SUBACK);
       device.publish(path, "marker");
       assertThat(device.take().text()).isEqualTo("marker");
+    }
+  }
+
+  @Test
+  void aForgedSequenceNumberHoldsBackNoQueue() throws Exception {
+    try (MqttFixture own = new MqttFixture(MqttFixture.queues(2), Map.of(), Optional.empty())) {
+      MqttTestClient away = own.connect(ConnectBuilder.of("away").durable());
+      away.subscribe("forged/#", 1);
+      away.disconnect();
+      MqttTestClient publisher = own.device();
+      publisher.publish("forged", "created");
+      // The store time stands still while the wall clock is behind.
+      own.stepWallClock(Duration.ofHours(-1));
+      byte[] envelope = HexFormat.of().parseHex("0101" + "00".repeat(12) + "7fffffffffffffff");
+      String properties =
+          MessageProperties.format(
+              Map.of(
+                  "EMQ_DEVICE", Base64.getEncoder().encodeToString(envelope), "mq-client-id", "c"));
+      own.broker
+          .sending()
+          .send(
+              new SendRequestBuilder("forged")
+                  .sender("others", "", own.address(), 0)
+                  .queue(0)
+                  .contents(properties, UTF_8.encode("forged"))
+                  .build())
+          .toCompletableFuture()
+          .join();
+      List<String> texts = TEXTS.subList(0, 4);
+      texts.forEach(it -> publisher.publish("forged/" + it, it));
+
+      assertThat(take(own.connect(ConnectBuilder.of("away").durable()), 6))
+          .containsSubsequence(texts);
     }
   }
 }

@@ -3,6 +3,9 @@ package io.escrowmq.protocol.mqtt;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.escrowmq.broker.MessageBroker;
 import io.escrowmq.broker.settings.RetainedLimits;
 import io.escrowmq.dev.mqtt.ConnectBuilder;
@@ -15,6 +18,7 @@ import io.escrowmq.spi.protocol.security.Secret;
 import io.escrowmq.spi.protocol.security.User;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.TableRow;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.spi.storage.WriteBatch;
@@ -26,6 +30,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.slf4j.LoggerFactory;
 
 /** The limits on filters and retained messages, for each user and in total. */
 final class QuotaTest {
@@ -170,5 +175,71 @@ final class QuotaTest {
             .containsExactly(tuple("old/a", "", 4));
       }
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"max-filters-per-session, 2", "max-filter-memory, 60KB"})
+  void aRefusedSharedFilterWritesNothing(String setting, String value) throws Exception {
+    try (MqttFixture own = MqttFixture.with(Map.of(setting, value))) {
+      MqttTestClient client = own.device();
+      client.publish("jobs", "x");
+      Object[] filters =
+          Stream.of("a/jobs/#", "b/missing/#", "c/jobs/#", "d/missing/#")
+              .map(it -> PacketBytes.bytes("$share/" + it, 1))
+              .toArray();
+
+      ServerPacket answer =
+          client.send(PacketBytes.packet(0x82, (short) 1, 0, filters)).expect(ServerPacket.SUBACK);
+
+      assertThat(answer.codes()).containsExactly(1, 1, QUOTA_EXCEEDED, QUOTA_EXCEEDED);
+      assertThat(own.broker.offsets().committed("c", new QueueId("jobs", 0), false)).isEmpty();
+      assertThat(own.rows("device-shares")).isOne();
+    }
+  }
+
+  @Test
+  void aThousandSharedSubscriptionsCanWaitForTheirTopics() throws Exception {
+    try (MqttFixture own = MqttFixture.plain()) {
+      own.broker
+          .devices()
+          .rows()
+          .write(
+              IntStream.range(0, 999)
+                  .<Mutation>mapToObj(it ->
+                      new Mutation.Put(
+                          "device-shares", Bytes.utf8("$share/g/t" + it), Bytes.of((byte) 1)))
+                  .toList())
+          .toCompletableFuture()
+          .join();
+      MqttTestClient client = own.device();
+
+      assertThat(
+              Stream.of("last", "beyond", "t0")
+                  .map(it -> client.subscribe("$share/g/" + it, 1).code()))
+          .containsExactly(1, 0x83, 1);
+      client.publish("beyond", "creates the topic");
+      assertThat(client.subscribe("$share/g/beyond", 1).code()).isOne();
+    }
+  }
+
+  @Test
+  void theLogTellsALimitFromAMissingPermission() throws Exception {
+    ListAppender<ILoggingEvent> lines = new ListAppender<>();
+    Logger log = (Logger) LoggerFactory.getLogger(MqttServer.class);
+    lines.start();
+    log.addAppender(lines);
+    try (MqttFixture own = MqttFixture.with(Map.of("max-filters-per-session", "1"))) {
+      MqttTestClient client = own.device();
+      client.subscribe("a", 0);
+      client.subscribe("b", 0);
+      client.publish("$SYS/x", "x");
+    } finally {
+      log.detachAppender(lines);
+    }
+    // Only the first refusal of each kind is logged at once.
+    assertThat(lines.list)
+        .map(ILoggingEvent::getFormattedMessage)
+        .anyMatch(it -> it.contains("1 filters, which is the limit"))
+        .anyMatch(it -> it.contains("belong to the server"));
   }
 }

@@ -1,5 +1,6 @@
 package io.escrowmq.protocol.mqtt;
 
+import static io.escrowmq.protocol.mqtt.MqttFixture.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
@@ -200,5 +201,67 @@ final class RetainedTest extends WithServer {
     MqttTestClient second = server.connect(ConnectBuilder.of("trade").durable());
 
     assertThat(List.of(second.next().text(), second.next().text())).containsExactly("new", "last");
+  }
+
+  @Test
+  void itPrecedesNewerMessagesWhileAnotherTopicHasABacklog() throws Exception {
+    try (MqttFixture own = MqttFixture.plain()) {
+      ConnectBuilder panel = ConnectBuilder.of("panel").durable().with(RECEIVE_MAXIMUM, (short) 1);
+      MqttTestClient publisher = own.device();
+      publisher.retain("lamp/state", "retained");
+      MqttTestClient first = own.connect(panel);
+      first.subscribe("+/state", 0x21);
+      first.disconnect();
+      List<String> backlog = List.of("1", "2", "3", "4", "5");
+      backlog.forEach(it -> publisher.publish("door/state", it));
+
+      MqttTestClient second = own.connect(panel);
+      second.subscribe("+/state", 1);
+      publisher.publish("lamp/state", "live");
+
+      assertThat(take(second, 7)).containsExactly("1", "2", "3", "4", "5", "retained", "live");
+    }
+  }
+
+  @Test
+  void oneThatHasExpiredIsDeleted() throws Exception {
+    try (MqttFixture own = MqttFixture.plain()) {
+      MqttTestClient publisher = own.device();
+      IntStream.range(0, 300).forEach(it -> publisher.retain("$brief/" + it, "x", EXPIRY, 100L));
+      publisher.retain("kept/later", "x", EXPIRY, 1_000L);
+      publisher.retain("kept/replaced", "x", EXPIRY, 100L);
+      publisher.retain("kept/replaced", "for ever");
+
+      own.elapse(Duration.ofSeconds(200));
+      await().until(() -> own.desk().listRetained("$brief/#", "", 1).messages().isEmpty());
+      assertThat(own.rows("device-retained")).isGreaterThanOrEqualTo(2);
+      own.elapse(Duration.ofSeconds(1_000));
+      await().until(() -> own.rows("device-retained") == 1);
+
+      assertThat(own.subscriber("kept/#", 1).take().text()).isEqualTo("for ever");
+      assertThat(own.rows("device-retained-paths")).isOne();
+    }
+  }
+
+  @Test
+  void oneThatReplacesAnExpiredOneDuringItsDeletionStays() throws Exception {
+    try (MqttFixture own = MqttFixture.plain()) {
+      MqttTestClient publisher = own.device();
+      publisher.retain("race", "expired", EXPIRY, 100L);
+
+      int deleted =
+          own.broker
+              .devices()
+              .retained()
+              .deleteExpired(
+                  0,
+                  _ -> {
+                    publisher.retain("race", "new");
+                    return 0;
+                  });
+
+      assertThat(deleted).isZero();
+      assertThat(own.subscriber("race", 1).take().text()).isEqualTo("new");
+    }
   }
 }

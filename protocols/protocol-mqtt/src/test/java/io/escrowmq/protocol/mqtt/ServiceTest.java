@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.escrowmq.dev.mqtt.ConnectBuilder;
 import io.escrowmq.dev.mqtt.MqttTestClient;
 import io.escrowmq.dev.mqtt.ServerPacket;
+import io.escrowmq.spi.protocol.SendRequestBuilder;
 import io.escrowmq.spi.protocol.messages.PlainMessage;
+import io.escrowmq.spi.storage.Message;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -101,5 +104,29 @@ final class ServiceTest extends WithServer {
             "false}", "\"taken-over\"}", "false}", "\"normal\"}", "false}", "\"abnormal\"}");
     assertThat(watcher.publish("$SYS/clients/x/connected", "{}").code()).isEqualTo(0x87);
     assertThat(watcher.publish("$SYS/broker/connection/bridge/state", "1").code()).isZero();
+  }
+
+  @Test
+  void theExpiryOfAForwardedMessageBeginsAgain() throws Exception {
+    try (MqttFixture own = MqttFixture.plain()) {
+      MqttTestClient device = own.subscriber("out/#", 0x05);
+      device.publish("in", "x", EXPIRY, 100L);
+      own.elapse(Duration.ofSeconds(200));
+      Message received = own.stored("in").getFirst();
+      own.broker
+          .sending()
+          .send(
+              new SendRequestBuilder("out")
+                  .sender("others", "", own.address(), 0)
+                  .contents(received.propertiesText(), received.body())
+                  .build())
+          .toCompletableFuture()
+          .join();
+      own.device().publish("out", "marker");
+
+      ServerPacket forwarded = device.take();
+      assertThat(forwarded.text()).isEqualTo("x");
+      assertThat((Long) forwarded.property(EXPIRY).getFirst()).isBetween(30L, 100L);
+    }
   }
 }

@@ -3,6 +3,7 @@ package io.escrowmq.spi.protocol.devices;
 import io.escrowmq.spi.storage.Message;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.ToLongFunction;
 
 /**
  * The last retained message of each path. Retained messages are exempt from retention. Thread-safe
@@ -44,5 +45,17 @@ public interface RetainedMessages {
    */
   default List<String> matching(String filter, String after, int limit) {
     throw new UnsupportedOperationException("this server does not search retained messages");
+  }
+
+  /**
+   * Deletes retained messages that have expired, and returns their number. One call reads a bounded
+   * number of messages; call periodically, from one thread at a time.
+   *
+   * @param nowMs the time of a monotonic clock
+   * @param remainingMs returns the time until a message expires: 0 or less if the message has
+   *     expired, and {@link Long#MAX_VALUE} if it never does
+   */
+  default int deleteExpired(long nowMs, ToLongFunction<Message> remainingMs) {
+    return 0;
   }
 }

@@ -9,11 +9,14 @@ import java.util.List;
 /** Splits device paths into levels, and encodes a level as a topic or group name. Stateless. */
 public final class PathLevels {
 
-  static final String ONE = "+";
-  static final String ALL = "#";
+  /** The wildcard for a single level. */
+  public static final String ONE = "+";
+
+  /** The wildcard for zero or more levels, at the end of a filter. */
+  public static final String ALL = "#";
 
   /** A topic name cannot be empty. No other level is encoded as this placeholder. */
-  private static final String EMPTY_NAME = "%00";
+  public static final String EMPTY_NAME = "%00";
 
   private static final HexFormat HEX = HexFormat.of().withUpperCase();
 

@@ -121,7 +121,10 @@ public final class DeviceMessageCodec {
   public static PublishedMessage of(Message message, String path) {
     Map<String, String> stored = MessageProperties.parse(message.propertiesText());
     Optional<Stamped> stamped =
-        Optional.ofNullable(stored.get(PropertyNames.DEVICE)).flatMap(DeviceMessageCodec::decode);
+        Optional.ofNullable(stored.get(PropertyNames.DEVICE))
+            .flatMap(DeviceMessageCodec::decode)
+            .map(
+                it -> stored.containsKey(PropertyNames.SENDER_CLIENT_ID) ? it : it.withoutOrigin());
     DeviceEnvelope envelope = stamped.map(Stamped::envelope).orElse(DeviceEnvelope.FOREIGN);
     PublishProperties fields =
         ExposedProperties.take(stored, envelope.publishProperties(), stamped.isEmpty());
@@ -145,16 +148,35 @@ public final class DeviceMessageCodec {
         stamped.map(Stamped::stamp).orElse(MessageStamp.NONE));
   }
 
-  /** Returns the {@link MessageStamp#sequence} of a stored message of any protocol. */
+  /**
+   * Returns the {@link MessageStamp#sequence} of a stored message of any protocol, or 0 unless an
+   * MQTT client has sent the message. The numbers of other senders are not comparable, and a high
+   * number would hold back the later messages of its queue.
+   */
   public static long sequenceOf(Message message) {
-    return message
-        .property(PropertyNames.DEVICE)
+    String properties = message.propertiesText();
+    return MessageProperties.find(properties, PropertyNames.SENDER_CLIENT_ID)
+        .flatMap(_ -> MessageProperties.find(properties, PropertyNames.DEVICE))
         .flatMap(DeviceMessageCodec::decode)
         .map(it -> it.stamp().sequence())
         .orElse(0L);
   }
 
-  private record Stamped(DeviceEnvelope envelope, MessageStamp stamp) {}
+  private record Stamped(DeviceEnvelope envelope, MessageStamp stamp) {
+    /**
+     * Drops the stamp and the publisher, for a message without the client id that only the server
+     * sets. A producer has forwarded or forged such an envelope, or the sender has no session.
+     * Envelopes of earlier servers have neither a client id nor a stamp, and keep their publisher.
+     */
+    Stamped withoutOrigin() {
+      return stamp.equals(MessageStamp.NONE)
+          ? this
+          : new Stamped(
+              new DeviceEnvelope(
+                  envelope.qos(), envelope.retain(), 0, envelope.publishProperties()),
+              MessageStamp.NONE);
+    }
+  }
 
   private static Optional<Stamped> decode(String text) {
     try {

@@ -32,7 +32,9 @@ public final class MessageClock {
   public MessageClock(TimeSource time, DeviceRows rows) {
     this.time = time;
     this.rows = rows;
-    this.sequence = new AtomicLong(time.nowMs() << SEQUENCE_BITS_PER_MS);
+    // The store time does not go back with the wall clock, so the numbers must not either.
+    long startMs = Math.max(time.nowMs(), rows.reachedMs() + 1);
+    this.sequence = new AtomicLong(startMs << SEQUENCE_BITS_PER_MS);
   }
 
   /** Reads the uptime of the store. Blocks. */
@@ -62,9 +64,16 @@ public final class MessageClock {
 
   /** Returns whether the message has expired. */
   public boolean isExpired(PublishedMessage message) {
+    return remainingMs(message) <= 0;
+  }
+
+  /** Returns the time until the message expires; {@link Long#MAX_VALUE} if it has no expiry. */
+  public long remainingMs(PublishedMessage message) {
     long seconds = message.deviceMessage().publishProperties().expirySeconds();
     // Delivery always takes some time, so an expiry of 0 is treated as one second.
-    return seconds != PublishProperties.NO_EXPIRY && ageMs(message) >= Math.max(1, seconds) * 1000;
+    return seconds == PublishProperties.NO_EXPIRY
+        ? Long.MAX_VALUE
+        : Math.max(1, seconds) * 1000 - ageMs(message);
   }
 
   /** Returns the remaining expiry, or {@link PublishProperties#NO_EXPIRY}. */
