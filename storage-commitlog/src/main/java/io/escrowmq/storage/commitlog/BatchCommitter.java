@@ -97,6 +97,10 @@ final class BatchCommitter {
     return batches.get();
   }
 
+  int pendingCount() {
+    return waiting.size();
+  }
+
   boolean isIdle() {
     return waiting.isEmpty();
   }

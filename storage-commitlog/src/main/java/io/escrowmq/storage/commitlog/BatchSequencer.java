@@ -64,7 +64,7 @@ final class BatchSequencer {
     this.admission = admission;
     this.clock = new StoreClock(frameRingBuffer, time, files.end().storeTimeMs());
     this.ringSealer = new FrameSealer(frameRingBuffer.view(), files.segments().storeId());
-    this.syncScheduler = new SyncScheduler(frameRingBuffer, output);
+    this.syncScheduler = new SyncScheduler(frameRingBuffer, output, committer::pendingCount);
     this.end = output.written();
   }
 
@@ -117,6 +117,11 @@ final class BatchSequencer {
     }
     syncScheduler.endRound(tail, taken > 0);
     return taken > 0;
+  }
+
+  /** See {@link SyncScheduler#writeInline}. */
+  boolean writeInline() {
+    return syncScheduler.writeInline();
   }
 
   /** Returns how long the engine thread may sleep if no batch arrives. */

@@ -20,7 +20,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The single thread that owns all sequenced and applied state. It sequences and commits batches,
- * writes checkpoints, and runs short tasks for other threads.
+ * writes checkpoints, and runs short tasks for other threads. Under a light load it also writes the
+ * log; see {@link SyncScheduler}.
  */
 final class EngineThread implements AutoCloseable {
 
@@ -187,6 +188,7 @@ final class EngineThread implements AutoCloseable {
       while (!isFinished()) {
         boolean worked = sequencer.takeReady();
         worked |= committer.commitReady();
+        worked |= sequencer.writeInline();
         worked |= runTasks();
         checkpointIfDue();
         if (!worked) {

@@ -6,13 +6,18 @@ import io.escrowmq.storage.commitlog.log.LogSegment;
 import io.escrowmq.storage.commitlog.log.LogTail;
 import io.escrowmq.storage.commitlog.log.LogWriter;
 import java.nio.ByteBuffer;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Passes sealed frames to the writer, and wakes the writer when a caller is waiting for them. A
  * batch that no caller waits for shares the sync of the next batch: a producer that commits a
  * transaction begins another right away, and would otherwise wait for two consecutive syncs.
- * Confined to the engine thread.
+ *
+ * <p>Under a light load the engine thread writes and syncs the frames itself, because waking the
+ * writer and being woken by the writer takes more processor time than all other work on a few
+ * batches. Under a heavier load the writer syncs one group while the engine thread commits the
+ * previous one. Confined to the engine thread.
  */
 final class SyncScheduler {
 
@@ -25,8 +30,18 @@ final class SyncScheduler {
    */
   private static final int MAX_DEFERRED_ROUNDS = 16;
 
+  /**
+   * The maximum number of uncompleted batches with which the engine thread writes inline.
+   * Committing this many before the write delays the write about as long as waking a thread would.
+   */
+  static final int MAX_INLINE_BATCHES = 16;
+
+  /** The maximum number of unwritten bytes with which the engine thread writes inline. */
+  static final int MAX_INLINE_BYTES = 64 << 10;
+
   private final FrameRingBuffer<SubmittedBatch> frameRingBuffer;
   private final LogOutput output;
+  private final IntSupplier pendingBatches;
   private long handedOver;
 
   /** The number of rounds since a batch with a deferred sync was taken; 0 if there is none. */
@@ -35,7 +50,19 @@ final class SyncScheduler {
   /** Whether a caller is waiting for frames submitted since the writer was last woken. */
   private boolean urgent;
 
-  SyncScheduler(FrameRingBuffer<SubmittedBatch> frameRingBuffer, LogOutput output) {
+  /** Whether submitted frames are waiting for {@link #writeInline}. */
+  private boolean inlineDue;
+
+  /**
+   * Creates a scheduler for the output.
+   *
+   * @param pendingBatches returns the number of batches that are sequenced but not completed
+   */
+  SyncScheduler(
+      FrameRingBuffer<SubmittedBatch> frameRingBuffer,
+      LogOutput output,
+      IntSupplier pendingBatches) {
+    this.pendingBatches = pendingBatches;
     this.frameRingBuffer = frameRingBuffer;
     this.output = output;
   }
@@ -76,14 +103,14 @@ final class SyncScheduler {
     }
   }
 
-  /** Ends a round of the sequencer, and wakes the writer unless all submitted frames can wait. */
+  /** Ends a round of the sequencer, and starts a write unless all submitted frames can wait. */
   void endRound(LogTail tail, boolean taken) {
     if (handedOver < frameRingBuffer.head()) {
       submit(tail.active(), tail.position(), null, 0, 0, false);
     }
     if (urgent || deferredRounds == 0) {
       urgent = false;
-      output.wake();
+      startWrite(tail);
     }
     if (deferredRounds > 0 && taken && ++deferredRounds > MAX_DEFERRED_ROUNDS) {
       syncDeferred(tail);
@@ -102,6 +129,26 @@ final class SyncScheduler {
       // The request is queued after the deferred batches, so it covers them regardless of the
       // writer's progress.
       submit(tail.active(), tail.position(), null, 0, 0, true);
+      startWrite(tail);
+    }
+  }
+
+  /** Writes the frames for which the writer was not woken. Returns false if there were none. */
+  boolean writeInline() {
+    if (!inlineDue) {
+      return false;
+    }
+    inlineDue = false;
+    output.writeInline();
+    return true;
+  }
+
+  private void startWrite(LogTail tail) {
+    inlineDue =
+        output.canWriteInline()
+            && pendingBatches.getAsInt() <= MAX_INLINE_BATCHES
+            && tail.position() - output.written() <= MAX_INLINE_BYTES;
+    if (!inlineDue) {
       output.wake();
     }
   }

@@ -4,8 +4,8 @@ import io.escrowmq.spi.storage.StorageException;
 import java.util.Optional;
 
 /**
- * Receives sealed frames and reports their progress. Only the sequencer calls {@link #submit} and
- * {@link #wake}; all other methods are thread-safe and cheap.
+ * Receives sealed frames and reports their progress. Only the sequencer calls {@link #submit},
+ * {@link #wake} and {@link #writeInline}; all other methods are thread-safe and cheap.
  */
 public interface LogOutput extends AutoCloseable {
 
@@ -17,6 +17,19 @@ public interface LogOutput extends AutoCloseable {
 
   /** Starts processing the submitted chunks. */
   void wake();
+
+  /** Returns whether submitted chunks are waiting that {@link #writeInline} could process now. */
+  default boolean canWriteInline() {
+    return false;
+  }
+
+  /**
+   * Like {@link #wake}, but may process the chunks on the caller's thread, and then blocks until
+   * they are written and synced.
+   */
+  default void writeInline() {
+    wake();
+  }
 
   /**
    * Returns whether the output is about to wake the sequencer anyway, in which case a submitter of

@@ -7,12 +7,14 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Writes sealed frames to their segments with group commit: all frames that arrive during one sync
- * form the next group. Runs on one platform thread. A failed write or sync is permanent: nothing
- * after the last successful sync is ever reported as durable, and the writer stops.
+ * form the next group. One thread writes at a time: the writer's own, or a caller of {@link
+ * #writeInline}. A failed write or sync is permanent: nothing after the last successful sync is
+ * ever reported as durable, and the writer stops.
  */
 public final class LogWriter implements LogOutput, AutoCloseable {
 
@@ -66,10 +68,16 @@ public final class LogWriter implements LogOutput, AutoCloseable {
   private volatile boolean stopping;
   private volatile boolean busy;
 
+  /** Held while a group is written and synced. */
+  private final ReentrantLock writing = new ReentrantLock();
+
+  /** Set by a failed group. A later group would leave a gap in the log. */
+  private volatile boolean failed;
+
   /**
    * Creates the writer without starting it. A group is closed once it has {@code groupBytes} bytes,
    * and is synced if any of its chunks requests that. {@code onProgress} runs on the writer thread
-   * after each group.
+   * after each of that thread's groups.
    */
   public LogWriter(
       FrameRingBuffer<?> frameRingBuffer, LogDevice device, int groupBytes, Runnable onProgress) {
@@ -92,7 +100,26 @@ public final class LogWriter implements LogOutput, AutoCloseable {
 
   @Override
   public void wake() {
-    wakeUp.raise();
+    if (!queue.isEmpty()) {
+      wakeUp.raise();
+    }
+  }
+
+  @Override
+  public boolean canWriteInline() {
+    return !queue.isEmpty() && !busy && device.failure().isEmpty();
+  }
+
+  @Override
+  public void writeInline() {
+    if (writing.tryLock()) {
+      try {
+        workOnGroup();
+      } finally {
+        writing.unlock();
+      }
+    }
+    wake();
   }
 
   @Override
@@ -144,31 +171,38 @@ public final class LogWriter implements LogOutput, AutoCloseable {
   }
 
   private void run() {
-    try {
-      while (true) {
-        if (!queue.isEmpty()) {
-          workOnGroup();
-        } else {
-          if (stopping) {
-            device.forceWritten();
-            return;
-          }
-          wakeUp.await(() -> !queue.isEmpty() || stopping);
-        }
+    while (!failed) {
+      wakeUp.await(() -> !queue.isEmpty() || stopping);
+      if (stopping && queue.isEmpty()) {
+        device.force();
+        return;
       }
-    } catch (IOException | RuntimeException | Error e) {
-      busy = false;
-      device.fail(e);
+      writing.lock();
+      try {
+        workOnGroup();
+      } finally {
+        writing.unlock();
+      }
+      // Runs after the lock is released, so that the woken thread can write the next group inline.
+      onProgress.run();
     }
   }
 
-  private void workOnGroup() throws IOException {
-    busy = true;
-    if (writeGroup()) {
-      device.forceWritten();
+  private void workOnGroup() {
+    if (failed) {
+      return;
     }
-    busy = false;
-    onProgress.run();
+    busy = true;
+    try {
+      if (writeGroup()) {
+        device.forceWritten();
+      }
+    } catch (IOException | RuntimeException | Error e) {
+      failed = true;
+      device.fail(e);
+    } finally {
+      busy = false;
+    }
   }
 
   /** Writes the queued chunks, up to the group size. Returns whether the group must be synced. */
