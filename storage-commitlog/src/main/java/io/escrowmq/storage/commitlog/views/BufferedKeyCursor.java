@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * examined only if older messages are being copied into the store. One instance per search; not
  * thread-safe.
  */
-final class BufferedKeyCursor {
+final class BufferedKeyCursor implements KeyCursor {
 
   static final int BATCH_SIZE = 256;
 
@@ -34,16 +34,16 @@ final class BufferedKeyCursor {
     this.from = from;
   }
 
-  /** Returns the next key, or null if there is none. */
-  byte @Nullable [] peek() {
+  @Override
+  public byte @Nullable [] peek() {
     if (next.isEmpty() && more) {
       collect();
     }
     return next.isEmpty() ? null : next.first();
   }
 
-  /** Advances to the following key. */
-  void skip() {
+  @Override
+  public void skip() {
     next.pollFirst();
   }
 

@@ -5,35 +5,40 @@ import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Message;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.IntConsumer;
 import java.util.function.LongPredicate;
-import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Indexes messages by key, in daily buckets, so that a bucket expires with one range deletion. The
+ * Indexes messages by key, in daily buckets, so that a bucket expires with a range deletion. The
  * keys of the latest messages stay in memory until the next checkpoint. Lookups are thread-safe;
- * only the sequencer makes changes.
- *
- * <pre>key: 0 day (int32)  4 hash  12 inverted store time ms  20 inverted position; no value</pre>
+ * only the sequencer makes changes. {@link KeyRowFormat} describes the rows in the database.
  */
 public final class KeyIndex {
 
-  private static final long DAY_MS = 86_400_000L;
+  static final long DAY_MS = 86_400_000L;
   private static final int HASH_AT = Integer.BYTES;
-  private static final int TIME_AT = HASH_AT + Long.BYTES;
+  static final int TIME_AT = HASH_AT + Long.BYTES;
   private static final int POSITION_AT = TIME_AT + Long.BYTES;
   private static final int KEY_BYTES = POSITION_AT + Long.BYTES;
 
-  private static final int HASH = 0;
+  static final int HASH = 0;
   static final int TIME = 1;
   static final int POSITION = 2;
   private static final int WORDS = 3;
   private static final int MAX_BUFFERED_ROWS = 1 << 20;
 
+  /** Fewer rows than this are inserted faster than the whole buffer is sorted. */
+  private static final int MIN_SORTED_ROWS = 16_384;
+
   /** The order of search results: the latest day first, and byte order within a day. */
   static final Comparator<byte[]> NEWEST_FIRST =
-      Comparator.<byte[]>comparingInt(key -> -dayOf(key)).thenComparing(Arrays::compareUnsigned);
+      Comparator.<byte[]>comparingInt(key -> -KeyRowFormat.dayOf(key))
+          .thenComparing(Arrays::compareUnsigned);
 
   private final ViewStore store;
   private final RowGenerations buffered =
@@ -79,7 +84,8 @@ public final class KeyIndex {
   }
 
   /**
-   * Visits the positions of the rows with a hash, newest first, until the visitor returns false.
+   * Visits the positions of the entries that may have the hash, newest first, until the visitor
+   * returns false. Packed rows keep only 44 bits of a hash, so the caller must verify each hit.
    *
    * @param after the last result of the previous page
    */
@@ -89,33 +95,15 @@ public final class KeyIndex {
         after
             .map(last -> RowKeys.after(key(hash, last.timeMs(), last.position())))
             .orElseGet(() -> key(dayOf(toMs), hash, toMs, Long.MAX_VALUE));
-    BufferedKeyCursor bufferedKeys = new BufferedKeyCursor(buffered.both(), hash, fromMs, from);
-    boolean[] more = {true};
-    Predicate<byte[]> visit = key -> more[0] = visitor.test(~number(key, POSITION_AT));
-    int oldest = Math.max(dayOf(fromMs), firstDay());
-    int day = Math.min(dayOf(from), lastDay());
-    byte[] start = day == dayOf(from) ? from : firstOf(day, hash);
-    while (more[0] && day >= oldest) {
-      byte[] prefix = Arrays.copyOf(key(day, hash, 0, 0), TIME_AT);
-      store.scan(
-          ViewFamily.KEYS,
-          start,
-          (key, value) -> {
-            if (!RowKeys.startsWith(key, prefix) || ~number(key, TIME_AT) < fromMs) {
-              return false;
-            }
-            visitBefore(bufferedKeys, key, visit);
-            if (Arrays.equals(bufferedKeys.peek(), key)) {
-              bufferedKeys.skip();
-            }
-            return more[0] && visit.test(key);
-          });
-      day--;
-      start = firstOf(day, hash);
-    }
-    for (byte[] key = bufferedKeys.peek(); key != null && more[0]; key = bufferedKeys.peek()) {
-      bufferedKeys.skip();
-      more[0] = visit.test(key);
+    // The buffers are taken before the database is read, so that no key on its way is missed.
+    List<KeyCursor> cursors =
+        List.of(
+            new BufferedKeyCursor(buffered.both(), hash, fromMs, from),
+            new StoredKeyCursor(store, KeyRowFormat.PLAIN, hash, fromMs, from),
+            new StoredKeyCursor(store, KeyRowFormat.PACKED, hash, fromMs, from));
+    byte[] key = takeNewest(cursors);
+    while (key != null && visitor.test(~number(key, POSITION_AT))) {
+      key = takeNewest(cursors);
     }
   }
 
@@ -139,70 +127,73 @@ public final class KeyIndex {
     return buffered;
   }
 
-  static void store(RowBuffer keys, RowOrder order, RowSink sink) {
-    order.visit(
-        keys,
-        HASH,
+  /**
+   * Writes buffered keys to the database. One thread at a time.
+   *
+   * @param packed whether to write packed rows where possible
+   */
+  void store(RowBuffer keys, boolean packed, RowOrder order, RowSink sink) {
+    IntConsumer plain =
         row ->
             sink.mark(
                 ViewFamily.KEYS,
-                key(keys.get(row, HASH), keys.get(row, TIME), keys.get(row, POSITION))));
+                key(keys.get(row, HASH), keys.get(row, TIME), keys.get(row, POSITION)));
+    if (!packed) {
+      order.visit(keys, HASH, plain);
+      return;
+    }
+    BitSet unpacked = KeyRowPacker.pack(store, keys, sink);
+    if (unpacked.cardinality() < MIN_SORTED_ROWS) {
+      unpacked.stream().forEach(plain);
+      return;
+    }
+    order.visit(
+        keys,
+        HASH,
+        row -> {
+          if (unpacked.get(row)) {
+            plain.accept(row);
+          }
+        });
   }
 
   /** Drops the buckets that end before the time. */
   void dropBefore(long beforeMs, ViewWriteBatch viewWriteBatch) {
     int day = dayOf(beforeMs);
-    if (firstDay() < day) {
-      viewWriteBatch.deleteRange(ViewFamily.KEYS, new byte[0], key(day, 0, -1, -1));
+    for (KeyRowFormat format : KeyRowFormat.values()) {
+      if (format.firstDay(store) < day) {
+        viewWriteBatch.deleteRange(ViewFamily.KEYS, format.startOf(0), format.startOf(day));
+      }
     }
   }
 
-  private static void visitBefore(
-      BufferedKeyCursor buffered, byte[] key, Predicate<byte[]> visitor) {
-    byte[] first = buffered.peek();
-    while (first != null && NEWEST_FIRST.compare(first, key) < 0 && visitor.test(first)) {
-      buffered.skip();
-      first = buffered.peek();
+  /** Removes the first key in search order from all cursors, and returns it; null at the end. */
+  private static byte @Nullable [] takeNewest(List<KeyCursor> cursors) {
+    byte[] newest = null;
+    for (KeyCursor cursor : cursors) {
+      byte[] key = cursor.peek();
+      if (key != null && (newest == null || NEWEST_FIRST.compare(key, newest) < 0)) {
+        newest = key;
+      }
     }
-  }
-
-  private int firstDay() {
-    int[] day = {Integer.MAX_VALUE};
-    store.scan(
-        ViewFamily.KEYS,
-        new byte[0],
-        (key, value) -> {
-          day[0] = ByteBuffer.wrap(key).getInt();
-          return false;
-        });
-    return day[0];
-  }
-
-  private int lastDay() {
-    byte[] greatest = new byte[KEY_BYTES];
-    Arrays.fill(greatest, (byte) 0xFF);
-    byte[] last = store.floorKey(ViewFamily.KEYS, greatest);
-    return last == null ? -1 : ByteBuffer.wrap(last).getInt();
+    for (KeyCursor cursor : cursors) {
+      while (newest != null && Arrays.equals(cursor.peek(), newest)) {
+        cursor.skip();
+      }
+    }
+    return newest;
   }
 
   /** Days are counted from 0 and fit 31 bits, so that byte order is time order. */
-  private static int dayOf(long timeMs) {
+  static int dayOf(long timeMs) {
     return Math.clamp(timeMs / DAY_MS, 0, Integer.MAX_VALUE - 1);
-  }
-
-  private static int dayOf(byte[] key) {
-    return ByteBuffer.wrap(key).getInt();
   }
 
   private static long number(byte[] key, int at) {
     return ByteBuffer.wrap(key).getLong(at);
   }
 
-  /** Returns a key that sorts before every key of the hash in the day's bucket. */
-  private static byte[] firstOf(int day, long hash) {
-    return key(day, hash, Long.MAX_VALUE, Long.MAX_VALUE);
-  }
-
+  /** Returns the form of an entry in searches, which is also the key of a plain row. */
   static byte[] key(long hash, long timeMs, long position) {
     return key(dayOf(timeMs), hash, timeMs, position);
   }

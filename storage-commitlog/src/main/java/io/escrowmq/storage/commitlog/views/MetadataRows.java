@@ -17,6 +17,10 @@ final class MetadataRows {
   static final String AGREED_INDEX = "agreed-index";
   static final String AGREED_END = "agreed-end";
 
+  // The newest entry in the packed rows of the key index; see KeyRowPacker.
+  static final String PACKED_KEYS_TIME = "packed-keys-time";
+  static final String PACKED_KEYS_POSITION = "packed-keys-position";
+
   private MetadataRows() {}
 
   static byte[] key(String name) {

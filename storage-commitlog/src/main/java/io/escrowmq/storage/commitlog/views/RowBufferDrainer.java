@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Moves buffered keys and decisions from memory to the database, which takes a second per few
- * hundred thousand rows. Most rows are moved in the background before a checkpoint, so that the
- * checkpoint itself is short. This has no effect on durability until the database is flushed.
- * Confined to the sequencer, except for the worker thread.
+ * hundred thousand rows unless the rows are packed. Most rows are moved in the background before a
+ * checkpoint, so that the checkpoint itself is short. This has no effect on durability until the
+ * database is flushed. Confined to the sequencer, except for the worker thread.
  */
 final class RowBufferDrainer implements AutoCloseable {
 
@@ -24,6 +24,12 @@ final class RowBufferDrainer implements AutoCloseable {
    * rounds.
    */
   private static final int MAX_ROUNDS = 3;
+
+  /**
+   * The number of keys from which a checkpoint writes packed rows. Fewer keys would hardly fill
+   * such rows, and a search finds a plain row directly but has to scan the packed rows of its slot.
+   */
+  static final int MIN_PACKED_KEYS = 8 * KeyRowFormat.SLOTS;
 
   private static final int ROWS_PER_WRITE = 512;
 
@@ -39,6 +45,9 @@ final class RowBufferDrainer implements AutoCloseable {
 
   private @Nullable Future<?> running;
   private int rounds;
+
+  /** Whether an earlier round of this checkpoint has written packed rows. */
+  private boolean packing;
 
   RowBufferDrainer(ViewStore store, KeyIndex keys, HoldsView holdsView) {
     this.store = store;
@@ -71,17 +80,21 @@ final class RowBufferDrainer implements AutoCloseable {
     rounds++;
     RowBuffer sealedKeys = keys.buffered().seal();
     RowBuffer sealedDecisions = holdsView.bufferedDecisions().seal();
-    running = worker.submit(() -> store(sealedKeys, sealedDecisions));
+    boolean packed = shouldPack(sealedKeys);
+    packing |= packed;
+    running = worker.submit(() -> store(sealedKeys, packed, sealedDecisions));
     return false;
   }
 
   /** Moves all buffered rows, on the caller's thread. Nothing may be staged. */
   void complete(ViewWriteBatch viewWriteBatch) {
     finish(viewWriteBatch);
-    store(keys.buffered().current(), holdsView.bufferedDecisions().current());
+    RowBuffer lastKeys = keys.buffered().current();
+    store(lastKeys, shouldPack(lastKeys), holdsView.bufferedDecisions().current());
     keys.buffered().drop();
     holdsView.bufferedDecisions().drop();
     rounds = 0;
+    packing = false;
   }
 
   @Override
@@ -94,9 +107,14 @@ final class RowBufferDrainer implements AutoCloseable {
     return keys.buffered().current().size() + holdsView.bufferedDecisions().current().size();
   }
 
-  private void store(RowBuffer bufferedKeys, RowBuffer bufferedDecisions) {
+  /** Later rounds pack fewer keys too, so that each round is much shorter than the one before. */
+  private boolean shouldPack(RowBuffer bufferedKeys) {
+    return bufferedKeys.size() >= (packing ? KeyRowFormat.SLOTS : MIN_PACKED_KEYS);
+  }
+
+  private void store(RowBuffer bufferedKeys, boolean packed, RowBuffer bufferedDecisions) {
     try (RowStream stream = new RowStream(store)) {
-      KeyIndex.store(bufferedKeys, order, stream);
+      keys.store(bufferedKeys, packed, order, stream);
       holdsView.store(bufferedDecisions, order, stream);
     }
   }

@@ -20,7 +20,7 @@ enum ViewFamily {
   DECIDED_AT("decided-at", false),
   /** Table rows by table and key. */
   ROWS("rows", true),
-  /** Messages by day, key hash and time; no values. */
+  /** Messages by day, key hash and time; see {@link KeyRowFormat}. */
   KEYS("keys", false),
   /** Released messages whose body lies in an earlier segment, by body position. */
   BODIES("bodies", false);
