@@ -8,7 +8,6 @@ import io.escrowmq.protocol.remoting.wire.ProtocolException.Fault;
 import io.escrowmq.protocol.remoting.wire.RequestCodes;
 import io.escrowmq.protocol.remoting.wire.ResponseCodes;
 import io.escrowmq.spi.protocol.BatchSendRequest;
-import io.escrowmq.spi.protocol.BrokerIdentity;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.SendBackRequest;
 import io.escrowmq.spi.protocol.SendReceipt;
@@ -21,12 +20,10 @@ import io.escrowmq.spi.protocol.TransactionServices.EndRequest;
 import io.escrowmq.spi.protocol.TransactionServices.Ended;
 import io.escrowmq.spi.protocol.messages.IdempotencyKey;
 import java.nio.ByteBuffer;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletionStage;
-import java.util.stream.Collectors;
 
 /** Handles send, end-transaction, recall and send-back requests. Never blocks. */
 final class SendRequestHandler {
@@ -99,26 +96,7 @@ final class SendRequestHandler {
   }
 
   private RemotingResponse receipt(SendReceipt receipt) {
-    BrokerIdentity self = services.identity();
-    Map<String, String> fields = HashMap.newHashMap(8);
-    fields.put("msgId", messageIds(self, receipt.positions()));
-    fields.put("queueId", Integer.toString(receipt.queue()));
-    fields.put("queueOffset", Long.toString(receipt.queueOffset()));
-    fields.put("transactionId", receipt.uniqueKey());
-    receipt.recallHandle().ifPresent(handle -> fields.put("recallHandle", handle));
-    // Clients read both fields without checking that they are present.
-    fields.put("MSG_REGION", self.region());
-    fields.put("TRACE_ON", "true");
-    return RemotingResponse.success(fields);
-  }
-
-  private static String messageIds(BrokerIdentity self, List<Long> positions) {
-    if (positions.size() == 1) {
-      return OffsetMessageId.of(self.address(), positions.getFirst());
-    }
-    return positions.stream()
-        .map(position -> OffsetMessageId.of(self.address(), position))
-        .collect(Collectors.joining(","));
+    return RemotingResponse.success(new SendResponseFields(services.identity(), receipt));
   }
 
   /**

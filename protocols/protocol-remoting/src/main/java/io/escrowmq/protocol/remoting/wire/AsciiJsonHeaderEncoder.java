@@ -68,16 +68,16 @@ final class AsciiJsonHeaderEncoder {
       return;
     }
     raw(FIELDS);
-    int fieldsStart = size;
-    for (Map.Entry<String, String> field : fields.entrySet()) {
-      if (size > fieldsStart) {
-        character(',');
-      }
-      text(field.getKey());
-      character(':');
-      text(field.getValue());
-    }
-    character('}');
+    fields.forEach(this::field);
+    // The closing brace replaces the last comma.
+    bytes[size - 1] = '}';
+  }
+
+  private void field(String name, @Nullable String value) {
+    text(name);
+    character(':');
+    text(value);
+    character(',');
   }
 
   private void raw(byte[] ascii) {

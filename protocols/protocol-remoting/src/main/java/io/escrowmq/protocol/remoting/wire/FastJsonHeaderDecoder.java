@@ -5,7 +5,6 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
-import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +29,6 @@ final class FastJsonHeaderDecoder {
 
   private static final int MAX_NAME_BYTES = 256;
   private static final int MAX_DIGITS = 10;
-  private static final int EXPECTED_FIELDS = 16;
 
   private final byte[] json;
   private final int maxFields;
@@ -102,12 +100,12 @@ final class FastJsonHeaderDecoder {
     if (consumeIf('}')) {
       return Map.of();
     }
-    Map<String, String> read = HashMap.newHashMap(EXPECTED_FIELDS);
+    HeaderFields read = new HeaderFields();
     do {
       unsupported |= read.size() == maxFields;
       String name = name();
       expect(':');
-      read.put(name, value());
+      read.set(name, value());
     } while (!unsupported && consumeIf(','));
     expect('}');
     return read;

@@ -253,7 +253,7 @@ public final class FrameDecoder extends ByteToMessageDecoder {
   private static RemotingCommand decodeFixedFields(HeaderEncoding encoding, ByteBuf header) {
     return switch (encoding) {
       case JSON -> JsonHeaderCodec.decodeFixedFields(header);
-      case BINARY -> BinaryHeaderCodec.decodeFixedFields(header);
+      case BINARY -> BinaryHeaderDecoder.decodeFixedFields(header);
     };
   }
 
@@ -267,7 +267,7 @@ public final class FrameDecoder extends ByteToMessageDecoder {
     RemotingCommand command =
         switch (encoding) {
           case JSON -> JsonHeaderCodec.decode(header, limits);
-          case BINARY -> BinaryHeaderCodec.decode(header, limits);
+          case BINARY -> BinaryHeaderDecoder.decode(header, limits);
         };
     return new RemotingFrame(command, frame.readRetainedSlice(frame.readableBytes()));
   }

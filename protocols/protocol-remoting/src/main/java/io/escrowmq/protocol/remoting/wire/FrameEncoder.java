@@ -31,7 +31,7 @@ public final class FrameEncoder {
       out.writeLong(0);
       switch (command.encoding()) {
         case JSON -> JsonHeaderCodec.encode(command, out);
-        case BINARY -> BinaryHeaderCodec.encode(command, out);
+        case BINARY -> BinaryHeaderEncoder.encode(command, out);
       }
       int headerBytes = out.writerIndex() - start - 8;
       out.setInt(start, 4 + headerBytes + bodyBytes(body));

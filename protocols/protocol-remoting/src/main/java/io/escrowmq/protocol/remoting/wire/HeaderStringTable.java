@@ -21,16 +21,16 @@ final class HeaderStringTable {
       "code flag language opaque version remark extFields serializeTypeCurrentRPC JSON ROCKETMQ"
           + " JAVA GO CPP PYTHON DOTNET RUST NODE_JS"
           // Fields of client requests, and of responses to the server's requests
-          + " a b c d e f g h i j k l m n o bname topic queueId queueOffset producerGroup"
+          + " bname topic queueId queueOffset producerGroup"
           + " consumerGroup group commitLogOffset tranStateTableOffset commitOrRollback"
           + " fromTransactionCheck msgId transactionId sysFlag bornTimestamp properties"
           + " reconsumeTimes maxReconsumeTimes batch unitMode defaultTopic defaultTopicQueueNums"
           + " maxMsgNums commitOffset subscription suspendTimeoutMillis subVersion expressionType"
           + " maxMsgBytes setZeroIfNotFound timestamp boundaryType clientID clientId offset"
           + " delayLevel originMsgId originTopic exp expType extraInfo initMode invisibleTime order"
-          + " pollTime bornTime attemptId acceptStandardJsonOnly AccessKey Signature"
+          + " pollTime bornTime attemptId acceptStandardJsonOnly AccessKey Signature repeated"
           // Common field values
-          + " true false 0 1 2 3 4 5 6 7 8 9 10 11 12 13 14 15 16 32 -1 TAG TBW102 *";
+          + " true false 10 11 12 13 14 15 16 32 -1 TAG TBW102 *";
 
   private static final int MAX_LENGTH = 3 * Long.BYTES;
   private static final int SLOT_BITS = 9;
@@ -46,7 +46,13 @@ final class HeaderStringTable {
   private static final long[] SECOND = new long[SLOTS];
   private static final long[] THIRD = new long[SLOTS];
 
+  /**
+   * The strings of one ASCII character, by that character; most names in a send are of this kind.
+   */
+  private static final String[] CHARACTERS = new String[128];
+
   static {
+    Arrays.setAll(CHARACTERS, character -> Character.toString(character).intern());
     for (String text : TEXTS.split(" ", -1)) {
       byte[] ascii = text.getBytes(StandardCharsets.US_ASCII);
       byte[] padded = Arrays.copyOf(ascii, MAX_LENGTH);
@@ -69,11 +75,14 @@ final class HeaderStringTable {
   /**
    * Returns the interned string for these bytes, or null if there is none.
    *
-   * @param ascii the bytes, none of them zero, followed by at least seven more bytes
+   * @param ascii the bytes, followed by at least seven more bytes
    */
   static @Nullable String find(byte[] ascii, int from, int length) {
     if (length > MAX_LENGTH) {
       return null;
+    }
+    if (length == 1 && ascii[from] >= 0) {
+      return CHARACTERS[ascii[from]];
     }
     long first = word(ascii, from, length);
     long second = word(ascii, from + 8, length - 8);
@@ -81,7 +90,8 @@ final class HeaderStringTable {
     int slot = slot(first, second, third);
     while (KNOWN[slot] != null) {
       if (FIRST[slot] == first && SECOND[slot] == second && THIRD[slot] == third) {
-        return KNOWN[slot];
+        // The lengths differ if the bytes end with zeros.
+        return KNOWN[slot].length() == length ? KNOWN[slot] : null;
       }
       slot = next(slot);
     }
