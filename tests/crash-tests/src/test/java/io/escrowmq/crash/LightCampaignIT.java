@@ -51,11 +51,7 @@ final class LightCampaignIT {
   void onThreeServers() throws Exception {
     try (ReplicatedServers servers = ReplicatedServers.start(directory)) {
       servers.awaitEachAtItsMember();
-      for (String topic : List.of(MixedLoad.PLAIN, MixedLoad.DELAYED, MixedLoad.TRANSACTIONAL)) {
-        servers
-            .server(0)
-            .request("POST", "/api/v1/topics", "{\"name\":\"" + topic + "\",\"queues\":2}");
-      }
+      servers.createTopics();
       LightCampaign campaign = new LightCampaign(servers.nameServers());
       assertThat(
               campaign.run(ROUNDS, round -> killLeader(servers, round % ReplicatedServers.MEMBERS)))

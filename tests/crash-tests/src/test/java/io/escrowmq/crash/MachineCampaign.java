@@ -26,6 +26,7 @@ final class MachineCampaign {
   private static final int LEAST_FAULT_MS = Integer.getInteger("escrowmq.fault-least-ms", 3_000);
   private static final int MOST_FAULT_MS = Integer.getInteger("escrowmq.fault-most-ms", 12_000);
   private static final int SEND_PAUSE_MS = 150;
+  private static final int BURST_PAUSE_MS = 500;
 
   private final Limits limits;
   private final Path directory;
@@ -80,10 +81,12 @@ final class MachineCampaign {
   private void underLoad(MachineFaults faults, String nameServers) throws Exception {
     try (MixedLoad load = new MixedLoad(nameServers, ledger, seed, SEND_PAUSE_MS);
         SequenceLoad sequences = new SequenceLoad(nameServers, ledger);
+        BurstLoad bursts = new BurstLoad(nameServers, ledger, BURST_PAUSE_MS);
         BrokerGaps gaps = new BrokerGaps(faults.servers())) {
       load.createTopics();
       load.start();
       sequences.start();
+      bursts.start();
       VisibleLog live = new VisibleLog(nameServers, "live");
       CountDownLatch done = new CountDownLatch(1);
       Thread reader = Thread.ofPlatform().start(() -> verdict.readUntil(live, done));
@@ -97,10 +100,12 @@ final class MachineCampaign {
       reader.join();
       load.stopSending();
       sequences.stopSending();
+      bursts.stopSending();
       verdict.settle(live);
       verdict.checkAgainstLedger(live);
       verdict.checkReread(nameServers, live);
       sequences.violations().forEach(verdict::add);
+      bursts.violations(live).forEach(verdict::add);
       pulses.forEach(ShardPulse::close);
       live.close();
       report(load, live);

@@ -4,11 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.escrowmq.server.process.MemberSettings;
 import io.escrowmq.server.process.ServerProcess;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -38,14 +42,30 @@ final class ReplicatedServers implements AutoCloseable {
     return start(directory, MEMBERS - 1, more);
   }
 
+  /** Starts three servers of another release. */
+  static ReplicatedServers startRelease(Path jar, Path directory) {
+    List<String> jvm = List.of("-Xmx768m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
+    return start(
+        (data, settings) -> ServerProcess.start(jar, data, jvm, List.of(settings)),
+        directory,
+        MEMBERS);
+  }
+
   static ReplicatedServers start(Path directory, int shards, String... more) {
+    return start(ServerProcess::start, directory, shards, more);
+  }
+
+  private static ReplicatedServers start(
+      BiFunction<Path, String[], ServerProcess> starter,
+      Path directory,
+      int shards,
+      String... more) {
     List<CompletableFuture<ServerProcess>> starting = new ArrayList<>();
     for (List<String> own : MemberSettings.of(shards)) {
       String name = "server-" + starting.size();
       String[] settings = Stream.concat(own.stream(), Stream.of(more)).toArray(String[]::new);
       starting.add(
-          CompletableFuture.supplyAsync(
-              () -> ServerProcess.start(directory.resolve(name), settings)));
+          CompletableFuture.supplyAsync(() -> starter.apply(directory.resolve(name), settings)));
     }
     return new ReplicatedServers(starting.stream().map(CompletableFuture::join).toList());
   }
@@ -96,18 +116,44 @@ final class ReplicatedServers implements AutoCloseable {
    * @return which member that was
    */
   int killServerOf(int shard) {
+    int member = serverOf(shard);
+    servers.get(member).kill();
+    awaitServedWithout(member);
+    servers.get(member).restart();
+    awaitWell();
+    return member;
+  }
+
+  /** Waits until a member serves the shard, and returns that member. */
+  int serverOf(int shard) {
     Pattern serving =
         Pattern.compile("\"broker\":\"escrowmq-" + shard + "\",\"server\":\"server-(\\d)/");
     Matcher found =
         Awaitility.await("a server of shard " + shard)
             .atMost(PATIENCE)
             .until(() -> serving.matcher(status(0)), Matcher::find);
-    int member = Integer.parseInt(found.group(1));
-    servers.get(member).kill();
-    awaitServedWithout(member);
-    servers.get(member).restart();
-    awaitWell();
-    return member;
+    return Integer.parseInt(found.group(1));
+  }
+
+  /** Creates the topics of {@link MixedLoad} on all brokers. */
+  void createTopics() {
+    for (String topic : List.of(MixedLoad.PLAIN, MixedLoad.DELAYED, MixedLoad.TRANSACTIONAL)) {
+      assertThat(
+              server(0)
+                  .request("POST", "/api/v1/topics", "{\"name\":\"" + topic + "\",\"queues\":2}"))
+          .contains("\"name\":\"" + topic + "\"");
+    }
+  }
+
+  /** Deletes the data of a stopped member, given the directory in which all were started. */
+  static void wipe(Path directory, int member) throws IOException {
+    List<Path> files;
+    try (Stream<Path> all = Files.walk(directory.resolve("server-" + member))) {
+      files = all.sorted(Comparator.reverseOrder()).toList();
+    }
+    for (Path file : files) {
+      Files.delete(file);
+    }
   }
 
   /** Until the others serve all shards, as each says of itself. */
@@ -142,7 +188,7 @@ final class ReplicatedServers implements AutoCloseable {
     return all;
   }
 
-  private String status(int member) {
+  String status(int member) {
     return servers.get(member).get("/api/v1/cluster/status");
   }
 

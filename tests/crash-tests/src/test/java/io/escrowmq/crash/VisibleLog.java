@@ -23,6 +23,7 @@ final class VisibleLog implements AutoCloseable {
   private final DefaultMQPullConsumer consumer;
   private final Map<String, List<Seen>> queues = new TreeMap<>();
   private final List<String> violations = new ArrayList<>();
+  private long batched;
 
   /** A visible message. */
   record Seen(String key, int bodyHash, long bornMs, long storedMs) {}
@@ -66,6 +67,9 @@ final class VisibleLog implements AutoCloseable {
       violations.add(
           "%s: offset %d follows %d".formatted(queue, message.getQueueOffset(), seen.size() - 1));
     }
+    if (message.getCommitLogOffset() % Long.BYTES != 0) {
+      batched++;
+    }
     seen.add(
         new Seen(
             message.getKeys(),
@@ -86,6 +90,14 @@ final class VisibleLog implements AutoCloseable {
         .values()
         .forEach(list -> list.forEach(seen -> copies.merge(seen.key(), 1, Integer::sum)));
     return copies;
+  }
+
+  /**
+   * Returns how many messages of a commitlog were certainly in record batches. Records begin at
+   * multiples of 8, and the position of a batch's entry is the record's plus the entry's number.
+   */
+  long batched() {
+    return batched;
   }
 
   List<String> violations() {

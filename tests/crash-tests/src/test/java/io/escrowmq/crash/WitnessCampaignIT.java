@@ -5,16 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.escrowmq.server.process.ServerProcess;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -28,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class WitnessCampaignIT {
 
   private static final int TURNS = Integer.getInteger("escrowmq.witness.turns", 10);
+  private static final long BURST_PAUSE_MS = 100;
   private static final int STORES = ReplicatedServers.MEMBERS - 1;
   private static final Duration PATIENCE = Duration.ofMinutes(2);
 
@@ -70,10 +68,12 @@ final class WitnessCampaignIT {
           .contains("crash-pulse");
       String nameServers = servers.nameServers();
       try (MixedLoad load = new MixedLoad(nameServers, ledger, seed);
+          BurstLoad bursts = new BurstLoad(nameServers, ledger, BURST_PAUSE_MS);
           ShardPulse first = new ShardPulse(nameServers, 0);
           ShardPulse second = new ShardPulse(nameServers, 1)) {
         load.createTopics();
         load.start();
+        bursts.start();
         VisibleLog live = new VisibleLog(nameServers, "live");
         CountDownLatch done = new CountDownLatch(1);
         Thread reader = Thread.ofPlatform().start(() -> verdict.readUntil(live, done));
@@ -83,9 +83,11 @@ final class WitnessCampaignIT {
         done.countDown();
         reader.join();
         load.stopSending();
+        bursts.stopSending();
         verdict.settle(live);
         verdict.checkAgainstLedger(live);
         verdict.checkReread(nameServers, live);
+        bursts.violations(live).forEach(verdict::add);
         live.close();
         report(load, live, List.of(first, second));
       }
@@ -109,7 +111,7 @@ final class WitnessCampaignIT {
     }
     List<Long> silencesMs = pulses.stream().map(ShardPulse::noteMs).toList();
     if (wiped) {
-      delete(directory.resolve("server-" + which));
+      ReplicatedServers.wipe(directory, which);
     }
     lost.restart();
     if (wiped || turn == TURNS - 1) {
@@ -118,16 +120,6 @@ final class WitnessCampaignIT {
     System.out.printf(
         "turn %d, machine %d: shards were silent for %s ms; %s%n",
         turn + 1, which, silencesMs, ledger.summary());
-  }
-
-  private static void delete(Path folder) throws IOException {
-    List<Path> files;
-    try (Stream<Path> all = Files.walk(folder)) {
-      files = all.sorted(Comparator.reverseOrder()).toList();
-    }
-    for (Path file : files) {
-      Files.delete(file);
-    }
   }
 
   private void report(MixedLoad load, VisibleLog live, List<ShardPulse> pulses) {

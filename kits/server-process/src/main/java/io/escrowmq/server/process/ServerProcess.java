@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * An EscrowMQ server in another JVM. The first start takes free ports; later starts reuse them, so
@@ -60,7 +61,7 @@ public final class ServerProcess implements AutoCloseable {
   }
 
   private final boolean hasMqtt;
-  private final Launcher launcher;
+  private Launcher launcher;
   private final Path dataDir;
   private final Path log;
   private List<String> settings;
@@ -202,17 +203,14 @@ public final class ServerProcess implements AutoCloseable {
    */
   public static ServerProcess launch(
       Path java, Path jar, Path dataDir, List<String> jvmOptions, List<String> settings) {
-    List<String> program = command(java.toString(), jvmOptions);
+    return new ServerProcess(jar, dedicated(java.toString(), jar, jvmOptions), dataDir, settings);
+  }
+
+  private static Launcher dedicated(String java, Path jar, List<String> jvmOptions) {
+    List<String> program = command(java, jvmOptions);
     program.addAll(List.of("-jar", jar.toString()));
-    return new ServerProcess(
-        jar,
-        (log, arguments) -> {
-          List<String> command = new ArrayList<>(program);
-          command.addAll(arguments);
-          return DedicatedServerJvm.start(command, log);
-        },
-        dataDir,
-        settings);
+    return (log, arguments) ->
+        DedicatedServerJvm.start(Stream.concat(program.stream(), arguments.stream()).toList(), log);
   }
 
   /**
@@ -257,6 +255,12 @@ public final class ServerProcess implements AutoCloseable {
   /** Restarts the server with different settings, which also apply to later restarts. */
   public void restart(List<String> otherSettings) {
     settings = List.copyOf(otherSettings);
+    restart();
+  }
+
+  /** Restarts the server from the jar of another release, which later restarts also use. */
+  public void restart(Path otherJar) {
+    launcher = dedicated(ServerRuntimeLocator.program(), otherJar, QUICK_JVM);
     restart();
   }
 

@@ -1,0 +1,131 @@
+package io.escrowmq.crash;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.escrowmq.server.process.ServerProcess;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Updates a cluster of a release without record batches, one member at a time and under load. Build
+ * that release, and name its server with {@code -Descrowmq.earlier.jar=RELEASE/mq-server.jar}.
+ */
+final class MixedVersionsIT {
+
+  private static final String EARLIER_JAR = "escrowmq.earlier.jar";
+  private static final Duration TIMEOUT = Duration.ofMinutes(3);
+  private static final long PAUSE_MS = 200;
+  private static final int MESSAGES_PER_STEP = 200;
+
+  @TempDir Path directory;
+
+  private final Ledger ledger = new Ledger();
+  private final Verdict verdict = new Verdict(ledger);
+
+  @Test
+  @Tag("campaign")
+  @Timeout(value = 20, unit = TimeUnit.MINUTES)
+  void recordBatchesBeginAfterTheLastUpdateAndNothingIsLost() throws Exception {
+    Path earlier = earlierJar();
+    try (ReplicatedServers servers = ReplicatedServers.startRelease(earlier, directory)) {
+      servers.awaitWell();
+      servers.createTopics();
+      try (BurstLoad load = new BurstLoad(servers.nameServers(), ledger, PAUSE_MS);
+          VisibleLog live = new VisibleLog(servers.nameServers(), "live")) {
+        load.start();
+        awaitProgress(load);
+        updateAllButOne(servers, load);
+        assertThat(live.readMore(MixedLoad.PLAIN)).isPositive();
+        assertThat(live.batched()).isZero();
+
+        servers.server(2).stop();
+        awaitProgress(load);
+        assertThat(servers.status(0)).contains("\"written\":1");
+        servers.server(2).restart(ServerProcess.jar());
+        await(servers, 0, "\"written\":2");
+        servers.awaitWell();
+        awaitProgress(load);
+
+        returnToEarlierVersion(servers, earlier, load);
+        load.stopSending();
+        verdict.settle(live);
+        verdict.checkAgainstLedger(live);
+        verdict.checkReread(servers.nameServers(), live);
+        load.violations(live).forEach(verdict::add);
+        System.out.printf("mixed versions: %s; %d batched%n", ledger.summary(), live.batched());
+      }
+    }
+    assertThat(verdict.violations()).isEmpty();
+  }
+
+  /** Members of both versions lead and follow, and one of each is refilled by the others. */
+  private void updateAllButOne(ReplicatedServers servers, BurstLoad load) throws Exception {
+    servers.server(0).stop();
+    servers.server(0).restart(ServerProcess.jar());
+    servers.awaitWell();
+    awaitProgress(load);
+
+    servers.server(1).kill();
+    ReplicatedServers.wipe(directory, 1);
+    servers.server(1).restart(ServerProcess.jar());
+    servers.awaitWell();
+    awaitProgress(load);
+
+    servers.server(2).kill();
+    servers.awaitServedWithout(2);
+    awaitProgress(load);
+    ReplicatedServers.wipe(directory, 2);
+    servers.server(2).restart();
+    servers.awaitWell();
+    awaitProgress(load);
+    assertThat(servers.status(0)).contains("\"written\":1");
+  }
+
+  /** The member is refused with cause and remedy on both sides, until it is updated again. */
+  private void returnToEarlierVersion(ReplicatedServers servers, Path earlier, BurstLoad load)
+      throws Exception {
+    ServerProcess member = servers.server(2);
+    member.stop();
+    ReplicatedServers.wipe(directory, 2);
+    member.restart(earlier);
+    await(servers, 0, "is refused: it runs an earlier version");
+    Awaitility.await("the refused member to log the remedy")
+        .atMost(TIMEOUT)
+        .until(() -> Files.readString(member.log()).contains("Install the version of the other"));
+    awaitProgress(load);
+    assertThat(Files.readString(member.log())).doesNotContain("a damaged frame");
+
+    member.stop();
+    member.restart(ServerProcess.jar());
+    servers.awaitWell();
+    awaitProgress(load);
+  }
+
+  private static void await(ReplicatedServers servers, int member, String status) {
+    Awaitility.await(status).atMost(TIMEOUT).until(() -> servers.status(member).contains(status));
+  }
+
+  private static void awaitProgress(BurstLoad load) {
+    long before = load.acknowledged();
+    Awaitility.await("sends to be acknowledged")
+        .atMost(TIMEOUT)
+        .until(() -> load.acknowledged() > before + MESSAGES_PER_STEP);
+  }
+
+  private static Path earlierJar() {
+    String jar = System.getProperty(EARLIER_JAR, "");
+    if (jar.isEmpty()) {
+      System.out.println("left out: MixedVersionsIT needs -D" + EARLIER_JAR);
+    }
+    assumeTrue(!jar.isEmpty(), "it needs the server of an earlier release");
+    return Path.of(jar);
+  }
+}

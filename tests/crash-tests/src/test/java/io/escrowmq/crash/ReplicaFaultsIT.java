@@ -1,0 +1,108 @@
+package io.escrowmq.crash;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.escrowmq.server.process.ServerProcess;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Random;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Three servers that replicate, under record batches and single, delayed and transactional
+ * messages. In each round the leader of a shard is killed or paused until the others serve its
+ * shards, or loses its data. Unlike {@link MachineCampaignIT}, this campaign needs no root and
+ * measures no time. {@code -Descrowmq.rounds=100}.
+ */
+final class ReplicaFaultsIT {
+
+  private static final int ROUNDS = Integer.getInteger("escrowmq.rounds", 20);
+  private static final long SINGLE_PAUSE_MS = 100;
+  private static final long BURST_PAUSE_MS = 50;
+
+  @TempDir Path directory;
+
+  private final long seed = Long.getLong("escrowmq.seed", ThreadLocalRandom.current().nextLong());
+  private final Random random = new Random(seed);
+  private final Ledger ledger = new Ledger();
+  private final Verdict verdict = new Verdict(ledger);
+
+  @Test
+  @Tag("campaign")
+  @Timeout(value = 4, unit = TimeUnit.HOURS)
+  void faultsOfLeadersLoseNothing() throws Exception {
+    System.out.printf("replica faults: %d rounds, seed %d%n", ROUNDS, seed);
+    try (ReplicatedServers servers =
+        ReplicatedServers.start(
+            directory,
+            ReplicatedServers.MEMBERS,
+            "--escrowmq.transactions.check-first=2s",
+            "--escrowmq.transactions.check-interval=2s",
+            "--escrowmq.transactions.check-max=100000")) {
+      servers.awaitWell();
+      servers.createTopics();
+      underLoad(servers);
+    }
+    assertThat(verdict.violations()).isEmpty();
+  }
+
+  private void underLoad(ReplicatedServers servers) throws Exception {
+    String nameServers = servers.nameServers();
+    try (MixedLoad singles = new MixedLoad(nameServers, ledger, seed, SINGLE_PAUSE_MS);
+        BurstLoad bursts = new BurstLoad(nameServers, ledger, BURST_PAUSE_MS);
+        VisibleLog live = new VisibleLog(nameServers, "live")) {
+      singles.start();
+      bursts.start();
+      CountDownLatch done = new CountDownLatch(1);
+      Thread reader = Thread.ofPlatform().daemon().start(() -> verdict.readUntil(live, done));
+      for (int round = 1; round <= ROUNDS; round++) {
+        long target = bursts.acknowledged() + 100 + random.nextInt(400);
+        Awaitility.await("sends to be acknowledged")
+            .atMost(Duration.ofMinutes(3))
+            .pollInterval(Duration.ofMillis(7))
+            .until(() -> bursts.acknowledged() > target);
+        System.out.printf("round %d: %s; %s%n", round, strike(servers), ledger.summary());
+      }
+      done.countDown();
+      reader.join();
+      singles.stopSending();
+      bursts.stopSending();
+      verdict.settle(live);
+      verdict.checkAgainstLedger(live);
+      verdict.checkReread(nameServers, live);
+      bursts.violations(live).forEach(verdict::add);
+      System.out.printf(
+          "replica faults: %s; %d batched; %d violations; seed %d%n",
+          ledger.summary(), live.batched(), verdict.violations().size(), seed);
+    }
+  }
+
+  /** Causes a fault, waits until all members are well again, and returns a description. */
+  private String strike(ReplicatedServers servers) throws IOException {
+    int member = servers.serverOf(random.nextInt(ReplicatedServers.MEMBERS));
+    ServerProcess server = servers.server(member);
+    int fault = random.nextInt(10);
+    if (fault < 5) {
+      server.pause();
+      servers.awaitServedWithout(member);
+      server.resume();
+    } else {
+      server.kill();
+      servers.awaitServedWithout(member);
+      if (fault == 9) {
+        ReplicatedServers.wipe(directory, member);
+      }
+      server.restart();
+    }
+    servers.awaitWell();
+    return "member " + member + (fault < 5 ? " paused" : fault < 9 ? " killed" : " wiped");
+  }
+}
