@@ -5,6 +5,7 @@ import com.alipay.sofa.jraft.util.Endpoint;
 import io.escrowmq.storage.commitlog.replica.LogChunk;
 import io.escrowmq.storage.commitlog.replica.ReplicaCheckpoint;
 import io.escrowmq.storage.commitlog.replica.ReplicaStore;
+import io.escrowmq.storage.raft.format.ClusterFormat;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -69,7 +70,8 @@ record CatchUpFetcher(MemberStore store, PeerDataClient others) {
     while (!hasReached(target)) {
       ReplicaStore current = store.current();
       MemberCall call =
-          new MemberCall.ReadLog(others.settings().shard(), current.end(), size.bytes());
+          new MemberCall.ReadLog(
+              others.settings().shard(), current.end(), size.bytes(), ClusterFormat.NEWEST);
       LogChunk chunk = LogChunkCodec.decode(ByteBuffer.wrap(others.request(member, call, size)));
       if (chunk.from() > current.end()) {
         long usableBytes = store.usableBytes();

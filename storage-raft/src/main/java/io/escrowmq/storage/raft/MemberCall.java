@@ -3,6 +3,7 @@ package io.escrowmq.storage.raft;
 import io.escrowmq.codec.ByteReader;
 import io.escrowmq.codec.ByteWriter;
 import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.storage.raft.format.ClusterFormat;
 import java.io.IOException;
 
 /** The requests that members send to each other in addition to JRaft's protocol. */
@@ -23,12 +24,12 @@ sealed interface MemberCall {
 
   /**
    * Requests log frames. The response is a log chunk, which is empty and positioned at the log's
-   * start if the log starts later.
+   * start if the log starts later. {@code format} is the newest format that the caller reads.
    */
-  record ReadLog(int shard, long from, int bytes) implements MemberCall {}
+  record ReadLog(int shard, long from, int bytes, int format) implements MemberCall {}
 
   /** Requests a copy of the shard's files. The response identifies the copy and lists its files. */
-  record BeginCopy(int shard) implements MemberCall {}
+  record BeginCopy(int shard, int format) implements MemberCall {}
 
   /** Requests a part of a copied file. The response is its bytes. */
   record ReadCopy(int shard, long copy, String file, long offset, int bytes)
@@ -62,9 +63,9 @@ sealed interface MemberCall {
       case GetHistory(int shard) -> out.int8(2).int32(shard);
       case Join(int shard, String peer, boolean empty) ->
           out.int8(3).int32(shard).modifiedUtf8(peer).bool(empty);
-      case ReadLog(int shard, long from, int length) ->
-          out.int8(4).int32(shard).int64(from).int32(length);
-      case BeginCopy(int shard) -> out.int8(5).int32(shard);
+      case ReadLog(int shard, long from, int length, int format) ->
+          writeFormat(out.int8(4).int32(shard).int64(from).int32(length), format);
+      case BeginCopy(int shard, int format) -> writeFormat(out.int8(5).int32(shard), format);
       case ReadCopy(int shard, long copy, String file, long offset, int length) ->
           out.int8(6).int32(shard).int64(copy).modifiedUtf8(file).int64(offset).int32(length);
       case EndCopy(int shard, long copy) -> out.int8(7).int32(shard).int64(copy);
@@ -75,6 +76,17 @@ sealed interface MemberCall {
       case ListTables(int shard) -> out.int8(9).int32(shard);
     }
     return out.toArray();
+  }
+
+  /** Versions of the first format send no format, and ignore the byte of later versions. */
+  private static void writeFormat(ByteWriter out, int format) {
+    if (format > ClusterFormat.FIRST) {
+      out.int8(format);
+    }
+  }
+
+  private static int readFormat(ByteReader in) {
+    return in.hasMore() ? in.uint8() : ClusterFormat.FIRST;
   }
 
   static MemberCall decode(byte[] bytes) throws IOException {
@@ -101,8 +113,8 @@ sealed interface MemberCall {
       case 1 -> new Heartbeat(MemberState.read(in));
       case 2 -> new GetHistory(in.int32());
       case 3 -> new Join(in.int32(), in.modifiedUtf8(), in.bool());
-      case 4 -> new ReadLog(in.int32(), in.int64(), in.int32());
-      case 5 -> new BeginCopy(in.int32());
+      case 4 -> new ReadLog(in.int32(), in.int64(), in.int32(), readFormat(in));
+      case 5 -> new BeginCopy(in.int32(), readFormat(in));
       case 6 -> new ReadCopy(in.int32(), in.int64(), in.modifiedUtf8(), in.int64(), in.int32());
       case 7 -> new EndCopy(in.int32(), in.int64());
       case 8 ->

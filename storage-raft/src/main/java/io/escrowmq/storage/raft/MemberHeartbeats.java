@@ -3,7 +3,9 @@ package io.escrowmq.storage.raft;
 import com.alipay.sofa.jraft.util.Endpoint;
 import io.escrowmq.spi.storage.ServerRegister;
 import io.escrowmq.spi.storage.ShardLeases.ShardState;
+import io.escrowmq.spi.storage.StoreMembers;
 import io.escrowmq.spi.storage.TimeSource;
+import io.escrowmq.storage.raft.format.ClusterFormat;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -67,12 +69,14 @@ final class MemberHeartbeats implements ServerRegister, AutoCloseable {
     this.onMove = onMove;
     this.list = list;
     list.onChange(this::updateSenders);
+    list.onChange(this::advanceFormat);
   }
 
   /** Starts sending heartbeats. The port must already be open. */
   void start() {
     running = true;
     updateSenders();
+    advanceFormat();
   }
 
   private synchronized void updateSenders() {
@@ -131,6 +135,10 @@ final class MemberHeartbeats implements ServerRegister, AutoCloseable {
       // conflict
     }
     recordState(other);
+    if (list.format().isRefused(other.member())) {
+      StoreMembers.Warning refusal = list.format().refusal(other.member());
+      throw new IOException(refusal.text() + ". " + refusal.remedy());
+    }
     return own().encode();
   }
 
@@ -208,11 +216,17 @@ final class MemberHeartbeats implements ServerRegister, AutoCloseable {
             server,
             shards.get(),
             followerLagTracker.ledShards(),
-            list.current());
+            list.current(),
+            list.format().own());
     return own.isWitness() && server.takesShards() ? own.withoutShards() : own;
   }
 
+  /** Records another member's state. A member that is refused for its version counts as silent. */
   void recordState(MemberState other) {
+    if (!list.format().accept(other.member(), other.format())) {
+      lastHeartbeats.remove(other.member());
+      return;
+    }
     list.offer(other.members());
     list.recordWitnessFlag(other.member(), other.isWitness());
     followerLagTracker.onHeartbeat(other);
@@ -229,6 +243,19 @@ final class MemberHeartbeats implements ServerRegister, AutoCloseable {
                     : last.sinceNanos()));
     if (before == null || !served(before.state()).equals(served(other))) {
       onMove.run();
+    }
+    advanceFormat();
+  }
+
+  /** Raises the cluster's format as far as the members' reports allow. */
+  private void advanceFormat() {
+    if (list.format().own().written() < ClusterFormat.NEWEST) {
+      ReplicaReport report = ReplicaReport.of(list, states());
+      // The list of a server that is not a member may lack members.
+      if (list.includes(transport.self())
+          && list.format().advance(report.membersExcept(transport.self()), report.formats())) {
+        sendNow();
+      }
     }
   }
 

@@ -2,6 +2,7 @@ package io.escrowmq.storage.raft;
 
 import com.alipay.sofa.jraft.util.Endpoint;
 import io.escrowmq.spi.storage.StorageException;
+import io.escrowmq.storage.raft.format.ClusterFormat;
 import io.escrowmq.storage.raft.library.AtomicFileWriter;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -29,6 +30,7 @@ final class MemberList {
   private static final Logger log = LoggerFactory.getLogger(MemberList.class);
 
   private final Optional<Path> file;
+  private final ClusterFormat format;
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
   private volatile VersionedList current;
 
@@ -43,6 +45,9 @@ final class MemberList {
   private MemberList(List<Endpoint> members, Optional<Path> file) {
     this.current = new VersionedList(0, members);
     this.file = file;
+    this.format =
+        file.map(path -> ClusterFormat.open(path.resolveSibling("format")))
+            .orElseGet(ClusterFormat::newest);
   }
 
   /** Loads the list that an earlier run stored in the file, or else uses the configured list. */
@@ -134,6 +139,11 @@ final class MemberList {
 
   VersionedList current() {
     return current;
+  }
+
+  /** Returns the format of the log that these members have agreed on. */
+  ClusterFormat format() {
+    return format;
   }
 
   boolean includes(Endpoint member) {

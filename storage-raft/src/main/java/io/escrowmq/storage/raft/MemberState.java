@@ -3,6 +3,7 @@ package io.escrowmq.storage.raft;
 import io.escrowmq.codec.ByteReader;
 import io.escrowmq.codec.ByteWriter;
 import io.escrowmq.spi.storage.ServerRegister.ServerState;
+import io.escrowmq.storage.raft.format.FormatReport;
 import java.io.IOException;
 import java.util.List;
 
@@ -16,7 +17,8 @@ record MemberState(
     ServerState server,
     List<ShardStatus> shards,
     List<LedShard> ledShards,
-    MemberList.VersionedList members) {
+    MemberList.VersionedList members,
+    FormatReport format) {
 
   private static final int MAX_SHARDS = 1024;
   private static final int MAX_MEMBERS = 64;
@@ -102,7 +104,7 @@ record MemberState(
   /** Returns this state with the server marked as not accepting shards. */
   MemberState withoutShards() {
     ServerState drained = new ServerState(server.name(), server.address(), server.http(), false);
-    return new MemberState(member, drained, shards, ledShards, members);
+    return new MemberState(member, drained, shards, ledShards, members, format);
   }
 
   byte[] encode() {
@@ -124,6 +126,9 @@ record MemberState(
     out.modifiedUtf8(members.text());
     shards.forEach(shard -> out.int8(shard.replicaKind().code));
     shards.forEach(shard -> shard.fitness().write(out));
+    if (!format.equals(FormatReport.FIRST)) {
+      out.int8(format.readable()).int8(format.required()).int8(format.written());
+    }
     return out.toArray();
   }
 
@@ -138,8 +143,8 @@ record MemberState(
     int count = count(in.uint16(), MAX_SHARDS, "shards");
     List<ShardStatus> shards =
         in.list(count, _ -> new ShardStatus(in.int32(), in.int64(), in.modifiedUtf8(), in.int64()));
-    // The first version ends here, the second before the members, the third after the members, and
-    // the fourth after the replica kinds.
+    // The first version ends here, the second before the members, the third after the members, the
+    // fourth after the replica kinds, and the fifth after the fitness.
     List<LedShard> ledShards =
         in.hasMore()
             ? in.list(count(in.uint16(), MAX_SHARDS, "shards"), MemberState::readLed)
@@ -154,7 +159,9 @@ record MemberState(
     if (in.hasMore()) {
       shards.replaceAll(shard -> shard.with(LeaderFitness.read(in)));
     }
-    return new MemberState(member, server, shards, ledShards, members);
+    FormatReport format =
+        in.hasMore() ? new FormatReport(in.uint8(), in.uint8(), in.uint8()) : FormatReport.FIRST;
+    return new MemberState(member, server, shards, ledShards, members, format);
   }
 
   private static LedShard readLed(ByteReader in) {

@@ -7,6 +7,7 @@ import io.escrowmq.spi.storage.ShardReplicas.Role;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.StoreMembers;
 import io.escrowmq.storage.raft.MemberCall.History;
+import io.escrowmq.storage.raft.format.ClusterFormat;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -90,10 +91,21 @@ final class MembershipManager implements StoreMembers {
   @Override
   public List<Warning> warnings() {
     List<MemberState> reported = states.get();
-    return Stream.concat(
+    ClusterFormat format = list.format();
+    return Stream.of(
+            addresses().stream().filter(format::isRefused).map(format::refusal),
             PeerSettingsCheck.warnings(reported).stream(),
             new WitnessWarnings(list, reported).all().stream())
+        .flatMap(warnings -> warnings)
         .toList();
+  }
+
+  @Override
+  public Optional<Format> format() {
+    ClusterFormat format = list.format();
+    ReplicaReport report = ReplicaReport.of(list, states.get());
+    List<String> awaited = format.awaited(report.membersExcept(probe.self()), report.formats());
+    return Optional.of(new Format(format.own().written(), ClusterFormat.NEWEST, awaited));
   }
 
   @Override
@@ -326,7 +338,7 @@ final class MembershipManager implements StoreMembers {
               "the server at " + added + " identifies itself as " + state.member(),
               "Use that address, or correct escrowmq.storage.raft.members on that server.");
         }
-        if (state.members().version() < 0) {
+        if (state.format().readable() < ClusterFormat.NEWEST) {
           throw StorageException.refused(
               added + " runs an older version than the members", "Update it and start it again.");
         }

@@ -5,6 +5,7 @@ import com.alipay.sofa.jraft.StateMachine;
 import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
+import io.escrowmq.storage.raft.library.MemberOptions;
 import io.escrowmq.storage.raft.library.MemberServiceFactory;
 import io.escrowmq.storage.raft.library.SyncLatencyTracker;
 import java.io.IOException;
@@ -39,7 +40,8 @@ final class RaftNodeLifecycle {
 
   private RaftNodeLifecycle() {}
 
-  static void apply(NodeOptions options, GroupSettings settings, SyncLatencyTracker syncs) {
+  static void apply(MemberOptions options, GroupSettings settings, SyncLatencyTracker syncs) {
+    options.refuse(settings.list().format()::isRefused);
     options.setElectionTimeoutMs((int) settings.timing().election().toMillis());
     options.setLogUri(log(settings.directory()).toString());
     options.setRaftMetaUri(settings.directory().resolve("meta").toString());

@@ -39,7 +39,7 @@ record ReceivedLog(Path directory) {
     try {
       for (long index = log.getLastLogIndex(); index >= log.getFirstLogIndex(); index--) {
         LogEntry entry = log.getEntry(index);
-        if (entry != null && hasData(entry)) {
+        if (entry != null && hasChunk(entry)) {
           LogChunk chunk = LogChunkCodec.decode(entry.getData());
           if (chunk.epoch() == entry.getId().getTerm()) {
             return chunk.to() > end;
@@ -52,8 +52,8 @@ record ReceivedLog(Path directory) {
     }
   }
 
-  private static boolean hasData(LogEntry entry) {
+  private static boolean hasChunk(LogEntry entry) {
     ByteBuffer data = entry.getData();
-    return data != null && data.hasRemaining();
+    return data != null && data.hasRemaining() && MemberList.VersionedList.ofEntry(data) == null;
   }
 }

@@ -1,7 +1,6 @@
 package io.escrowmq.storage.raft;
 
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
-import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.storage.SnapshotStorage;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import com.alipay.sofa.jraft.util.Endpoint;
@@ -14,6 +13,7 @@ import io.escrowmq.storage.commitlog.replica.ReplicaCheckpoint;
 import io.escrowmq.storage.commitlog.replica.ReplicaStore;
 import io.escrowmq.storage.raft.MemberCall.History;
 import io.escrowmq.storage.raft.library.FolderTree;
+import io.escrowmq.storage.raft.library.MemberOptions;
 import io.escrowmq.storage.raft.library.SyncLatencyTracker;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -135,7 +135,7 @@ record StoreBootstrapper(PeerDataClient others) {
    * anything before they have the store.
    */
   private void writeSnapshot(ReplicaCheckpoint state) throws IOException {
-    NodeOptions options = others.transport().nodeOptions();
+    MemberOptions options = others.transport().nodeOptions();
     RaftNodeLifecycle.apply(
         options, others.settings(), new SyncLatencyTracker(TimeSource.system()));
     SnapshotStorage snapshots = options.getServiceFactory().createSnapshotStorage(options);

@@ -3,6 +3,7 @@ package io.escrowmq.storage.raft;
 import com.alipay.sofa.jraft.util.Endpoint;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.storage.raft.CatchUpSource.CopyList;
+import io.escrowmq.storage.raft.format.ClusterFormat;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -25,7 +26,9 @@ record StoreCopier(PeerDataClient others) {
   void fetch(Endpoint member, Path folder, long usableBytes) throws IOException {
     GroupSettings settings = others.settings();
     CopyList list =
-        CopyList.decode(others.request(member, new MemberCall.BeginCopy(settings.shard())));
+        CopyList.decode(
+            others.request(
+                member, new MemberCall.BeginCopy(settings.shard(), ClusterFormat.NEWEST)));
     long bytes = list.files().values().stream().mapToLong(Long::longValue).sum();
     try {
       if (bytes > usableBytes) {

@@ -9,6 +9,8 @@ import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.ServerRegister.ServerState;
 import io.escrowmq.spi.storage.TableRow;
 import io.escrowmq.storage.raft.CatchUpSource.CopyList;
+import io.escrowmq.storage.raft.format.ClusterFormat;
+import io.escrowmq.storage.raft.format.FormatReport;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -41,11 +43,12 @@ final class MemberCallTest {
                     new MemberState.LedShard(
                         0, 7, List.of(new MemberState.Follower("b:9870", true, true, 12, 500)))),
                 new MemberList.VersionedList(
-                    3, List.of(new Endpoint("a", 9870), new Endpoint("b", 1))))),
+                    3, List.of(new Endpoint("a", 9870), new Endpoint("b", 1))),
+                FormatReport.FIRST)),
         new MemberCall.GetHistory(2),
         new MemberCall.Join(1, "b:9870", true),
-        new MemberCall.ReadLog(1, 1L << 40, 4096),
-        new MemberCall.BeginCopy(3),
+        new MemberCall.ReadLog(1, 1L << 40, 4096, ClusterFormat.FIRST),
+        new MemberCall.BeginCopy(3, ClusterFormat.FIRST),
         new MemberCall.ReadCopy(3, 9, "log/0.seg", 77, 88),
         new MemberCall.EndCopy(3, 9),
         new MemberCall.ReadRows(1, "topics", Bytes.utf8("a"), Bytes.EMPTY, 100),
@@ -118,7 +121,8 @@ final class MemberCallTest {
             .map(it -> new MemberState.ShardStatus(it.shard(), it.epoch(), it.address(), it.end()))
             .toList();
     return new MemberCall.Heartbeat(
-        new MemberState(state.member(), state.server(), shards, ledShard, members));
+        new MemberState(
+            state.member(), state.server(), shards, ledShard, members, FormatReport.FIRST));
   }
 
   private static int firstVersionLength(MemberCall call) {
@@ -180,6 +184,32 @@ final class MemberCallTest {
             "07000000030000000000000009",
             "08000000010006746f70696373000000016100000000" + "00000064",
             "0900000001");
+  }
+
+  /** Earlier versions ignore the bytes after the last field that they know. */
+  @Test
+  void formatsFollowTheBytesOfEarlierVersions() throws IOException {
+    MemberState old = ((MemberCall.Heartbeat) calls().getFirst()).state();
+    MemberState state =
+        new MemberState(
+            old.member(),
+            old.server(),
+            old.shards(),
+            old.ledShards(),
+            old.members(),
+            new FormatReport(3, 2, 1));
+    Map<MemberCall, String> expected =
+        Map.of(
+            new MemberCall.Heartbeat(state),
+            HexFormat.of().formatHex(calls().getFirst().encode()) + "030201",
+            new MemberCall.ReadLog(1, 1L << 40, 4096, 2),
+            "0400000001000001000000000000001000" + "02",
+            new MemberCall.BeginCopy(3, 2),
+            "0500000003" + "02");
+    for (Map.Entry<MemberCall, String> call : expected.entrySet()) {
+      assertThat(HexFormat.of().formatHex(call.getKey().encode())).isEqualTo(call.getValue());
+      assertThat(MemberCall.decode(call.getKey().encode())).isEqualTo(call.getKey());
+    }
   }
 
   @Test

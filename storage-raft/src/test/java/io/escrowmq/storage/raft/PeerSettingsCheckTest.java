@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.alipay.sofa.jraft.util.Endpoint;
 import io.escrowmq.spi.storage.ServerRegister.ServerState;
 import io.escrowmq.spi.storage.StorageException;
+import io.escrowmq.storage.raft.format.FormatReport;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -88,6 +89,7 @@ final class PeerSettingsCheckTest {
             .mapToObj(shard -> new MemberState.ShardStatus(shard, 0, "", 0))
             .toList(),
         List.of(),
-        new MemberList.VersionedList(0, members));
+        new MemberList.VersionedList(0, members),
+        FormatReport.FIRST);
   }
 }

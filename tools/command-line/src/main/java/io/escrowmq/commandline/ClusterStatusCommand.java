@@ -3,6 +3,7 @@ package io.escrowmq.commandline;
 import io.escrowmq.commandline.text.ConsoleTable;
 import io.escrowmq.spi.storage.OwnCommand;
 import java.io.PrintWriter;
+import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -52,9 +53,23 @@ final class ClusterStatusCommand implements Callable<Integer> {
                   + " --undo'.%n"),
           answer.path("server").asString());
     }
+    printFormat(answer.path("format"), out);
     printProblems(answer, out);
     if (answer.path("well").asBoolean()) {
       out.println(allIsWell(answer.path("shards")));
+    }
+  }
+
+  private static void printFormat(JsonNode format, PrintWriter out) {
+    if (!format.isObject()) {
+      return;
+    }
+    List<String> members = format.path("waitingFor").valueStream().map(JsonNode::asString).toList();
+    out.printf("The members write log format %s.%n", format.path("written").asInt());
+    if (!members.isEmpty()) {
+      out.printf(
+          "  Format %s begins when these members are updated and running: %s%n",
+          format.path("newest").asInt(), String.join(", ", members));
     }
   }
 

@@ -39,9 +39,25 @@ record ClusterStatusController(NodeLifecycle lifecycle, ServerAuditRecorder audi
    * @param well true if there are no problems, so that any single server may be stopped
    * @param server this server's name; empty if it does not share its store
    * @param drained whether this server is handing its shards over to the others
+   * @param format the format of the replicated log; absent unless the servers replicate it
    */
+  @JsonInclude(JsonInclude.Include.NON_NULL)
   record StatusView(
-      boolean well, List<Trouble> troubles, String server, boolean drained, List<Shard> shards) {}
+      boolean well,
+      List<Trouble> troubles,
+      String server,
+      boolean drained,
+      List<Shard> shards,
+      @Nullable LogFormat format) {}
+
+  /**
+   * The format of the replicated log, which rises by itself when all members can read a newer one.
+   *
+   * @param written the format that the members write; 2 and higher have record batches
+   * @param newest the newest format that this server can read
+   * @param waitingFor the members that must be updated or started before the format rises
+   */
+  record LogFormat(int written, int newest, List<String> waitingFor) {}
 
   /** A problem and its remedy. */
   record Trouble(String text, String remedy) {}
@@ -97,7 +113,7 @@ record ClusterStatusController(NodeLifecycle lifecycle, ServerAuditRecorder audi
       troubles.add(new Trouble(health.reason(), health.remedy()));
     }
     if (!(node instanceof EscrowCluster cluster)) {
-      return new StatusView(troubles.isEmpty(), List.copyOf(troubles), "", false, List.of());
+      return new StatusView(troubles.isEmpty(), List.copyOf(troubles), "", false, List.of(), null);
     }
     for (ReplicaTrouble trouble : cluster.replicaTroubles()) {
       troubles.add(new Trouble(trouble.text(), trouble.remedy()));
@@ -107,7 +123,12 @@ record ClusterStatusController(NodeLifecycle lifecycle, ServerAuditRecorder audi
         List.copyOf(troubles),
         cluster.serverName(),
         cluster.isDrained(),
-        shards(cluster));
+        shards(cluster),
+        cluster
+            .members()
+            .format()
+            .map(it -> new LogFormat(it.written(), it.newest(), it.waitingFor()))
+            .orElse(null));
   }
 
   private static List<Shard> shards(EscrowCluster cluster) {

@@ -192,6 +192,12 @@ final class ReplicatingOutput implements LogOutput {
   }
 
   @Override
+  public boolean allowsRecordBatches() {
+    Leadership now = leadership;
+    return now != null && now.logConsensus().allowsRecordBatches();
+  }
+
+  @Override
   public Optional<StorageException> refusal() {
     Optional<StorageException> broken = device.failure();
     return broken.isPresent() || leadership != null ? broken : Optional.of(notLeader());

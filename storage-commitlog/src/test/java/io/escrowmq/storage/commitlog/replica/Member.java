@@ -168,6 +168,11 @@ final class Member implements AutoCloseable {
     }
 
     @Override
+    public boolean allowsRecordBatches() {
+      return true;
+    }
+
+    @Override
     public boolean isCurrent() {
       return connected && entries.isNewest(epoch);
     }

@@ -2,11 +2,14 @@ package io.escrowmq.storage.raft.library;
 
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.entity.PeerId;
+import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.rpc.RpcRequestClosure;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
+import com.alipay.sofa.jraft.util.RpcFactoryHelper;
 import com.google.protobuf.Message;
 import com.google.protobuf.UnknownFieldSet;
 import io.escrowmq.spi.storage.TimeSource;
@@ -76,17 +79,32 @@ public class LeaderStickyNode extends NodeImpl {
   @Override
   public Message handleAppendEntriesRequest(
       AppendEntriesRequest request, RpcRequestClosure answer) {
+    if (MemberOptions.refuses(getOptions(), request.getServerId())) {
+      return refusal(AppendEntriesResponse.getDefaultInstance());
+    }
     isolationTracker.onContact(electionTimeout());
     return super.handleAppendEntriesRequest(request, answer);
   }
 
   @Override
   public Message handlePreVoteRequest(RequestVoteRequest request) {
+    if (MemberOptions.refuses(getOptions(), request.getServerId())) {
+      return refusal(RequestVoteResponse.getDefaultInstance());
+    }
     isolationTracker.onContact(electionTimeout());
     isolationTracker.onVoteRequest(request.getServerId());
     return getLeaderId() == null && hasJustReconnected()
         ? RequestVoteResponse.newBuilder().setTerm(request.getTerm() - 1).setGranted(false).build()
         : super.handlePreVoteRequest(request);
+  }
+
+  /** Returns the response to a member that must not lead, because it cannot read the log. */
+  private static Message refusal(Message type) {
+    return RpcFactoryHelper.responseFactory()
+        .newResponse(
+            type,
+            RaftError.EPERM,
+            "this member is refused: update it to the version of the other members");
   }
 
   private boolean hasJustReconnected() {
@@ -111,6 +129,9 @@ public class LeaderStickyNode extends NodeImpl {
 
   @Override
   public Message handleRequestVoteRequest(RequestVoteRequest request) {
+    if (MemberOptions.refuses(getOptions(), request.getServerId())) {
+      return refusal(RequestVoteResponse.getDefaultInstance());
+    }
     PeerId leader = getLeaderId();
     boolean follows = leader != null && !leader.equals(getNodeId().getPeerId());
     if (follows && !request.getUnknownFields().hasField(TRANSFER_FIELD)) {

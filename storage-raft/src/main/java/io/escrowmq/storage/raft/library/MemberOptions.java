@@ -1,12 +1,15 @@
 package io.escrowmq.storage.raft.library;
 
 import com.alipay.sofa.jraft.option.NodeOptions;
+import com.alipay.sofa.jraft.option.RpcOptions;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /** JRaft's node options, with the credentials for connections to other members. */
 public final class MemberOptions extends NodeOptions {
 
   private final Optional<MemberAuthentication> authentication;
+  private Predicate<String> refused = _ -> false;
 
   public MemberOptions(Optional<MemberAuthentication> authentication) {
     this.authentication = authentication;
@@ -24,5 +27,15 @@ public final class MemberOptions extends NodeOptions {
 
   public Optional<MemberAuthentication> authentication() {
     return authentication;
+  }
+
+  /** Excludes the members whose address matches from the protocol. Call before the node starts. */
+  public void refuse(Predicate<String> addresses) {
+    refused = addresses;
+  }
+
+  /** Whether the options exclude the member at this address. */
+  static boolean refuses(RpcOptions options, String address) {
+    return options instanceof MemberOptions member && member.refused.test(address);
   }
 }

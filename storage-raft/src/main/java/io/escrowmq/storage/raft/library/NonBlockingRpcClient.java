@@ -50,6 +50,7 @@ final class NonBlockingRpcClient implements RpcClient {
 
   private final RpcClient client;
   private final TimeSource clock;
+  private volatile RpcOptions options = new RpcOptions();
 
   /** By endpoint, the time since which connection attempts have been failing. */
   private final Map<Endpoint, Long> connectingSince = new ConcurrentHashMap<>();
@@ -86,7 +87,9 @@ final class NonBlockingRpcClient implements RpcClient {
     boolean isVoteRequest = request instanceof RequestVoteRequest vote && !vote.getPreVote();
     long effectiveTimeoutMs = isVoteRequest ? VOTE_TIMEOUT_FACTOR * timeoutMs : timeoutMs;
     Object marked = LeaderStickyNode.markIfTransfer(request);
-    if (client.checkConnection(endpoint)) {
+    if (MemberOptions.refuses(options, endpoint.toString())) {
+      fail(callback, new RemotingException("member " + endpoint + " is refused for its version"));
+    } else if (client.checkConnection(endpoint)) {
       client.invokeAsync(
           endpoint, marked, context, trackingResponses(endpoint, callback), effectiveTimeoutMs);
     } else {
@@ -155,6 +158,7 @@ final class NonBlockingRpcClient implements RpcClient {
 
   @Override
   public boolean init(RpcOptions options) {
+    this.options = options;
     return client.init(options);
   }
 

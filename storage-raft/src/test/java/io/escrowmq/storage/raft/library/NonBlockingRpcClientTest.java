@@ -10,6 +10,9 @@ import com.alipay.sofa.jraft.rpc.RpcClient;
 import com.alipay.sofa.jraft.util.Endpoint;
 import io.escrowmq.spi.storage.testkit.ManualTimeSource;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -29,6 +32,17 @@ final class NonBlockingRpcClientTest {
     assertThat(transport.stuck).isTrue();
     clock.advance(Duration.ofMillis(500));
     assertThat(client.checkConnection(MEMBER, true)).isTrue();
+  }
+
+  @Test
+  void nothingIsSentToARefusedMember() throws Exception {
+    RpcClient client = new NonBlockingRpcClient(new StuckClient(), new ManualTimeSource());
+    MemberOptions options = new MemberOptions(Optional.empty());
+    options.refuse(MEMBER.toString()::equals);
+    assertThat(client.init(options)).isTrue();
+    List<Throwable> failures = new ArrayList<>();
+    client.invokeAsync(MEMBER, "entries", null, (_, failure) -> failures.add(failure), 1000);
+    assertThat(failures).singleElement().asString().contains("is refused");
   }
 
   /** Keeps an empty pool for a member whose connection was lost while it was being made. */

@@ -10,6 +10,8 @@ import io.escrowmq.spi.storage.ShardReplicas.Role;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.StoreMembers;
 import io.escrowmq.storage.raft.MemberCall.History;
+import io.escrowmq.storage.raft.format.ClusterFormat;
+import io.escrowmq.storage.raft.format.FormatReport;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -249,17 +251,24 @@ final class MembershipManagerIT {
 
   /** Answers as a server that waits to be added; it never becomes more than that. */
   private static MemberTransport newcomer(Endpoint at, String name, int shards) {
+    return newcomer(at, state(at, name, shards, ClusterFormat.newest().own()));
+  }
+
+  private static MemberState state(Endpoint at, String name, int shards, FormatReport format) {
+    return new MemberState(
+        name,
+        new ServerState("", "", "", false),
+        Collections.nCopies(shards, new MemberState.ShardStatus(0, 0, "", 0)),
+        List.of(),
+        new MemberList.VersionedList(0, List.of(at)),
+        format);
+  }
+
+  private static MemberTransport newcomer(Endpoint at, MemberState state) {
     MemberTransport transport = new MemberTransport(at, Optional.empty());
     transport.listen(call ->
         switch (call) {
-          case MemberCall.Heartbeat _ ->
-              new MemberState(
-                      name,
-                      new ServerState("", "", "", false),
-                      Collections.nCopies(shards, new MemberState.ShardStatus(0, 0, "", 0)),
-                      List.of(),
-                      new MemberList.VersionedList(0, List.of(at)))
-                  .encode();
+          case MemberCall.Heartbeat _ -> state.encode();
           case MemberCall.GetHistory _ -> new History(false, false).encode();
           default -> throw new IOException("not yet");
         });
@@ -290,6 +299,28 @@ final class MembershipManagerIT {
       members.remove(b.toString());
       assertThat(members.addresses()).containsExactly(a.toString());
       servers.write();
+    }
+  }
+
+  @Test
+  void aServerOfAnEarlierVersionIsNotAddedAndGetsNoData() {
+    MemberState earlier = state(b, b.toString(), 1, FormatReport.FIRST);
+    try (TestServers servers = new TestServers(folder, 1);
+        MemberTransport old = newcomer(b, earlier)) {
+      servers.start(a, List.of(a));
+      servers.write();
+      StoreMembers members = members(servers);
+      assertThat(members.format()).contains(new StoreMembers.Format(2, 2, List.of()));
+      assertRefused(() -> members.add(b.toString()), "older version", "Update it");
+      for (MemberCall call :
+          List.of(
+              new MemberCall.Heartbeat(earlier),
+              new MemberCall.ReadLog(0, 0, 1, ClusterFormat.FIRST),
+              new MemberCall.BeginCopy(0, ClusterFormat.FIRST))) {
+        assertThatThrownBy(() -> old.request(a, call, TestGroup.PATIENCE))
+            .hasMessageContaining("runs an earlier version")
+            .hasMessageContaining("Install");
+      }
     }
   }
 }

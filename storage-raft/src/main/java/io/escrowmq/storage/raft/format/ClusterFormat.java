@@ -1,0 +1,240 @@
+package io.escrowmq.storage.raft.format;
+
+import io.escrowmq.spi.storage.StorageException;
+import io.escrowmq.spi.storage.StoreMembers.Warning;
+import io.escrowmq.storage.raft.library.AtomicFileWriter;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The format of the replicated log, for all shards. It rises in two steps and never falls. When all
+ * members report that they can read a format, each member <em>requires</em> it, and refuses members
+ * that cannot read it. When all members report that they require the format, leaders <em>write</em>
+ * it. So every later leader refuses an earlier version before the first frame of the format exists.
+ * A step takes effect only after it has been stored. Thread-safe.
+ */
+public final class ClusterFormat {
+
+  /** The format of versions that report none. */
+  public static final int FIRST = 1;
+
+  /** Adds record batches to the frames. Its stores have files that format 1 lacks. */
+  public static final int RECORD_BATCHES = 2;
+
+  /** The newest format that this version reads. */
+  public static final int NEWEST = RECORD_BATCHES;
+
+  private static final Logger log = LoggerFactory.getLogger(ClusterFormat.class);
+
+  private static final Pattern STORED = Pattern.compile("([0-9]{1,3}) ([0-9]{1,3})");
+
+  private final Optional<Path> file;
+  private final Set<String> refused = ConcurrentHashMap.newKeySet();
+  private volatile FormatReport own;
+
+  /** Guarded by this object. */
+  private boolean storeFailed;
+
+  /** The members that the last log line named as awaited. Guarded by this object. */
+  private List<String> loggedAwaited = List.of();
+
+  private ClusterFormat(Optional<Path> file, int required, int written) {
+    this.file = file;
+    this.own = new FormatReport(NEWEST, required, written);
+  }
+
+  /** Returns the format of members that are known to run this version. It is not stored. */
+  public static ClusterFormat newest() {
+    return new ClusterFormat(Optional.empty(), NEWEST, NEWEST);
+  }
+
+  /**
+   * Loads the format from the file. Without a valid file, the member starts with the first format
+   * and learns the format from the other members.
+   *
+   * @throws StorageException if the cluster requires a format that this version cannot read
+   */
+  public static ClusterFormat open(Path file) {
+    if (Files.exists(file)) {
+      try {
+        return parse(file);
+      } catch (IOException e) {
+        log.warn("{} cannot be read; the format will come from the other members", file, e);
+      }
+    }
+    return new ClusterFormat(Optional.of(file), FIRST, FIRST);
+  }
+
+  private static ClusterFormat parse(Path file) throws IOException {
+    Matcher stored = STORED.matcher(Files.readString(file).strip());
+    if (!stored.matches()) {
+      throw new IOException("the file does not contain two numbers");
+    }
+    int required = Integer.parseInt(stored.group(1));
+    if (required > NEWEST) {
+      throw StorageException.refused(
+          "the cluster requires format %s (%s), and this version reads only up to format %s"
+              .formatted(required, file, NEWEST),
+          "Install the version that the other members run.");
+    }
+    int written = Math.min(required, Integer.parseInt(stored.group(2)));
+    return new ClusterFormat(Optional.of(file), required, written);
+  }
+
+  /** Returns this member's report. */
+  public FormatReport own() {
+    return own;
+  }
+
+  /** Whether leaders may write record batches. Does not block. */
+  public boolean allowsRecordBatches() {
+    return own.written() >= RECORD_BATCHES;
+  }
+
+  /** Whether the member at this address last reported a version that is refused. Does not block. */
+  public boolean isRefused(String member) {
+    return refused.contains(member);
+  }
+
+  /** Records another member's report, and returns false if that member is refused. */
+  public boolean accept(String member, FormatReport report) {
+    if (report.readable() >= own.required()) {
+      if (refused.remove(member)) {
+        log.info("member {} has been updated and is accepted again", member);
+      }
+      return true;
+    }
+    if (refused.add(member)) {
+      Warning refusal = refusal(member);
+      log.error("{}. {}", refusal.text(), refusal.remedy());
+    }
+    return false;
+  }
+
+  /** Returns the cause and the remedy for a refused member. */
+  public Warning refusal(String member) {
+    return new Warning(
+        "member %s is refused: it runs an earlier version, which cannot read format %s of this cluster"
+            .formatted(member, own.required()),
+        "Install the version of the other members on that server, and start it again. A cluster"
+            + " cannot return to an earlier version.");
+  }
+
+  /** Throws if a caller that reads up to the given format must not get frames of the log. */
+  public void checkLogReader(int readable) throws IOException {
+    if (readable < own.required()) {
+      throw tooOld("log");
+    }
+  }
+
+  /**
+   * Throws if a caller that reads up to the given format must not get a copy of a store. A member
+   * writes its own files in its newest format, whatever the cluster's format is.
+   */
+  public static void checkFileReader(int readable) throws IOException {
+    if (readable < NEWEST) {
+      throw tooOld("files");
+    }
+  }
+
+  private static IOException tooOld(String data) {
+    return new IOException(
+        "the requesting server runs an earlier version, which cannot read this member's "
+            + data
+            + ". Install this member's version on that server, and start it again");
+  }
+
+  /**
+   * Requires the newest format at once, for a cluster that starts from an existing store, which may
+   * contain any format.
+   */
+  public synchronized void requireNewest() throws IOException {
+    raise(NEWEST, own.written());
+  }
+
+  /**
+   * Takes the steps that the reports allow. Returns whether this member's report has changed.
+   *
+   * @param others the addresses of all other members, including those that are down or joining
+   * @param reports the recent reports by address; reports of other addresses are ignored
+   */
+  public synchronized boolean advance(Set<String> others, Map<String, FormatReport> reports) {
+    int readableByAll = NEWEST;
+    int requiredByAll = NEWEST;
+    int required = own.required();
+    int written = own.written();
+    for (String member : others) {
+      FormatReport report = reports.getOrDefault(member, FormatReport.FIRST);
+      readableByAll = Math.min(readableByAll, report.readable());
+      requiredByAll = Math.min(requiredByAll, report.required());
+      required = Math.max(required, report.required());
+      written = Math.max(written, report.written());
+    }
+    required = Math.min(NEWEST, Math.max(required, readableByAll));
+    written = Math.min(required, Math.max(written, requiredByAll));
+    logEarlierVersions(others, reports);
+    return tryRaise(required, written);
+  }
+
+  /** Returns the members that are not known to read the newest format, while it is not written. */
+  public List<String> awaited(Set<String> others, Map<String, FormatReport> reports) {
+    return own.written() == NEWEST
+        ? List.of()
+        : others.stream()
+            .filter(member -> reports.getOrDefault(member, FormatReport.FIRST).readable() < NEWEST)
+            .sorted()
+            .toList();
+  }
+
+  private void logEarlierVersions(Set<String> others, Map<String, FormatReport> reports) {
+    List<String> earlier = awaited(others, reports).stream().filter(reports::containsKey).toList();
+    if (!earlier.isEmpty() && !earlier.equals(loggedAwaited)) {
+      loggedAwaited = earlier;
+      log.info(
+          "the cluster writes format {}, without record batches, until these members are updated: {}",
+          own.written(),
+          String.join(", ", earlier));
+    }
+  }
+
+  private boolean tryRaise(int required, int written) {
+    FormatReport before = own;
+    try {
+      raise(required, written);
+      storeFailed = false;
+    } catch (IOException e) {
+      if (!storeFailed) {
+        log.warn("the cluster's format cannot be stored; the next heartbeat tries again", e);
+      }
+      storeFailed = true;
+    }
+    return !own.equals(before);
+  }
+
+  private void raise(int required, int written) throws IOException {
+    FormatReport next = new FormatReport(NEWEST, required, written);
+    if (next.equals(own)) {
+      return;
+    }
+    if (file.isPresent()) {
+      AtomicFileWriter.write(file.get(), required + " " + written);
+    }
+    if (written > own.written()) {
+      log.info(
+          "the cluster writes format {}, with record batches; members of an earlier version are"
+              + " refused",
+          written);
+    }
+    own = next;
+  }
+}
