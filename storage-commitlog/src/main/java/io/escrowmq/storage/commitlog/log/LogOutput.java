@@ -51,14 +51,6 @@ public interface LogOutput extends AutoCloseable {
    */
   long provenDurable();
 
-  /**
-   * Returns whether frames may contain record batches, which is false while a member of a
-   * replicated store may be unable to read them.
-   */
-  default boolean allowsRecordBatches() {
-    return true;
-  }
-
   /** Returns the reason why writes are currently rejected, if they are. */
   Optional<StorageException> refusal();
 

@@ -1,10 +1,12 @@
 package io.escrowmq.storage.commitlog.replica;
 
+import io.escrowmq.spi.storage.MessageBatch;
 import io.escrowmq.spi.storage.Registration;
 import io.escrowmq.spi.storage.StorageException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Lets a read succeed only if its result cannot be stale. Thread-safe.
@@ -41,7 +43,7 @@ final class LeaderReadGuard {
                 }
                 Object result = method.invoke(part, arguments);
                 if (read) {
-                  checkCurrent();
+                  checkCurrent(result);
                 }
                 return result;
               } catch (InvocationTargetException e) {
@@ -64,10 +66,16 @@ final class LeaderReadGuard {
     }
   }
 
-  /** Checks that no other member can have changed the data up to this moment. */
-  private void checkCurrent() {
+  /**
+   * Checks that no other member can have changed the data up to this moment. A stale result is
+   * closed, because it may pin segments.
+   */
+  private void checkCurrent(@Nullable Object result) {
     Optional<StorageException> staleness = output.stalenessInEpoch(epoch);
     if (staleness.isPresent()) {
+      if (result instanceof MessageBatch batch) {
+        batch.close();
+      }
       throw staleness.get();
     }
   }

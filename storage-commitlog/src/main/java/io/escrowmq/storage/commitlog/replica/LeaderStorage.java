@@ -1,5 +1,6 @@
 package io.escrowmq.storage.commitlog.replica;
 
+import io.escrowmq.spi.storage.BatchLimits;
 import io.escrowmq.spi.storage.Capability;
 import io.escrowmq.spi.storage.Durability;
 import io.escrowmq.spi.storage.Escrow;
@@ -7,6 +8,7 @@ import io.escrowmq.spi.storage.Maintenance;
 import io.escrowmq.spi.storage.MessageIndex;
 import io.escrowmq.spi.storage.MessageLog;
 import io.escrowmq.spi.storage.Mishap;
+import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueReaders;
 import io.escrowmq.spi.storage.Registration;
 import io.escrowmq.spi.storage.RetentionClock;
@@ -45,12 +47,24 @@ final class LeaderStorage extends AssembledStorage {
    */
   private static final long CLOSE_TIMEOUT_SECONDS = 10;
 
+  private static final Set<Capability> WITHOUT_RECORD_BATCHES =
+      Set.of(Capability.PUSH_NOTIFICATIONS, Capability.REPLICATION, Capability.LARGE_BATCHES);
+  private static final Set<Capability> WITH_RECORD_BATCHES =
+      Set.of(
+          Capability.PUSH_NOTIFICATIONS,
+          Capability.REPLICATION,
+          Capability.LARGE_BATCHES,
+          Capability.RECORD_BATCHES);
+
   private final ReplicaEngine engine;
   private final long epoch;
   private final ReplicatingOutput output;
   private final LeaderReadGuard reads;
   private final AtomicLong inFlight = new AtomicLong();
   private final CompletableFuture<Boolean> idle = new CompletableFuture<>();
+
+  /** Once true, stays true after the leadership has ended, because callers may rely on it. */
+  private volatile boolean recordBatches;
 
   /** Creates the view for the given leader epoch, or for {@link ReplicatingOutput#ANY} epoch. */
   LeaderStorage(ReplicaEngine engine, ReplicatingOutput output, TimeSource time, long epoch) {
@@ -83,7 +97,16 @@ final class LeaderStorage extends AssembledStorage {
 
   @Override
   public Set<Capability> capabilities() {
-    return Set.of(Capability.PUSH_NOTIFICATIONS, Capability.REPLICATION);
+    return allowsRecordBatches() ? WITH_RECORD_BATCHES : WITHOUT_RECORD_BATCHES;
+  }
+
+  private boolean allowsRecordBatches() {
+    if (!recordBatches
+        && output.allowsRecordBatches()
+        && engine.storage().capabilities().contains(Capability.RECORD_BATCHES)) {
+      recordBatches = true;
+    }
+    return recordBatches;
   }
 
   @Override
@@ -93,6 +116,9 @@ final class LeaderStorage extends AssembledStorage {
 
   @Override
   public CompletionStage<WriteReceipt> write(WriteBatch batch) {
+    if (!allowsRecordBatches() && hasRecordBatch(batch)) {
+      long _ = BatchLimits.check(batch, false); // throws, because a member may be unable to read it
+    }
     inFlight.incrementAndGet();
     if (reads.isClosed()) {
       finished();
@@ -129,6 +155,15 @@ final class LeaderStorage extends AssembledStorage {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
+  }
+
+  private static boolean hasRecordBatch(WriteBatch batch) {
+    for (Mutation mutation : batch.mutations()) {
+      if (mutation instanceof Mutation.Append append && append.message().isRecordBatch()) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private void finished() {

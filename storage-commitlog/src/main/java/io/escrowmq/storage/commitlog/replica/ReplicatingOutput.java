@@ -191,8 +191,8 @@ final class ReplicatingOutput implements LogOutput {
     return 0;
   }
 
-  @Override
-  public boolean allowsRecordBatches() {
+  /** Returns whether this member leads, and every member can read record batches. */
+  boolean allowsRecordBatches() {
     Leadership now = leadership;
     return now != null && now.logConsensus().allowsRecordBatches();
   }

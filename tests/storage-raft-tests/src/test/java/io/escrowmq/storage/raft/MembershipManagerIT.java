@@ -9,9 +9,11 @@ import io.escrowmq.spi.storage.ShardReplicas;
 import io.escrowmq.spi.storage.ShardReplicas.Role;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.StoreMembers;
+import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.storage.raft.MemberCall.History;
 import io.escrowmq.storage.raft.format.ClusterFormat;
 import io.escrowmq.storage.raft.format.FormatReport;
+import io.escrowmq.storage.raft.library.MemberSecret;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -251,7 +253,9 @@ final class MembershipManagerIT {
 
   /** Answers as a server that waits to be added; it never becomes more than that. */
   private static MemberTransport newcomer(Endpoint at, String name, int shards) {
-    return newcomer(at, state(at, name, shards, ClusterFormat.newest().own()));
+    return newcomer(
+        new MemberTransport(at, Optional.empty()),
+        state(at, name, shards, ClusterFormat.newest().own()));
   }
 
   private static MemberState state(Endpoint at, String name, int shards, FormatReport format) {
@@ -264,8 +268,7 @@ final class MembershipManagerIT {
         format);
   }
 
-  private static MemberTransport newcomer(Endpoint at, MemberState state) {
-    MemberTransport transport = new MemberTransport(at, Optional.empty());
+  private static MemberTransport newcomer(MemberTransport transport, MemberState state) {
     transport.listen(call ->
         switch (call) {
           case MemberCall.Heartbeat _ -> state.encode();
@@ -303,10 +306,12 @@ final class MembershipManagerIT {
   }
 
   @Test
-  void aServerOfAnEarlierVersionIsNotAddedAndGetsNoData() {
+  void aServerOfAnEarlierVersionIsNotAddedAndGetsNoData() throws IOException {
+    MemberSecret secret =
+        MemberSecret.in(folder.resolve("earlier"), b.toString(), List::of, TimeSource.system());
     MemberState earlier = state(b, b.toString(), 1, FormatReport.FIRST);
     try (TestServers servers = new TestServers(folder, 1);
-        MemberTransport old = newcomer(b, earlier)) {
+        MemberTransport old = newcomer(new MemberTransport(b, Optional.of(secret)), earlier)) {
       servers.start(a, List.of(a));
       servers.write();
       StoreMembers members = members(servers);
