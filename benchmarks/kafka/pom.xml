@@ -12,7 +12,7 @@
 
   <artifactId>bench-kafka</artifactId>
   <name>EscrowMQ :: bench-kafka</name>
-  <description>The Kafka broker and the Kafka Streams versions of the topologies of ./mq bench streams. Its test compares random topologies with Kafka Streams. Only that command and the profile campaign build this module.</description>
+  <description>The Kafka broker and clients of ./mq bench speed, and the Kafka Streams versions of the topologies of ./mq bench streams. Its test compares random topologies with Kafka Streams. Only these commands and the profile campaign build this module.</description>
 
   <properties>
     <escrowmq.client-side>true</escrowmq.client-side>
@@ -52,7 +52,7 @@
   <build>
     <plugins>
       <plugin>
-        <!-- Compiles the shared package from source: a dependency on the module benchmarks would add its libraries, including a different RocksDB version. -->
+        <!-- Compiles the shared packages from source: a dependency on the module benchmarks would add its libraries, including a different RocksDB version. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
         <executions>
@@ -65,6 +65,7 @@
               </compileSourceRoots>
               <includes>
                 <include>io/escrowmq/benchmarks/kafka/*.java</include>
+                <include>io/escrowmq/benchmarks/speed/shared/*.java</include>
                 <include>io/escrowmq/benchmarks/streams/shared/*.java</include>
               </includes>
             </configuration>

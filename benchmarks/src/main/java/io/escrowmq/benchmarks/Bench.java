@@ -6,6 +6,7 @@ import io.escrowmq.benchmarks.engines.JdbcSoakBenchmark;
 import io.escrowmq.benchmarks.engines.RocksDbBenchmark;
 import io.escrowmq.benchmarks.growth.GrowthBenchmark;
 import io.escrowmq.benchmarks.harness.BenchmarkSetup;
+import io.escrowmq.benchmarks.speed.SpeedBenchmark;
 import io.escrowmq.benchmarks.streams.StreamsBenchmark;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -13,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Entry point of {@code ./mq bench}. */
@@ -22,6 +24,7 @@ public final class Bench {
       """
       usage: ./mq bench <what> [--dir DIR] [--seconds N] [--address HOST:PORT] [--log-gb N]
 
+        speed    the light client and the server compared with Kafka and RocketMQ: rate, CPU time, bytes written, tail latency; draws plots
         engine   a storage engine without a server, compared with the raw disk, RocksDB or database in the same run
         client   the light client compared with the official one; then sends, transactional sends and drain through the official client
         cluster  sends to three replicating servers and to a single server, with the CPU time of each
@@ -43,7 +46,7 @@ public final class Bench {
         all      engine, client and start
 
         --dir DIR            where files are written (default ./target/bench); measure the disk you will use
-        --seconds N          length of each measurement (default 8; growth: 1; streams: 16)
+        --seconds N          length of each measurement (default 8; growth: 1; speed: 2; streams: 16)
         --address HOST:PORT  client, delay: measure a server that is running already (any RocketMQ name server)
         --storage TYPE       engine, transactions, delay, light, growth: commitlog (default), rocksdb or jdbc
         --minutes N          soak: duration (default 30)
@@ -143,6 +146,7 @@ public final class Bench {
     all.put("outbox", () -> new OutboxBenchmark(setup).run());
     all.put("spring", () -> new SpringBenchmark(setup).run());
     all.put("saga", () -> new SagaBenchmark(setup).run());
+    all.put("speed", () -> speed(setup));
     all.put("streams", () -> streams(setup));
     all.put("client", () -> new ClientBenchmark(setup).run());
     all.put("cluster", () -> new ClusterBenchmark(setup).run());
@@ -161,7 +165,7 @@ public final class Bench {
 
   /** Prints the usage and exits. */
   private static void exitWithUsage(String[] arguments) {
-    System.err.print(USAGE);
+    System.err.print(USAGE + "\n" + SpeedBenchmark.USAGE);
     System.exit(arguments.length > 0 && arguments[0].contains("help") ? 0 : 2);
   }
 
@@ -175,16 +179,23 @@ public final class Bench {
     }
   }
 
+  private static void speed(BenchmarkSetup setup) throws Exception {
+    configured(() -> new SpeedBenchmark(setup)).run();
+  }
+
   private static void streams(BenchmarkSetup setup) throws Exception {
-    StreamsBenchmark benchmark;
+    configured(() -> new StreamsBenchmark(setup)).run();
+  }
+
+  /** Creates a benchmark, or exits if its constructor rejects an option. */
+  private static <T> T configured(Supplier<T> constructor) {
     try {
-      benchmark = new StreamsBenchmark(setup);
+      return constructor.get();
     } catch (IllegalArgumentException e) {
       System.err.println(e.getMessage() + "; try ./mq bench --help");
       System.exit(2);
-      return;
+      throw e;
     }
-    benchmark.run();
   }
 
   private static void engine(BenchmarkSetup setup) throws Exception {

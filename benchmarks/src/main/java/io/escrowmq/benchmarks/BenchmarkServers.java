@@ -2,6 +2,7 @@ package io.escrowmq.benchmarks;
 
 import io.escrowmq.benchmarks.harness.BenchmarkSetup;
 import io.escrowmq.benchmarks.harness.BenchmarkTarget;
+import io.escrowmq.benchmarks.harness.RocketMqProcess;
 import io.escrowmq.benchmarks.harness.ServerFlags;
 import io.escrowmq.benchmarks.harness.StorageLoad;
 import io.escrowmq.server.process.ServerProcess;

@@ -6,6 +6,7 @@ import io.escrowmq.benchmarks.harness.ClientLoad;
 import io.escrowmq.benchmarks.harness.LoadResult;
 import io.escrowmq.benchmarks.harness.OfficialProducers;
 import io.escrowmq.benchmarks.harness.ServerFlags;
+import io.escrowmq.benchmarks.harness.ServerGroup;
 import io.escrowmq.server.process.MemberSettings;
 import io.escrowmq.server.process.ServerProcess;
 import java.nio.file.Path;
@@ -14,7 +15,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
@@ -33,10 +33,6 @@ record ClusterBenchmark(BenchmarkSetup setup, List<Integer> threads) {
   private static final int SETTLING_ROUNDS = 2;
 
   private static final int PACED_ROUNDS = 4;
-  private static final String SERVED_BY_THE_FIRST =
-      "\"broker\":\"escrowmq-0\",\"server\":\"server-0/";
-
-  private static final Duration HEALTHY_TIMEOUT = Duration.ofMinutes(3);
 
   ClusterBenchmark(BenchmarkSetup setup) {
     this(setup, Bench.threads(setup.options(), "64,1024"));
@@ -90,42 +86,15 @@ record ClusterBenchmark(BenchmarkSetup setup, List<Integer> threads) {
   private List<ClusterResult> measure(
       String name, List<List<String>> settings, List<Double> fixedRates) throws Exception {
     Path home = setup.folder("cluster");
-    List<ServerProcess> servers = start(home, settings);
+    List<ServerProcess> servers =
+        ServerGroup.start(BenchmarkSetup.serverJar(), home, ServerFlags.broker(), settings);
     try (BenchmarkServers.DeleteOnClose _ = new BenchmarkServers.DeleteOnClose(home)) {
       try {
-        awaitHealthy(servers);
         setup.print("%nofficial client 5.5.0 against %s%n", name);
         return measure(servers, fixedRates);
       } finally {
         servers.forEach(ServerProcess::close);
       }
-    }
-  }
-
-  private static List<ServerProcess> start(Path home, List<List<String>> settings) {
-    Path java = Path.of(System.getProperty("java.home"), "bin", "java");
-    List<ServerProcess> servers = new ArrayList<>();
-    for (List<String> own : settings) {
-      Path data = home.resolve("server-" + servers.size());
-      servers.add(
-          ServerProcess.launch(java, BenchmarkSetup.serverJar(), data, ServerFlags.broker(), own));
-    }
-    servers.forEach(ServerProcess::awaitReady);
-    return servers;
-  }
-
-  /** Waits until the cluster is healthy and the first server serves its own shard. */
-  private static void awaitHealthy(List<ServerProcess> servers) throws InterruptedException {
-    long deadline = System.nanoTime() + HEALTHY_TIMEOUT.toNanos();
-    String status = "";
-    while (servers.size() > 1
-        && !(status.startsWith("{\"well\":true") && status.contains(SERVED_BY_THE_FIRST))) {
-      if (System.nanoTime() > deadline) {
-        throw new IllegalStateException(
-            "timed out waiting for the servers to agree on the leaders: " + status);
-      }
-      TimeUnit.SECONDS.sleep(1);
-      status = servers.getFirst().get("/api/v1/cluster/status");
     }
   }
 

@@ -4,6 +4,7 @@ import io.escrowmq.benchmarks.harness.BenchmarkSetup;
 import io.escrowmq.benchmarks.harness.BenchmarkTarget;
 import io.escrowmq.benchmarks.harness.LoadResult;
 import io.escrowmq.benchmarks.harness.ProcessMemory;
+import io.escrowmq.benchmarks.harness.RocketMqProcess;
 import io.escrowmq.benchmarks.harness.RoundResults;
 import io.escrowmq.benchmarks.harness.ServerFlags;
 import java.time.Duration;

@@ -14,18 +14,18 @@ import org.HdrHistogram.Histogram;
  * The disk baseline: a minimal program that repeatedly writes a block into preallocated space and
  * syncs it.
  */
-final class DiskBaseline {
+public final class DiskBaseline {
 
   private static final int FILE_BYTES = 256 * 1024 * 1024;
 
   private final Path file;
 
-  DiskBaseline(Path directory) {
+  public DiskBaseline(Path directory) {
     this.file = directory.resolve("raw-probe");
   }
 
   /** Writes blocks of the given size, either syncing after each block or never. */
-  LoadResult measure(int blockBytes, boolean sync, Duration length) throws IOException {
+  public LoadResult measure(int blockBytes, boolean sync, Duration length) throws IOException {
     ByteBuffer block = ByteBuffer.allocateDirect(blockBytes);
     try (FileChannel channel =
         FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {

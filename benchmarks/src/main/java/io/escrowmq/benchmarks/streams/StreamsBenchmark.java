@@ -1,15 +1,13 @@
 package io.escrowmq.benchmarks.streams;
 
 import io.escrowmq.benchmarks.harness.BenchmarkSetup;
+import io.escrowmq.benchmarks.harness.KafkaModule;
 import io.escrowmq.benchmarks.harness.ServerFlags;
 import io.escrowmq.benchmarks.harness.StorageLoad;
 import io.escrowmq.benchmarks.streams.StreamsMeasurements.Figure;
 import io.escrowmq.benchmarks.streams.shared.Conditions;
 import io.escrowmq.benchmarks.streams.shared.Contender;
 import io.escrowmq.benchmarks.streams.shared.Job;
-import java.io.IOException;
-import java.net.URL;
-import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,7 +19,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.ServiceLoader;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -30,18 +27,6 @@ import java.util.stream.Stream;
  * alternate, because the speed of a shared machine varies from minute to minute.
  */
 public final class StreamsBenchmark {
-  private static final String LOGGING_PROPERTY = "logback.configurationFile";
-  private static final String LOGGING =
-      """
-      <configuration>
-        <appender name="errors" class="ch.qos.logback.core.ConsoleAppender">
-          <target>System.err</target>
-          <encoder><pattern>%d %level [%thread] %logger{0}: %msg%n</pattern></encoder>
-        </appender>
-        <root level="${escrowmq.bench.log:-WARN}"><appender-ref ref="errors"/></root>
-      </configuration>
-      """;
-
   private final BenchmarkSetup setup;
   private final List<String> sides;
   private final List<String> durabilities;
@@ -100,13 +85,12 @@ public final class StreamsBenchmark {
 
   /** Runs the benchmark. Fails and keeps the logs if a result is wrong or missing. */
   public void run() throws Exception {
-    Path logging = Files.writeString(setup.directory().resolve("streams-logback.xml"), LOGGING);
-    System.setProperty(LOGGING_PROPERTY, logging.toString());
+    KafkaModule.configureLogging(setup.directory());
     List<Contender.Provider> providers = new ArrayList<>();
     for (String side : sides) {
       providers.add(
           switch (side) {
-            case "kafka" -> kafka();
+            case "kafka" -> KafkaModule.load(Contender.Provider.class);
             case "loop" -> new EscrowContender.Starter("a bare loop", BareLoop.class);
             default -> new EscrowContender.Starter("EscrowMQ", EscrowApplication.class);
           });
@@ -122,31 +106,6 @@ public final class StreamsBenchmark {
         compare(measured.getFirst().figures(), peer.figures());
       }
     }
-  }
-
-  /**
-   * Loads the Kafka side. Its module is built only for this command, so it is not on the class
-   * path.
-   */
-  private static Contender.Provider kafka() throws IOException {
-    Path built = Path.of(System.getProperty("escrowmq.kafka", "benchmarks/kafka"), "target");
-    if (!Files.isDirectory(built.resolve("lib"))) {
-      throw new IOException(
-          "Kafka was not found in "
-              + built
-              + "; run ./mq bench streams to fetch it, or pass --side escrowmq");
-    }
-    List<URL> path = new ArrayList<>(List.of(built.resolve("classes").toUri().toURL()));
-    try (Stream<Path> jars = Files.list(built.resolve("lib"))) {
-      for (Path jar : jars.toList()) {
-        path.add(jar.toUri().toURL());
-      }
-    }
-    ClassLoader loader =
-        new URLClassLoader(path.toArray(URL[]::new), StreamsBenchmark.class.getClassLoader());
-    // Kafka clients load their classes through the context class loader.
-    Thread.currentThread().setContextClassLoader(loader);
-    return ServiceLoader.load(Contender.Provider.class, loader).findFirst().orElseThrow();
   }
 
   private void describe() {
@@ -185,7 +144,7 @@ public final class StreamsBenchmark {
     Path folder = Files.createDirectories(setup.folder("streams"));
     List<String> flags = ServerFlags.broker();
     flags.add("-Djava.io.tmpdir=" + folder);
-    flags.add("-D" + LOGGING_PROPERTY + "=" + System.getProperty(LOGGING_PROPERTY));
+    flags.add(KafkaModule.loggingFlag());
     Conditions conditions =
         new Conditions(folder, durability.equals("durable"), queues(), flags, setup.options());
     try (Contender side = provider.start(conditions)) {

@@ -1,54 +1,32 @@
 package io.escrowmq.benchmarks.kafka;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
 import io.escrowmq.benchmarks.streams.shared.Conditions;
 import io.escrowmq.benchmarks.streams.shared.Contender;
 import io.escrowmq.benchmarks.streams.shared.Job;
 import io.escrowmq.benchmarks.streams.shared.Results;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.net.InetAddress;
-import java.net.ServerSocket;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Properties;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
-import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
-/**
- * The Kafka side of the comparison: one process that is both broker and controller, on the loopback
- * address.
- */
+/** The Kafka side of {@code ./mq bench streams}. */
 final class KafkaContender implements Contender {
-  private static final String HOST = "127.0.0.1";
   private static final String LIBRARIES =
       "kafka-(streams|clients)|rocksdb|lz4|zstd|snappy|jackson-(core|databind|annotations)|slf4j-api|logback-";
-  private static final Duration START_TIMEOUT = Duration.ofMinutes(3);
 
   private final Conditions conditions;
   private final List<String> tuning = new ArrayList<>(KafkaSettings.BROKER);
-  private final String address;
-  private final Process broker;
-  private final Admin admin;
+  private final KafkaProcess broker;
   private final KafkaProducer<String, byte[]> backlogSender;
   private final KafkaProducer<String, byte[]> pacedSender;
 
@@ -58,62 +36,14 @@ final class KafkaContender implements Contender {
       tuning.add(KafkaSettings.SYNCED);
     }
     tuning.addAll(conditions.words("kafka-broker-set"));
-    String controller;
-    try (ServerSocket one = free();
-        ServerSocket other = free()) {
-      this.address = HOST + ":" + one.getLocalPort();
-      controller = HOST + ":" + other.getLocalPort();
-    }
-    this.broker = startBroker(controller);
-    this.admin = Admin.create(client(List.of()));
+    this.broker = new KafkaProcess(conditions.folder(), conditions.flags(), tuning);
     this.backlogSender = producer(KafkaSettings.BACKLOG_SENDER);
     this.pacedSender = producer(KafkaSettings.PACED_SENDER);
   }
 
-  private static ServerSocket free() throws IOException {
-    return new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-  }
-
-  private Process startBroker(String controller) throws IOException, InterruptedException {
-    List<String> places =
-        List.of(
-            "listeners=PLAINTEXT://" + address + ",CONTROLLER://" + controller,
-            "controller.quorum.voters=1@" + controller,
-            "log.dirs=" + conditions.folder().resolve("server"));
-    Properties settings = new Properties();
-    settings.putAll(KafkaSettings.map(List.of(KafkaSettings.ALONE, places, tuning)));
-    Path file = conditions.folder().resolve("server.properties");
-    try (OutputStream out = Files.newOutputStream(file)) {
-      settings.store(out, null);
-    }
-    List<String> command = new ArrayList<>(List.of(Conditions.java()));
-    command.addAll(arguments(KafkaBroker.class, ""));
-    command.add(file.toString());
-    Path log = conditions.folder().resolve("server.log");
-    Process process =
-        new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start();
-    long deadline = System.nanoTime() + START_TIMEOUT.toNanos();
-    while (!Files.readString(log, ISO_8859_1).contains(KafkaBroker.STARTED)) {
-      if (process.waitFor(Duration.ofMillis(100)) || System.nanoTime() - deadline > 0) {
-        process.destroyForcibly();
-        throw new IOException("the Kafka broker did not start; see " + log);
-      }
-    }
-    return process;
-  }
-
-  private List<String> arguments(Class<?> main, String libraries) {
-    List<String> arguments = new ArrayList<>(conditions.flags());
-    arguments.addAll(List.of("-cp", Conditions.classPath(main, libraries), main.getName()));
-    return arguments;
-  }
-
-  private Map<String, Object> client(List<String> settings) {
-    return KafkaSettings.map(List.of(List.of("bootstrap.servers=" + address), settings));
-  }
-
   private KafkaProducer<String, byte[]> producer(List<String> settings) {
-    return new KafkaProducer<>(client(settings), new StringSerializer(), new ByteArraySerializer());
+    return new KafkaProducer<>(
+        broker.client(settings), new StringSerializer(), new ByteArraySerializer());
   }
 
   @Override
@@ -138,13 +68,15 @@ final class KafkaContender implements Contender {
 
   @Override
   public ProcessHandle server() {
-    return broker.toHandle();
+    return broker.handle();
   }
 
   @Override
   public List<String> application() {
-    List<String> arguments = arguments(KafkaApplication.class, LIBRARIES);
-    arguments.add("bootstrap.servers=" + address);
+    List<String> arguments = new ArrayList<>(conditions.flags());
+    arguments.addAll(List.of("-cp", Conditions.classPath(KafkaApplication.class, LIBRARIES)));
+    arguments.add(KafkaApplication.class.getName());
+    arguments.add("bootstrap.servers=" + broker.address());
     arguments.add("state.dir=" + conditions.folder().resolve("state"));
     arguments.addAll(conditions.words("kafka-set"));
     return arguments;
@@ -152,35 +84,7 @@ final class KafkaContender implements Contender {
 
   @Override
   public void createTopic(String topic) throws ExecutionException, InterruptedException {
-    admin.createTopics(List.of(new NewTopic(topic, conditions.queues(), (short) 1))).all().get();
-    long deadline = System.nanoTime() + START_TIMEOUT.toNanos();
-    while (!hasLeaders(topic)) {
-      if (broker.waitFor(Duration.ofMillis(20)) || System.nanoTime() - deadline > 0) {
-        throw new IllegalStateException("the Kafka broker does not serve the topic " + topic);
-      }
-    }
-  }
-
-  /**
-   * Returns whether the broker serves all partitions. It learns of a topic shortly after the
-   * controller has created it.
-   */
-  private boolean hasLeaders(String topic) throws ExecutionException, InterruptedException {
-    try {
-      var _ = admin.listOffsets(ends(topic)).all().get();
-      return true;
-    } catch (ExecutionException e) {
-      if (e.getCause() instanceof UnknownTopicOrPartitionException) {
-        return false;
-      }
-      throw e;
-    }
-  }
-
-  private Map<TopicPartition, OffsetSpec> ends(String topic) {
-    return IntStream.range(0, conditions.queues())
-        .boxed()
-        .collect(Collectors.toMap(i -> new TopicPartition(topic, i), _ -> OffsetSpec.latest()));
+    broker.createTopic(topic, conditions.queues(), Map.of());
   }
 
   @Override
@@ -210,7 +114,7 @@ final class KafkaContender implements Contender {
 
   @Override
   public AutoCloseable read(Job job, Results results) {
-    return new KafkaReader(client(KafkaSettings.READER), job, conditions.queues(), results);
+    return new KafkaReader(broker.client(KafkaSettings.READER), job, conditions.queues(), results);
   }
 
   @Override
@@ -218,9 +122,8 @@ final class KafkaContender implements Contender {
     try {
       pacedSender.close(Duration.ZERO);
       backlogSender.close(Duration.ZERO);
-      admin.close(Duration.ZERO);
     } finally {
-      broker.destroyForcibly().onExit().join();
+      broker.close();
     }
   }
 }

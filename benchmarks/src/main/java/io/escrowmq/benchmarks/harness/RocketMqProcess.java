@@ -1,4 +1,4 @@
-package io.escrowmq.benchmarks;
+package io.escrowmq.benchmarks.harness;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
  * with an embedded gRPC proxy. They are started from a directory that holds the jars of {@code
  * rocketmq-namesrv}, {@code rocketmq-broker} and {@code rocketmq-proxy}. Not thread-safe.
  */
-final class RocketMqProcess implements AutoCloseable {
+public final class RocketMqProcess implements AutoCloseable {
 
   private static final Duration START_TIMEOUT = Duration.ofSeconds(90);
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
@@ -38,7 +38,7 @@ final class RocketMqProcess implements AutoCloseable {
   private final int grpcPort;
 
   /** The kind of broker process. With the embedded proxy, it also serves gRPC clients. */
-  enum Kind {
+  public enum Kind {
     BROKER,
     BROKER_WITH_PROXY
   }
@@ -56,7 +56,7 @@ final class RocketMqProcess implements AutoCloseable {
    * @param synced true to acknowledge a send after the flush (SYNC_FLUSH), false to acknowledge it
    *     before (ASYNC_FLUSH, RocketMQ's default)
    */
-  RocketMqProcess(Path jars, Path home, boolean synced, Kind kind, List<String> flags)
+  public RocketMqProcess(Path jars, Path home, boolean synced, Kind kind, List<String> flags)
       throws Exception {
     this.jars = jars;
     this.home = Files.createDirectories(home);
@@ -128,18 +128,23 @@ final class RocketMqProcess implements AutoCloseable {
   }
 
   /** Returns the name server address for clients. */
-  String nameServer() {
+  public String nameServer() {
     return "127.0.0.1:" + nameServerPort;
   }
 
   /** Returns the address for gRPC clients, which is served only if the proxy was requested. */
-  String grpc() {
+  public String grpc() {
     return "127.0.0.1:" + grpcPort;
   }
 
   /** Returns the process ID of the broker. */
-  long pid() {
+  public long pid() {
     return processes.getLast().pid();
+  }
+
+  /** Kills both processes, which is faster than {@link #close}. */
+  public void kill() {
+    processes.forEach(process -> process.destroyForcibly().onExit().join());
   }
 
   @Override

@@ -1,0 +1,73 @@
+package io.escrowmq.benchmarks.kafka;
+
+import io.escrowmq.benchmarks.speed.shared.TopicSpec;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * The settings of {@code ./mq bench speed} that differ from Kafka's defaults, as {@code key=value}.
+ * {@code benchmarks/methodology.md} gives the reasons.
+ */
+final class KafkaSpeedSettings {
+  /** From this body size on, the disk limits the rate, and one partition needs the fewest syncs. */
+  static final int MIN_LARGE_BODY_BYTES = 512;
+
+  static final List<String> BROKER =
+      List.of(
+          "socket.send.buffer.bytes=-1",
+          "socket.receive.buffer.bytes=-1",
+          "log.segment.delete.delay.ms=0",
+          "log.initial.task.delay.ms=0");
+
+  static final Map<String, String> SYNCED_TOPIC = Map.of("flush.messages", "1");
+
+  static final List<String> CONSUMER =
+      List.of(
+          "auto.offset.reset=earliest",
+          "max.poll.records=10000",
+          "receive.buffer.bytes=-1",
+          "fetch.max.wait.ms=50");
+
+  /** The heap and collector flags of Kafka's start scripts. */
+  private static final List<String> JVM_FLAGS =
+      List.of(
+          "-Xms1g",
+          "-XX:+UseG1GC",
+          "-XX:MaxGCPauseMillis=20",
+          "-XX:InitiatingHeapOccupancyPercent=35",
+          "-XX:+ExplicitGCInvokesConcurrent");
+
+  private KafkaSpeedSettings() {}
+
+  /** Returns the flags of the EscrowMQ server that do not tune its collector, and Kafka's own. */
+  static List<String> jvmFlags(List<String> serverFlags) {
+    String neutral = "--.*|-D.*|-Xmx.*|-XX:.Use(CompactObjectHeaders|TransparentHugePages)";
+    return Stream.concat(
+            serverFlags.stream().filter(flag -> flag.matches(neutral)), JVM_FLAGS.stream())
+        .toList();
+  }
+
+  static int partitions(TopicSpec topic) {
+    return topic.goal() == TopicSpec.Goal.THROUGHPUT && isSmall(topic) ? 8 : 1;
+  }
+
+  static List<String> producer(TopicSpec topic) {
+    int lingerMs =
+        switch (topic.goal()) {
+          case THROUGHPUT -> isSmall(topic) ? 20 : 5;
+          case LATENCY -> 0;
+        };
+    return List.of(
+        "acks=all",
+        "batch.size=" + (1 << 20),
+        "linger.ms=" + lingerMs,
+        "max.request.size=" + (8 << 20),
+        "buffer.memory=" + (64 << 20),
+        "send.buffer.bytes=-1");
+  }
+
+  private static boolean isSmall(TopicSpec topic) {
+    return topic.bodyBytes() < MIN_LARGE_BODY_BYTES;
+  }
+}

@@ -1,0 +1,54 @@
+package io.escrowmq.benchmarks.harness;
+
+import io.escrowmq.server.process.ServerProcess;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/** Starts one EscrowMQ server, or the members of a cluster with one shard. */
+public final class ServerGroup {
+  private static final String SERVED_BY_THE_FIRST =
+      "\"broker\":\"escrowmq-0\",\"server\":\"server-0/";
+  private static final Duration HEALTHY_TIMEOUT = Duration.ofMinutes(3);
+
+  private ServerGroup() {}
+
+  /**
+   * Starts one server for each list of settings, and waits until the first server serves clients.
+   */
+  public static List<ServerProcess> start(
+      Path jar, Path home, List<String> flags, List<List<String>> settings)
+      throws InterruptedException {
+    Path java = Path.of(System.getProperty("java.home"), "bin", "java");
+    List<ServerProcess> servers = new ArrayList<>();
+    try {
+      for (List<String> own : settings) {
+        Path data = home.resolve("server-" + servers.size());
+        servers.add(ServerProcess.launch(java, jar, data, flags, own));
+      }
+      servers.forEach(ServerProcess::awaitReady);
+      awaitHealthy(servers);
+      return servers;
+    } catch (RuntimeException | InterruptedException e) {
+      servers.forEach(ServerProcess::close);
+      throw e;
+    }
+  }
+
+  /** Waits until the cluster is healthy and the first server serves its own shard. */
+  private static void awaitHealthy(List<ServerProcess> servers) throws InterruptedException {
+    long deadline = System.nanoTime() + HEALTHY_TIMEOUT.toNanos();
+    String status = "";
+    while (servers.size() > 1
+        && !(status.startsWith("{\"well\":true") && status.contains(SERVED_BY_THE_FIRST))) {
+      if (System.nanoTime() > deadline) {
+        throw new IllegalStateException(
+            "timed out waiting for the servers to agree on the leaders: " + status);
+      }
+      TimeUnit.SECONDS.sleep(1);
+      status = servers.getFirst().get("/api/v1/cluster/status");
+    }
+  }
+}

@@ -1,0 +1,154 @@
+package io.escrowmq.benchmarks.speed;
+
+import static io.escrowmq.benchmarks.harness.BenchmarkSetup.format;
+
+import io.escrowmq.benchmarks.harness.BenchmarkSetup;
+import io.escrowmq.benchmarks.speed.shared.MessageSender;
+import io.escrowmq.benchmarks.speed.shared.TopicSpec;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** The parts that measure sends to a large store: {@code backlog} and {@code topics}. */
+final class BacklogPart {
+
+  /** The latency is measured after each of this many steps of filling a topic. */
+  private static final int FILL_STEPS = 2;
+
+  private final SpeedRun run;
+  private final TurnRunner runner;
+  private final int bodyBytes;
+  private final LinePlot plot;
+  private final List<LatencyResult> coldLatencies = new ArrayList<>();
+  private final List<Measurement> coldReads = new ArrayList<>();
+
+  /** A topic that no consumer has read yet. */
+  private record Backlog(TopicSpec topic, long messages) {
+    long bytes() {
+      return messages * topic.bodyBytes();
+    }
+  }
+
+  BacklogPart(SpeedRun run) {
+    this.run = run;
+    this.runner = run.runner();
+    this.bodyBytes = run.options().bodyBytes();
+    this.plot =
+        new LinePlot(
+            "Latency of synced sends of " + bodyBytes + " bytes, by backlog",
+            "unread backlog in GB",
+            "milliseconds from the due moment",
+            false);
+  }
+
+  /** Fails before any part runs if the disk cannot hold the backlog and the measured turns. */
+  static void requireDiskSpace(Path directory, SpeedOptions options) throws IOException {
+    long backlogBytes = Math.max(options.bytes("backlog-mb"), options.bytes("cold-mb"));
+    long neededBytes = backlogBytes + backlogBytes / 10 + 6 * options.bytes("retention-mb");
+    long freeBytes = Files.getFileStore(directory).getUsableSpace();
+    if (freeBytes < neededBytes) {
+      throw new IOException(
+          format(
+              "the part backlog needs about %,d MB in %s, but %,d MB are free; lower --backlog-mb and"
+                  + " --cold-mb, or choose another --dir",
+              neededBytes >> 20, directory, freeBytes >> 20));
+    }
+  }
+
+  void manyTopics() throws Exception {
+    double rate = run.topRate() / 4;
+    int topics = run.options().number("topics");
+    Side crowded =
+        run.sides().recycling(format("with %,d topics", topics), BenchmarkSetup.serverJar());
+    ((RemotingBroker) crowded.broker()).createUsedTopics(topics);
+    compare(List.of(crowded, run.sides().escrowMq()), rate);
+    run.sides().stop(crowded);
+  }
+
+  private void compare(List<Side> sides, double rate) throws Exception {
+    var _ = run.compareRates(sides, Workload.pipelined(bodyBytes));
+    var _ = run.compareLatencies(sides, bodyBytes, rate, run.options().number("turns"));
+  }
+
+  /** Only one product has a backlog at a time, which halves the disk space needed. */
+  void backlog() throws Exception {
+    double rate = run.topRate() / 4;
+    Optional<Side> kafka = run.sides().kafka(true);
+    run.sides().stopAllExcept(kafka.stream().toList());
+    Side full = run.sides().unlimited("EscrowMQ, backlog");
+    plot.reserveColour(full.name());
+    List<Side> sides = new ArrayList<>(List.of(full));
+    if (kafka.isPresent()) {
+      sides.add(kafka.get());
+      runner.warmUp(List.of(kafka.get()), List.of(Workload.pipelined(bodyBytes)));
+      readCold(kafka.get(), growColdBacklog(kafka.get(), rate), rate);
+      run.sides().stop(kafka.get());
+    }
+    Backlog cold = growColdBacklog(full, rate);
+    long restBytes = run.options().bytes("backlog-mb") - cold.bytes();
+    Optional<Backlog> rest =
+        restBytes > 0 ? Optional.of(grow(full, cold.bytes(), restBytes, rate)) : Optional.empty();
+    Side empty = run.sides().unlimited("empty store");
+    compare(List.of(full, empty), rate);
+    run.sides().stop(empty);
+    readCold(full, cold, rate);
+    String title = format("latency in ms at %,.0f/s during a cold read", rate);
+    run.print(ResultTable.ofLatencies(title, sides, coldLatencies.reversed()));
+    title = format("the cold read of %,d MB", cold.bytes() >> 20);
+    run.print(ResultTable.ofReading(title, bodyBytes, sides, coldReads.reversed()));
+    run.save(plot, "latency-by-backlog.png");
+    if (rest.isPresent()) {
+      var _ = runner.readBack(full, rest.get().topic(), rest.get().messages(), _ -> {});
+    }
+  }
+
+  /** Measures the latency without a backlog, and while the backlog for the cold read grows. */
+  private Backlog growColdBacklog(Side side, double rate) throws Exception {
+    runner.warmUpPaced(List.of(side), bodyBytes, rate);
+    // Filling the backlog is this side's warm-up for the top rate.
+    runner.markWarm(side, Workload.Kind.PIPELINED);
+    ResultTable table = ResultTable.latencies(format("%s: ms at %,.0f/s", side.name(), rate));
+    run.setup().print("%n%s", table.header());
+    measureLatency(side, 0, rate);
+    return grow(side, 0, run.options().bytes("cold-mb"), rate);
+  }
+
+  private Backlog grow(Side side, long existingBytes, long bytes, double rate) throws Exception {
+    TopicSpec topic = runner.createTopic(side, bodyBytes, TopicSpec.Goal.THROUGHPUT);
+    long messages = 0;
+    for (int step = 0; step < FILL_STEPS; step++) {
+      messages += runner.fill(side, topic, Math.ceilDiv(bytes, FILL_STEPS));
+      measureLatency(side, existingBytes + messages * bodyBytes, rate);
+    }
+    return new Backlog(topic, messages);
+  }
+
+  private void measureLatency(Side side, long backlogBytes, double rate) throws Exception {
+    LatencyResult result = runner.alternatePaced(List.of(side), bodyBytes, rate, 1).getFirst();
+    plot.add(side.name(), backlogBytes / 1e9, result);
+    ResultTable table = ResultTable.latencies("");
+    table.add(format("backlog of %,d MB", backlogBytes >> 20), result);
+    run.setup().print("%s", table.rows());
+  }
+
+  /** Sends at a fixed rate for as long as a consumer reads the backlog from the disk. */
+  private void readCold(Side side, Backlog backlog, double rate) throws Exception {
+    PageCache.evict(side.broker().directory());
+    TopicSpec live = runner.createTopic(side, bodyBytes, TopicSpec.Goal.LATENCY);
+    long acknowledged;
+    try (MessageSender sender = side.broker().sender(live)) {
+      acknowledged = TurnRunner.leadIn(sender, rate);
+      coldReads.add(
+          runner.readBack(
+              side,
+              backlog.topic(),
+              backlog.messages(),
+              ended -> coldLatencies.add(runner.paced(side, sender, rate, Long.MAX_VALUE, ended))));
+    }
+    acknowledged += coldLatencies.getLast().measurement().messages();
+    var _ = runner.readBack(side, live, acknowledged, _ -> {});
+  }
+}

@@ -1,0 +1,54 @@
+package io.escrowmq.benchmarks.speed;
+
+import io.escrowmq.benchmarks.speed.shared.MessageSender;
+import io.escrowmq.benchmarks.speed.shared.TopicSpec;
+import io.escrowmq.light.ClientException;
+import io.escrowmq.light.EscrowClient;
+import io.escrowmq.light.Outgoing;
+import io.escrowmq.light.Sent;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Sends through the light client. */
+final class LightSender implements MessageSender {
+  private final EscrowClient client;
+  private final String topic;
+  private final byte[] body;
+
+  LightSender(EscrowClient client, TopicSpec topic) {
+    this.client = client;
+    this.topic = topic.name();
+    this.body = topic.body();
+  }
+
+  @Override
+  public @Nullable CompletableFuture<Sent> trySend() {
+    CompletableFuture<Sent> sent = client.sendAsync(Outgoing.to(topic, body));
+    boolean busy =
+        sent.isCompletedExceptionally()
+            && sent.exceptionNow() instanceof ClientException failure
+            && failure.kind() == ClientException.Kind.BUSY;
+    return busy ? null : sent;
+  }
+
+  @Override
+  public boolean trySend(Consumer<@Nullable Throwable> completion) {
+    CompletableFuture<Sent> sent = trySend();
+    if (sent == null) {
+      return false;
+    }
+    var _ = sent.whenComplete((_, failure) -> completion.accept(failure));
+    return true;
+  }
+
+  @Override
+  public void sendAndWait() {
+    client.send(Outgoing.to(topic, body));
+  }
+
+  @Override
+  public void close() {
+    // The client belongs to the broker, and stays connected for the next turn.
+  }
+}

@@ -1,0 +1,22 @@
+package io.escrowmq.benchmarks.speed;
+
+/** A number of messages, the time that they took, and the resources that they used. */
+record Measurement(long messages, long nanos, ResourceUsage usage) {
+
+  double perSecond() {
+    return messages * 1e9 / nanos;
+  }
+
+  double perMessage(long total) {
+    return total / (double) messages;
+  }
+
+  /** Returns the servers' CPU time in percent of one core. */
+  double serverCorePercent() {
+    return 100.0 * usage.serverNanos() / nanos;
+  }
+
+  Measurement plus(Measurement other) {
+    return new Measurement(messages + other.messages, nanos + other.nanos, usage.plus(other.usage));
+  }
+}

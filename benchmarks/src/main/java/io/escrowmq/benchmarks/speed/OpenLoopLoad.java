@@ -1,0 +1,112 @@
+package io.escrowmq.benchmarks.speed;
+
+import io.escrowmq.benchmarks.speed.shared.MessageSender;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
+import org.HdrHistogram.AtomicHistogram;
+import org.HdrHistogram.Histogram;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends at a fixed rate, whether or not the server keeps up. A latency runs from the moment at
+ * which the message was due, so a stall also counts for every message that the stall delays. Each
+ * instance runs once.
+ */
+final class OpenLoopLoad {
+
+  private static final long MAX_LATENCY_NANOS = TimeUnit.MINUTES.toNanos(2);
+
+  /** A load that is this far behind its schedule ends, because the server is overloaded. */
+  private static final long MAX_LAG_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+  private static final int MAX_IN_FLIGHT_MESSAGES = 1 << 18;
+  private static final long RETRY_INTERVAL_NANOS = TimeUnit.MICROSECONDS.toNanos(500);
+
+  private final MessageSender sender;
+  private final LongSupplier nanoClock;
+  private final LongConsumer sleeper;
+  private final Histogram latencies = new AtomicHistogram(MAX_LATENCY_NANOS, 3);
+  private final AtomicReference<@Nullable Throwable> firstFailure = new AtomicReference<>();
+  private long sent;
+
+  /**
+   * Creates a load.
+   *
+   * @param sleeper suspends the calling thread for a number of nanoseconds
+   */
+  OpenLoopLoad(MessageSender sender, LongSupplier nanoClock, LongConsumer sleeper) {
+    this.sender = sender;
+    this.nanoClock = nanoClock;
+    this.sleeper = sleeper;
+  }
+
+  /**
+   * Sends until {@code maxMessages} are sent or {@code finished} is true, and waits for all
+   * acknowledgements.
+   *
+   * @param rate messages per second
+   * @return the latencies in nanoseconds, one for each acknowledged message
+   */
+  Histogram run(double rate, long maxMessages, BooleanSupplier finished)
+      throws ExecutionException, TimeoutException {
+    double intervalNanos = 1e9 / rate;
+    long startNanos = nanoClock.getAsLong();
+    long nowNanos = startNanos;
+    while (sent < maxMessages) {
+      long dueNanos = startNanos + (long) (sent * intervalNanos);
+      if (dueNanos - nowNanos <= 0 && trySend(dueNanos)) {
+        sent++;
+        continue;
+      }
+      boolean refused = dueNanos - nowNanos <= 0;
+      nowNanos = nanoClock.getAsLong();
+      if (finished.getAsBoolean() || nowNanos - dueNanos > MAX_LAG_NANOS) {
+        break;
+      }
+      if (refused || dueNanos - nowNanos > 0) {
+        pause(refused ? RETRY_INTERVAL_NANOS : dueNanos - nowNanos);
+        nowNanos = nanoClock.getAsLong();
+      }
+    }
+    awaitAcknowledgements();
+    Histogram result = new Histogram(3);
+    result.add(latencies);
+    return result;
+  }
+
+  private boolean trySend(long dueNanos) {
+    return sent - latencies.getTotalCount() < MAX_IN_FLIGHT_MESSAGES
+        && sender.trySend(failure -> complete(dueNanos, failure));
+  }
+
+  private void complete(long dueNanos, @Nullable Throwable failure) {
+    if (failure == null) {
+      latencies.recordValue(Math.min(MAX_LATENCY_NANOS, nanoClock.getAsLong() - dueNanos));
+    } else {
+      firstFailure.compareAndSet(null, failure);
+    }
+  }
+
+  private void awaitAcknowledgements() throws ExecutionException, TimeoutException {
+    long deadline = nanoClock.getAsLong() + MAX_LATENCY_NANOS;
+    while (latencies.getTotalCount() < sent) {
+      if (nanoClock.getAsLong() - deadline > 0) {
+        throw new TimeoutException(sent - latencies.getTotalCount() + " sends have no response");
+      }
+      pause(RETRY_INTERVAL_NANOS);
+    }
+  }
+
+  private void pause(long nanos) throws ExecutionException {
+    Throwable failure = firstFailure.get();
+    if (failure != null) {
+      throw new ExecutionException("a send failed", failure);
+    }
+    sleeper.accept(nanos);
+  }
+}

@@ -1,0 +1,264 @@
+package io.escrowmq.benchmarks.speed;
+
+import io.escrowmq.benchmarks.harness.ClientLoad;
+import io.escrowmq.benchmarks.harness.OfficialProducers;
+import io.escrowmq.benchmarks.harness.RocketMqProcess;
+import io.escrowmq.benchmarks.harness.ServerFlags;
+import io.escrowmq.benchmarks.harness.ServerGroup;
+import io.escrowmq.benchmarks.speed.shared.MeasuredBroker;
+import io.escrowmq.benchmarks.speed.shared.MessageSender;
+import io.escrowmq.benchmarks.speed.shared.TopicSpec;
+import io.escrowmq.light.EscrowClient;
+import io.escrowmq.light.Listening;
+import io.escrowmq.light.Outgoing;
+import io.escrowmq.light.Received;
+import io.escrowmq.server.process.ServerProcess;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.apache.rocketmq.client.exception.MQClientException;
+import org.apache.rocketmq.client.impl.MQClientAPIImpl;
+import org.apache.rocketmq.client.producer.DefaultMQProducer;
+import org.apache.rocketmq.common.MixAll;
+import org.apache.rocketmq.common.TopicConfig;
+import org.apache.rocketmq.common.message.MessageQueue;
+import org.apache.rocketmq.common.topic.TopicValidator;
+
+/**
+ * EscrowMQ or Apache RocketMQ, used through the light client. The official client creates the
+ * topics and reads their offsets.
+ */
+@SuppressWarnings("deprecation") // The replacement is mqadmin's library, which this module lacks.
+final class RemotingBroker implements MeasuredBroker {
+
+  static final int QUEUES = 8;
+
+  private static final String TEMPLATE_TOPIC = TopicValidator.AUTO_CREATE_TOPIC_KEY_TOPIC;
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
+  private static final int READ_BATCH_SIZE = 1_024;
+  private static final int ADMIN_THREADS = 16;
+
+  private final Servers servers;
+  private final DefaultMQProducer admin;
+  private final String brokerAddress;
+  private final EscrowClient producer;
+
+  /** A client of its own, so that sends do not queue behind responses to pulls. */
+  private final EscrowClient consumer;
+
+  /**
+   * The processes of a product.
+   *
+   * @param mqtt returns the address of the MQTT listener
+   * @param stopper stops the processes
+   */
+  private record Servers(
+      String name,
+      List<String> settings,
+      List<Long> pids,
+      Path directory,
+      String nameServer,
+      Callable<String> mqtt,
+      Runnable stopper) {}
+
+  private RemotingBroker(Servers servers) throws Exception {
+    this.servers = servers;
+    this.admin =
+        OfficialProducers.started(new DefaultMQProducer("bench-admin"), servers.nameServer());
+    this.brokerAddress = awaitRoute(TEMPLATE_TOPIC);
+    this.producer = EscrowClient.at(servers.nameServer()).timeout(TIMEOUT).start();
+    this.consumer = EscrowClient.at(servers.nameServer()).timeout(TIMEOUT).start();
+  }
+
+  /**
+   * Starts one EscrowMQ server for each list of arguments.
+   *
+   * @param extraFlags the user's JVM flags. With such flags the servers stop gracefully, so that a
+   *     profiler writes its output
+   */
+  static RemotingBroker escrowMq(
+      Path jar,
+      Path folder,
+      List<String> flags,
+      List<String> extraFlags,
+      List<List<String>> arguments)
+      throws Exception {
+    List<String> allFlags = Stream.concat(flags.stream(), extraFlags.stream()).toList();
+    List<ServerProcess> members = ServerGroup.start(jar, folder, allFlags, arguments);
+    return connect(
+        new Servers(
+            "EscrowMQ",
+            List.of(
+                "JVM: " + String.join(" ", allFlags),
+                "server: " + String.join(" ", arguments.getFirst()).replace("--escrowmq.", "")),
+            members.stream().map(ServerProcess::pid).toList(),
+            folder,
+            members.getFirst().nameServer(),
+            () -> members.getFirst().endpoint("mqtt"),
+            () ->
+                members.forEach(extraFlags.isEmpty() ? ServerProcess::kill : ServerProcess::stop)));
+  }
+
+  static RemotingBroker rocketMq(Path jars, Path folder) throws Exception {
+    List<String> flags = ServerFlags.broker();
+    RocketMqProcess process =
+        new RocketMqProcess(jars, folder, true, RocketMqProcess.Kind.BROKER, flags);
+    return connect(
+        new Servers(
+            "RocketMQ, SYNC_FLUSH",
+            List.of("JVM: " + String.join(" ", flags)),
+            List.of(process.pid()),
+            folder,
+            process.nameServer(),
+            () -> {
+              throw new IllegalStateException("RocketMQ's broker has no MQTT listener");
+            },
+            process::kill));
+  }
+
+  private static RemotingBroker connect(Servers servers) throws Exception {
+    try {
+      return new RemotingBroker(servers);
+    } catch (Exception e) {
+      servers.stopper().run();
+      throw e;
+    }
+  }
+
+  private MQClientAPIImpl api() {
+    return admin.getDefaultMQProducerImpl().getMqClientFactory().getMQClientAPIImpl();
+  }
+
+  /** Waits until the name server knows a topic, and returns the address of the topic's broker. */
+  private String awaitRoute(String topic) throws Exception {
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
+    while (true) {
+      try {
+        return String.valueOf(
+            api()
+                .getTopicRouteInfoFromNameServer(topic, TIMEOUT.toMillis())
+                .getBrokerDatas()
+                .getFirst()
+                .getBrokerAddrs()
+                .get(MixAll.MASTER_ID));
+      } catch (MQClientException notYet) {
+        if (System.nanoTime() - deadline > 0) {
+          throw notYet;
+        }
+        TimeUnit.MILLISECONDS.sleep(20);
+      }
+    }
+  }
+
+  /** Returns the address for raw remoting frames. */
+  InetSocketAddress address() {
+    return socketAddress(brokerAddress);
+  }
+
+  InetSocketAddress mqttAddress() throws Exception {
+    return socketAddress(servers.mqtt().call());
+  }
+
+  private static InetSocketAddress socketAddress(String address) {
+    int colon = address.lastIndexOf(':');
+    return new InetSocketAddress(
+        address.substring(0, colon), Integer.parseInt(address.substring(colon + 1)));
+  }
+
+  /** Creates topics that each contain one message. */
+  void createUsedTopics(int count) throws Exception {
+    try (EscrowClient client = EscrowClient.at(servers.nameServer()).timeout(TIMEOUT).start()) {
+      ClientLoad.inThreads(
+          ADMIN_THREADS,
+          (thread, shouldContinue) -> {
+            for (int i = thread; i < count && shouldContinue.getAsBoolean(); i += ADMIN_THREADS) {
+              create("other-" + i);
+              client.send(Outgoing.to("other-" + i, "first"));
+            }
+          });
+    }
+  }
+
+  private void create(String topic) throws Exception {
+    TopicConfig config = new TopicConfig(topic, QUEUES, QUEUES);
+    api().createTopic(brokerAddress, TEMPLATE_TOPIC, config, TIMEOUT.toMillis());
+  }
+
+  @Override
+  public String name() {
+    return servers.name();
+  }
+
+  @Override
+  public List<String> settings() {
+    return servers.settings();
+  }
+
+  @Override
+  public List<ProcessHandle> processes() {
+    return servers.pids().stream()
+        .map(pid ->
+            ProcessHandle.of(pid)
+                .orElseThrow(() -> new IllegalStateException(name() + " has exited")))
+        .toList();
+  }
+
+  @Override
+  public Path directory() {
+    return servers.directory();
+  }
+
+  @Override
+  public void createTopic(TopicSpec topic) throws Exception {
+    create(topic.name());
+    String _ = awaitRoute(topic.name());
+  }
+
+  @Override
+  public MessageSender sender(TopicSpec topic) {
+    return new LightSender(producer, topic);
+  }
+
+  @Override
+  public AutoCloseable read(TopicSpec topic, ReadListener listener) {
+    return consumer.listen(
+        Listening.to(topic.name(), topic.name() + "-reader").byQueue().concurrency(1),
+        READ_BATCH_SIZE,
+        messages -> {
+          long bodyBytes = 0;
+          for (Received message : messages) {
+            bodyBytes += message.body().length;
+          }
+          listener.received(messages.size(), bodyBytes);
+        });
+  }
+
+  @Override
+  public long storedMessages(TopicSpec topic) throws MQClientException {
+    long sum = 0;
+    for (MessageQueue queue : admin.fetchPublishMessageQueues(topic.name())) {
+      sum += admin.maxOffset(queue);
+    }
+    return sum;
+  }
+
+  @Override
+  public void discard(TopicSpec topic) {
+    // All topics share one log, whose space only the retention frees.
+  }
+
+  @Override
+  public void close() {
+    try {
+      consumer.close();
+      producer.close();
+      admin.shutdown();
+    } finally {
+      servers.stopper().run();
+    }
+  }
+}

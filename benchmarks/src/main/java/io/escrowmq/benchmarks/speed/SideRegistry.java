@@ -1,0 +1,245 @@
+package io.escrowmq.benchmarks.speed;
+
+import io.escrowmq.benchmarks.harness.BenchmarkSetup;
+import io.escrowmq.benchmarks.harness.KafkaModule;
+import io.escrowmq.benchmarks.harness.ServerFlags;
+import io.escrowmq.benchmarks.harness.StorageLoad;
+import io.escrowmq.benchmarks.speed.shared.MeasuredBroker;
+import io.escrowmq.server.process.MemberSettings;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Starts each server when a part first needs it, and keeps the server warm for later parts. Not
+ * thread-safe.
+ */
+final class SideRegistry implements AutoCloseable {
+
+  private static final long MAX_SEGMENT_BYTES = 256L << 20;
+  private static final List<List<String>> ONE_SERVER = List.of(List.of());
+
+  private final BenchmarkSetup setup;
+  private final SpeedOptions options;
+  private final Path home;
+  private final Map<String, MeasuredBroker> running = new LinkedHashMap<>();
+  private final Thread interruptionHook = new Thread(this::cleanUpAfterSignal);
+  private boolean deleteLogs;
+
+  /** Starts a product in a new folder. */
+  @FunctionalInterface
+  private interface Starter {
+    MeasuredBroker start(Path folder) throws Exception;
+  }
+
+  SideRegistry(BenchmarkSetup setup, SpeedOptions options) throws IOException {
+    this.setup = setup;
+    this.options = options;
+    this.home = Files.createDirectories(setup.folder("speed"));
+    Runtime.getRuntime().addShutdownHook(interruptionHook);
+  }
+
+  /** Returns the server of most parts, whose log has a fixed size. */
+  Side escrowMq() throws Exception {
+    return recycling("EscrowMQ", BenchmarkSetup.serverJar());
+  }
+
+  /** Returns another server with the settings of {@link #escrowMq}. */
+  Side recycling(String name, Path jar) throws Exception {
+    long retentionBytes = options.bytes("retention-mb");
+    MeasuredBroker broker = escrowMq(name, jar, ONE_SERVER, retention("commitlog"));
+    return new Side(name, broker, true, retentionBytes + 2 * segmentBytes());
+  }
+
+  /** Returns a server that deletes no messages. */
+  Side unlimited(String name) throws Exception {
+    List<String> settings =
+        List.of(
+            "storage.commitlog.disk-expire-percent=97",
+            "storage.commitlog.disk-refuse-segment-percent=98",
+            "storage.commitlog.disk-read-only-percent=99");
+    return new Side(
+        name, escrowMq(name, BenchmarkSetup.serverJar(), ONE_SERVER, settings), true, 0);
+  }
+
+  /** Returns a server that runs as {@code ./mq server} does, with MQTT and the class cache. */
+  Side defaultServer() throws Exception {
+    String name = "EscrowMQ, defaults";
+    Path jar = BenchmarkSetup.serverJar();
+    List<String> flags = ServerFlags.withClassCache(jar);
+    List<List<String>> settings = withOverrides(ONE_SERVER, List.of("mqtt.port=0"));
+    Starter starter =
+        folder ->
+            RemotingBroker.escrowMq(jar, folder, flags, options.words("server-flags"), settings);
+    return new Side(name, broker(name, starter), true, 0);
+  }
+
+  Side cluster() throws Exception {
+    String name = "three servers";
+    return new Side(
+        name,
+        escrowMq(name, BenchmarkSetup.serverJar(), MemberSettings.of(1), retention("raft")),
+        true,
+        0);
+  }
+
+  Optional<Side> baseline() throws Exception {
+    Optional<Path> jar = options.path("baseline-jar");
+    if (jar.isEmpty()) {
+      return Optional.empty();
+    }
+    String name = "baseline jar";
+    List<List<String>> settings = List.of(arguments(retention("commitlog").stream()));
+    Starter starter =
+        folder ->
+            RemotingBroker.escrowMq(jar.get(), folder, ServerFlags.broker(), List.of(), settings);
+    return Optional.of(new Side(name, broker(name, starter), true, 0));
+  }
+
+  Optional<Side> rocketMq() throws Exception {
+    Optional<Path> jars = options.path("rocketmq");
+    if (jars.isEmpty()) {
+      return Optional.empty();
+    }
+    MeasuredBroker broker =
+        broker("RocketMQ", folder -> RemotingBroker.rocketMq(jars.get(), folder));
+    return Optional.of(new Side(broker.name(), broker, true, 0));
+  }
+
+  /** Returns Kafka with or without syncs, if {@code --side} includes that side. */
+  Optional<Side> kafka(boolean synced) throws Exception {
+    if (!options.sides().contains(synced ? "kafka" : "kafka-written")) {
+      return Optional.empty();
+    }
+    List<String> flags = ServerFlags.broker();
+    flags.add(KafkaModule.loggingFlag());
+    MeasuredBroker broker =
+        broker(
+            "Kafka",
+            folder ->
+                KafkaModule.load(MeasuredBroker.Provider.class)
+                    .start(folder, flags, options.allWords()));
+    String name = broker.name() + (synced ? ", synced" : ", not synced");
+    return Optional.of(new Side(name, broker, synced, 0));
+  }
+
+  private long segmentBytes() {
+    return Math.min(MAX_SEGMENT_BYTES, options.bytes("retention-mb") / 8);
+  }
+
+  private List<String> retention(String engine) {
+    long firstSegmentBytes = Math.min(segmentBytes(), 16L << 20);
+    return List.of(
+        "storage.retention.max-bytes=" + options.number("retention-mb") + "MB",
+        "storage." + engine + ".retention-interval-ms=250",
+        "storage." + engine + ".segment-bytes=" + (segmentBytes() >> 20) + "MB",
+        "storage." + engine + ".first-segment-bytes=" + (firstSegmentBytes >> 20) + "MB");
+  }
+
+  private MeasuredBroker escrowMq(
+      String name, Path jar, List<List<String>> members, List<String> settings) throws Exception {
+    return broker(
+        name,
+        folder ->
+            RemotingBroker.escrowMq(
+                jar,
+                folder,
+                ServerFlags.broker(),
+                options.words("server-flags"),
+                withOverrides(members, settings)));
+  }
+
+  /** Returns the arguments of each member, with the settings and those of {@code --set}. */
+  private List<List<String>> withOverrides(List<List<String>> members, List<String> settings) {
+    List<String> common =
+        arguments(Stream.concat(settings.stream(), options.words("set").stream()));
+    return members.stream()
+        .map(own -> Stream.concat(own.stream(), common.stream()).toList())
+        .toList();
+  }
+
+  /** Keeps only the last value of a key, because Spring Boot would join repeated arguments. */
+  private static List<String> arguments(Stream<String> settings) {
+    Map<String, String> byKey = new LinkedHashMap<>();
+    settings
+        .map(setting -> "--escrowmq." + setting.replaceFirst("^escrowmq[.]", ""))
+        .forEach(argument -> byKey.put(argument.substring(0, argument.indexOf('=')), argument));
+    return List.copyOf(byKey.values());
+  }
+
+  private MeasuredBroker broker(String name, Starter starter) throws Exception {
+    MeasuredBroker broker = running.get(name);
+    if (broker == null) {
+      broker = starter.start(Files.createDirectories(home.resolve(name.replaceAll("\\W+", "-"))));
+      running.put(name, broker);
+      setup.print("%n%s: process %s%n", name, broker.processes().getFirst().pid());
+      broker.settings().forEach(line -> setup.print("  %s%n", line));
+    }
+    return broker;
+  }
+
+  /** Stops the server of a side and deletes its messages. */
+  void stop(Side side) throws IOException {
+    running.values().remove(side.broker());
+    stop(side.broker());
+  }
+
+  /** Stops every server except those of the given sides. */
+  void stopAllExcept(List<Side> kept) throws IOException {
+    for (MeasuredBroker broker : new ArrayList<>(running.values())) {
+      if (kept.stream().noneMatch(side -> side.broker().equals(broker))) {
+        running.values().remove(broker);
+        stop(broker);
+      }
+    }
+  }
+
+  private static void stop(MeasuredBroker broker) throws IOException {
+    broker.close();
+    try (Stream<Path> files = Files.walk(broker.directory())) {
+      for (Path file : files.filter(SideRegistry::isData).toList()) {
+        Files.delete(file);
+      }
+    }
+  }
+
+  /** Kafka's segments also end in {@code .log}, but have numbers as names. */
+  private static boolean isData(Path file) {
+    return Files.isRegularFile(file) && !file.getFileName().toString().matches("\\D.*[.]log");
+  }
+
+  /** Marks the run as successful. After a failure, the servers' logs are kept. */
+  void deleteLogsOnClose() {
+    deleteLogs = true;
+  }
+
+  /** Leaves no servers and no gigabytes of messages behind after Ctrl-C or SIGTERM. */
+  private void cleanUpAfterSignal() {
+    List<ProcessHandle> servers = ProcessHandle.current().descendants().toList();
+    servers.forEach(ProcessHandle::destroyForcibly);
+    servers.forEach(server -> server.onExit().join());
+    try {
+      Path _ = StorageLoad.deleteDirectory(home);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    stopAllExcept(List.of());
+    Runtime.getRuntime().removeShutdownHook(interruptionHook);
+    if (deleteLogs) {
+      Path _ = StorageLoad.deleteDirectory(home);
+    } else {
+      setup.print("%nthe servers' logs are in %s%n", home);
+    }
+  }
+}

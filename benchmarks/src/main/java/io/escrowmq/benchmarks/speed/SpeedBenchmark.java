@@ -1,0 +1,101 @@
+package io.escrowmq.benchmarks.speed;
+
+import io.escrowmq.benchmarks.harness.BenchmarkSetup;
+import io.escrowmq.benchmarks.harness.KafkaModule;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+
+/** Runs the chosen parts of {@code ./mq bench speed}, which share their servers and warm-up. */
+public final class SpeedBenchmark {
+
+  /** The section of {@code ./mq bench --help} for this command. */
+  public static final String USAGE =
+      """
+      options of speed, which needs Linux; it fails unless every acknowledged message is read back:
+        --what PARTS         a comma-separated list; default: all
+            idle             resident memory of a new server, beside Kafka
+            light            share of a core at --light-rate over MQTT and the light client, and for a lone sender
+            send             sending and reading for each of --sizes, beside Kafka and the bare disk: rate, CPU time, bytes written
+            tail             latency at a quarter of the top rate, timed from the due moment, beside Kafka
+            curve            the same at each of --loads
+            single           pipelined single sends as raw frames, beside --rocketmq and --baseline-jar
+            batches          the official client's batches of 256 x 100 B as raw frames, beside the same
+            cluster          three replicating servers beside one: the light client and raw single sends
+            topics           rate and latency in a store with --topics topics, beside a store without them
+            backlog          latency while --cold-mb are written and then read from the disk, beside Kafka;
+                             rate and latency with --backlog-mb in the store, beside an empty store
+        --side NAMES         escrowmq, and any of kafka (synced) and kafka-written (not synced; only in send); default: all
+        --rocketmq DIR       single, batches: the jars of Apache RocketMQ
+        --baseline-jar JAR   send, tail, curve, single, batches: another build of mq-server.jar as a further side
+        --mosquitto FILE     light: the Mosquitto program as a further side
+        --turns N            turns of each side in a measurement (default 3)
+        --seconds N          length of a turn at the top rate (default 2); --latency-seconds: at a fixed rate (default 4)
+        --warm-seconds N     warm-up of each server process for each kind of load (default 10)
+        --sizes N,M          send: body sizes in bytes (default 100,1024,8192); --size: of most other parts (default 1024)
+        --top-rate N         tail, curve, topics, backlog: messages per second that count as 100 % (default: EscrowMQ's, measured)
+        --loads N,M          curve: percentages of the top rate (default 5,25,50,75)
+        --light-rate N       light: messages per second (default 2000)
+        --in-flight N        single, cluster: unanswered raw sends (default 1024)
+        --retention-mb N     size of EscrowMQ's log, whose segments are recycled (default 2048); a turn ends after 40 % of it
+        --cold-mb N          backlog: default 10240; --backlog-mb: default 20480; --topics: default 10000
+        --plots DIR          where the PNG files are written (default: plots in --dir)
+        --server-flags 'A B' additional JVM flags of the EscrowMQ servers, such as a profiler agent; --set 'K=V K=V': their settings
+        --kafka-set 'K=V'    settings of Kafka's producer; --kafka-broker-set: of its broker; --kafka-partitions N: of every topic
+      """;
+
+  private final BenchmarkSetup setup;
+  private final SpeedOptions options;
+
+  /**
+   * Parses the options.
+   *
+   * @throws IllegalArgumentException if an option is invalid, or the system is not Linux
+   */
+  public SpeedBenchmark(BenchmarkSetup setup) {
+    this.setup = setup;
+    this.options = SpeedOptions.parse(setup.options());
+    if (!Files.exists(Path.of("/proc/self/status"))) {
+      throw new IllegalArgumentException("speed reads Linux's counters in /proc; run it on Linux");
+    }
+  }
+
+  /** Runs the benchmark. Fails and keeps the servers' logs if a message is missing. */
+  public void run() throws Exception {
+    KafkaModule.configureLogging(setup.directory());
+    System.setProperty("java.awt.headless", "true");
+    if (options.parts().contains("backlog")) {
+      BacklogPart.requireDiskSpace(setup.directory(), options);
+    }
+    try (SideRegistry sides = new SideRegistry(setup, options)) {
+      TurnRunner runner = new TurnRunner(options, setup.directory());
+      SpeedRun run = new SpeedRun(setup, options, sides, runner);
+      for (String part : options.parts()) {
+        long startNanos = System.nanoTime();
+        runPart(part, run);
+        setup.print(
+            "%n%s took %d s; %,d messages read back so far%n",
+            part,
+            Duration.ofNanos(System.nanoTime() - startNanos).toSeconds(),
+            runner.verifiedMessages());
+      }
+      sides.deleteLogsOnClose();
+    }
+  }
+
+  private static void runPart(String part, SpeedRun run) throws Exception {
+    switch (part) {
+      case "idle" -> new LightLoadPart(run).idleMemory();
+      case "light" -> new LightLoadPart(run).lightLoads();
+      case "send" -> new ThroughputPart(run).sendAndRead();
+      case "tail" -> new LatencyPart(run).tail();
+      case "curve" -> new LatencyPart(run).curve();
+      case "single" -> new ThroughputPart(run).singleSends();
+      case "batches" -> new ThroughputPart(run).officialBatches();
+      case "cluster" -> new ThroughputPart(run).cluster();
+      case "topics" -> new BacklogPart(run).manyTopics();
+      case "backlog" -> new BacklogPart(run).backlog();
+      default -> throw new IllegalStateException("unknown part " + part);
+    }
+  }
+}

@@ -1,0 +1,49 @@
+package io.escrowmq.benchmarks.speed;
+
+import io.escrowmq.benchmarks.harness.BenchmarkSetup;
+import java.io.IOException;
+import java.util.List;
+
+/** The state that the parts of one run share. */
+record SpeedRun(BenchmarkSetup setup, SpeedOptions options, SideRegistry sides, TurnRunner runner) {
+
+  /** Returns EscrowMQ's top rate with {@code --size}, in messages per second. */
+  double topRate() throws Exception {
+    int given = options.number("top-rate");
+    return given > 0
+        ? given
+        : runner.topRate(sides.escrowMq(), Workload.pipelined(options.bodyBytes()));
+  }
+
+  /** Warms the sides up, measures them in turns at their top rates, and prints the results. */
+  List<TurnResult> compareRates(List<Side> compared, Workload workload) throws Exception {
+    runner.warmUp(compared, List.of(workload));
+    List<TurnResult> results = runner.alternate(compared, workload);
+    print(ResultTable.ofSending(workload, compared, results));
+    return results;
+  }
+
+  /**
+   * Warms the sides up, measures them in turns at one fixed rate, and prints the results.
+   *
+   * @param rate messages per second
+   */
+  List<LatencyResult> compareLatencies(List<Side> compared, int bodyBytes, double rate, int turns)
+      throws Exception {
+    runner.warmUpPaced(compared, bodyBytes, rate);
+    List<LatencyResult> results = runner.alternatePaced(compared, bodyBytes, rate, turns);
+    String title = BenchmarkSetup.format("latency in ms at %,.0f/s, %d B", rate, bodyBytes);
+    print(ResultTable.ofLatencies(title, compared, results));
+    return results;
+  }
+
+  void print(ResultTable table) {
+    setup.print("%n%s", table);
+  }
+
+  void save(LinePlot plot, String fileName) throws IOException {
+    setup.print(
+        "%nplot: %s%n",
+        plot.save(options.path("plots").orElse(setup.directory().resolve("plots")), fileName));
+  }
+}

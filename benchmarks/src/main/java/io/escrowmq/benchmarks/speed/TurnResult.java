@@ -1,0 +1,22 @@
+package io.escrowmq.benchmarks.speed;
+
+/**
+ * The result of one or more turns at the top rate.
+ *
+ * @param minRate the send rate of the slowest turn, in messages per second
+ * @param maxRate the send rate of the fastest turn
+ */
+record TurnResult(Measurement sent, Measurement read, double minRate, double maxRate) {
+
+  TurnResult(Measurement sent, Measurement read) {
+    this(sent, read, sent.perSecond(), sent.perSecond());
+  }
+
+  TurnResult plus(TurnResult other) {
+    return new TurnResult(
+        sent.plus(other.sent),
+        read.plus(other.read),
+        Math.min(minRate, other.minRate),
+        Math.max(maxRate, other.maxRate));
+  }
+}

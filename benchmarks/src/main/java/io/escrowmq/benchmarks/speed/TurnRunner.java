@@ -1,0 +1,260 @@
+package io.escrowmq.benchmarks.speed;
+
+import io.escrowmq.benchmarks.speed.shared.MeasuredBroker;
+import io.escrowmq.benchmarks.speed.shared.MessageSender;
+import io.escrowmq.benchmarks.speed.shared.TopicSpec;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BinaryOperator;
+import java.util.function.BooleanSupplier;
+import org.HdrHistogram.Histogram;
+
+/**
+ * Runs turns. A turn creates a topic, sends to the topic, reads every message back and compares the
+ * counts. The sides alternate, because the speed of a shared machine varies from minute to minute.
+ * Not thread-safe.
+ */
+final class TurnRunner {
+
+  private static final Duration WARM_UP_TURN = Duration.ofSeconds(1);
+  private static final Duration NO_TIME_LIMIT = Duration.ofDays(1);
+  private static final int FILLER_BODY_BYTES = 8_192;
+
+  /** The unmeasured start of a turn at a fixed rate, in which clients allocate their buffers. */
+  private static final double LEAD_IN_SECONDS = 0.2;
+
+  private final SpeedOptions options;
+  private final Path directory;
+  private final Set<WarmUp> warmUps = new HashSet<>();
+  private final Map<MeasuredBroker, Long> sentBytes = new HashMap<>();
+  private final Map<RateKey, Double> topRates = new HashMap<>();
+  private int topics;
+  private long verifiedMessages;
+
+  private record WarmUp(MeasuredBroker broker, String load) {}
+
+  private record RateKey(Side side, Workload workload) {}
+
+  /** One turn of a side. */
+  @FunctionalInterface
+  private interface Turn<R> {
+    R run(Side side) throws Exception;
+  }
+
+  /** Work that is done while a consumer reads a topic. */
+  @FunctionalInterface
+  interface ConcurrentWork {
+    void runUntil(BooleanSupplier readHasEnded) throws Exception;
+  }
+
+  TurnRunner(SpeedOptions options, Path directory) {
+    this.options = options;
+    this.directory = directory;
+  }
+
+  long verifiedMessages() {
+    return verifiedMessages;
+  }
+
+  /**
+   * Runs unmeasured turns on every server that has not had this kind of load, and fills the log of
+   * a server until the server recycles its segments.
+   *
+   * @param workloads loads of one kind, which take turns
+   */
+  void warmUp(List<Side> sides, List<Workload> workloads) throws Exception {
+    for (Side side : sides) {
+      if (warmUps.add(new WarmUp(side.broker(), workloads.getFirst().kind().name()))) {
+        Duration length =
+            options.seconds("warm-seconds").multipliedBy(side.broker().processes().size());
+        long deadline = System.nanoTime() + length.toNanos();
+        for (int i = 0; System.nanoTime() - deadline < 0; i++) {
+          var _ = turn(side, workloads.get(i % workloads.size()), WARM_UP_TURN);
+        }
+      }
+      fillLog(side);
+    }
+  }
+
+  /** Skips a warm-up for which the caller provides other load. */
+  void markWarm(Side side, Workload.Kind kind) {
+    warmUps.add(new WarmUp(side.broker(), kind.name()));
+  }
+
+  /** Like {@link #warmUp} for a fixed rate, with half the time if the server is already warm. */
+  void warmUpPaced(List<Side> sides, int bodyBytes, double rate) throws Exception {
+    for (Side side : sides) {
+      boolean warm = warmUps.stream().anyMatch(warmUp -> warmUp.broker().equals(side.broker()));
+      Duration length = options.seconds("warm-seconds").dividedBy(warm ? 2 : 1);
+      if (warmUps.add(new WarmUp(side.broker(), "paced")) && length.isPositive()) {
+        var _ = pacedTurn(side, bodyBytes, rate, length);
+      }
+      fillLog(side);
+    }
+  }
+
+  private void fillLog(Side side) throws Exception {
+    long missingBytes = side.steadyAfterBytes() - sentBytes.getOrDefault(side.broker(), 0L);
+    if (missingBytes > 0) {
+      long _ =
+          fill(side, createTopic(side, FILLER_BODY_BYTES, TopicSpec.Goal.THROUGHPUT), missingBytes);
+    }
+  }
+
+  /** Measures the sides at their top rates. Returns the sum of each side's turns. */
+  List<TurnResult> alternate(List<Side> sides, Workload workload) throws Exception {
+    List<TurnResult> results =
+        alternate(
+            sides,
+            options.number("turns"),
+            side -> turn(side, workload, options.seconds("seconds")),
+            TurnResult::plus);
+    for (int i = 0; i < sides.size(); i++) {
+      topRates.put(new RateKey(sides.get(i), workload), results.get(i).sent().perSecond());
+    }
+    return results;
+  }
+
+  /** Measures the sides at a fixed rate. Returns the sum of each side's turns. */
+  List<LatencyResult> alternatePaced(List<Side> sides, int bodyBytes, double rate, int turns)
+      throws Exception {
+    Duration length = options.seconds("latency-seconds");
+    return alternate(
+        sides, turns, side -> pacedTurn(side, bodyBytes, rate, length), LatencyResult::plus);
+  }
+
+  private static <R> List<R> alternate(
+      List<Side> sides, int turns, Turn<R> turn, BinaryOperator<R> sum) throws Exception {
+    List<R> results = new ArrayList<>();
+    for (Side side : sides) {
+      results.add(turn.run(side));
+    }
+    for (int round = 1; round < turns; round++) {
+      for (int i = 0; i < sides.size(); i++) {
+        results.set(i, sum.apply(results.get(i), turn.run(sides.get(i))));
+      }
+    }
+    return results;
+  }
+
+  /** Returns the messages per second that an earlier part has measured, or measures them. */
+  double topRate(Side side, Workload workload) throws Exception {
+    Double known = topRates.get(new RateKey(side, workload));
+    if (known != null) {
+      return known;
+    }
+    warmUp(List.of(side), List.of(workload));
+    return alternate(List.of(side), workload).getFirst().sent().perSecond();
+  }
+
+  private TurnResult turn(Side side, Workload workload, Duration length) throws Exception {
+    TopicSpec topic = createTopic(side, workload.bodyBytes(), workload.goal());
+    UsageMeter meter = new UsageMeter(side.broker());
+    long acknowledged;
+    Measurement sent;
+    try (SendLoad load = workload.open(side.broker(), topic)) {
+      // The first send connects and fetches the route.
+      acknowledged = load.run(length, 1);
+      ResourceUsage before = meter.now();
+      long startNanos = System.nanoTime();
+      long messages = load.run(length, maxTurnMessages(topic));
+      long nanos = System.nanoTime() - startNanos;
+      meter.awaitQuiet();
+      sent = new Measurement(messages, nanos, meter.now().since(before));
+      acknowledged += messages;
+    }
+    sentBytes.merge(side.broker(), acknowledged * topic.bodyBytes(), Long::sum);
+    return new TurnResult(sent, readBack(side, topic, acknowledged, _ -> {}));
+  }
+
+  /** The limit keeps the retention from deleting a turn's messages before they are read back. */
+  private long maxTurnMessages(TopicSpec topic) {
+    return options.bytes("retention-mb") * 2 / 5 / topic.bodyBytes();
+  }
+
+  private LatencyResult pacedTurn(Side side, int bodyBytes, double rate, Duration length)
+      throws Exception {
+    TopicSpec topic = createTopic(side, bodyBytes, TopicSpec.Goal.LATENCY);
+    long messages = Math.clamp((long) (rate * length.toMillis() / 1e3), 1, maxTurnMessages(topic));
+    long acknowledged;
+    LatencyResult result;
+    try (MessageSender sender = side.broker().sender(topic)) {
+      acknowledged = leadIn(sender, rate);
+      result = paced(side, sender, rate, messages, () -> false);
+    }
+    acknowledged += result.measurement().messages();
+    sentBytes.merge(side.broker(), acknowledged * bodyBytes, Long::sum);
+    var _ = readBack(side, topic, acknowledged, _ -> {});
+    return result;
+  }
+
+  /** Prepares a sender for {@link #paced}. Returns the number of acknowledged messages. */
+  static long leadIn(MessageSender sender, double rate) throws Exception {
+    sender.sendAndWait();
+    return 1
+        + openLoop(sender).run(rate, (long) (rate * LEAD_IN_SECONDS), () -> false).getTotalCount();
+  }
+
+  /** Sends at a fixed rate, with the stall probes running; see {@link OpenLoopLoad#run}. */
+  LatencyResult paced(
+      Side side, MessageSender sender, double rate, long maxMessages, BooleanSupplier finished)
+      throws Exception {
+    UsageMeter meter = new UsageMeter(side.broker());
+    OpenLoopLoad load = openLoop(sender);
+    ResourceUsage before = meter.now();
+    try (StallProbes probes = new StallProbes(directory)) {
+      long startNanos = System.nanoTime();
+      Histogram sends = load.run(rate, maxMessages, finished);
+      long nanos = System.nanoTime() - startNanos;
+      StallProbes.Stalls stalls = probes.stop();
+      ResourceUsage usage = meter.now().since(before);
+      return new LatencyResult(sends, stalls, new Measurement(sends.getTotalCount(), nanos, usage));
+    }
+  }
+
+  private static OpenLoopLoad openLoop(MessageSender sender) {
+    return new OpenLoopLoad(sender, System::nanoTime, LockSupport::parkNanos);
+  }
+
+  TopicSpec createTopic(Side side, int bodyBytes, TopicSpec.Goal goal) throws Exception {
+    TopicSpec topic = new TopicSpec("speed-" + topics++, bodyBytes, goal, side.synced());
+    side.broker().createTopic(topic);
+    return topic;
+  }
+
+  /** Sends this many bytes of bodies at the top rate. Returns the number of messages. */
+  long fill(Side side, TopicSpec topic, long bytes) throws Exception {
+    try (SendLoad load = new PipelinedLoad(side.broker().sender(topic), topic.bodyBytes())) {
+      long messages = load.run(NO_TIME_LIMIT, Math.ceilDiv(bytes, topic.bodyBytes()));
+      sentBytes.merge(side.broker(), messages * topic.bodyBytes(), Long::sum);
+      new UsageMeter(side.broker()).awaitQuiet();
+      return messages;
+    }
+  }
+
+  /** Reads a whole topic, verifies the counts, and discards the topic. */
+  Measurement readBack(Side side, TopicSpec topic, long acknowledged, ConcurrentWork meanwhile)
+      throws Exception {
+    UsageMeter meter = new UsageMeter(side.broker());
+    ReadBack readBack = new ReadBack(topic, acknowledged);
+    ResourceUsage before = meter.now();
+    ResourceUsage usage;
+    try (AutoCloseable _ = side.broker().read(topic, readBack)) {
+      meanwhile.runUntil(readBack::hasEnded);
+      readBack.awaitEnd();
+      usage = meter.now().since(before);
+    }
+    readBack.verify(side.name(), side.broker().storedMessages(topic));
+    verifiedMessages += acknowledged;
+    side.broker().discard(topic);
+    meter.awaitQuiet();
+    return new Measurement(acknowledged, readBack.nanos(), usage);
+  }
+}

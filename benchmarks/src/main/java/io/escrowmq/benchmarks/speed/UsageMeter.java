@@ -1,0 +1,113 @@
+package io.escrowmq.benchmarks.speed;
+
+import io.escrowmq.benchmarks.speed.shared.MeasuredBroker;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/**
+ * Reads Linux's counters of server processes, and of the block device that holds a directory; see
+ * the kernel's {@code Documentation/block/stat.rst}. A process's own {@code write_bytes} is not
+ * used, because that counter grows by a whole large folio for each small synced write.
+ */
+record UsageMeter(List<ProcessHandle> servers, Path directory) {
+
+  private static final int SECTOR_BYTES = 512;
+  private static final int SECTORS_READ_FIELD = 2;
+  private static final int SECTORS_WRITTEN_FIELD = 6;
+  private static final Duration QUIET_WINDOW = Duration.ofMillis(100);
+  private static final Duration MAX_QUIET_CPU_TIME = Duration.ofMillis(20);
+  private static final int MAX_QUIET_WINDOWS = 20;
+
+  UsageMeter(MeasuredBroker broker) {
+    this(broker.processes(), broker.directory());
+  }
+
+  /** Returns the counters' current values. The device's are 0 if the directory has no device. */
+  ResourceUsage now() throws IOException {
+    long compilerNanos = 0;
+    for (ProcessHandle server : servers) {
+      compilerNanos += compilerNanos(server);
+    }
+    return new ResourceUsage(
+        serverNanos(),
+        cpuNanos(servers.getFirst()),
+        compilerNanos,
+        cpuNanos(ProcessHandle.current()),
+        deviceBytes(SECTORS_WRITTEN_FIELD),
+        deviceBytes(SECTORS_READ_FIELD));
+  }
+
+  /**
+   * Waits up to 2 s until the servers are idle, so that their deferred work counts for the turn
+   * that caused the work, and does not slow the next side down.
+   */
+  void awaitQuiet() throws InterruptedException {
+    for (int i = 0; i < MAX_QUIET_WINDOWS; i++) {
+      long before = serverNanos();
+      TimeUnit.NANOSECONDS.sleep(QUIET_WINDOW.toNanos());
+      if (serverNanos() - before <= MAX_QUIET_CPU_TIME.toNanos() * servers.size()) {
+        return;
+      }
+    }
+  }
+
+  /**
+   * Returns a memory figure of the first server in bytes.
+   *
+   * @param name a line of {@code /proc/PID/status}, such as {@code VmRSS}
+   */
+  long memoryBytes(String name) throws IOException {
+    Path status = Path.of("/proc/" + servers.getFirst().pid(), "status");
+    for (String line : Files.readAllLines(status)) {
+      if (line.startsWith(name + ":")) {
+        return Long.parseLong(line.replaceAll("\\D", "")) * 1_024;
+      }
+    }
+    throw new IOException("no " + name + " in " + status);
+  }
+
+  private long serverNanos() {
+    return servers.stream().mapToLong(UsageMeter::cpuNanos).sum();
+  }
+
+  private static long cpuNanos(ProcessHandle process) {
+    return process
+        .info()
+        .totalCpuDuration()
+        .orElseThrow(() -> new IllegalStateException("process " + process.pid() + " has exited"))
+        .toNanos();
+  }
+
+  private static long compilerNanos(ProcessHandle process) throws IOException {
+    try (Stream<Path> threads = Files.list(Path.of("/proc/" + process.pid(), "task"))) {
+      return threads.mapToLong(UsageMeter::nanosIfCompiler).sum();
+    }
+  }
+
+  private static long nanosIfCompiler(Path thread) {
+    try {
+      return Files.readString(thread.resolve("comm")).contains(" CompilerThre")
+          ? Long.parseLong(Files.readString(thread.resolve("schedstat")).split(" ", 2)[0])
+          : 0;
+    } catch (IOException ended) {
+      // The thread has ended since the directory was listed.
+      return 0;
+    }
+  }
+
+  private long deviceBytes(int field) throws IOException {
+    long device = (Long) Files.getAttribute(directory, "unix:dev");
+    // The layout of dev_t in glibc's major(3) and minor(3).
+    long major = (device >>> 8) & 0xFFF;
+    long minor = (device & 0xFF) | ((device >>> 12) & 0xFFF00);
+    Path counters = Path.of("/sys/dev/block", major + ":" + minor, "stat");
+    return Files.exists(counters)
+        ? Long.parseLong(Files.readString(counters).strip().split(" +", -1)[field]) * SECTOR_BYTES
+        : 0;
+  }
+}

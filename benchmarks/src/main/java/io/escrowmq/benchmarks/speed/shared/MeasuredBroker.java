@@ -1,0 +1,57 @@
+package io.escrowmq.benchmarks.speed.shared;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+
+/** A running product together with its own Java client. Not thread-safe. */
+public interface MeasuredBroker extends AutoCloseable {
+
+  /** Starts a product. The Kafka provider is found by {@link java.util.ServiceLoader}. */
+  interface Provider {
+    /**
+     * Starts the product and waits until it accepts clients.
+     *
+     * @param flags the JVM flags of the EscrowMQ server
+     * @param options the values of the command-line options, split at spaces
+     */
+    MeasuredBroker start(Path folder, List<String> flags, Map<String, List<String>> options)
+        throws Exception;
+  }
+
+  /** Receives the progress of a consumer, on any thread. */
+  interface ReadListener {
+    void received(int messages, long bodyBytes);
+
+    void failed(Throwable failure);
+  }
+
+  String name();
+
+  /** Returns the relevant settings as lines to print with the results. */
+  List<String> settings();
+
+  /** Returns the server processes, the leader first. */
+  List<ProcessHandle> processes();
+
+  /** Returns the directory that contains the stored messages. */
+  Path directory();
+
+  /** Creates a topic and waits until clients can use it. */
+  void createTopic(TopicSpec topic) throws Exception;
+
+  MessageSender sender(TopicSpec topic);
+
+  /** Reads a topic from the beginning, on one thread, until the returned handle is closed. */
+  AutoCloseable read(TopicSpec topic, ReadListener listener);
+
+  /** Returns the sum of the end offsets of the topic's queues. */
+  long storedMessages(TopicSpec topic) throws Exception;
+
+  /** Frees the disk space of a topic, unless the product leaves that to its retention. */
+  void discard(TopicSpec topic) throws Exception;
+
+  /** Stops the product. */
+  @Override
+  void close();
+}
