@@ -11,6 +11,7 @@ import io.escrowmq.storage.commitlog.log.FrameRingBuffer;
 import io.escrowmq.storage.commitlog.log.LogScanner;
 import io.escrowmq.storage.commitlog.log.LogSegment;
 import io.escrowmq.storage.commitlog.log.LogSegments;
+import io.escrowmq.storage.commitlog.log.RecordReader;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
@@ -24,7 +25,8 @@ record CommitLogMaintenance(
     EngineThread thread,
     FrameRingBuffer<SubmittedBatch> frameRingBuffer,
     WriteAdmissionControl admission,
-    SegmentRetention retention)
+    SegmentRetention retention,
+    RecordReader records)
     implements Maintenance {
 
   private static final Logger LOG = LoggerFactory.getLogger(CommitLogMaintenance.class);
@@ -38,7 +40,7 @@ record CommitLogMaintenance(
   public void retain() {
     admission.checkOpen();
     try {
-      retention.run();
+      retention.run(records);
     } catch (IOException e) {
       throw unreadable("expiring old segments", e);
     }
@@ -120,6 +122,8 @@ record CommitLogMaintenance(
     statistics.put("syncs", thread.device().syncs());
     statistics.put("batches", thread.committer().batches());
     statistics.put("ring-used-bytes", frameRingBuffer.usedBytes());
+    statistics.put("cold-read-bytes-total", records.coldReads().loadedBytes());
+    statistics.put("cold-read-throttled-ms-total", records.coldReads().throttledMs());
     DiskUse disk = files.pressure().use();
     statistics.put("disk-used-percent", (long) disk.percent());
     if (disk.totalBytes() > 0) {

@@ -3,6 +3,7 @@ package io.escrowmq.storage.commitlog;
 import io.escrowmq.rocksdb.files.FileStoreOptions;
 import io.escrowmq.spi.storage.OptionReader;
 import io.escrowmq.spi.storage.StorageOption;
+import io.escrowmq.storage.commitlog.coldread.ColdReadLoader;
 import io.escrowmq.storage.commitlog.log.DiskPressure;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +17,7 @@ record CommitLogOptions(
     long checkpointLogBytes,
     long checkpointIntervalMs,
     long retentionIntervalMs,
+    ColdReadLoader.Limits coldReads,
     DiskPressure.Limits disk) {
 
   private static final long MIB = 1024 * 1024;
@@ -43,6 +45,17 @@ record CommitLogOptions(
           "checkpoint-interval-ms",
           60_000,
           "Maximum time between two checkpoints while the store changes, in milliseconds.");
+  private static final StorageOption COLD_READ_RATE =
+      StorageOption.size(
+          "cold-read-bytes-per-second",
+          64 * MIB,
+          "While producers are sending, consumers read a backlog from disk at most this much"
+              + " faster than the log is written; 0 for no limit.");
+  private static final StorageOption COLD_READ_CACHE =
+      StorageOption.size(
+          "cold-read-cache-bytes",
+          1024 * MIB,
+          "How much of a backlog that was read from disk stays in the page cache; 16 MB to 64 GB.");
   private static final StorageOption DISK_REFUSE =
       StorageOption.number(
           "disk-refuse-segment-percent",
@@ -59,6 +72,8 @@ record CommitLogOptions(
           GROUP,
           CHECKPOINT_LOG,
           CHECKPOINT_INTERVAL,
+          COLD_READ_RATE,
+          COLD_READ_CACHE,
           FileStoreOptions.RETENTION_INTERVAL,
           FileStoreOptions.DISK_EXPIRE,
           DISK_REFUSE,
@@ -82,12 +97,22 @@ record CommitLogOptions(
             reader.number(CHECKPOINT_LOG, 64 * 1024, Long.MAX_VALUE),
             reader.number(CHECKPOINT_INTERVAL, 1, Long.MAX_VALUE),
             reader.number(FileStoreOptions.RETENTION_INTERVAL, 0, Long.MAX_VALUE),
+            coldReads(reader),
             new DiskPressure.Limits(
                 reader.integer(FileStoreOptions.DISK_EXPIRE, 1, 101),
                 reader.integer(DISK_REFUSE, 1, 101),
                 reader.integer(FileStoreOptions.DISK_READ_ONLY, 1, 101)));
     reader.check();
     return read;
+  }
+
+  private static ColdReadLoader.Limits coldReads(OptionReader reader) {
+    long rate = reader.number(COLD_READ_RATE, 0, Long.MAX_VALUE);
+    if (rate > 0 && rate < MIB) {
+      reader.refuse(
+          COLD_READ_RATE.key(), "must be 0 or at least 1MB, got " + OptionReader.size(rate));
+    }
+    return new ColdReadLoader.Limits(rate, reader.number(COLD_READ_CACHE, 16 * MIB, 65_536 * MIB));
   }
 
   private static long pages(long bytes) {

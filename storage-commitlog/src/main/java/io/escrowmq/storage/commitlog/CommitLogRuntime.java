@@ -10,12 +10,14 @@ import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.spi.storage.engine.AppendListeners;
 import io.escrowmq.spi.storage.engine.AssembledStorage;
 import io.escrowmq.spi.storage.engine.Signal;
+import io.escrowmq.storage.commitlog.coldread.ColdReadLoader;
 import io.escrowmq.storage.commitlog.log.FrameRingBuffer;
 import io.escrowmq.storage.commitlog.log.LogDevice;
 import io.escrowmq.storage.commitlog.log.LogKind;
 import io.escrowmq.storage.commitlog.log.LogOutput;
 import io.escrowmq.storage.commitlog.log.LogTail;
 import io.escrowmq.storage.commitlog.log.LogWriter;
+import io.escrowmq.storage.commitlog.log.MappedPageCache;
 import io.escrowmq.storage.commitlog.log.RecordReader;
 import io.escrowmq.storage.commitlog.views.LogViews;
 import java.io.IOException;
@@ -64,9 +66,9 @@ final class CommitLogRuntime implements AutoCloseable {
     try {
       files = RecoveredLog.open(settings, context, kind, signal, opened);
       CommitLogOptions options = files.options();
-      records = new RecordReader(files.segments());
       frameRingBuffer = new FrameRingBuffer<>(options.ringBytes(), SubmittedBatch.PADDING);
       LogDevice device = new LogDevice(files.mark(), files.end().end(), signal::raise);
+      records = recordReader(device, context.time());
       LogOutput output =
           opened.add(
               kind.outputs().open(frameRingBuffer, device, options.groupBytes(), signal::raise));
@@ -78,7 +80,8 @@ final class CommitLogRuntime implements AutoCloseable {
           new BatchSubmitter(frameRingBuffer, signal, output, admission, kind.durability(settings));
       log = new CommitLogReader(files.views().queuesView(), records, listeners, admission);
       SegmentRetention retention = retention(settings, context, output);
-      maintenance = new CommitLogMaintenance(files, thread, frameRingBuffer, admission, retention);
+      maintenance =
+          new CommitLogMaintenance(files, thread, frameRingBuffer, admission, retention, records);
       snapshots = new CommitLogSnapshots(files, thread, maintenance);
       thread.start();
       scheduler.repeat(
@@ -145,6 +148,13 @@ final class CommitLogRuntime implements AutoCloseable {
     thread.close();
     admission.close();
     opened.close();
+  }
+
+  private RecordReader recordReader(LogDevice device, TimeSource time) {
+    MappedPageCache cache = new MappedPageCache(files.segments());
+    return new RecordReader(
+        files.segments(),
+        opened.add(new ColdReadLoader(cache, device::written, files.options().coldReads(), time)));
   }
 
   private BatchSequencer sequencer(TimeSource time, LogOutput output, AppendListeners listeners) {

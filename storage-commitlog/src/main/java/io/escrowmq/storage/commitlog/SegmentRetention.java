@@ -41,7 +41,6 @@ final class SegmentRetention {
   private static final int MOVES_IN_FLIGHT = 64;
 
   private final RecoveredLog files;
-  private final RecordReader records;
   private final ViewExpiry expiry;
   private final BatchCommitter committer;
   private final BatchSubmitter batchSubmitter;
@@ -59,7 +58,6 @@ final class SegmentRetention {
       LogCleaner logCleaner,
       StorageSettings settings) {
     this.files = files;
-    this.records = new RecordReader(files.segments());
     this.expiry = files.views().expiry();
     this.committer = committer;
     this.batchSubmitter = batchSubmitter;
@@ -78,7 +76,7 @@ final class SegmentRetention {
     return readers;
   }
 
-  synchronized void run() throws IOException {
+  synchronized void run(RecordReader records) throws IOException {
     if (!logCleaner.decidesExpiry()) {
       clock.pause();
       logCleaner.followLeader();
@@ -94,10 +92,10 @@ final class SegmentRetention {
     }
     long boundary = deletable.getLast().end();
     int copied = 0;
-    int moved = moveBodies(boundary);
+    int moved = moveBodies(records, boundary);
     while (moved > 0) {
       copied += moved;
-      moved = moveBodies(boundary);
+      moved = moveBodies(records, boundary);
     }
     long firstTimeMs = firstTime(files.segments().at(boundary)).orElse(0L);
     Map<QueueId, QueueBounds> expired = expiry.before(boundary);
@@ -194,19 +192,19 @@ final class SegmentRetention {
   /**
    * Copies every body before the boundary that is still needed, and returns the number of copies.
    */
-  private int moveBodies(long boundary) {
+  private int moveBodies(RecordReader records, long boundary) {
     List<CompletableFuture<WriteReceipt>> pending = new ArrayList<>();
     int[] moved = new int[1];
     expiry.heldBefore(
         boundary,
         (id, body) -> {
-          moved[0] += move(moveHeld(id, body), body, pending);
+          moved[0] += move(records, moveHeld(id, body), body, pending);
         });
     expiry.releasedBefore(
         boundary,
         (uid, offset, body) -> {
           LogOp op = new LogOp.MoveVisible(0, body.position(), uid, offset, noBody());
-          moved[0] += move(op, body, pending);
+          moved[0] += move(records, op, body, pending);
         });
     await(pending);
     return moved[0];
@@ -220,7 +218,8 @@ final class SegmentRetention {
     return new LogOp.Body(0, 0);
   }
 
-  private int move(LogOp op, BodyRef body, List<CompletableFuture<WriteReceipt>> pending) {
+  private int move(
+      RecordReader records, LogOp op, BodyRef body, List<CompletableFuture<WriteReceipt>> pending) {
     Message message =
         records
             .message(body.position(), body.offset(), body.size())

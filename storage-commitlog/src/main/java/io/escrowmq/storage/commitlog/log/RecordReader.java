@@ -2,6 +2,7 @@ package io.escrowmq.storage.commitlog.log;
 
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.StorageException;
+import io.escrowmq.storage.commitlog.coldread.ColdReadLoader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -9,10 +10,10 @@ import java.util.OptionalLong;
 import java.util.function.Predicate;
 
 /**
- * Reads single records and verifies them on every read. Thread-safe. May block for I/O; a page
- * fault on a cold segment blocks the carrier of a virtual thread.
+ * Reads single records and verifies them on every read. Thread-safe. Parks the calling thread while
+ * cold data is loaded.
  */
-public record RecordReader(LogSegments segments) {
+public record RecordReader(LogSegments segments, ColdReadLoader coldReads) {
   /** The kind of record at a position. */
   public sealed interface MessageRecord {
 
@@ -48,6 +49,9 @@ public record RecordReader(LogSegments segments) {
    * @throws StorageException.Corrupt if a checksum does not match
    */
   public int fill(long[] positions, byte[][] records) {
+    for (int i = 0; i < positions.length; i++) {
+      coldReads.load(positions[i], records[i].length);
+    }
     int read;
     try {
       read = segments.read(positions, records);
@@ -131,6 +135,7 @@ public record RecordReader(LogSegments segments) {
   }
 
   private boolean read(long position, byte[] target, int length) {
+    coldReads.loadUnthrottled(position, length);
     try {
       return segments.read(position, target, 0, length);
     } catch (IOException | InternalError e) {

@@ -1,0 +1,245 @@
+package io.escrowmq.storage.commitlog.coldread;
+
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+
+import io.escrowmq.spi.storage.StorageException;
+import io.escrowmq.spi.storage.TimeSource;
+import io.escrowmq.spi.storage.engine.Threads;
+import io.escrowmq.storage.commitlog.coldread.LoadedRanges.Range;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.function.LongSupplier;
+
+/**
+ * Brings log data into the page cache before a reader touches the data. A page fault would block
+ * the reader's event loop or carrier thread, and a fault in Java code would also delay every
+ * safepoint of the JVM. Here the reader parks while one of a few platform threads waits for the
+ * disk. The loader reads ahead of sequential readers, and drops the pages that it loaded earlier,
+ * so that a backlog does not displace the end of the log from the cache. Thread-safe.
+ */
+public final class ColdReadLoader implements AutoCloseable {
+
+  /** The data that was written within this distance of the log's end is assumed to be cached. */
+  static final long RECENT_BYTES = 32L << 20;
+
+  /** The unit in which residency is checked and missing data is loaded. */
+  static final int CHUNK_BYTES = 64 << 10;
+
+  /** The unit of read-ahead. A larger read would delay the log's syncs for longer. */
+  static final int WINDOW_BYTES = 1 << 20;
+
+  private static final int READ_AHEAD_WINDOWS = 3;
+
+  /** Reading is sequential if this many chunks of the preceding window's length were read. */
+  private static final int MIN_SEQUENTIAL_CHUNKS = 4;
+
+  private static final int THREADS = 4;
+  private static final int CHECK_SLOTS = 4096;
+
+  /** A residency check is valid until the clock has changed above this bit: about a second. */
+  private static final int PERIOD_SHIFT = 30;
+
+  private static final int PERIOD_BITS = 16;
+
+  private final PageCache cache;
+  private final LongSupplier logEnd;
+  private final long endAtOpening;
+  private final TimeSource time;
+  private final ColdReadBudget budget;
+  private final LoadedRanges loaded;
+  private final AtomicLong loadedBytes = new AtomicLong();
+  private final AtomicLong throttledNanos = new AtomicLong();
+
+  /** The latest residency checks, by chunk number modulo the length; see {@link #stamp}. */
+  private final AtomicLongArray checks = new AtomicLongArray(CHECK_SLOTS);
+
+  /** Each reader has at most one chunk and its read-ahead in the queue of these threads. */
+  private final ExecutorService threads =
+      Executors.newFixedThreadPool(
+          THREADS, Thread.ofPlatform().daemon().name("commitlog-cold-read-", 0).factory());
+
+  /**
+   * The limits of cold reads.
+   *
+   * @param extraBytesPerSecond the amount by which cold reads may exceed the write rate while
+   *     producers are sending; 0 for no limit
+   * @param cacheBytes the amount of loaded data that stays in the page cache
+   */
+  public record Limits(long extraBytesPerSecond, long cacheBytes) {}
+
+  /**
+   * Creates a loader, whose threads start with the first cold read.
+   *
+   * @param logEnd returns the position up to which the log is written
+   */
+  public ColdReadLoader(PageCache cache, LongSupplier logEnd, Limits limits, TimeSource time) {
+    this.cache = cache;
+    this.logEnd = logEnd;
+    this.endAtOpening = logEnd.getAsLong();
+    this.time = time;
+    this.budget = new ColdReadBudget(limits.extraBytesPerSecond(), logEnd, time);
+    this.loaded = new LoadedRanges(limits.cacheBytes());
+  }
+
+  /**
+   * Returns when the range is in the page cache; for readers of queues. Returns without a system
+   * call for the recent end of the log. Otherwise the call may park the thread, also to keep the
+   * budget, so the caller must not be an event loop. A deleted range is ignored.
+   *
+   * @throws StorageException if the disk fails or the store is closed
+   */
+  public void load(long position, long length) {
+    ensure(position, length, true);
+  }
+
+  /** Like {@link #load}, but without read-ahead and budget; for the lookup of a single record. */
+  public void loadUnthrottled(long position, long length) {
+    ensure(position, length, false);
+  }
+
+  /** Returns the number of bytes that were loaded so far, including read-ahead. */
+  public long loadedBytes() {
+    return loadedBytes.get();
+  }
+
+  /** Returns the total time that readers have waited for the budget, in milliseconds. */
+  public long throttledMs() {
+    return throttledNanos.get() / 1_000_000;
+  }
+
+  /** Waits for the loads in progress. */
+  @Override
+  public void close() {
+    threads.shutdown();
+    Threads.awaitEnd(threads, "reading the log");
+  }
+
+  private void ensure(long position, long length, boolean queueReader) {
+    long recent = recentStart();
+    if (position >= recent) {
+      return;
+    }
+    long end = Math.min(position + length, recent);
+    long period = time.nanos() >> PERIOD_SHIFT;
+    for (long chunk = position / CHUNK_BYTES; chunk * CHUNK_BYTES < end; chunk++) {
+      long stamp = stamp(chunk, period);
+      if (checks.get(slot(chunk)) != stamp) {
+        loadChunk(chunk, queueReader);
+        checks.set(slot(chunk), stamp);
+      }
+    }
+  }
+
+  private long recentStart() {
+    return Math.max(logEnd.getAsLong() - RECENT_BYTES, endAtOpening);
+  }
+
+  private void loadChunk(long chunk, boolean queueReader) {
+    Range range = Range.around(chunk * CHUNK_BYTES, CHUNK_BYTES);
+    Range window = Range.around(range.from(), WINDOW_BYTES);
+    try {
+      CompletableFuture<Void> readAhead = loaded.find(window);
+      if (readAhead != null) {
+        // If the read-ahead has failed, the chunk is loaded again, which reports a lasting error.
+        readAhead.exceptionally(_ -> null).join();
+      }
+      boolean missing = !cache.isResident(range.from(), writtenEnd(range));
+      if (missing) {
+        start(range, queueReader).join();
+      }
+      if (queueReader && (missing || readAhead != null) && isSequential(chunk)) {
+        readAhead(window);
+      }
+    } catch (IOException e) {
+      throw unreadable(range, e);
+    } catch (CompletionException e) {
+      throw unreadable(range, e.getCause() == null ? e : e.getCause());
+    }
+  }
+
+  private boolean isSequential(long chunk) {
+    int read = 0;
+    for (long before = Math.max(chunk - WINDOW_BYTES / CHUNK_BYTES, 0); before < chunk; before++) {
+      read += checks.get(slot(before)) >>> PERIOD_BITS == before + 1 ? 1 : 0;
+    }
+    return read >= MIN_SEQUENTIAL_CHUNKS;
+  }
+
+  private void readAhead(Range first) throws IOException {
+    for (int i = 0; i < READ_AHEAD_WINDOWS; i++) {
+      Range window = Range.around(first.from() + (long) i * WINDOW_BYTES, WINDOW_BYTES);
+      if (window.from() < recentStart()
+          && loaded.find(window) == null
+          && !cache.isResident(window.from(), writtenEnd(window))) {
+        var _ = start(window, true);
+      }
+    }
+  }
+
+  private CompletableFuture<Void> start(Range range, boolean throttled) {
+    CompletableFuture<Void> load = new CompletableFuture<>();
+    List<Range> evicted = loaded.add(range, load);
+    long waitNanos = throttled ? budget.reserve(range.sizeBytes()) : 0;
+    if (waitNanos > 0) {
+      throttledNanos.addAndGet(waitNanos);
+      pause(waitNanos);
+    }
+    try {
+      threads.execute(() -> run(range, evicted, load));
+    } catch (RejectedExecutionException e) {
+      load.completeExceptionally(e);
+      throw new StorageException.Closed();
+    }
+    return load;
+  }
+
+  /** Waits on a timer of the JDK, because a plain park could end early. */
+  private static void pause(long nanos) {
+    new CompletableFuture<Boolean>().completeOnTimeout(true, nanos, NANOSECONDS).join();
+  }
+
+  private void run(Range range, List<Range> evicted, CompletableFuture<Void> load) {
+    try {
+      for (Range old : evicted) {
+        for (long chunk = old.from() / CHUNK_BYTES; chunk < old.to() / CHUNK_BYTES; chunk++) {
+          checks.set(slot(chunk), 0);
+        }
+        cache.drop(old.from(), old.to());
+      }
+      long end = writtenEnd(range);
+      cache.load(range.from(), end);
+      loadedBytes.addAndGet(Math.max(end - range.from(), 0));
+      load.complete(null);
+    } catch (IOException | RuntimeException | Error e) {
+      load.completeExceptionally(e);
+    }
+  }
+
+  private long writtenEnd(Range range) {
+    return Math.min(range.to(), logEnd.getAsLong());
+  }
+
+  /** Returns the record of a check, which is never 0: the chunk and the period of the check. */
+  private static long stamp(long chunk, long period) {
+    return ((chunk + 1) << PERIOD_BITS) | (period & ((1 << PERIOD_BITS) - 1));
+  }
+
+  private static int slot(long chunk) {
+    return (int) (chunk % CHECK_SLOTS);
+  }
+
+  private static StorageException unreadable(Range range, Throwable cause) {
+    return StorageException.retriable(
+        "cannot read log positions %s to %s: %s"
+            .formatted(range.from(), range.to(), cause.getMessage()),
+        "Check the device that holds the data directory.",
+        cause);
+  }
+}

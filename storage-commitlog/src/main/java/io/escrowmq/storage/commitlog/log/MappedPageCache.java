@@ -1,0 +1,111 @@
+package io.escrowmq.storage.commitlog.log;
+
+import static java.lang.foreign.ValueLayout.ADDRESS;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
+
+import io.escrowmq.storage.commitlog.coldread.PageCache;
+import java.io.IOException;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
+import java.lang.foreign.MemorySegment;
+import java.lang.invoke.MethodHandle;
+import java.nio.ByteBuffer;
+
+/**
+ * Controls the page cache through the mappings of the segments, with madvise(2) on Linux. Elsewhere
+ * a range is loaded by reading it, and is not dropped. A segment that is not mapped, as on a
+ * simulated disk, counts as resident. Thread-safe.
+ */
+public record MappedPageCache(LogSegments segments) implements PageCache {
+
+  private static final boolean LINUX = System.getProperty("os.name", "").equals("Linux");
+
+  /** With larger pages, madvise refuses some ranges, which are then read and not dropped. */
+  private static final long PAGE_BYTES = 4096;
+
+  private static final int MADV_WILLNEED = 3;
+
+  /** Since Linux 5.4. */
+  private static final int MADV_PAGEOUT = 21;
+
+  /** Since Linux 5.14. */
+  private static final int MADV_POPULATE_READ = 22;
+
+  /** Visits the part of a range that lies in one segment; returns false to end the visit. */
+  @FunctionalInterface
+  private interface PartVisitor {
+    boolean visit(LogSegment segment, long position, MemorySegment pages) throws IOException;
+  }
+
+  @Override
+  public boolean isResident(long from, long to) throws IOException {
+    return visit(from, to, (_, _, pages) -> pages.isLoaded());
+  }
+
+  @Override
+  public void load(long from, long to) throws IOException {
+    visit(
+        from,
+        to,
+        (segment, position, pages) -> {
+          // WILLNEED reads exactly this range. A page fault alone would also read its neighbours.
+          advise(pages, MADV_WILLNEED);
+          if (!advise(pages, MADV_POPULATE_READ)) {
+            // Also reached after an I/O error, which the read then reports.
+            segment.readFully(ByteBuffer.allocate((int) pages.byteSize()), position);
+          }
+          return true;
+        });
+  }
+
+  @Override
+  public void drop(long from, long to) throws IOException {
+    visit(from, to, (_, _, pages) -> advise(pages, MADV_PAGEOUT));
+  }
+
+  private boolean visit(long from, long to, PartVisitor visitor) throws IOException {
+    long position = Math.max(from, segments.firstPosition());
+    boolean more = true;
+    while (more && position < to) {
+      LogSegment segment = segments.at(position).orElse(null);
+      if (segment == null || !segment.acquire()) {
+        break;
+      }
+      long end = Math.min(to, segment.end());
+      try {
+        if (segment.isMapped(position)) {
+          // From an aligned address, because madvise needs one.
+          long start = position - (position - segment.base()) % PAGE_BYTES;
+          more = visitor.visit(segment, start, segment.mapped(start, Math.toIntExact(end - start)));
+        }
+      } finally {
+        segment.release();
+      }
+      position = end;
+    }
+    return more;
+  }
+
+  /** Returns whether the kernel has followed the advice. */
+  private static boolean advise(MemorySegment pages, int advice) {
+    if (!LINUX) {
+      return false;
+    }
+    try {
+      return (int) Libc.MADVISE.invokeExact(pages, pages.byteSize(), advice) == 0;
+    } catch (Throwable e) {
+      throw new IllegalStateException("calling madvise failed", e);
+    }
+  }
+
+  /** Linked at the first cold read, because linking takes time. */
+  @SuppressWarnings("restricted") // The server runs with native access.
+  private static final class Libc {
+    static final MethodHandle MADVISE =
+        Linker.nativeLinker()
+            .downcallHandle(
+                Linker.nativeLinker().defaultLookup().findOrThrow("madvise"),
+                FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_LONG, JAVA_INT));
+  }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.escrowmq.storage.commitlog.coldread;
+
+import org.jspecify.annotations.NullMarked;
