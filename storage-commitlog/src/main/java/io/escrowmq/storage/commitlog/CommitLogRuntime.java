@@ -171,10 +171,12 @@ final class CommitLogRuntime implements AutoCloseable {
   private SegmentRetention retention(
       StorageSettings settings, StorageContext context, LogOutput output) {
     LogViews views = files.views();
-    LocalLogCleaner local = new LocalLogCleaner(files.segments(), views.expiry(), thread);
+    LocalLogCleaner local =
+        new LocalLogCleaner(
+            files.segments(), views.expiry(), thread, new BackgroundCheckpoint(views, thread));
     LogCleaner logCleaner =
         files.segments().kind() == LogKind.REPLICATED
-            ? new ReplicatedLogCleaner(views, thread, batchSubmitter, output, local)
+            ? new ReplicatedLogCleaner(views, batchSubmitter, output, local)
             : local;
     RetentionClock clock =
         new RetentionClock(

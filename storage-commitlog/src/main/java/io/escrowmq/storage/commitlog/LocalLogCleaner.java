@@ -1,23 +1,24 @@
 package io.escrowmq.storage.commitlog;
 
 import io.escrowmq.spi.storage.Bytes;
-import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.storage.commitlog.log.LogSegment;
 import io.escrowmq.storage.commitlog.log.LogSegments;
 import io.escrowmq.storage.commitlog.views.ViewExpiry;
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Gatherers;
 
 /**
  * The cleaner of a single node. It raises the minimum offsets of the queues, and deletes the files
  * only after a checkpoint has recorded that.
  */
-record LocalLogCleaner(LogSegments segments, ViewExpiry expiry, EngineThread thread)
+record LocalLogCleaner(
+    LogSegments segments, ViewExpiry expiry, EngineThread thread, BackgroundCheckpoint checkpoint)
     implements LogCleaner {
 
   private static final int DECISIONS_PER_STEP = 1000;
+  private static final int QUEUES_PER_STEP = 250;
 
   @Override
   public boolean decidesExpiry() {
@@ -35,13 +36,18 @@ record LocalLogCleaner(LogSegments segments, ViewExpiry expiry, EngineThread thr
 
   @Override
   public int deleteLogBefore(long boundary, long firstTimeMs) throws IOException {
-    Map<QueueId, Long> minimums = expiry.minimums(boundary);
-    boolean safe =
-        thread.call(() -> {
-          expiry.apply(minimums, boundary, firstTimeMs);
-          return thread.checkpointNow(true);
-        });
-    return safe ? delete(boundary) : 0;
+    expiry.minimums(boundary).entrySet().stream()
+        .gather(Gatherers.windowFixed(QUEUES_PER_STEP))
+        .forEach(minimums -> runOnEngineThread(() -> expiry.raiseMinimums(minimums)));
+    runOnEngineThread(() -> expiry.dropRowsBefore(boundary, firstTimeMs));
+    return checkpoint.write() ? delete(boundary) : 0;
+  }
+
+  private void runOnEngineThread(Runnable step) {
+    thread.call(() -> {
+      step.run();
+      return true;
+    });
   }
 
   @Override

@@ -22,20 +22,14 @@ final class ReplicatedLogCleaner implements LogCleaner {
   private static final int TRIMS_PER_BATCH = 500;
 
   private final LogViews views;
-  private final EngineThread thread;
   private final BatchSubmitter batchSubmitter;
   private final LogOutput output;
   private final LocalLogCleaner local;
   private long decisionsDeletedBeforeMs;
 
   ReplicatedLogCleaner(
-      LogViews views,
-      EngineThread thread,
-      BatchSubmitter batchSubmitter,
-      LogOutput output,
-      LocalLogCleaner local) {
+      LogViews views, BatchSubmitter batchSubmitter, LogOutput output, LocalLogCleaner local) {
     this.views = views;
-    this.thread = thread;
     this.batchSubmitter = batchSubmitter;
     this.output = output;
     this.local = local;
@@ -88,7 +82,7 @@ final class ReplicatedLogCleaner implements LogCleaner {
   private int followLog() throws IOException {
     long boundary = views.lastExpired().boundary();
     boolean due = local.segments().firstPosition() < boundary;
-    return due && thread.call(() -> thread.checkpointNow(true)) ? local.delete(boundary) : 0;
+    return due && local.checkpoint().write() ? local.delete(boundary) : 0;
   }
 
   private void write(List<Mutation> trims) {

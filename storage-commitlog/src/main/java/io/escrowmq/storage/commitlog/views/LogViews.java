@@ -26,6 +26,7 @@ public final class LogViews implements AutoCloseable {
   private final ViewWriteBatch viewWriteBatch;
   private final LongUnaryOperator segmentOf;
   private volatile ViewEffect.Expired lastExpired = new ViewEffect.Expired(0, 0, 0);
+  private final DirtyQueueWriter dirtyQueueWriter;
   private long rowBytes;
 
   private LogViews(ViewStore store, LongUnaryOperator segmentOf) {
@@ -36,6 +37,7 @@ public final class LogViews implements AutoCloseable {
     this.tables = store.tables();
     this.keys = new KeyIndex(store);
     this.rowBufferDrainer = new RowBufferDrainer(store, keys, holdsView);
+    this.dirtyQueueWriter = new DirtyQueueWriter(queuesView);
     this.viewWriteBatch = store.newRows();
   }
 
@@ -198,16 +200,18 @@ public final class LogViews implements AutoCloseable {
   public boolean needsCheckpoint() {
     return rowBytes >= MAX_UNFLUSHED_BYTES
         || rowBufferDrainer.needsCheckpoint()
+        || dirtyQueueWriter.hasBegun()
         || queuesView.needsCheckpoint();
   }
 
   /**
-   * Moves the buffered rows to the database in the background. Nothing may be staged.
+   * Moves the buffered rows to the database in the background, and then the changed queues in short
+   * steps. Nothing may be staged.
    *
    * @return false if a checkpoint would still be slow; call again later
    */
   public boolean isReadyForCheckpoint() {
-    return rowBufferDrainer.advance(viewWriteBatch);
+    return rowBufferDrainer.advance(viewWriteBatch) && dirtyQueueWriter.advance(viewWriteBatch);
   }
 
   /**
@@ -219,6 +223,7 @@ public final class LogViews implements AutoCloseable {
   public void checkpoint(Checkpoint checkpoint, boolean wait) {
     rowBufferDrainer.complete(viewWriteBatch);
     queuesView.checkpoint(viewWriteBatch);
+    dirtyQueueWriter.reset();
     holdsView.checkpoint(viewWriteBatch);
     putMeta(MetadataRows.STORE_ID, checkpoint.storeId());
     putMeta(MetadataRows.POSITION, checkpoint.position());

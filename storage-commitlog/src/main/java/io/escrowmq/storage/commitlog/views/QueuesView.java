@@ -244,7 +244,19 @@ public final class QueuesView {
 
   /** Adds the rows and incomplete blocks of all queues that changed since the last checkpoint. */
   void checkpoint(ViewWriteBatch viewWriteBatch) {
-    for (QueueState queue : dirty) {
+    writeDirty(dirty.size(), viewWriteBatch);
+    dirty = new ArrayList<>();
+  }
+
+  /** Returns the number of queues that a checkpoint would have to write. */
+  int dirtyCount() {
+    return dirty.size();
+  }
+
+  /** Adds the rows and incomplete blocks of the queues that have been dirty for longest. */
+  void writeDirty(int count, ViewWriteBatch viewWriteBatch) {
+    List<QueueState> oldest = dirty.subList(0, count);
+    for (QueueState queue : oldest) {
       viewWriteBatch.put(ViewFamily.QUEUES, ViewKeys.queueByName(queue.id()), encode(queue));
       IndexBlock tail = queue.staged();
       if (tail != null && queue.stagedMax() > tail.start()) {
@@ -260,7 +272,7 @@ public final class QueuesView {
         viewWriteBatch.write();
       }
     }
-    dirty = new ArrayList<>();
+    oldest.clear();
   }
 
   /**

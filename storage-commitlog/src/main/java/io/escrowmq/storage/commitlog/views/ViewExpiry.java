@@ -6,6 +6,7 @@ import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
@@ -87,14 +88,18 @@ public final class ViewExpiry {
     return before;
   }
 
+  /** Raises the minimum offsets of the queues. Publishes immediately. */
+  public void raiseMinimums(List<Map.Entry<QueueId, Long>> minimums) {
+    minimums.forEach(queue -> views.queuesView().stageMin(queue.getKey(), queue.getValue()));
+    views.publish();
+  }
+
   /**
-   * Raises the minimum offsets of the queues, and drops the rows that refer to earlier log
-   * positions. Publishes immediately.
+   * Drops the rows that refer to earlier log positions. Publishes immediately.
    *
    * @param firstTimeMs the store time of the first remaining frame
    */
-  public void apply(Map<QueueId, Long> minimums, long position, long firstTimeMs) {
-    minimums.forEach(views.queuesView()::stageMin);
+  public void dropRowsBefore(long position, long firstTimeMs) {
     viewWriteBatch.deleteRange(ViewFamily.BODIES, new byte[0], ViewKeys.body(position, 0, 0));
     views.keys().dropBefore(firstTimeMs, viewWriteBatch);
     views.publish();

@@ -1,6 +1,7 @@
 package io.escrowmq.storage.commitlog.views;
 
 import io.escrowmq.rocksdb.files.AutoRecoveryDisabler;
+import io.escrowmq.rocksdb.files.BackgroundWritePacer;
 import io.escrowmq.rocksdb.files.BatchBuffer;
 import io.escrowmq.rocksdb.files.ColumnFamilyHandles;
 import io.escrowmq.rocksdb.files.ColumnFamilyHandles.Access;
@@ -108,6 +109,7 @@ public final class ViewStore implements AutoCloseable {
             .setKeepLogFileNum(2)
             .setMaxLogFileSize(MAX_INFO_LOG_BYTES)
             .setInfoLogLevel(InfoLogLevel.WARN_LEVEL);
+    own(new BackgroundWritePacer()).applyTo(options);
     writing = own(new WriteOptions()).setDisableWAL(true);
     ReadOptions reading = own(new ReadOptions());
     List<ColumnFamilyHandle> handles = new ArrayList<>();

@@ -1,0 +1,48 @@
+package io.escrowmq.storage.commitlog;
+
+import io.escrowmq.storage.commitlog.views.LogViews;
+import io.escrowmq.storage.commitlog.views.ViewStore;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * Writes a checkpoint for a background task. The task's thread waits for the files, so the engine
+ * thread continues to acknowledge sends. Thread-safe.
+ */
+record BackgroundCheckpoint(LogViews views, EngineThread thread) {
+
+  private static final long POLL_NANOS = 1_000_000;
+
+  private enum Start {
+    NOT_YET,
+    STARTED,
+    IMPOSSIBLE
+  }
+
+  /**
+   * Returns when all changes that were applied before the call are in a durable checkpoint.
+   *
+   * @return false if the store has failed, or the disk has no room for the checkpoint
+   */
+  boolean write() {
+    ViewStore store = views.store();
+    Start start = Start.NOT_YET;
+    // A failed flush never ends, but the disk monitor then fails the device.
+    while (thread.device().failure().isEmpty()) {
+      if (start == Start.NOT_YET) {
+        start = thread.call(this::tryStart);
+      } else if (start == Start.IMPOSSIBLE || !store.isFlushing()) {
+        return start == Start.STARTED;
+      }
+      LockSupport.parkNanos(this, POLL_NANOS);
+    }
+    return false;
+  }
+
+  private Start tryStart() {
+    if (views.store().isFlushing() || !views.isReadyForCheckpoint()) {
+      return Start.NOT_YET;
+    }
+    boolean needed = thread.committer().applied() != thread.checkpointed() || views.isChanged();
+    return !needed || thread.checkpointNow(false) ? Start.STARTED : Start.IMPOSSIBLE;
+  }
+}

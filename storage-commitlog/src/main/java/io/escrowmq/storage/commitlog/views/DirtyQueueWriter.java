@@ -1,0 +1,55 @@
+package io.escrowmq.storage.commitlog.views;
+
+/**
+ * Writes the changed queues to the database in short steps before a checkpoint, so that the
+ * checkpoint itself is short however many queues there are. This has no effect on durability until
+ * the database is flushed. Confined to the sequencer.
+ */
+final class DirtyQueueWriter {
+
+  /** The number of queues in one step, and the number that may be left for the checkpoint. */
+  static final int QUEUES_PER_STEP = 512;
+
+  /**
+   * If queues change faster than they are written, the checkpoint writes the remainder after this
+   * many times the initial number of queues.
+   */
+  private static final int MAX_PASSES = 3;
+
+  private static final long NOT_BEGUN = -1;
+
+  private final QueuesView queues;
+  private long stepsLeft = NOT_BEGUN;
+
+  DirtyQueueWriter(QueuesView queues) {
+    this.queues = queues;
+  }
+
+  /** Returns true from the first step until the next checkpoint. */
+  boolean hasBegun() {
+    return stepsLeft != NOT_BEGUN;
+  }
+
+  /**
+   * Takes one step, if necessary. Nothing may be staged.
+   *
+   * @return true if few queues are left, or the maximum number of steps is reached
+   */
+  boolean advance(ViewWriteBatch viewWriteBatch) {
+    if (queues.dirtyCount() <= QUEUES_PER_STEP || stepsLeft == 0) {
+      return true;
+    }
+    if (!hasBegun()) {
+      stepsLeft = (long) MAX_PASSES * queues.dirtyCount() / QUEUES_PER_STEP;
+    }
+    stepsLeft--;
+    queues.writeDirty(QUEUES_PER_STEP, viewWriteBatch);
+    viewWriteBatch.write();
+    return false;
+  }
+
+  /** Call at each checkpoint. */
+  void reset() {
+    stepsLeft = NOT_BEGUN;
+  }
+}
