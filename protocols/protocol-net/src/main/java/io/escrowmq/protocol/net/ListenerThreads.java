@@ -2,12 +2,6 @@ package io.escrowmq.protocol.net;
 
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.ServerChannel;
-import io.netty.channel.epoll.Epoll;
-import io.netty.channel.epoll.EpollIoHandler;
-import io.netty.channel.epoll.EpollServerSocketChannel;
-import io.netty.channel.nio.NioIoHandler;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
 import java.time.Duration;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -31,20 +25,22 @@ public final class ListenerThreads implements AutoCloseable {
    *
    * @param protocol the prefix of the thread names
    */
-  ListenerThreads(int eventLoops, String protocol) {
+  ListenerThreads(int eventLoops, String protocol, Transport transport) {
     this.blocking =
         Executors.newThreadPerTaskExecutor(
             Thread.ofVirtual().name(protocol + "-request-", 0).factory());
-    this.loops =
-        new MultiThreadIoEventLoopGroup(
-            eventLoops,
-            Thread.ofPlatform().name(protocol + "-loop-", 0).factory(),
-            Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
-  }
-
-  /** Creates a server socket channel that matches these event loops. */
-  static ServerChannel newListener() {
-    return Epoll.isAvailable() ? new EpollServerSocketChannel() : new NioServerSocketChannel();
+    try {
+      this.loops =
+          new MultiThreadIoEventLoopGroup(
+              eventLoops,
+              Thread.ofPlatform().name(protocol + "-loop-", 0).factory(),
+              transport.handlers());
+    } catch (RuntimeException | LinkageError e) {
+      if (transport == Transport.IO_URING) {
+        throw Transport.ioUringUnavailable(protocol, e);
+      }
+      throw e;
+    }
   }
 
   /** Returns the event loops for connections. */

@@ -138,6 +138,15 @@ public record ProtocolOptions(String prefix, Map<String, String> values) {
     };
   }
 
+  /** Returns the transport. */
+  public Transport transport() {
+    return switch (text("transport", "auto")) {
+      case "auto" -> Transport.AUTO;
+      case "io_uring" -> Transport.IO_URING;
+      default -> throw invalidValue("transport", "auto or io_uring");
+    };
+  }
+
   /** Whether a certificate or its key is set. */
   public boolean hasCertificate() {
     return !(text("tls-certificate", "") + text("tls-key", "")).isEmpty();

@@ -58,7 +58,8 @@ public final class TcpListener implements AutoCloseable {
       int eventLoops,
       int maxConnections,
       int maxConnectionsPerAddress,
-      List<AddressRange> proxies) {
+      List<AddressRange> proxies,
+      Transport transport) {
 
     /** Creates the settings of a listener that clients reach directly. */
     public ListenerConfig(
@@ -75,7 +76,8 @@ public final class TcpListener implements AutoCloseable {
           eventLoops,
           maxConnections,
           maxConnectionsPerAddress,
-          List.of());
+          List.of(),
+          Transport.AUTO);
     }
 
     /** Returns a copy for a listener behind these load balancers. */
@@ -87,7 +89,21 @@ public final class TcpListener implements AutoCloseable {
           eventLoops,
           maxConnections,
           maxConnectionsPerAddress,
-          loadBalancers);
+          loadBalancers,
+          transport);
+    }
+
+    /** Returns a copy for a listener that uses this transport. */
+    public ListenerConfig using(Transport other) {
+      return new ListenerConfig(
+          protocol,
+          bindAddress,
+          advertisedAddress,
+          eventLoops,
+          maxConnections,
+          maxConnectionsPerAddress,
+          proxies,
+          other);
     }
   }
 
@@ -95,7 +111,7 @@ public final class TcpListener implements AutoCloseable {
   public TcpListener(ListenerConfig config, Logger log) {
     this.config = config;
     this.log = log;
-    this.threads = new ListenerThreads(config.eventLoops(), config.protocol());
+    this.threads = new ListenerThreads(config.eventLoops(), config.protocol(), config.transport());
     this.faults = threads.faults(log::info);
     this.limits =
         new ConnectionLimits(
@@ -187,7 +203,7 @@ public final class TcpListener implements AutoCloseable {
   private ServerBootstrap bootstrap(Consumer<Channel> initializer) {
     return new ServerBootstrap()
         .group(threads.loops())
-        .channelFactory(ListenerThreads::newListener)
+        .channelFactory(config.transport()::newListener)
         .option(ChannelOption.SO_BACKLOG, BACKLOG)
         .option(ChannelOption.SO_REUSEADDR, true)
         .option(ChannelOption.AUTO_READ, false)

@@ -1,11 +1,13 @@
 package io.escrowmq.protocol.remoting;
 
 import io.escrowmq.protocol.net.FrameMemory;
+import io.escrowmq.protocol.net.LargeReadAllocator;
 import io.escrowmq.protocol.net.ListenerThreads;
 import io.escrowmq.protocol.net.ReloadingSslContext;
 import io.escrowmq.protocol.net.TcpListener;
 import io.escrowmq.protocol.net.TlsDetector;
 import io.escrowmq.protocol.net.TrafficMetric;
+import io.escrowmq.protocol.net.Transport;
 import io.escrowmq.protocol.net.UnsentResponseLimiter;
 import io.escrowmq.protocol.remoting.request.RequestParser;
 import io.escrowmq.protocol.remoting.settings.RemotingSettings;
@@ -22,6 +24,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +44,7 @@ final class RemotingServer implements ProtocolServer {
   private final @Nullable ReloadingSslContext tls;
   private final TcpListener listener;
   private final UnsentResponseLimiter unsent;
+  private final Semaphore largeReads = new Semaphore(LargeReadAllocator.MAX_CONNECTIONS);
 
   private RemotingServer(RemotingSettings settings, ProtocolContext context, FrameMemory memory) {
     this.tls =
@@ -52,12 +56,13 @@ final class RemotingServer implements ProtocolServer {
     this.listener =
         new TcpListener(
             new TcpListener.ListenerConfig(
-                RemotingProtocolProvider.ID,
-                settings.bindAddress(),
-                settings.advertisedAddress(),
-                settings.eventLoops(),
-                settings.limits().connections(),
-                settings.limits().connectionsPerAddress()),
+                    RemotingProtocolProvider.ID,
+                    settings.bindAddress(),
+                    settings.advertisedAddress(),
+                    settings.eventLoops(),
+                    settings.limits().connections(),
+                    settings.limits().connectionsPerAddress())
+                .using(settings.transport()),
             LOG);
     this.unsent =
         listener.limitUnsentBytes(
@@ -110,7 +115,10 @@ final class RemotingServer implements ProtocolServer {
     if (tls != null) {
       tls.scheduleRefresh(listener.threads());
     }
-    listener.startAccepting("RocketMQ remoting", tls == null ? "" : ", TLS on the same ports");
+    listener.startAccepting(
+        "RocketMQ remoting",
+        (tls == null ? "" : ", TLS on the same ports")
+            + (settings.transport() == Transport.IO_URING ? ", through io_uring" : ""));
   }
 
   private void bindVip(int port) {
@@ -135,6 +143,7 @@ final class RemotingServer implements ProtocolServer {
             enforced ? UNAUTHENTICATED_WATER_MARK : settings.limits().outbound());
     long idleMs = settings.limits().idle().toMillis();
     RemotingConnection connection = new RemotingConnection(channel, node);
+    LargeReadAllocator.install(channel, largeReads, connection::authenticated);
     InetAddress from = connection.remoteAddress().getAddress();
     channel
         .pipeline()

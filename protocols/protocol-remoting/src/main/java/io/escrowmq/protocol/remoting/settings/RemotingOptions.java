@@ -2,6 +2,7 @@ package io.escrowmq.protocol.remoting.settings;
 
 import io.escrowmq.protocol.net.ListenerOptions;
 import io.escrowmq.protocol.net.TlsMode;
+import io.escrowmq.protocol.net.Transport;
 import io.escrowmq.spi.protocol.ListenerRules;
 import io.escrowmq.spi.storage.StorageOption;
 import java.time.Duration;
@@ -81,6 +82,13 @@ public final class RemotingOptions {
           "idle-timeout",
           Duration.ofMinutes(2),
           "How long a connection may be idle before it is closed.");
+  static final StorageOption TRANSPORT =
+      StorageOption.choice(
+              "transport",
+              Transport.class,
+              "`auto`: epoll on Linux, else Java's selector. `io_uring`: Linux's io_uring; the"
+                  + " server does not start if the kernel refuses it.")
+          .ifUnset("`auto`");
 
   /** All options, in the order of the reference page. */
   public static final List<StorageOption> ALL =
@@ -105,7 +113,8 @@ public final class RemotingOptions {
           MAX_UNFINISHED_SIZE,
           MAX_UNSENT_SIZE,
           FRAME_TIMEOUT,
-          IDLE_TIMEOUT);
+          IDLE_TIMEOUT,
+          TRANSPORT);
 
   private RemotingOptions() {}
 }

@@ -4,6 +4,7 @@ import io.escrowmq.protocol.net.ListenerOptions;
 import io.escrowmq.protocol.net.ProtocolOptions;
 import io.escrowmq.protocol.net.TlsFiles;
 import io.escrowmq.protocol.net.TlsMode;
+import io.escrowmq.protocol.net.Transport;
 import io.escrowmq.protocol.remoting.wire.FrameLimits;
 import io.escrowmq.spi.protocol.ProtocolSettings;
 import io.netty.channel.WriteBufferWaterMark;
@@ -28,7 +29,8 @@ public record RemotingSettings(
     Optional<Tls> tls,
     Limits limits,
     FrameLimits frames,
-    int eventLoops) {
+    int eventLoops,
+    Transport transport) {
 
   /** The prefix of all keys, without the trailing dot. */
   public static final String PREFIX = "escrowmq.remoting";
@@ -86,7 +88,8 @@ public record RemotingSettings(
             FrameLimits.DEFAULT.maxExtFields(),
             FrameLimits.DEFAULT.maxJsonBodyBytes(),
             options.duration(RemotingOptions.FRAME_TIMEOUT)),
-        options.eventLoops());
+        options.eventLoops(),
+        options.transport());
   }
 
   private static Limits limits(ProtocolOptions options) {
