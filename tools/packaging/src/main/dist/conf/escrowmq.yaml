@@ -67,6 +67,10 @@
 #escrowmq.storage.commitlog.checkpoint-log-bytes: 256MB
 # Maximum time between two checkpoints while the store changes, in milliseconds.
 #escrowmq.storage.commitlog.checkpoint-interval-ms: 60000
+# While producers are sending, consumers read a backlog from disk at most this much faster than the log is written; 0 for no limit.
+#escrowmq.storage.commitlog.cold-read-bytes-per-second: 64MB
+# How much of a backlog that was read from disk stays in the page cache; 16 MB to 64 GB.
+#escrowmq.storage.commitlog.cold-read-cache-bytes: 1GB
 # Interval between two retention runs, in milliseconds; 0 for none.
 #escrowmq.storage.commitlog.retention-interval-ms: 60000
 # Disk use in percent at which the oldest messages are deleted early, if every consumer group has read them.
@@ -135,6 +139,10 @@
 #escrowmq.storage.raft.checkpoint-log-bytes: 256MB
 # Maximum time between two checkpoints while the store changes, in milliseconds.
 #escrowmq.storage.raft.checkpoint-interval-ms: 60000
+# While producers are sending, consumers read a backlog from disk at most this much faster than the log is written; 0 for no limit.
+#escrowmq.storage.raft.cold-read-bytes-per-second: 64MB
+# How much of a backlog that was read from disk stays in the page cache; 16 MB to 64 GB.
+#escrowmq.storage.raft.cold-read-cache-bytes: 1GB
 # Interval between two retention runs, in milliseconds; 0 for none.
 #escrowmq.storage.raft.retention-interval-ms: 60000
 # Disk use in percent at which the oldest messages are deleted early, if every consumer group has read them.
@@ -199,6 +207,8 @@
 #escrowmq.remoting.frame-timeout: 30s
 # How long a connection may be idle before it is closed.
 #escrowmq.remoting.idle-timeout: 120s
+# auto: epoll on Linux, else Java's selector. io_uring: Linux's io_uring; the server does not start if the kernel refuses it.
+#escrowmq.remoting.transport: auto
 
 # ---- coap ----
 
