@@ -18,7 +18,7 @@ public final class LargeReadAllocator extends DefaultMaxMessagesRecvByteBufAlloc
   public static final int MAX_CONNECTIONS = 32;
 
   static final int MAX_SMALL_BYTES = 64 * 1024;
-  static final int MAX_LARGE_BYTES = Integer.getInteger("large", 256) * 1024;
+  static final int MAX_LARGE_BYTES = 256 * 1024;
 
   private static final int MIN_BYTES = 512;
   private static final int INITIAL_BYTES = 2048;

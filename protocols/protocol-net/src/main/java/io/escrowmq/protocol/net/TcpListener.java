@@ -230,6 +230,9 @@ public final class TcpListener implements AutoCloseable {
 
   private void serve(Channel connection, Consumer<Channel> initializer) {
     connection.pipeline().addLast("limits", limits);
+    if (config.transport() == Transport.IO_URING) {
+      connection.pipeline().addLast("deferred-reads", new DeferredReadHandler());
+    }
     initializer.accept(connection);
     connections.add(connection);
   }

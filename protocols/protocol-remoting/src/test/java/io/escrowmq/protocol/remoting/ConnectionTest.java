@@ -5,12 +5,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.escrowmq.protocol.remoting.WireClient.Received;
 import io.escrowmq.protocol.remoting.wire.HeaderEncoding;
 import io.escrowmq.protocol.remoting.wire.RemotingCommand;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
+import io.netty.channel.uring.IoUring;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import java.io.IOException;
@@ -125,6 +127,12 @@ final class ConnectionTest {
   void tooManyInFlightStopsReadingUntilAnswersLeave() throws IOException {
     stopsReading(Map.of("max-in-flight-per-connection", "10"));
     stopsReading(Map.of("max-in-flight-size-per-connection", "640KB"));
+  }
+
+  @Test
+  void ioUringPausesAndResumesReading() throws IOException {
+    assumeTrue(IoUring.isAvailable(), "the kernel does not allow io_uring");
+    stopsReading(Map.of("max-in-flight-per-connection", "10", "transport", "io_uring"));
   }
 
   private static void stopsReading(Map<String, String> limit) throws IOException {

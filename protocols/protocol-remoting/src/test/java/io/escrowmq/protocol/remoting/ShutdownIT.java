@@ -2,6 +2,7 @@ package io.escrowmq.protocol.remoting;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.escrowmq.protocol.remoting.wire.FrameDecoder;
 import io.escrowmq.protocol.remoting.wire.FrameLimits;
@@ -10,6 +11,7 @@ import io.escrowmq.protocol.remoting.wire.RemotingFrame;
 import io.escrowmq.spi.protocol.SendRequest;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.channel.uring.IoUring;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.ByteBuffer;
@@ -20,6 +22,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a client learns when the server goes while it is sending. */
 @ExtendWith(LeakWatch.class)
@@ -32,9 +36,11 @@ final class ShutdownIT {
 
   private static final Duration GRACE = Duration.ofMinutes(1);
 
-  @Test
-  void whatWasCarriedOutIsAnsweredAlthoughMoreRequestsCome() throws Exception {
-    try (ServerFixture fixture = new ServerFixture();
+  @ParameterizedTest
+  @ValueSource(strings = {"auto", "io_uring"})
+  void whatWasCarriedOutIsAnsweredAlthoughMoreRequestsCome(String transport) throws Exception {
+    assumeTrue(transport.equals("auto") || IoUring.isAvailable(), "the kernel refuses io_uring");
+    try (ServerFixture fixture = new ServerFixture(Map.of("transport", transport));
         WireClient client = slowReader(fixture)) {
       Thread sender = Thread.ofPlatform().start(() -> sendUntilRefused(client));
       await().atMost(WireClient.PATIENCE).until(() -> carriedOut(fixture.broker).size() > 3_000);

@@ -112,7 +112,7 @@ class PackedKeysTest {
       LongStream.range(0, MANY).forEach(i -> add(timeMs, i == 0 ? COMMON : i));
       checkpoint();
     }
-    views.expiry().apply(Map.of(), 0, MIDNIGHT_MS + 1);
+    views.expiry().dropRowsBefore(0, MIDNIGHT_MS + 1);
     indexed.removeIf(it -> it.at().timeMs() < MIDNIGHT_MS);
     compare(COMMON, 0, Long.MAX_VALUE, 10);
     assertThat(rows()).allMatch(row -> row.startsWith("00004e20") || row.startsWith("80004e20"));

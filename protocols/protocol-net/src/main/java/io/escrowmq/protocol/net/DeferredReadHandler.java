@@ -1,0 +1,28 @@
+package io.escrowmq.protocol.net;
+
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+
+/**
+ * Lets an io_uring event loop run its tasks between two rounds of reads. Netty otherwise processes
+ * up to 128 consecutive reads of a busy connection first, while the tasks that write the responses
+ * wait.
+ */
+final class DeferredReadHandler extends ChannelOutboundHandlerAdapter {
+
+  @Override
+  public void read(ChannelHandlerContext context) {
+    if (!context.channel().config().isAutoRead()) {
+      context.read();
+      return;
+    }
+    context
+        .executor()
+        .execute(() -> {
+          // If reading was paused meanwhile, resuming it requests another read.
+          if (context.channel().config().isAutoRead()) {
+            context.read();
+          }
+        });
+  }
+}
