@@ -325,6 +325,8 @@
 #escrowmq.mqtt.max-unsent-size:
 # A connection that has no session this long after it was opened is closed.
 #escrowmq.mqtt.connect-timeout: 30s
+# While many clients each publish now and then, a message waits up to this long to share a write with others, which saves processor time; at most 100ms, and 0 turns the wait off.
+#escrowmq.mqtt.publish-linger: 4ms
 # PEM file of the certificate authorities that sign devices' certificates. If it is set, the port asks each client for a certificate. Default: .
 #escrowmq.mqtt.tls-client-authorities:
 # Refuses clients without a certificate. Otherwise they log in with a password.

@@ -86,7 +86,7 @@ public final class DevicePaths {
       throw invalid(
           "the " + what + " has " + bytes + " bytes", "Use 1 to " + MAX_BYTES + " bytes.");
     }
-    if (!text.codePoints().allMatch(DevicePaths::isPrintable)) {
+    if (!isPrintable(text)) {
       throw invalid("the " + what + " has a control character", "Use printable characters.");
     }
     List<String> levels = levels(text);
@@ -112,6 +112,18 @@ public final class DevicePaths {
     boolean noCharacter =
         (codePoint & 0xFFFE) == 0xFFFE || (codePoint >= 0xFDD0 && codePoint <= 0xFDEF);
     return !Character.isISOControl(codePoint) && !noCharacter;
+  }
+
+  /** Returns whether all characters of the text are printable. */
+  public static boolean isPrintable(String text) {
+    for (int at = 0; at < text.length(); ) {
+      int next = text.codePointAt(at);
+      if (!isPrintable(next)) {
+        return false;
+      }
+      at += Character.charCount(next);
+    }
+    return true;
   }
 
   /** Splits a path or filter into levels. There is at least one level, and a level may be empty. */
@@ -152,7 +164,11 @@ public final class DevicePaths {
     }
     try {
       String level = URLDecoder.decode(topic, UTF_8);
-      boolean plain = level.codePoints().allMatch(it -> it != '/' && isPlain(it));
+      boolean plain =
+          isPrintable(level)
+              && !level.contains("/")
+              && !level.contains(ONE)
+              && !level.contains(ALL);
       return plain && name(level).equals(topic) ? Optional.of(level) : Optional.empty();
     } catch (IllegalArgumentException _) {
       return Optional.empty();

@@ -95,4 +95,22 @@ public interface DeviceServices {
   default CompletionStage<Boolean> publishEvent(SendRequest request) {
     return publish(Caller.NOBODY, new DeviceSend(request, false, List.of()));
   }
+
+  /** Returns the buffer in which messages can wait for a shared write. */
+  default WriteBuffer writeBuffer() {
+    return this::publish;
+  }
+
+  /** Collects messages, so that several share one sync of the store. Thread-safe; never blocks. */
+  interface WriteBuffer {
+    /**
+     * Like {@link DeviceServices#publish}, but the message may wait until {@link #flush}, which the
+     * caller must call soon. No later publish overtakes a waiting message. Messages that share a
+     * write fail together.
+     */
+    CompletionStage<Boolean> publish(Caller caller, DeviceSend send);
+
+    /** Begins to write the messages that wait. */
+    default void flush() {}
+  }
 }

@@ -9,6 +9,7 @@ import io.escrowmq.broker.sending.SendService;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.DevicePaths;
 import io.escrowmq.spi.protocol.DeviceSend;
+import io.escrowmq.spi.protocol.DeviceServices;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.SendRequest;
 import io.escrowmq.spi.protocol.SendServices;
@@ -31,12 +32,13 @@ import java.util.concurrent.CompletionStage;
  * Publishes messages from devices. Each message is validated and encoded like any other, then
  * stored in one batch with its table rows.
  */
-final class DevicePublisher {
+final class DevicePublisher implements DeviceServices.WriteBuffer {
 
   private final SendService.Dependencies dependencies;
 
   private final PathRights permissions;
   private final RetainedMessageStore retained;
+  private final DeviceMessageBatcher batcher;
 
   DevicePublisher(
       SendService.Dependencies dependencies,
@@ -46,9 +48,41 @@ final class DevicePublisher {
 
     this.permissions = permissions;
     this.retained = retained;
+    this.batcher = new DeviceMessageBatcher(dependencies);
   }
 
-  CompletionStage<Boolean> publish(Caller caller, DeviceSend send) {
+  @Override
+  public CompletionStage<Boolean> publish(Caller caller, DeviceSend send) {
+    // A message whose topic is still to be created could reach the buffer after the caller's flush.
+    boolean mayWait =
+        !send.retain()
+            && send.rows().isEmpty()
+            && dependencies.topics().find(send.request().topic()) != null;
+    return BrokerExceptions.translateStage(
+        () -> mayWait ? buffer(caller, send) : publishNow(caller, send));
+  }
+
+  @Override
+  public void flush() {
+    batcher.flush();
+  }
+
+  private CompletionStage<Boolean> buffer(Caller caller, DeviceSend send) {
+    String path = authorize(caller, send.request());
+    return dependencies
+        .admission()
+        .withTopic(
+            withoutTemplate(send.request()),
+            SendOrigin.DEVICE,
+            (request, topic) -> {
+              AdmittedMessage.MessageWrite write = admit(request, path, topic).toWrite();
+              return DeviceMessageBatcher.accepts(write)
+                  ? batcher.add(write)
+                  : write(write, List.of(), send);
+            });
+  }
+
+  CompletionStage<Boolean> publishNow(Caller caller, DeviceSend send) {
     DeviceTables.check(send.rows());
     String path = authorize(caller, send.request());
     if (send.retain() && !retained.isLoaded()) {
@@ -59,7 +93,7 @@ final class DevicePublisher {
               send.rows(),
               send.mayExpire());
       return BrokerExceptions.unwrapped(
-          retained.loadAsync().thenCompose(_ -> publish(caller, owned)));
+          retained.loadAsync().thenCompose(_ -> publishNow(caller, owned)));
     }
     return dependencies
         .admission()
@@ -95,6 +129,7 @@ final class DevicePublisher {
       Caller caller, SendRequest sent, SendServices.SendKey key) {
     SendServices.SendKey own = key.ownedBy(userOf(caller));
     String path = authorize(caller, sent);
+    batcher.flush();
     return dependencies
         .admission()
         .withTopic(
@@ -166,6 +201,7 @@ final class DevicePublisher {
 
   private CompletionStage<Boolean> write(
       AdmittedMessage.MessageWrite write, List<Mutation> retainedRows, DeviceSend send) {
+    batcher.flush();
     return dependencies
         .messageWriter()
         .write(

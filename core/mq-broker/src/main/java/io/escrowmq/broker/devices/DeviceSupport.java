@@ -123,7 +123,12 @@ public final class DeviceSupport {
 
     @Override
     public CompletionStage<Boolean> publish(Caller caller, DeviceSend send) {
-      return BrokerExceptions.translateStage(() -> sending.publish(caller, send));
+      return BrokerExceptions.translateStage(() -> sending.publishNow(caller, send));
+    }
+
+    @Override
+    public WriteBuffer writeBuffer() {
+      return sending;
     }
 
     @Override

@@ -115,8 +115,10 @@ final class ConnectedSession {
   }
 
   boolean hasRoomToResend() {
+    boolean full = inFlightMessages.sentCount() >= identity.receiveMaximum();
+    inFlightMessages.setAwaited(full || !shares.isEmpty());
     return state == State.ATTACHED
-        && inFlightMessages.sentCount() < identity.receiveMaximum()
+        && !full
         && waitingBytes < MAX_WAITING_BYTES
         && sessionContext.readySessions().hasRoomFor(this)
         && deviceConnection.hasRoom();

@@ -125,6 +125,11 @@ public final class DeviceTopics implements AutoCloseable {
     return sessionContext.publish(clientIdentity, 0, message, List.of());
   }
 
+  /** Begins to write the messages of {@link SessionHandle#publishBuffered}. Never blocks. */
+  public void flush() {
+    sessionContext.services().writeBuffer().flush();
+  }
+
   /**
    * Stores a message from a client without a session, at most once per key. The message is not
    * retained.
@@ -201,6 +206,7 @@ public final class DeviceTopics implements AutoCloseable {
       return;
     }
     adminRegistration.close();
+    flush();
     if (!thread.isAlive()) {
       return;
     }

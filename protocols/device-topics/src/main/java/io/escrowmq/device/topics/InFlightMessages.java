@@ -25,6 +25,7 @@ final class InFlightMessages {
   private int unsent;
   private int lastId;
   private long finishedCount;
+  private volatile boolean awaited = true;
 
   /** One unacknowledged message. */
   static final class InFlightMessage {
@@ -75,6 +76,17 @@ final class InFlightMessages {
         it -> byId.put(it.packetId(), new InFlightMessage(it.packetId(), it.qos(), it, () -> {})));
     this.unsent = byId.size();
     this.lastId = Math.floorMod(idSeed, MAX_PACKET_ID);
+  }
+
+  /** Returns whether a delivery or a consumer group waits for an acknowledgement. Thread-safe. */
+  boolean isAwaited() {
+    return awaited;
+  }
+
+  void setAwaited(boolean value) {
+    if (awaited != value) {
+      awaited = value;
+    }
   }
 
   int nextId() {

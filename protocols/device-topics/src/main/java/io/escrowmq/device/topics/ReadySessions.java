@@ -83,7 +83,11 @@ final class ReadySessions {
   }
 
   static List<ConnectedSession> drainAttached(Collection<ConnectedSession> sessions) {
-    List<ConnectedSession> taken = sessions.stream().filter(ConnectedSession::isAttached).toList();
+    if (sessions.isEmpty()) {
+      return List.of();
+    }
+    List<ConnectedSession> taken = new ArrayList<>(sessions);
+    taken.removeIf(session -> !session.isAttached());
     sessions.clear();
     return taken;
   }

@@ -100,20 +100,26 @@ record SessionContext(
    */
   CompletionStage<Boolean> publish(
       ClientIdentity clientIdentity, long publisher, DeviceMessage message, List<Mutation> rows) {
+    return publish(clientIdentity, publisher, message, rows, services::publish);
+  }
+
+  /** Stores a message through the given buffer. */
+  CompletionStage<Boolean> publish(
+      ClientIdentity clientIdentity,
+      long publisher,
+      DeviceMessage message,
+      List<Mutation> rows,
+      DeviceServices.WriteBuffer target) {
     SendRequest request;
     try {
       request = requestOf(clientIdentity, publisher, message);
     } catch (BrokerException e) {
       return CompletableFuture.failedFuture(e);
     }
-    return services
+    boolean mayExpire = message.publishProperties().expirySeconds() != PublishProperties.NO_EXPIRY;
+    return target
         .publish(
-            clientIdentity.caller(),
-            new DeviceSend(
-                request,
-                message.retain(),
-                rows,
-                message.publishProperties().expirySeconds() != PublishProperties.NO_EXPIRY))
+            clientIdentity.caller(), new DeviceSend(request, message.retain(), rows, mayExpire))
         .thenApply(stored -> {
           if (stored) {
             counters.count(Event.MESSAGES_STORED);

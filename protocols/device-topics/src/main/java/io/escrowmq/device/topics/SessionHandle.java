@@ -97,6 +97,22 @@ public final class SessionHandle {
   }
 
   /**
+   * Stores a message of QoS 0 or 1 together with other clients' messages, no later than the next
+   * {@link DeviceTopics#flush}.
+   */
+  public synchronized CompletionStage<Boolean> publishBuffered(DeviceMessage message) {
+    SessionContext context = sessionEventLoop.sessionContext;
+    return fenced
+        ? sessionLost()
+        : context.publish(
+            session.identity.clientIdentity(),
+            session.identity.publisherId(),
+            message,
+            List.of(),
+            context.services().writeBuffer());
+  }
+
+  /**
    * Releases the packet id of a QoS 2 message, so that the next message with this id is treated as
    * new.
    */
@@ -202,7 +218,11 @@ public final class SessionHandle {
 
   /** Records that the client has acknowledged a QoS 1 message. */
   public void acknowledged(int packetId) {
-    submit(() -> sessionEventLoop.sessionDispatcher.acknowledged(session, packetId, 1));
+    enqueue(() -> sessionEventLoop.sessionDispatcher.acknowledged(session, packetId, 1));
+    // Read after the task is queued: if the loop begins to wait later, the loop finds the task.
+    if (session.inFlightMessages.isAwaited()) {
+      sessionEventLoop.sessionContext.sessionTaskQueue().wakeUp();
+    }
   }
 
   /**
@@ -233,6 +253,11 @@ public final class SessionHandle {
   }
 
   private void submit(Runnable task) {
+    enqueue(task);
+    sessionEventLoop.sessionContext.sessionTaskQueue().wakeUp();
+  }
+
+  private void enqueue(Runnable task) {
     if (pendingTasks.incrementAndGet() > MAX_PENDING_TASKS) {
       session.deviceConnection.disconnect(
           DeviceConnection.DisconnectReason.BEYOND_A_LIMIT,
@@ -242,7 +267,7 @@ public final class SessionHandle {
     sessionEventLoop
         .sessionContext
         .sessionTaskQueue()
-        .execute(() -> {
+        .executeLater(() -> {
           pendingTasks.decrementAndGet();
           if (session.isAttached()) {
             task.run();

@@ -3,14 +3,16 @@ package io.escrowmq.device.topics;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
 import java.time.Duration;
-import java.util.concurrent.BlockingQueue;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,11 +27,27 @@ final class SessionTaskQueue implements Executor {
 
   private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(20);
 
-  private final BlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
+  private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
+  private volatile @Nullable Thread parked;
 
   @Override
   public void execute(Runnable task) {
+    executeLater(task);
+    wakeUp();
+  }
+
+  /**
+   * Queues a task without waking the event loop, which runs the task at its next tick or earlier.
+   */
+  void executeLater(Runnable task) {
     tasks.add(task);
+  }
+
+  void wakeUp() {
+    Thread thread = parked;
+    if (thread != null) {
+      LockSupport.unpark(thread);
+    }
   }
 
   /**
@@ -73,7 +91,10 @@ final class SessionTaskQueue implements Executor {
    * connections would queue behind them.
    */
   void runPending(long waitMs) throws InterruptedException {
-    Runnable task = tasks.poll(waitMs, TimeUnit.MILLISECONDS);
+    if (waitMs > 0) {
+      awaitTask(waitMs);
+    }
+    Runnable task = tasks.poll();
     for (int left = tasks.size(); task != null; left--) {
       try {
         task.run();
@@ -81,6 +102,17 @@ final class SessionTaskQueue implements Executor {
         LOG.error("A task of the device session loop failed; the remaining tasks continue", e);
       }
       task = left > 0 ? tasks.poll() : null;
+    }
+  }
+
+  private void awaitTask(long waitMs) throws InterruptedException {
+    parked = Thread.currentThread();
+    if (tasks.isEmpty()) {
+      LockSupport.parkNanos(this, TimeUnit.MILLISECONDS.toNanos(waitMs));
+    }
+    parked = null;
+    if (Thread.interrupted()) {
+      throw new InterruptedException();
     }
   }
 }

@@ -30,6 +30,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLException;
@@ -108,6 +109,10 @@ final class MqttConnection extends ChannelInboundHandlerAdapter {
       LOG.error("Unexpected failure on the connection of {}", mqttClientState.address, failure);
     }
     var _ = context.close();
+  }
+
+  ScheduledExecutorService eventLoop() {
+    return channel.eventLoop();
   }
 
   /** Runs a task asynchronously on the event loop. Thread-safe. */

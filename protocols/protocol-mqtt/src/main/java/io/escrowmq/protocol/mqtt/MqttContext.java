@@ -12,4 +12,5 @@ record MqttContext(
     DeviceTopics topics,
     MqttAuthenticator mqttAuthenticator,
     PeerFaultLog faults,
-    TrafficMetrics traffic) {}
+    TrafficMetrics traffic,
+    PublishLinger linger) {}

@@ -86,7 +86,8 @@ final class MqttServer implements ProtocolServer {
                 topics.maxExpirySeconds(),
                 access.certificateAsUser()),
             listener.faults(),
-            listener.traffic());
+            listener.traffic(),
+            new PublishLinger(settings.linger(), context.time(), topics::flush));
   }
 
   private static byte[] keyOf(DeviceCluster cluster) {

@@ -13,7 +13,8 @@ import java.time.Duration;
 import java.util.List;
 
 /** The operator's settings for MQTT. */
-record MqttSettings(PortSettings port, int eventLoops, Limits limits, SessionSettings sessions) {
+record MqttSettings(
+    PortSettings port, int eventLoops, Limits limits, SessionSettings sessions, Duration linger) {
 
   /** The prefix of every key, without the trailing dot. */
   static final String PREFIX = "escrowmq.mqtt";
@@ -89,6 +90,13 @@ record MqttSettings(PortSettings port, int eventLoops, Limits limits, SessionSet
           Duration.ofSeconds(30),
           "A connection that has no session this long after it was opened is closed.");
 
+  private static final Duration MAX_LINGER = Duration.ofMillis(100);
+  private static final StorageOption LINGER =
+      StorageOption.duration(
+          "publish-linger",
+          Duration.ofMillis(4),
+          "While many clients each publish now and then, a message waits up to this long to share a write with others, which saves processor time; at most 100ms, and 0 turns the wait off.");
+
   /** All options, in the order of the manual. */
   static final List<StorageOption> OPTIONS =
       PortSettings.options(
@@ -106,6 +114,7 @@ record MqttSettings(PortSettings port, int eventLoops, Limits limits, SessionSet
           UNFINISHED,
           UNSENT,
           CONNECT_TIMEOUT,
+          LINGER,
           ClientAccessSettings.AUTHORITIES,
           ClientAccessSettings.CERTIFICATE_REQUIRED,
           ClientAccessSettings.CERTIFICATE_AS_USER,
@@ -157,7 +166,20 @@ record MqttSettings(PortSettings port, int eventLoops, Limits limits, SessionSet
             options.size(UNFINISHED.key(), eighth, 1L << 40),
             options.size(UNSENT.key(), eighth, 1L << 40),
             options.duration(CONNECT_TIMEOUT)),
-        parseSessions(options));
+        parseSessions(options),
+        parseLinger(options));
+  }
+
+  private static Duration parseLinger(ProtocolOptions options) {
+    if (options.text(LINGER.key(), LINGER.standard()).matches("0(ms|s)?|PT0S")) {
+      return Duration.ZERO;
+    }
+    Duration linger = options.duration(LINGER);
+    if (linger.compareTo(MAX_LINGER) > 0) {
+      throw options.invalidValue(
+          LINGER.key(), "a duration from 0 to " + MAX_LINGER.toMillis() + "ms");
+    }
+    return linger;
   }
 
   private static SessionSettings parseSessions(ProtocolOptions options) {

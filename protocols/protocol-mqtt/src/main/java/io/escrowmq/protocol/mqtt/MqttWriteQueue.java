@@ -148,11 +148,17 @@ final class MqttWriteQueue implements DeviceConnection {
   private void write() {
     scheduled.set(false);
     List<Item> items = new ArrayList<>();
+    int weight = 0;
+    int responses = 0;
     for (Item item = queued.poll(); item != null; item = queued.poll()) {
       items.add(item);
+      weight += item.weight();
+      responses += item.message() == null ? 1 : 0;
     }
-    int weight = items.stream().mapToInt(Item::weight).sum();
-    int responses = (int) items.stream().filter(item -> item.message() == null).count();
+    write(items, weight, responses);
+  }
+
+  private void write(List<Item> items, int weight, int responses) {
     if (closed || items.isEmpty()) {
       count(-weight, -responses);
       return;

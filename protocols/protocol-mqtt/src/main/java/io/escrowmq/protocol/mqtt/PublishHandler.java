@@ -39,6 +39,7 @@ final class PublishHandler {
   private final MqttConnection connection;
   private final MqttWriteQueue mqttWriteQueue;
   private final SessionHandle session;
+  private final PublishLinger.Client linger;
   private final Deque<CompletableFuture<byte[]>> pendingResponses = new ArrayDeque<>(0);
   private final Map<Integer, String> aliases = new HashMap<>(0);
 
@@ -57,6 +58,7 @@ final class PublishHandler {
     this.connection = connection;
     this.mqttWriteQueue = mqttWriteQueue;
     this.session = session;
+    this.linger = mqttContext.linger().new Client();
   }
 
   /**
@@ -109,12 +111,20 @@ final class PublishHandler {
       missingTopics.add(topic);
     }
     await(
-        session
-            .publish(message, id)
+        store(message, id)
             .thenApply(
                 _ -> message.qos() == 0 ? NO_RESPONSE : PacketWriter.publishAck(message.qos(), id))
             .exceptionallyCompose(failure ->
                 onRejected(message.path(), message.qos(), id, BrokerFailures.of(failure))));
+  }
+
+  private CompletionStage<Boolean> store(DeviceMessage message, int packetId) {
+    if (message.qos() == 2 || message.retain() || !linger.mayWait()) {
+      return session.publish(message, packetId);
+    }
+    CompletionStage<Boolean> stored = session.publishBuffered(message);
+    mqttContext.linger().scheduleFlush(connection.eventLoop());
+    return stored;
   }
 
   private DeviceMessage resolveAlias(MqttPacket.Publish packet) {

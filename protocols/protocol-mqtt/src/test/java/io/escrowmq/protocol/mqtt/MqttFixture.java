@@ -311,6 +311,21 @@ final class MqttFixture implements AutoCloseable {
     }
 
     @Override
+    public WriteBuffer writeBuffer() {
+      return new WriteBuffer() {
+        @Override
+        public CompletionStage<Boolean> publish(Caller caller, DeviceSend send) {
+          return whileAlive(() -> real.writeBuffer().publish(caller, send));
+        }
+
+        @Override
+        public void flush() {
+          real.writeBuffer().flush();
+        }
+      };
+    }
+
+    @Override
     public CompletionStage<SendServices.SentOnce> publishOnce(
         Caller caller, SendRequest request, SendServices.SendKey key) {
       throw new UnsupportedOperationException("MQTT has no keys");

@@ -7,7 +7,6 @@ import io.escrowmq.codec.ByteWriter;
 import io.escrowmq.spi.protocol.DevicePaths;
 import io.escrowmq.spi.storage.Bytes;
 import java.util.List;
-import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -110,13 +109,13 @@ public record DeviceEnvelope(
    * question mark.
    */
   static String printable(String text) {
-    IntPredicate fit = DevicePaths::isPrintable;
-    if (text.codePoints().allMatch(fit) && text.getBytes(UTF_8).length <= 0xFFFF) {
+    if (DevicePaths.isPrintable(text) && text.getBytes(UTF_8).length <= 0xFFFF) {
       return text;
     }
     StringBuilder changed = new StringBuilder();
     text.codePoints()
-        .forEach(it -> changed.appendCodePoint(fit.test(it) && it != 0xFFFD ? it : '?'));
+        .forEach(
+            it -> changed.appendCodePoint(DevicePaths.isPrintable(it) && it != 0xFFFD ? it : '?'));
     return changed.toString();
   }
 }

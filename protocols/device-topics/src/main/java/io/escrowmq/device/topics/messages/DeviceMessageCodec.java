@@ -62,10 +62,8 @@ public final class DeviceMessageCodec {
       DeviceMessage message, Sender sender, MessageStamp stamp, long nowMs) {
     DevicePaths.checkPath(message.path());
     PublishProperties sent = message.publishProperties();
-    List<PublishProperties.Property> own =
-        sent.properties().stream()
-            .filter(it -> !ExposedProperties.isSetByServer(it.name()))
-            .toList();
+    List<PublishProperties.Property> own = new ArrayList<>(sent.properties());
+    own.removeIf(it -> ExposedProperties.isSetByServer(it.name()));
     Map<String, String> stored = new LinkedHashMap<>();
     boolean plain = true;
     for (PublishProperties.Property property : own) {
@@ -103,7 +101,7 @@ public final class DeviceMessageCodec {
   private static boolean put(Map<String, String> stored, PublishProperties.Property property) {
     String name = property.name();
     String value = property.value();
-    if (!(name + value).codePoints().allMatch(DevicePaths::isPrintable)) {
+    if (!DevicePaths.isPrintable(name + value)) {
       return false;
     }
     String field = FIELDS.get(name);

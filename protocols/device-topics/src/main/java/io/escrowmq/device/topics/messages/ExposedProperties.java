@@ -66,9 +66,7 @@ final class ExposedProperties {
       return true;
     }
     boolean fits =
-        !value.isEmpty()
-            && value.length() <= MAX_VALUE_LENGTH
-            && value.codePoints().allMatch(DevicePaths::isPrintable);
+        !value.isEmpty() && value.length() <= MAX_VALUE_LENGTH && DevicePaths.isPrintable(value);
     return (fits ? stored.put(name, value) : stored.remove(name)) == null;
   }
 

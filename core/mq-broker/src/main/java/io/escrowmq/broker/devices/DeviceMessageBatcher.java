@@ -1,0 +1,97 @@
+package io.escrowmq.broker.devices;
+
+import io.escrowmq.broker.runtime.BrokerExceptions;
+import io.escrowmq.broker.sending.AdmittedMessage;
+import io.escrowmq.broker.sending.SendService;
+import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.WriteBatch;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/** Collects small messages of devices, and writes them in one batch. Thread-safe; never blocks. */
+final class DeviceMessageBatcher {
+  private static final int MAX_MESSAGES = 32;
+  private static final int MAX_MESSAGE_BYTES = 16 << 10;
+
+  private final SendService.Dependencies dependencies;
+  private final List<AdmittedMessage.MessageWrite> waiting = new ArrayList<>();
+
+  /** The result for the waiting messages; null once their write has been submitted. */
+  private volatile @Nullable CompletableFuture<Boolean> result;
+
+  DeviceMessageBatcher(SendService.Dependencies dependencies) {
+    this.dependencies = dependencies;
+  }
+
+  static boolean accepts(AdmittedMessage.MessageWrite write) {
+    return write.mutation() instanceof Mutation.Append
+        && write.message().size() <= MAX_MESSAGE_BYTES;
+  }
+
+  CompletionStage<Boolean> add(AdmittedMessage.MessageWrite write) {
+    CompletableFuture<Boolean> stored;
+    boolean full;
+    synchronized (this) {
+      stored = Objects.requireNonNullElseGet(result, CompletableFuture::new);
+      result = stored;
+      waiting.add(write);
+      full = waiting.size() >= MAX_MESSAGES;
+    }
+    if (full) {
+      flush();
+    }
+    return stored;
+  }
+
+  /**
+   * Returns after the waiting messages have been submitted, so that no later write precedes them.
+   */
+  void flush() {
+    if (result == null) {
+      return;
+    }
+    CompletableFuture<Boolean> stored;
+    CompletionStage<Boolean> written;
+    synchronized (this) {
+      stored = result;
+      if (stored == null) {
+        return;
+      }
+      List<AdmittedMessage.MessageWrite> writes = List.copyOf(waiting);
+      waiting.clear();
+      written = dependencies.admissionControl().serve(() -> write(writes));
+      result = null;
+    }
+    // The senders' callbacks must not run under the lock.
+    var _ =
+        written.whenComplete((applied, failure) -> {
+          if (failure == null) {
+            stored.complete(applied);
+          } else {
+            stored.completeExceptionally(BrokerExceptions.of(failure));
+          }
+        });
+  }
+
+  private CompletionStage<Boolean> write(List<AdmittedMessage.MessageWrite> writes) {
+    WriteBatch.Builder batch = WriteBatch.builder();
+    long bytes = 0;
+    for (AdmittedMessage.MessageWrite write : writes) {
+      batch.add(write.mutation());
+      bytes += write.message().size();
+    }
+    return dependencies
+        .messageWriter()
+        .write(
+            batch.build(),
+            bytes,
+            _ -> {
+              writes.forEach(it -> it.onStored(dependencies.counters(), dependencies.delivery()));
+              return true;
+            });
+  }
+}

@@ -1,0 +1,88 @@
+package io.escrowmq.protocol.mqtt;
+
+import io.escrowmq.spi.storage.TimeSource;
+import java.time.Duration;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * Decides which messages wait for others. A sync of the store and the thread wake-ups around it
+ * cost several times as much as a small message, so a fleet's messages are written together. A
+ * message waits only if others are likely to join it, and if its client has been quiet: a client
+ * that sends its next message after each acknowledgement keeps its rate. Thread-safe.
+ */
+final class PublishLinger {
+  /** The length of the window in which the rate is measured, in linger times. */
+  private static final int WINDOW_LINGERS = 10;
+
+  private static final int MIN_MESSAGES_PER_LINGER = 2;
+
+  /** A client is quiet after this many linger times without a message. */
+  private static final int QUIET_LINGERS = 5;
+
+  private final long lingerNanos;
+  private final TimeSource time;
+  private final Runnable flush;
+  private final AtomicBoolean flushScheduled = new AtomicBoolean();
+  private long windowStartNanos;
+  private int messagesInWindow;
+  private boolean busy;
+
+  /**
+   * Creates the policy of one listener.
+   *
+   * @param linger the longest time for which a message waits; zero for no waiting
+   */
+  PublishLinger(Duration linger, TimeSource time, Runnable flush) {
+    this.lingerNanos = linger.toNanos();
+    this.time = time;
+    this.flush = flush;
+    this.windowStartNanos = time.nanos();
+  }
+
+  /** The timing of one connection's messages. Confined to the connection's event loop. */
+  final class Client {
+    private long lastMessageNanos = time.nanos();
+    private long burstStartNanos;
+    private boolean inBurst;
+
+    /** Records a message, and returns whether the message may wait. */
+    boolean mayWait() {
+      if (lingerNanos == 0) {
+        return false;
+      }
+      long nowNanos = time.nanos();
+      if (nowNanos - lastMessageNanos >= QUIET_LINGERS * lingerNanos) {
+        burstStartNanos = nowNanos;
+        inBurst = countAndCheckBusy(nowNanos);
+      }
+      lastMessageNanos = nowNanos;
+      // Messages that follow a waiting one would otherwise end the wait of all clients.
+      return inBurst && nowNanos - burstStartNanos < lingerNanos;
+    }
+  }
+
+  private synchronized boolean countAndCheckBusy(long nowNanos) {
+    long elapsedNanos = nowNanos - windowStartNanos;
+    if (elapsedNanos >= WINDOW_LINGERS * lingerNanos) {
+      busy = messagesInWindow >= MIN_MESSAGES_PER_LINGER * (elapsedNanos / lingerNanos);
+      windowStartNanos = nowNanos;
+      messagesInWindow = 0;
+    }
+    messagesInWindow++;
+    return busy;
+  }
+
+  /** Call after a message was buffered. The caller's event loop needs no wake-up to set a timer. */
+  void scheduleFlush(ScheduledExecutorService eventLoop) {
+    if (flushScheduled.compareAndSet(false, true)) {
+      var _ = eventLoop.schedule(this::onTimer, lingerNanos, TimeUnit.NANOSECONDS);
+    }
+  }
+
+  private void onTimer() {
+    flushScheduled.set(false);
+    flush.run();
+  }
+}
