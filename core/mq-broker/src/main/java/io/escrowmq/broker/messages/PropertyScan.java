@@ -98,10 +98,19 @@ public final class PropertyScan {
   }
 
   private void pick(String text, int at, int nameEnd, int end) {
-    // All known names begin with one of these characters, so most properties are skipped after one
+    // Nearly every message has these two properties, so their names are not copied.
+    if (hasName(text, at, nameEnd, MessageProperties.UNIQUE_KEY)) {
+      uniqueKey = text.substring(nameEnd + 1, end);
+      return;
+    }
+    if (hasName(text, at, nameEnd, MessageProperties.TAGS)) {
+      return;
+    }
+    // All other known names begin with one of these characters, so most properties are skipped
+    // after one
     // comparison.
     switch (text.charAt(at)) {
-      case 'C', 'D', 'M', 'P', 'T', 'U', '_' -> {
+      case 'C', 'D', 'M', 'P', 'T', '_' -> {
         String name = text.substring(at, nameEnd);
         String value = text.substring(nameEnd + 1, end);
         set(name, value);
@@ -112,9 +121,12 @@ public final class PropertyScan {
     }
   }
 
+  private static boolean hasName(String text, int at, int nameEnd, String name) {
+    return nameEnd - at == name.length() && text.startsWith(name, at);
+  }
+
   private void set(String name, String value) {
     switch (name) {
-      case MessageProperties.UNIQUE_KEY -> uniqueKey = value;
       case MessageProperties.DELAY_LEVEL -> delayLevel = value;
       case MessageProperties.DELAY_SECONDS -> delaySeconds = value;
       case MessageProperties.DELAY_MS -> delayMs = value;

@@ -233,14 +233,14 @@ final class RemotingConnection extends SimpleChannelInboundHandler<RemotingFrame
       }
       updatePeer(command);
       node.traffic().count(TrafficMetric.REQUESTS_TOTAL);
-      Optional<RemotingResponse> rejection =
-          authenticator.authenticate(command, frame.body().nioBuffer());
+      ByteBuffer body = frame.body().nioBuffer();
+      Optional<RemotingResponse> rejection = authenticator.authenticate(command, body);
       if (rejection.isPresent()) {
         rejectUnauthenticated(command, rejection.get());
         return;
       }
       markAuthenticated();
-      RemotingRequest request = node.parser().parse(command, frame.body().nioBuffer());
+      RemotingRequest request = node.parser().parse(command, body);
       accept(command, request, frame.body().readableBytes());
     } catch (ProtocolException e) {
       rejectMalformed(command, e);

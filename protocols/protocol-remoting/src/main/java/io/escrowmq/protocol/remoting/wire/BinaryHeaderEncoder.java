@@ -48,10 +48,29 @@ final class BinaryHeaderEncoder {
   }
 
   private void text(@Nullable String text, int lengthBytes) {
-    byte[] utf8 = (text == null ? "" : text).getBytes(StandardCharsets.UTF_8);
-    number(utf8.length, lengthBytes);
-    int at = reserve(utf8.length);
-    System.arraycopy(utf8, 0, bytes, at, utf8.length);
+    int lengthAt = reserve(lengthBytes);
+    if (text != null && !appendAscii(text)) {
+      byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
+      int at = reserve(utf8.length);
+      System.arraycopy(utf8, 0, bytes, at, utf8.length);
+    }
+    setNumber(lengthAt, size - lengthAt - lengthBytes, lengthBytes);
+  }
+
+  /** Appends the text and returns true, or appends nothing if the text is not ASCII. */
+  private boolean appendAscii(String text) {
+    int at = reserve(text.length());
+    byte[] to = bytes;
+    int allBits = 0;
+    for (int i = 0; i < text.length(); i++) {
+      char c = text.charAt(i);
+      allBits |= c;
+      to[at + i] = (byte) c;
+    }
+    if (allBits >= 0x80) {
+      size = at;
+    }
+    return allBits < 0x80;
   }
 
   private void number(int number, int length) {

@@ -59,6 +59,48 @@ public final class FrameDecoder extends ByteToMessageDecoder {
             .newReservation(InetAddress.getLoopbackAddress(), () -> true));
   }
 
+  /**
+   * Copies only the bytes that complete a split frame, and decodes the rest of the read in place.
+   * The base class would append the whole read, and with pipelined requests nearly every read ends
+   * inside a frame.
+   */
+  @Override
+  public void channelRead(ChannelHandlerContext context, Object message) throws Exception {
+    if (message instanceof ByteBuf in) {
+      long missing = missingBytes();
+      if (missing > 0 && missing < in.readableBytes()) {
+        completeFrame(context, in, (int) missing);
+      }
+    }
+    super.channelRead(context, message);
+  }
+
+  /** Returns the number of bytes that the buffered frame lacks, or 0 if that is not known. */
+  private long missingBytes() {
+    ByteBuf begun = internalBuffer();
+    return broken || begun.readableBytes() < 4
+        ? 0
+        : 4L + begun.getInt(begun.readerIndex()) - begun.readableBytes();
+  }
+
+  private void completeFrame(ChannelHandlerContext context, ByteBuf in, int missing)
+      throws Exception {
+    boolean completed = false;
+    try {
+      ByteBuf begun = internalBuffer();
+      if (begun.writableBytes() < missing && begun.refCnt() == 1 && !begun.isReadOnly()) {
+        // Growing the buffer would also copy the frames that were already decoded.
+        begun.discardReadBytes();
+      }
+      super.channelRead(context, in.readRetainedSlice(missing));
+      completed = true;
+    } finally {
+      if (!completed) {
+        in.release();
+      }
+    }
+  }
+
   @Override
   protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
     if (broken) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.escrowmq.protocol.net.FrameMemory;
 import io.escrowmq.protocol.remoting.wire.RemotingFrame.Refusal;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.net.InetAddress;
@@ -13,6 +14,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -66,6 +68,51 @@ final class UnfinishedFrameTest {
       it.release();
     }
     return frames;
+  }
+
+  @Test
+  void pipelinedFramesAreDecodedWhereverTheReadsEnd() {
+    Random random = new Random(1);
+    List<byte[]> bodies = new ArrayList<>();
+    ByteBuf stream = Unpooled.buffer();
+    for (int opaque = 0; opaque < 300; opaque++) {
+      byte[] body = new byte[opaque % 100 == 50 ? 100_000 : random.nextInt(200)];
+      random.nextBytes(body);
+      bodies.add(body);
+      FrameEncoder.encode(
+          RemotingCommand.request(310, opaque, false, Map.of(), HeaderEncoding.BINARY),
+          List.of(ByteBuffer.wrap(body)),
+          stream);
+    }
+    EmbeddedChannel channel = channel(1, true);
+    List<ByteBuf> reads = new ArrayList<>();
+    List<byte[]> decoded = new ArrayList<>();
+    while (stream.isReadable()) {
+      int size = Math.min(stream.readableBytes(), 1 + random.nextInt(1 << random.nextInt(11)));
+      reads.add(Unpooled.buffer(size).writeBytes(stream, size));
+      channel.writeInbound(reads.getLast());
+      // Frames that are still held must not be changed by later reads.
+      while (channel.inboundMessages().size() > (stream.isReadable() ? random.nextInt(3) : 0)) {
+        RemotingFrame frame = channel.readInbound();
+        decoded.add(ByteBufUtil.getBytes(frame.body()));
+        frame.release();
+      }
+    }
+    assertThat(decoded).containsExactlyElementsOf(bodies);
+    assertThat(reads).allMatch(read -> read.refCnt() == 0);
+  }
+
+  @Test
+  void aReadThatCompletesAMalformedFrameIsReleased() {
+    byte[] bytes = send(10);
+    bytes[8] = '?';
+    EmbeddedChannel channel = channel(1, true);
+    write(channel, bytes, 0, 20);
+    ByteBuf rest = Unpooled.buffer().writeBytes(bytes, 20, bytes.length - 20).writeBytes(send(10));
+    assertThatThrownBy(() -> channel.writeInbound(rest))
+        .hasCauseInstanceOf(ProtocolException.class);
+    assertThat(rest.refCnt()).isZero();
+    assertThat(read(channel)).isEmpty();
   }
 
   @Test
