@@ -68,6 +68,15 @@ final class LogChunkCodec {
    * the buffer does not contain a valid chunk.
    */
   static LogChunk decode(ByteBuffer bytes) {
+    return decode(bytes, true);
+  }
+
+  /** Decodes a buffer from {@link #encode} that has not left this process, without its checksum. */
+  static LogChunk decodeOwn(ByteBuffer bytes) {
+    return decode(bytes, false);
+  }
+
+  private static LogChunk decode(ByteBuffer bytes, boolean verify) {
     ByteBuffer in = bytes.slice();
     if (in.remaining() < HEADER_BYTES) {
       throw damaged("it is too short, with " + in.remaining() + " bytes");
@@ -76,7 +85,8 @@ final class LogChunkCodec {
     if (magic != MAGIC) {
       throw damaged("it begins with 0x" + Integer.toHexString(magic));
     }
-    if (in.getInt() != checksum(in.duplicate().rewind())) {
+    int stored = in.getInt();
+    if (verify && stored != checksum(in.duplicate().rewind())) {
       throw damaged("its checksum is wrong");
     }
     long storeId = in.getLong();

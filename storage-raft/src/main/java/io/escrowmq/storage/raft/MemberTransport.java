@@ -20,6 +20,7 @@ import io.escrowmq.storage.raft.library.CallMessage;
 import io.escrowmq.storage.raft.library.InstallSnapshotProcessor;
 import io.escrowmq.storage.raft.library.JvmSignalGuard;
 import io.escrowmq.storage.raft.library.MemberAuthentication;
+import io.escrowmq.storage.raft.library.MemberChannelHandlers;
 import io.escrowmq.storage.raft.library.MemberOptions;
 import io.escrowmq.storage.raft.library.MemberTls;
 import io.escrowmq.storage.raft.library.UnorderedAppendProcessor;
@@ -86,9 +87,10 @@ final class MemberTransport implements AutoCloseable {
   void listen(CallHandler callHandler) {
     for (int attempt = 1; server == null; attempt++) {
       BoltRpcServer next = new BoltRpcServer(listener());
-      authentication.ifPresent(known ->
-          next.getServer()
-              .option(BoltServerOption.EXTENDED_NETTY_CHANNEL_HANDLER, known.accepting()));
+      next.getServer()
+          .option(
+              BoltServerOption.EXTENDED_NETTY_CHANNEL_HANDLER,
+              new MemberChannelHandlers(authentication.map(MemberAuthentication::accepting)));
       addProcessors(next, callHandler);
       try {
         if (next.init(null)) {

@@ -73,13 +73,13 @@ final class ShardStateMachine extends MemberStateMachine {
   @Override
   public void onApply(Iterator entries) {
     while (entries.hasNext()) {
+      Closure done = entries.done(); // set only for a proposal of this member
       ByteBuffer data = entries.getData();
       if (data != null && data.hasRemaining()) {
         setActivity("applying entry " + entries.getIndex());
-        apply(new EntryId(entries.getTerm(), entries.getIndex()), data);
+        apply(new EntryId(entries.getTerm(), entries.getIndex()), data, done != null);
         bytesApplied.addAndGet(data.remaining());
       }
-      Closure done = entries.done();
       if (done != null) {
         done.run(Status.OK());
       }
@@ -88,13 +88,13 @@ final class ShardStateMachine extends MemberStateMachine {
     setActivity("nothing");
   }
 
-  private void apply(EntryId entry, ByteBuffer data) {
+  private void apply(EntryId entry, ByteBuffer data, boolean own) {
     MemberList.VersionedList members = MemberList.VersionedList.ofEntry(data);
     if (members != null) {
       settings.list().offer(members);
       return;
     }
-    LogChunk chunk = LogChunkCodec.decode(data);
+    LogChunk chunk = own ? LogChunkCodec.decodeOwn(data) : LogChunkCodec.decode(data);
     store.add(open -> {
       boolean _ = open.apply(entry, chunk);
     });

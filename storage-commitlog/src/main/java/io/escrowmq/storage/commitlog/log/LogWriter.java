@@ -43,7 +43,8 @@ public final class LogWriter implements LogOutput, AutoCloseable {
       return pad ? segment.end() : position + length;
     }
 
-    boolean continuedBy(WriteRequest next) {
+    /** Returns whether the next request follows this one directly, in the ring and in the log. */
+    public boolean continuedBy(WriteRequest next) {
       return external == null
           && next.external == null
           && segment.equals(next.segment)
@@ -51,7 +52,10 @@ public final class LogWriter implements LogOutput, AutoCloseable {
           && offset + length == next.offset;
     }
 
-    WriteRequest with(WriteRequest next) {
+    /**
+     * Returns one request for this one and the request that {@linkplain #continuedBy continues} it.
+     */
+    public WriteRequest with(WriteRequest next) {
       return new WriteRequest(
           segment, position, null, offset, length + next.length, next.ringEnd, sync || next.sync);
     }

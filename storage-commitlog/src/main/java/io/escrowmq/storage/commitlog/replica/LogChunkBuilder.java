@@ -5,12 +5,19 @@ import io.escrowmq.storage.commitlog.log.LogWriter;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
-/** Copies a leader's frames from the ring into log chunks. Confined to the engine thread. */
+/**
+ * Groups a leader's frames into log chunks. The chunks refer to the ring, and are valid only until
+ * their space is released. Confined to the engine thread.
+ */
 final class LogChunkBuilder {
 
   private final ByteBuffer ring;
-  private final List<LogWriter.WriteRequest> pendingFrames = new ArrayList<>();
+
+  /** The frames since the last step, which are contiguous in memory. */
+  private LogWriter.@Nullable WriteRequest pending;
+
   private List<LogChunk.Step> steps = new ArrayList<>();
   private long storeId;
   private long epoch;
@@ -28,7 +35,7 @@ final class LogChunkBuilder {
     from = end;
     to = end;
     steps = new ArrayList<>();
-    pendingFrames.clear();
+    pending = null;
   }
 
   /** Adds a sealed frame, which must start where the previous frame ended. */
@@ -36,37 +43,35 @@ final class LogChunkBuilder {
     if (frame.length() == 0) {
       return;
     }
+    to = frame.end();
+    if (pending != null && pending.continuedBy(frame)) {
+      pending = pending.with(frame);
+      return;
+    }
+    finishStep();
     LogSegment segment = frame.segment();
     if (frame.position() == segment.firstFrame()) {
-      copyPendingFrames();
       steps.add(new LogChunk.Segment(segment.base(), segment.end() - segment.base()));
     }
-    pendingFrames.add(frame);
-    to = frame.end();
+    pending = frame;
   }
 
   /** Returns a chunk of all frames added since the last call. */
   LogChunk take() {
-    copyPendingFrames();
+    finishStep();
     LogChunk chunk = new LogChunk(storeId, epoch, from, to, steps);
     steps = new ArrayList<>();
     from = to;
     return chunk;
   }
 
-  private void copyPendingFrames() {
-    if (pendingFrames.isEmpty()) {
-      return;
-    }
-    int bytes = pendingFrames.stream().mapToInt(LogWriter.WriteRequest::length).sum();
-    ByteBuffer copy = ByteBuffer.allocate(bytes);
-    for (LogWriter.WriteRequest frame : pendingFrames) {
-      ByteBuffer external = frame.external();
+  private void finishStep() {
+    LogWriter.WriteRequest frames = pending;
+    if (frames != null) {
+      ByteBuffer external = frames.external();
       ByteBuffer source = external == null ? ring : external;
-      copy.put(copy.position(), source, frame.offset(), frame.length());
-      copy.position(copy.position() + frame.length());
+      steps.add(new LogChunk.Frames(source.slice(frames.offset(), frames.length())));
+      pending = null;
     }
-    pendingFrames.clear();
-    steps.add(new LogChunk.Frames(copy.flip()));
   }
 }

@@ -10,7 +10,8 @@ public interface LogConsensus {
   /**
    * Proposes a log chunk. Called on the engine thread, in log order, with at most {@link
    * ReplicaStore#MAX_IN_FLIGHT} incomplete stages. Never blocks or throws, and never calls the
-   * store on this thread.
+   * store on this thread. The chunk's frames are valid only during the call: the implementation
+   * copies them, which encoding does anyway.
    *
    * <p>The stage completes, on any thread, after this member's {@link ReplicaStore#apply} has
    * returned for the chunk. It fails with {@link Refused} if the chunk was never queued and so can

@@ -151,7 +151,8 @@ public final class ReplicaStore implements AutoCloseable {
    * Applies a committed entry. The chunk takes effect if it was decided in the entry's own epoch
    * and starts where the previous entries ended; every member skips any other chunk. Frames that
    * the log already has from before a restart are not written again. Entries up to that of the last
-   * checkpoint are skipped. Returns when the frames are written (not synced) and visible to reads.
+   * checkpoint are skipped. Returns when the frames are written (not synced) and visible to reads;
+   * the frames that this member decided become visible just before their writes complete.
    *
    * @return false if the entry was skipped
    * @throws StorageException.Full if there is no space for the chunk's segment; retry with the same
@@ -350,15 +351,22 @@ public final class ReplicaStore implements AutoCloseable {
         new LogViews.AppliedEntry(entry.epoch(), entry.index(), chunk.to());
     boolean own = output.isOwn(chunk);
     List<LogFrame> frames = write(chunk, !own);
-    onEngine(() -> {
-      if (own) {
-        output.written(chunk.to(), true);
-        engine.commit(appliedEntry);
-      } else {
-        replay(frames, appliedEntry);
-      }
-    });
+    if (own) {
+      // No wait is needed: the writes complete only after the commit, and later tasks run after it.
+      engine.post(() -> commitOwn(appliedEntry));
+    } else {
+      onEngine(() -> replay(frames, appliedEntry));
+    }
     return chunk.to();
+  }
+
+  private void commitOwn(LogViews.AppliedEntry appliedEntry) {
+    try {
+      output.written(appliedEntry.end(), true);
+      engine.commit(appliedEntry);
+    } catch (RuntimeException e) {
+      engine.fail(e); // the views are in an unknown state
+    }
   }
 
   private void skip(LogChunk chunk, LogViews.AppliedEntry appliedEntry) {

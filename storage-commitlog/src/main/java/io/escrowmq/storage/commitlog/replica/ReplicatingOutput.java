@@ -157,11 +157,11 @@ final class ReplicatingOutput implements LogOutput {
     while (!queue.isEmpty() && !isBusy()) {
       List<LogWriter.WriteRequest> group = nextGroup();
       group.forEach(chunks::add);
-      frameRingBuffer.release(group.getLast().ringEnd());
       LogChunk chunk = chunks.take();
       if (!chunk.steps().isEmpty()) {
         propose(chunk);
       }
+      frameRingBuffer.release(group.getLast().ringEnd());
     }
   }
 

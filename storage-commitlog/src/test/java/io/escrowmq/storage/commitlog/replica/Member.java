@@ -3,6 +3,8 @@ package io.escrowmq.storage.commitlog.replica;
 import io.escrowmq.spi.storage.Mishap;
 import io.escrowmq.spi.storage.StorageContext;
 import io.escrowmq.spi.storage.StorageSettings;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
@@ -159,12 +161,22 @@ final class Member implements AutoCloseable {
         return CompletableFuture.failedStage(new Refused("not queued"));
       }
       if (fault != Fault.LOST_SILENTLY) {
-        EntryId _ = entries.add(piece);
+        EntryId _ = entries.add(copyOf(piece));
         onEntry.accept(Member.this);
       }
       return fault == Fault.NONE
           ? wake()
           : CompletableFuture.failedStage(new IllegalStateException("no news"));
+    }
+
+    private static LogChunk copyOf(LogChunk chunk) {
+      List<LogChunk.Step> steps = new ArrayList<>(chunk.steps());
+      steps.replaceAll(step ->
+          step instanceof LogChunk.Frames(ByteBuffer bytes)
+              ? new LogChunk.Frames(
+                  ByteBuffer.allocate(bytes.remaining()).put(bytes.duplicate()).flip())
+              : step);
+      return new LogChunk(chunk.storeId(), chunk.epoch(), chunk.from(), chunk.to(), steps);
     }
 
     @Override

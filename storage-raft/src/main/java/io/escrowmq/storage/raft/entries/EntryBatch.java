@@ -8,7 +8,8 @@ import java.util.List;
 /** Entries that are written to a file together and synced once. */
 final class EntryBatch {
 
-  private static final int BUFFER_BYTES = 1024 * 1024;
+  /** Holds a full log chunk, which is somewhat larger than 1 MiB. */
+  private static final int BUFFER_BYTES = 1280 * 1024;
 
   private final List<EntryRecordHeader> heads = new ArrayList<>();
   private ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER_BYTES);
@@ -31,7 +32,7 @@ final class EntryBatch {
     return position + buffer.position();
   }
 
-  void add(EntryFile file, EntryRecordHeader head, byte[] bytes) throws IOException {
+  void add(EntryFile file, EntryRecordHeader head, EntryData data) throws IOException {
     long needed = head.recordBytes();
     if (needed > buffer.remaining()) {
       write(file);
@@ -41,7 +42,7 @@ final class EntryBatch {
     }
     long end = buffer.position() + needed;
     head.encode(file.header().number(), buffer);
-    buffer.put(bytes);
+    buffer.put(data.bytes()).put(data.suffix().duplicate());
     while (buffer.position() < end) {
       buffer.put((byte) 0);
     }

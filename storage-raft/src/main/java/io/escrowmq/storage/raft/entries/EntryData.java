@@ -1,8 +1,28 @@
 package io.escrowmq.storage.raft.entries;
 
+import java.nio.ByteBuffer;
+import java.util.zip.CRC32C;
+
 /**
- * The bytes of an entry, which must not be modified, and whether {@link EntryLog#marked} should
- * list the entry.
+ * The content of an entry, which must not be modified, and whether {@link EntryLog#marked} should
+ * list the entry. The content is {@code bytes} followed by the remaining bytes of {@code suffix},
+ * so that a large payload need not be copied behind its header.
  */
 @SuppressWarnings("ArrayRecordComponent") // Entries are never compared.
-public record EntryData(byte[] bytes, boolean marked) {}
+public record EntryData(byte[] bytes, ByteBuffer suffix, boolean marked) {
+
+  public EntryData(byte[] bytes, boolean marked) {
+    this(bytes, ByteBuffer.allocate(0), marked);
+  }
+
+  int length() {
+    return bytes.length + suffix.remaining();
+  }
+
+  int crc() {
+    CRC32C crc = new CRC32C();
+    crc.update(bytes);
+    crc.update(suffix.duplicate());
+    return (int) crc.getValue();
+  }
+}

@@ -17,6 +17,13 @@ final class EntryFile implements Closeable {
 
   private static final int MIN_GROWTH_BYTES = 64 * 1024;
   private static final int MAX_GROWTH_BYTES = 4 * 1024 * 1024;
+
+  /**
+   * A write of this size extends the file without zeros behind it. Zeros save the next sync an
+   * update of the file's size, which costs less than writing so many bytes twice.
+   */
+  private static final int LARGE_WRITE_BYTES = 128 * 1024;
+
   private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(MIN_GROWTH_BYTES);
 
   private final Path path;
@@ -120,9 +127,10 @@ final class EntryFile implements Closeable {
   void write(ByteBuffer records, long position) throws IOException {
     long after = position + records.remaining();
     file.write(records, position);
-    if (after > size) {
+    if (after > size && after - position < LARGE_WRITE_BYTES) {
       extend(after);
     }
+    size = Math.max(size, after);
   }
 
   /**

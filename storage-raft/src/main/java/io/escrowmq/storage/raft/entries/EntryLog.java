@@ -3,7 +3,6 @@ package io.escrowmq.storage.raft.entries;
 import io.escrowmq.spi.storage.Disk;
 import io.escrowmq.spi.storage.DiskFile;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -27,8 +26,11 @@ public final class EntryLog implements AutoCloseable {
 
   private static final String SUFFIX = ".entries";
 
-  /** The maximum number of files kept for reuse. */
-  private static final int MAX_SPARE_FILES = 2;
+  /**
+   * The maximum number of files kept for reuse. A checkpoint frees four files by default, and more
+   * if it is late; writing to a new file costs about three times as much as to a used one.
+   */
+  private static final int MAX_SPARE_FILES = 8;
 
   private final Disk disk;
   private final Path directory;
@@ -168,7 +170,7 @@ public final class EntryLog implements AutoCloseable {
     applyChange(() -> {
       batch.begin(files.getLast());
       for (EntryData entryData : entries) {
-        long end = batch.end() + EntryRecordHeader.recordBytes(entryData.bytes().length);
+        long end = batch.end() + EntryRecordHeader.recordBytes(entryData.length());
         if (end > fileBytes && batch.end() > FileHeader.PAGE_BYTES) {
           finishBatch();
           EntryFile next = begin(last + 1, files.getLast().header(), first);
@@ -176,12 +178,12 @@ public final class EntryLog implements AutoCloseable {
           batch.begin(files.getLast());
         }
         long index = last + batch.heads().size() + 1;
-        int crc = EntryRecordHeader.bodyCrc(ByteBuffer.wrap(entryData.bytes()));
+
         batch.add(
             files.getLast(),
             new EntryRecordHeader(
-                entryData.bytes().length, index, last, opening, entryData.marked(), crc),
-            entryData.bytes());
+                entryData.length(), index, last, opening, entryData.marked(), entryData.crc()),
+            entryData);
       }
       finishBatch();
     });
@@ -289,7 +291,8 @@ public final class EntryLog implements AutoCloseable {
 
   private void deleteSpares() throws IOException {
     for (EntryFile file : List.copyOf(spare)) {
-      if (spare.size() > MAX_SPARE_FILES || file.size() < fileBytes) {
+      // A full file ends up to one entry before its limit.
+      if (spare.size() > MAX_SPARE_FILES || file.size() < fileBytes / 2) {
         spare.remove(file);
         file.close();
         Files.delete(file.path());

@@ -9,11 +9,14 @@ import com.alipay.sofa.jraft.entity.codec.LogEntryCodecFactory;
 import com.alipay.sofa.jraft.entity.codec.LogEntryEncoder;
 import com.alipay.sofa.jraft.option.LogStorageOptions;
 import com.alipay.sofa.jraft.storage.LogStorage;
+import com.google.protobuf.CodedOutputStream;
 import io.escrowmq.spi.storage.Disk;
 import io.escrowmq.storage.raft.entries.EntryData;
 import io.escrowmq.storage.raft.entries.EntryLog;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.ConcurrentLinkedDeque;
@@ -79,8 +82,32 @@ public final class EntryLogStorage implements LogStorage {
    * log.
    */
   static EntryData encoded(LogEntry entry, LogEntryEncoder encoder) {
+    ByteBuffer data = entry.getData();
+    if (data != null && entry.getType() == EntryType.ENTRY_TYPE_DATA && !entry.hasChecksum()) {
+      return new EntryData(header(entry, data.remaining(), encoder), data, false);
+    }
     return new EntryData(
         encoder.encode(entry), entry.getType() == EntryType.ENTRY_TYPE_CONFIGURATION);
+  }
+
+  /**
+   * Returns the bytes that precede the data in JRaft's encoding, which would copy the data. The
+   * data is the last Protobuf field of such an entry, so an entry without data ends with the length
+   * 0.
+   */
+  private static byte[] header(LogEntry entry, int dataBytes, LogEntryEncoder encoder) {
+    LogEntry empty = new LogEntry(entry.getType());
+    empty.setId(entry.getId());
+    byte[] bytes = encoder.encode(empty);
+    int lengthAt = bytes.length - 1;
+    int lengthBytes = CodedOutputStream.computeUInt32SizeNoTag(dataBytes);
+    byte[] header = Arrays.copyOf(bytes, lengthAt + lengthBytes);
+    try {
+      CodedOutputStream.newInstance(header, lengthAt, lengthBytes).writeUInt32NoTag(dataBytes);
+    } catch (IOException e) {
+      throw new IllegalStateException("the length of an entry does not fit its computed size", e);
+    }
+    return header;
   }
 
   private static ConfigurationEntry configuration(LogEntry entry) {

@@ -5,6 +5,7 @@ import com.alipay.remoting.config.BoltClientOption;
 import com.alipay.remoting.serialization.SerializerManager;
 import com.alipay.sofa.jraft.option.RpcOptions;
 import com.alipay.sofa.jraft.rpc.RpcClient;
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.impl.BoltRaftRpcFactory;
 import com.alipay.sofa.jraft.rpc.impl.BoltRpcClient;
 import com.alipay.sofa.jraft.util.SPI;
@@ -37,6 +38,16 @@ public final class MemberRpcFactory extends BoltRaftRpcFactory {
     SerializerManager.addSerializer(SerializerManager.Hessian2, new RefusingSerializer());
     CustomSerializerManager.registerCustomSerializer(
         CallMessage.class.getName(), new CallMessage.Serializer());
+    InlineResponseProcessor.register();
+  }
+
+  @Override
+  public void registerProtobufSerializer(String className, Object... arguments) {
+    if (className.equals(AppendEntriesRequest.class.getName())) {
+      CustomSerializerManager.registerCustomSerializer(className, new AppendEntriesSerializer());
+    } else {
+      super.registerProtobufSerializer(className, arguments);
+    }
   }
 
   @Override
@@ -52,11 +63,11 @@ public final class MemberRpcFactory extends BoltRaftRpcFactory {
     }
     return client -> {
       if (client instanceof BoltRpcClient bolt) {
-        member
-            .authentication()
-            .ifPresent(proof ->
-                bolt.getRpcClient()
-                    .option(BoltClientOption.EXTENDED_NETTY_CHANNEL_HANDLER, proof.connecting()));
+        bolt.getRpcClient()
+            .option(
+                BoltClientOption.EXTENDED_NETTY_CHANNEL_HANDLER,
+                new MemberChannelHandlers(
+                    member.authentication().map(MemberAuthentication::connecting)));
       }
     };
   }

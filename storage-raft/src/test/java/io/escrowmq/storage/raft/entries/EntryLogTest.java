@@ -78,7 +78,9 @@ final class EntryLogTest {
     private void append(int count) throws IOException {
       List<EntryData> entries = new ArrayList<>();
       for (int i = 0; i < count; i++) {
-        byte[] bytes = new byte[random.nextInt(random.nextInt(20) == 0 ? 30_000 : 2_000)];
+        int limit = random.nextInt(20) == 0 ? 30_000 : 2_000;
+        // A write of 128 KiB or more extends the file without zeros.
+        byte[] bytes = new byte[random.nextInt(random.nextInt(100) == 0 ? 300_000 : limit)];
         random.nextBytes(bytes);
         entries.add(new EntryData(bytes, random.nextInt(10) == 0));
       }
@@ -188,6 +190,25 @@ final class EntryLogTest {
       }
     }
     assertThat(files()).hasSizeLessThan(10);
+  }
+
+  @Test
+  void theFilesThatACheckpointFreesAreUsedAgainAndGetNoZeros() throws IOException {
+    List<List<Path>> afterCheckpoints = new ArrayList<>();
+    List<EntryData> large = List.of(new EntryData(new byte[200_000], false));
+    try (EntryLog log = EntryLog.open(new FaultyDisk(1), folder, 512 * 1024)) {
+      for (int checkpoint = 0; checkpoint < 4; checkpoint++) {
+        for (int i = 0; i < 12; i++) {
+          log.append(large);
+        }
+        log.dropBefore(log.last());
+        afterCheckpoints.add(files());
+      }
+    }
+    assertThat(files()).hasSize(7).hasSameElementsAs(afterCheckpoints.get(1));
+    for (Path file : files()) {
+      assertThat(file).hasSize(FileHeader.PAGE_BYTES + 2 * EntryRecordHeader.recordBytes(200_000));
+    }
   }
 
   private List<Path> files() throws IOException {

@@ -7,12 +7,14 @@ import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
+import com.alipay.sofa.jraft.entity.codec.LogEntryEncoder;
 import com.alipay.sofa.jraft.entity.codec.v2.LogEntryV2CodecFactory;
 import com.alipay.sofa.jraft.option.LogStorageOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.storage.LogStorage;
 import com.alipay.sofa.jraft.storage.impl.RocksDBLogStorage;
 import io.escrowmq.spi.storage.TimeSource;
+import io.escrowmq.storage.raft.entries.EntryData;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
@@ -165,5 +167,19 @@ final class EntryLogStorageTest {
     assertThat(entry.getId()).isEqualTo(new LogId(index, epoch));
     assertThat(entry.getData().remaining()).isEqualTo(BYTES);
     assertThat(entry.getData().getLong(entry.getData().position())).isEqualTo(index * 31 + epoch);
+  }
+
+  @Test
+  void anEntryIsStoredInTheEncodingOfTheLibrary() {
+    LogEntryEncoder encoder = LogEntryV2CodecFactory.getInstance().encoder();
+    for (int size : new int[] {0, 1, 127, 128, 16_383, 16_384, 3 << 20}) {
+      LogEntry entry = new LogEntry(EntryType.ENTRY_TYPE_DATA);
+      entry.setId(new LogId(1L << 40, size));
+      entry.setData(ByteBuffer.allocate(size + 1).put(size, (byte) 7).position(1));
+      EntryData data = EntryLogStorage.encoded(entry, encoder);
+      ByteBuffer stored = ByteBuffer.allocate(data.bytes().length + size);
+      stored.put(data.bytes()).put(data.suffix().duplicate());
+      assertThat(stored.flip()).isEqualTo(ByteBuffer.wrap(encoder.encode(entry)));
+    }
   }
 }

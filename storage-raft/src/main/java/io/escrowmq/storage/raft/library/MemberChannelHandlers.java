@@ -1,0 +1,54 @@
+package io.escrowmq.storage.raft.library;
+
+import com.alipay.remoting.ExtendedNettyChannelHandler;
+import io.netty.channel.AdaptiveRecvByteBufAllocator;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.WriteBufferWaterMark;
+import java.util.List;
+import java.util.Optional;
+
+/** Sets up a connection between members: its authentication, and buffers that suit log chunks. */
+public final class MemberChannelHandlers implements ExtendedNettyChannelHandler {
+
+  /**
+   * The transport fails a request while the connection is above this mark, and JRaft then sends the
+   * follower nothing for a heartbeat interval. JRaft's own mark of 512 KiB is below one entry; this
+   * one is above the requests that JRaft may have in flight.
+   */
+  private static final WriteBufferWaterMark WRITE_BUFFER =
+      new WriteBufferWaterMark(32 << 20, 64 << 20);
+
+  /** Netty reads at most 64 KiB by default, and the transport copies each part to join them. */
+  private static final int MAX_READ_BYTES = 2 << 20;
+
+  private static final int MIN_READ_BYTES = 2048;
+
+  private final Optional<ExtendedNettyChannelHandler> authentication;
+
+  public MemberChannelHandlers(Optional<ExtendedNettyChannelHandler> authentication) {
+    this.authentication = authentication;
+  }
+
+  @Override
+  public List<ChannelHandler> frontChannelHandlers() {
+    return authentication.map(ExtendedNettyChannelHandler::frontChannelHandlers).orElse(List.of());
+  }
+
+  @Override
+  public List<ChannelHandler> backChannelHandlers() {
+    return List.of(new BufferSettings());
+  }
+
+  private static final class BufferSettings extends ChannelInitializer<Channel> {
+    @Override
+    protected void initChannel(Channel channel) {
+      channel
+          .config()
+          .setWriteBufferWaterMark(WRITE_BUFFER)
+          .setRecvByteBufAllocator(
+              new AdaptiveRecvByteBufAllocator(MIN_READ_BYTES, MIN_READ_BYTES, MAX_READ_BYTES));
+    }
+  }
+}
