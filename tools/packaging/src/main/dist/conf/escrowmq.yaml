@@ -59,6 +59,12 @@
 #escrowmq.storage.commitlog.segment-bytes: 256MB
 # Size of a new store's first segment file. Each further one is twice as large.
 #escrowmq.storage.commitlog.first-segment-bytes: 16MB
+# Disk space for expired segment files that are kept to be overwritten; 0 deletes them at once.
+#escrowmq.storage.commitlog.spare-bytes: 1GB
+# Writes the log past the page cache. Saves processor time at high rates; consumers that lag by more than direct-io-cache-bytes read from the device.
+#escrowmq.storage.commitlog.direct-io: false
+# With direct-io, memory outside the heap from which the newest messages are read; 1 MB to 1 GB.
+#escrowmq.storage.commitlog.direct-io-cache-bytes: 64MB
 # Memory for writes that wait to be written to disk; a power of two, 1 MB to 1 GB.
 #escrowmq.storage.commitlog.ring-bytes: 64MB
 # Maximum number of bytes written before one sync.
@@ -131,6 +137,10 @@
 #escrowmq.storage.raft.segment-bytes: 256MB
 # Size of a new store's first segment file. Each further one is twice as large.
 #escrowmq.storage.raft.first-segment-bytes: 16MB
+# Writes the log past the page cache. Saves processor time at high rates; consumers that lag by more than direct-io-cache-bytes read from the device.
+#escrowmq.storage.raft.direct-io: false
+# With direct-io, memory outside the heap from which the newest messages are read; 1 MB to 1 GB.
+#escrowmq.storage.raft.direct-io-cache-bytes: 64MB
 # Memory for writes that wait to be written to disk; a power of two, 1 MB to 1 GB.
 #escrowmq.storage.raft.ring-bytes: 64MB
 # Maximum number of bytes written before one sync.

@@ -1,7 +1,9 @@
 package io.escrowmq.spi.storage;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 
 /**
  * An abstraction of an engine's file access, so that the contract kit can inject torn writes, a
@@ -11,6 +13,14 @@ public interface Disk {
 
   /** Opens a file for reading and writing, creating it if it does not exist. */
   DiskFile open(Path file) throws IOException;
+
+  /**
+   * Renames a file atomically within its directory. The new name is durable after {@link
+   * #forceDirectory}.
+   */
+  default void rename(Path file, Path newName) throws IOException {
+    Files.move(file, newName, StandardCopyOption.ATOMIC_MOVE);
+  }
 
   /** Makes the directory's entries (created, renamed and deleted names) durable. */
   void forceDirectory(Path directory) throws IOException;

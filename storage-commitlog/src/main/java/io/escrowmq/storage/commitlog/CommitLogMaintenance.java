@@ -116,6 +116,8 @@ record CommitLogMaintenance(
     statistics.put("log-bytes", logBytes);
     statistics.put("used-bytes", logBytes + statistics.getOrDefault("views-file-bytes", 0L));
     statistics.put("segments", (long) segments.all().size());
+    statistics.put("spare-bytes", segments.spares().sizeBytes());
+    statistics.put("segments-recycled", segments.recycledCount());
     statistics.put("durable-position", thread.device().durable());
     statistics.put("applied-position", thread.committer().applied());
     statistics.put("checkpoint-position", thread.checkpointed());

@@ -5,6 +5,7 @@ import io.escrowmq.spi.storage.OptionReader;
 import io.escrowmq.spi.storage.StorageOption;
 import io.escrowmq.storage.commitlog.coldread.ColdReadLoader;
 import io.escrowmq.storage.commitlog.log.DiskPressure;
+import io.escrowmq.storage.commitlog.log.SegmentOptions;
 import java.util.List;
 import java.util.Map;
 
@@ -18,7 +19,8 @@ record CommitLogOptions(
     long checkpointIntervalMs,
     long retentionIntervalMs,
     ColdReadLoader.Limits coldReads,
-    DiskPressure.Limits disk) {
+    DiskPressure.Limits disk,
+    SegmentOptions segmentFiles) {
 
   private static final long MIB = 1024 * 1024;
   private static final StorageOption SEGMENT =
@@ -28,6 +30,21 @@ record CommitLogOptions(
           "first-segment-bytes",
           16 * MIB,
           "Size of a new store's first segment file. Each further one is twice as large.");
+  private static final StorageOption SPARE =
+      StorageOption.size(
+          "spare-bytes",
+          1024 * MIB,
+          "Disk space for expired segment files that are kept to be overwritten; 0 deletes them at once.");
+  private static final StorageOption DIRECT_IO =
+      StorageOption.onOff(
+          "direct-io",
+          false,
+          "Writes the log past the page cache. Saves processor time at high rates; consumers that lag by more than direct-io-cache-bytes read from the device.");
+  private static final StorageOption DIRECT_IO_CACHE =
+      StorageOption.size(
+          "direct-io-cache-bytes",
+          64 * MIB,
+          "With direct-io, memory outside the heap from which the newest messages are read; 1 MB to 1 GB.");
   private static final StorageOption RING =
       StorageOption.size(
           "ring-bytes",
@@ -68,6 +85,9 @@ record CommitLogOptions(
       List.of(
           SEGMENT,
           FIRST_SEGMENT,
+          SPARE,
+          DIRECT_IO,
+          DIRECT_IO_CACHE,
           RING,
           GROUP,
           CHECKPOINT_LOG,
@@ -101,7 +121,8 @@ record CommitLogOptions(
             new DiskPressure.Limits(
                 reader.integer(FileStoreOptions.DISK_EXPIRE, 1, 101),
                 reader.integer(DISK_REFUSE, 1, 101),
-                reader.integer(FileStoreOptions.DISK_READ_ONLY, 1, 101)));
+                reader.integer(FileStoreOptions.DISK_READ_ONLY, 1, 101)),
+            segmentFiles(reader, pages(segmentBytes)));
     reader.check();
     return read;
   }
@@ -113,6 +134,18 @@ record CommitLogOptions(
           COLD_READ_RATE.key(), "must be 0 or at least 1MB, got " + OptionReader.size(rate));
     }
     return new ColdReadLoader.Limits(rate, reader.number(COLD_READ_CACHE, 16 * MIB, 65_536 * MIB));
+  }
+
+  private static SegmentOptions segmentFiles(OptionReader reader, long segmentBytes) {
+    String directIo = reader.text(DIRECT_IO);
+    if (!directIo.equals("true") && !directIo.equals("false")) {
+      reader.refuse(DIRECT_IO.key(), "must be true or false, got " + directIo);
+    }
+    return new SegmentOptions(
+        segmentBytes,
+        reader.number(SPARE, 0, Long.MAX_VALUE),
+        directIo.equals("true"),
+        pages(reader.number(DIRECT_IO_CACHE, MIB, 1024 * MIB)));
   }
 
   private static long pages(long bytes) {

@@ -26,6 +26,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /** Assembles the components of an open store, and closes them in the right order. */
 final class CommitLogRuntime implements AutoCloseable {
 
+  private static final long SPARE_CHECK_INTERVAL_MS = 10_000;
+
   private final CloseableStack opened = new CloseableStack();
   private final AtomicBoolean closed = new AtomicBoolean();
   private final RecoveredLog files;
@@ -88,6 +90,10 @@ final class CommitLogRuntime implements AutoCloseable {
           "checking the disk",
           DiskMonitor.POLL_INTERVAL_MS,
           new DiskMonitor(device, files.pressure(), files.views()));
+      scheduler.repeat(
+          "deleting old spare files",
+          SPARE_CHECK_INTERVAL_MS,
+          () -> files.segments().spares().deleteExpired(context.time().steadyMs()));
       scheduler.repeat(
           "the retention run", options.retentionIntervalMs(), maintenance::retainQuietly);
     } catch (IOException | RuntimeException | Error e) {
@@ -173,7 +179,11 @@ final class CommitLogRuntime implements AutoCloseable {
     LogViews views = files.views();
     LocalLogCleaner local =
         new LocalLogCleaner(
-            files.segments(), views.expiry(), thread, new BackgroundCheckpoint(views, thread));
+            files.segments(),
+            views.expiry(),
+            thread,
+            new BackgroundCheckpoint(views, thread),
+            context.time());
     LogCleaner logCleaner =
         files.segments().kind() == LogKind.REPLICATED
             ? new ReplicatedLogCleaner(views, batchSubmitter, output, local)

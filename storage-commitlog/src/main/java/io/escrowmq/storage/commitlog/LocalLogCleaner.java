@@ -1,6 +1,7 @@
 package io.escrowmq.storage.commitlog;
 
 import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.storage.commitlog.log.LogSegment;
 import io.escrowmq.storage.commitlog.log.LogSegments;
 import io.escrowmq.storage.commitlog.views.ViewExpiry;
@@ -14,7 +15,11 @@ import java.util.stream.Gatherers;
  * only after a checkpoint has recorded that.
  */
 record LocalLogCleaner(
-    LogSegments segments, ViewExpiry expiry, EngineThread thread, BackgroundCheckpoint checkpoint)
+    LogSegments segments,
+    ViewExpiry expiry,
+    EngineThread thread,
+    BackgroundCheckpoint checkpoint,
+    TimeSource time)
     implements LogCleaner {
 
   private static final int DECISIONS_PER_STEP = 1000;
@@ -60,7 +65,7 @@ record LocalLogCleaner(
     int deleted = 0;
     for (LogSegment segment : List.copyOf(segments.all())) {
       if (segment.end() <= boundary) {
-        segments.delete(segment);
+        segments.expire(segment, time.steadyMs());
         deleted++;
       }
     }

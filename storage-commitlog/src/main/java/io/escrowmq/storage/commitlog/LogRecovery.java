@@ -60,7 +60,8 @@ final class LogRecovery {
     if (end < durable) {
       throw scanner.damage();
     }
-    if (end != checkpoint.position() || durableMark != end) {
+    // A power cut may have lost the first frame after a checkpoint and kept the second.
+    if (end != checkpoint.position() || durableMark != end || scanner.isFollowedByData()) {
       truncateAndSync(scanner, durable);
     }
     if (frameReplayer.frames() > 0) {

@@ -47,8 +47,9 @@ record RecoveredLog(
     Disk disk = context.disk();
     closeableStack.add(DirectoryLock.take(directory));
     LogSegments segments =
-        closeableStack.add(LogSegments.open(disk, directory.resolve(LOG), kind.log()));
-    DiskPressure pressure = new DiskPressure(disk, directory, options.disk());
+        closeableStack.add(
+            LogSegments.open(disk, directory.resolve(LOG), kind.log(), options.segmentFiles()));
+    DiskPressure pressure = new DiskPressure(disk, directory, options.disk(), segments.spares());
     pressure.sample();
     SegmentPreallocator supply =
         closeableStack.add(
@@ -56,6 +57,7 @@ record RecoveredLog(
     if (segments.isEmpty()) {
       segments.add(supply.createNow(0, options.firstSegmentBytes()));
     }
+    segments.checkDirectIo();
     DurableMark mark =
         closeableStack.add(new DurableMark(disk, directory.resolve(MARK), segments::storeId));
     disk.forceDirectory(directory);

@@ -38,5 +38,8 @@ class CommitLogOptionsTest {
     assertThatThrownBy(() -> CommitLogOptions.of(Map.of("group-bytes", "many")))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("many");
+    assertThatThrownBy(() -> CommitLogOptions.of(Map.of("direct-io", "maybe")))
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageContaining("true or false");
   }
 }

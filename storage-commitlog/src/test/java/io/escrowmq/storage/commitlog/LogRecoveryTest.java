@@ -20,6 +20,8 @@ import io.escrowmq.spi.storage.copy.StoreComparison;
 import io.escrowmq.spi.storage.copy.StoreCopy;
 import io.escrowmq.spi.storage.testkit.SampleMessages;
 import io.escrowmq.spi.storage.testkit.StorageFixture;
+import io.escrowmq.storage.commitlog.log.FrameLayout;
+import io.escrowmq.storage.commitlog.log.FrameSealer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -110,6 +112,27 @@ class LogRecoveryTest {
                 .messages()
                 .isEmpty();
     assertThat(IntStream.range(0, 5).filter(found)).containsExactly(0, 1, 3, 4);
+  }
+
+  /** The power cut comes right after a checkpoint, and keeps only the second of two frames. */
+  @Test
+  void aFrameBehindALostOneNeverComesBack() throws IOException {
+    fixture.open();
+    append("saved");
+    long lost = figure("applied-position");
+    fixture.close();
+    Path segment = fixture.directory().resolve("log/00000000000000000000.seg");
+    long storeId = ByteBuffer.wrap(Files.readAllBytes(segment)).getLong(16);
+    int kept = (int) lost + 1024;
+    ByteBuffer frame = ByteBuffer.allocate(FrameLayout.ALIGNMENT);
+    new FrameSealer(frame.duplicate(), storeId)
+        .pad(0, (int) CommitLogEngine.SEGMENT_BYTES - kept, kept, 5);
+    try (FileChannel file = FileChannel.open(segment, StandardOpenOption.WRITE)) {
+      file.write(frame, kept);
+    }
+
+    assertThat(fixture.open().log().bounds(QUEUE).max()).isOne();
+    assertThat(ByteBuffer.wrap(Files.readAllBytes(segment)).getLong(kept)).isZero();
   }
 
   /** Else a server that is killed again and again has ever more to replay. */

@@ -91,9 +91,14 @@ record RaftOptions(
   private static final List<StorageOption> OWN =
       List.of(MEMBERS, SELF, CERTIFICATE, KEY, AUTHORITY, ELECTION, WITNESS, WITNESS_BYTES);
 
+  /** An option of the commitlog that does not apply, because members do not recycle segments. */
+  private static final String SPARE_BYTES = "spare-bytes";
+
   /** In the order of the reference page, with the options of the members' commitlogs last. */
   static final List<StorageOption> ALL =
-      Stream.concat(OWN.stream(), new CommitLogStorageProvider().options().stream()).toList();
+      Stream.concat(OWN.stream(), new CommitLogStorageProvider().options().stream())
+          .filter(option -> !option.key().equals(SPARE_BYTES))
+          .toList();
 
   /** Returns an option that the commitlog also uses, so it is still passed on to the commitlog. */
   private static StorageOption commitLog(String key) {
@@ -139,6 +144,7 @@ record RaftOptions(
   static Map<String, String> ofCommitLog(Map<String, String> options) {
     Map<String, String> commitLog = new HashMap<>(options);
     OWN.forEach(option -> commitLog.remove(option.key()));
+    commitLog.remove(SPARE_BYTES);
     return commitLog;
   }
 

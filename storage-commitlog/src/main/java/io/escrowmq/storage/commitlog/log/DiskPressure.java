@@ -6,6 +6,7 @@ import io.escrowmq.spi.storage.StorageException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** Tracks how full the file system is, and which writes that level forbids. Thread-safe. */
 public final class DiskPressure {
@@ -30,17 +31,29 @@ public final class DiskPressure {
   private final Disk disk;
   private final Path directory;
   private final Limits limits;
+  private final @Nullable SpareFiles spares;
   private volatile DiskUse use;
 
+  /** Creates the tracker of a log without spare files. */
   public DiskPressure(Disk disk, Path directory, Limits limits) {
+    this(disk, directory, limits, null);
+  }
+
+  public DiskPressure(Disk disk, Path directory, Limits limits, @Nullable SpareFiles spares) {
+    this.spares = spares;
     this.disk = disk;
     this.directory = directory;
     this.limits = limits;
     this.use = DiskUse.unknown(directory);
   }
 
-  public void sample() throws IOException {
-    use = DiskUse.of(disk, directory);
+  /** Measures the disk use. Spare files are deleted first if they would count against a limit. */
+  public synchronized void sample() throws IOException {
+    DiskUse sampled = DiskUse.of(disk, directory);
+    boolean freed =
+        spares != null
+            && spares.yieldSpace(levelOf(sampled) != Level.NORMAL, sampled.usableBytes());
+    use = freed ? DiskUse.of(disk, directory) : sampled;
   }
 
   public DiskUse use() {
@@ -49,7 +62,11 @@ public final class DiskPressure {
 
   /** Returns the level of the last sample. */
   public Level level() {
-    int used = use.percent();
+    return levelOf(use);
+  }
+
+  private Level levelOf(DiskUse sampled) {
+    int used = sampled.percent();
     if (used >= limits.readOnlyPercent()) {
       return Level.NO_SEGMENTS;
     }

@@ -5,9 +5,9 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 
-/** Reads complete frames in their stored form, for a member that lacks them. Thread-safe. */
+/** Reads complete frames as they were sealed, for a member that lacks them. Thread-safe. */
 public record FrameReader(LogSegments segments) {
-  /** Consecutive frames of one segment in their stored form, and the log position after them. */
+  /** Consecutive frames of one segment, and the log position after them. */
   public record Extent(LogSegment segment, ByteBuffer bytes, long end) {}
 
   /**
@@ -30,7 +30,7 @@ public record FrameReader(LogSegments segments) {
     if (!segments.read(at, bytes, 0, bytes.length)) {
       return Optional.empty();
     }
-    int first = lengthAt(ByteBuffer.wrap(bytes), 0, at);
+    int first = lengthAt(segment.get(), ByteBuffer.wrap(bytes), 0, at);
     if (first > bytes.length && !FrameDecoder.isPad(ByteBuffer.wrap(bytes), 0)) {
       bytes = new byte[first];
       if (!segments.read(at, bytes, 0, first)) {
@@ -41,16 +41,17 @@ public record FrameReader(LogSegments segments) {
   }
 
   /** Drops a trailing frame that was not read completely. */
-  private Extent completeFrames(LogSegment segment, byte[] bytes, long from) {
+  private static Extent completeFrames(LogSegment segment, byte[] bytes, long from) {
     ByteBuffer frames = ByteBuffer.wrap(bytes);
     long position = from;
     int end = 0;
     while (end + FrameLayout.ALIGNMENT <= bytes.length) {
-      int length = lengthAt(frames, end, position);
+      int length = lengthAt(segment, frames, end, position);
       int size = FrameDecoder.isPad(frames, end) ? FrameLayout.ALIGNMENT : length;
       if (end + size > bytes.length) {
         break;
       }
+      segment.frames().toSealedForm(frames, end);
       end += size;
       position += length;
       if (position == segment.end()) {
@@ -60,8 +61,8 @@ public record FrameReader(LogSegments segments) {
     return new Extent(segment, frames.limit(end), position);
   }
 
-  private int lengthAt(ByteBuffer frames, int at, long position) {
-    int length = FrameDecoder.claimedLength(frames, at, position, segments.storeId());
+  private static int lengthAt(LogSegment segment, ByteBuffer frames, int at, long position) {
+    int length = segment.frames().claimedLength(frames, at, position);
     if (length < 0) {
       throw new StorageException.Corrupt("the log has no frame at position " + position);
     }

@@ -40,7 +40,7 @@ public final class LogDevice {
     this.durable = end;
   }
 
-  /** Returns the position up to which the log is in the page cache. */
+  /** Returns the position up to which the operating system has the log. */
   public long written() {
     return written;
   }
@@ -95,7 +95,7 @@ public final class LogDevice {
 
   /** Writes at a position; {@code end} is the log position after it. */
   void write(LogSegment segment, ByteBuffer source, long position, long end) throws IOException {
-    segment.write(source, position);
+    segment.append(source, position);
     unsynced.putIfAbsent(segment.base(), segment);
     written = end;
   }

@@ -61,13 +61,22 @@ public final class LogScanner {
   }
 
   /**
-   * Describes the data after the last valid frame: whether it contains non-zero bytes, and the
-   * highest position that a later valid frame header records as durable.
+   * Describes the data after the last valid frame: whether it contains the remains of a write, and
+   * the highest position that a later valid frame header records as durable.
    */
   public record Remainder(boolean damaged, long provenDurable) {}
 
   /** Inspects all data after the last valid frame. */
   public Remainder remainder() throws IOException {
+    return remainder(Long.MAX_VALUE);
+  }
+
+  /** Inspects only the first few megabytes after the last valid frame, for remains of a write. */
+  public boolean isFollowedByData() throws IOException {
+    return remainder(position + CHUNK_BYTES).damaged();
+  }
+
+  private Remainder remainder(long limit) throws IOException {
     boolean damaged = false;
     long proven = 0;
     for (LogSegment segment : segments.all()) {
@@ -75,10 +84,10 @@ public final class LogScanner {
         continue;
       }
       long at = Math.max(position, segment.firstFrame());
-      while (at < segment.end()) {
+      while (at < Math.min(segment.end(), limit)) {
         load(segment, at, (int) Math.min(CHUNK_BYTES, segment.end() - at));
         for (int i = 0; i < bufferLength; i += FrameLayout.ALIGNMENT) {
-          if (!isZero(i)) {
+          if (!isUnused(segment, i)) {
             damaged = true;
             proven = Math.max(proven, provenBy(segment, bufferFrom + i, i));
           }
@@ -89,14 +98,14 @@ public final class LogScanner {
     return new Remainder(damaged, proven);
   }
 
-  /** Overwrites all non-zero data after the last valid frame with zeros, and syncs. */
+  /** Overwrites the remains of writes after the last valid frame with zeros, and syncs. */
   public void truncate() throws IOException {
     ByteBuffer zeros = ByteBuffer.allocateDirect(CHUNK_BYTES);
     for (LogSegment segment : segments.all()) {
       long at = Math.max(position, segment.firstFrame());
       while (at < segment.end()) {
         load(segment, at, (int) Math.min(CHUNK_BYTES, segment.end() - at));
-        if (!isZero()) {
+        if (!isUnused(segment)) {
           zeros.clear().limit(bufferLength);
           segment.write(zeros, at);
         }
@@ -142,17 +151,18 @@ public final class LogScanner {
   private Optional<LogFrame> frameAt(LogSegment segment, long at) throws IOException {
     int header = (int) Math.min(FrameLayout.ALIGNMENT, segment.end() - at);
     int index = ensure(segment, at, header);
-    int length = FrameDecoder.claimedLength(buffer, index, at, segments.storeId());
+    StoredFrames frames = segment.frames();
+    int length = frames.claimedLength(buffer, index, at);
     if (length < 0 || length > segment.end() - at) {
       return Optional.empty();
     }
     if (FrameDecoder.isPad(buffer, index)) {
-      return FrameDecoder.headerValid(buffer, index, FrameLayout.ALIGNMENT)
+      return frames.headerValid(buffer, index, FrameLayout.ALIGNMENT)
           ? FrameDecoder.decode(buffer, index, length)
           : Optional.empty();
     }
     index = ensure(segment, at, length);
-    return FrameDecoder.headerValid(buffer, index, length)
+    return frames.headerValid(buffer, index, length) && frames.recordsBelong(buffer, index, length)
         ? FrameDecoder.decode(buffer, index, length)
         : Optional.empty();
   }
@@ -177,13 +187,24 @@ public final class LogScanner {
     bufferLength = length;
   }
 
-  private boolean isZero() {
+  private boolean isUnused(LogSegment segment) {
     for (int i = 0; i < bufferLength; i += FrameLayout.ALIGNMENT) {
-      if (!isZero(i)) {
+      if (!isUnused(segment, i)) {
         return false;
       }
     }
     return true;
+  }
+
+  /**
+   * A recycled segment has old data everywhere. Only frame headers need removing there, because
+   * records count only together with their own header.
+   */
+  private boolean isUnused(LogSegment segment, int index) {
+    StoredFrames frames = segment.frames();
+    return frames.isRecycled()
+        ? frames.claimedLength(buffer, index, bufferFrom + index) < 0
+        : isZero(index);
   }
 
   private boolean isZero(int index) {
@@ -196,10 +217,10 @@ public final class LogScanner {
   }
 
   private long provenBy(LogSegment segment, long at, int index) {
-    int length = FrameDecoder.claimedLength(buffer, index, at, segments.storeId());
+    int length = segment.frames().claimedLength(buffer, index, at);
     boolean inside = length > 0 && length <= segment.end() - at;
     int available = bufferLength - index;
-    return inside && FrameDecoder.headerValid(buffer, index, available)
+    return inside && segment.frames().headerValid(buffer, index, available)
         ? FrameDecoder.durable(buffer, index)
         : 0;
   }

@@ -12,6 +12,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,17 +29,19 @@ public final class LogSegment {
   private final Path path;
   private final SegmentHeader header;
   private final DiskFile file;
-  private final boolean mappable;
+  private final SegmentAccess access;
+  private final AtomicLong syncs = new AtomicLong();
   private final AtomicInteger references = new AtomicInteger(1);
   private volatile @Nullable MemorySegment mapping;
   private volatile @Nullable Arena arena;
   private volatile @Nullable FileChannel readChannel;
+  private volatile boolean mayBeInSockets;
 
-  LogSegment(Path path, SegmentHeader header, DiskFile file, boolean mappable) {
+  LogSegment(Path path, SegmentHeader header, DiskFile file, SegmentAccess access) {
     this.path = path;
     this.header = header;
     this.file = file;
-    this.mappable = mappable;
+    this.access = access;
   }
 
   /** Returns the log position of the file's first byte. */
@@ -69,6 +72,31 @@ public final class LogSegment {
     return header.createdMs();
   }
 
+  /** Returns the form in which this segment stores frames. */
+  StoredFrames frames() {
+    return new StoredFrames(header.storeId(), header.salt());
+  }
+
+  /** Returns the number of syncs since the file was opened. */
+  long syncs() {
+    return syncs.get();
+  }
+
+  /** Returns whether the last reference was released. */
+  boolean isClosed() {
+    return references.get() == 0;
+  }
+
+  /** Returns whether sockets may refer to the file's pages, because of {@code sendfile}. */
+  boolean mayBeInSockets() {
+    return mayBeInSockets;
+  }
+
+  /** Records that this process or an earlier one may have used {@code sendfile} on the file. */
+  void markTransferred() {
+    mayBeInSockets = access.realDisk();
+  }
+
   /** Acquires a reference. Returns false if the segment is already closed. */
   boolean acquire() {
     int count;
@@ -88,7 +116,12 @@ public final class LogSegment {
     }
   }
 
-  /** Writes at a log position. Writer thread only. */
+  /** Writes sealed frames at the end of the log. One thread at a time. */
+  void append(ByteBuffer frames, long position) throws IOException {
+    access.append(this, frames, position);
+  }
+
+  /** Writes bytes unchanged at a log position, through the page cache. One thread at a time. */
   void write(ByteBuffer source, long position) throws IOException {
     file.write(source, position - base());
   }
@@ -96,13 +129,16 @@ public final class LogSegment {
   /** Makes all written data durable. */
   void force() throws IOException {
     file.force();
+    syncs.incrementAndGet();
   }
 
   /** Reads exactly the requested bytes. The caller holds a reference. */
   void read(long position, byte[] target, int at, int length) throws IOException {
-    MemorySegment mapped = mappable ? mapping() : null;
-    if (mapped != null) {
-      MemorySegment.copy(mapped, ValueLayout.JAVA_BYTE, position - base(), target, at, length);
+    if (access.readCached(position, target, at, length)) {
+      return;
+    }
+    if (access.realDisk()) {
+      MemorySegment.copy(mapping(), ValueLayout.JAVA_BYTE, position - base(), target, at, length);
     } else {
       readFully(ByteBuffer.wrap(target, at, length), position);
     }
@@ -116,8 +152,8 @@ public final class LogSegment {
    * copying time in {@code ./mq bench streams --topology count}.
    */
   void read(long[] positions, byte[][] targets, int from, int to) throws IOException {
-    MemorySegment mapped = mappable ? mapping() : null;
-    for (int i = from; i < to && mapped != null; i++) {
+    MemorySegment mapped = isMapped(positions[from]) ? mapping() : null;
+    for (int i = from; i < to && mapped != null && isMapped(positions[i]); i++) {
       for (int at = 0; at < Math.min(targets[i].length, PREFETCH_BYTES); at += CACHE_LINE_BYTES) {
         targets[i][at] = mapped.get(ValueLayout.JAVA_BYTE, positions[i] - base() + at);
       }
@@ -142,7 +178,7 @@ public final class LogSegment {
 
   /** Returns whether reads at the position use the mapping. */
   boolean isMapped(long position) {
-    return mappable && position >= base();
+    return access.realDisk() && !access.isCached(position);
   }
 
   /** Returns a range of the mapping. The caller holds a reference. */
@@ -152,6 +188,7 @@ public final class LogSegment {
 
   /** Returns the channel for {@code sendfile}. The caller holds a reference. */
   FileChannel transferChannel() throws IOException {
+    markTransferred();
     FileChannel channel = readChannel;
     return channel != null && channel.isOpen() ? channel : openReadChannel();
   }
@@ -166,7 +203,7 @@ public final class LogSegment {
       return;
     }
     try {
-      if (mappable) {
+      if (access.realDisk()) {
         var _ = mapping();
         var _ = openReadChannel();
       }

@@ -4,6 +4,7 @@ import io.escrowmq.spi.storage.Disk;
 import io.escrowmq.spi.storage.DiskFile;
 import io.escrowmq.spi.storage.StorageException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +16,7 @@ import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -23,28 +25,38 @@ public final class LogSegments implements AutoCloseable {
 
   private static final String SUFFIX = ".seg";
 
-  /**
-   * The size of each write that zero-fills a new segment. Each write is synced unless the segment
-   * is needed urgently, which bounds the delay for the log's own syncs.
-   */
-  private static final int ZERO_CHUNK_BYTES = 256 * 1024;
-
-  /**
-   * The bytes per sync while the log is waiting for the segment, because a slow disk manages only a
-   * few syncs per second.
-   */
-  private static final int URGENT_SYNC_BYTES = 8 * 1024 * 1024;
+  private static final int SCAN_CHUNK_BYTES = 256 * 1024;
 
   private final Disk disk;
   private final Path directory;
   private final ConcurrentSkipListMap<Long, LogSegment> byBase = new ConcurrentSkipListMap<>();
   private final LogKind kind;
+  private final SegmentAccess access;
+  private final SegmentFactory factory;
+  private final SpareFiles spares;
+  private final AtomicLong recycled = new AtomicLong();
   private volatile long storeId;
 
-  private LogSegments(Disk disk, Path directory, LogKind kind) {
+  private LogSegments(Disk disk, Path directory, LogKind kind, SegmentOptions options) {
     this.kind = kind;
     this.disk = disk;
     this.directory = directory;
+    boolean realDisk = disk.equals(Disk.real());
+    DirectWriter direct =
+        options.directIo()
+            ? new DirectWriter(
+                new TailCache(options.tailCacheBytes()), realDisk ? DirectWriter::openDirect : null)
+            : null;
+    this.access = new SegmentAccess(kind, realDisk, direct);
+    this.factory = new SegmentFactory(disk, directory, access);
+    // The files of all members are identical, which the salt of a recycled segment would prevent.
+    long spareBytes = kind == LogKind.SINGLE ? options.spareBytes() : 0;
+    this.spares = new SpareFiles(disk, directory, options.segmentBytes(), spareBytes);
+  }
+
+  /** Opens the files in the directory, without recycling or direct I/O. */
+  static LogSegments open(Disk disk, Path directory, LogKind kind) throws IOException {
+    return open(disk, directory, kind, SegmentOptions.PLAIN);
   }
 
   /**
@@ -55,18 +67,41 @@ public final class LogSegments implements AutoCloseable {
    *     requested, or if a newer server has opened the log; a replicated log may begin with the
    *     segments of a single node
    */
-  public static LogSegments open(Disk disk, Path directory, LogKind kind) throws IOException {
+  public static LogSegments open(Disk disk, Path directory, LogKind kind, SegmentOptions options)
+      throws IOException {
     Files.createDirectories(directory);
-    LogSegments segments = new LogSegments(disk, directory, kind);
+    LogSegments segments = new LogSegments(disk, directory, kind, options);
     try {
       FormatMarker.check(directory);
       segments.openFiles();
+      segments.spares.deleteLeftovers();
       FormatMarker.write(disk, directory);
     } catch (IOException | RuntimeException e) {
       segments.close();
       throw e;
     }
     return segments;
+  }
+
+  /**
+   * Checks that the file system supports direct I/O, if that is on. The log must have a segment.
+   *
+   * @throws StorageException.Unavailable if it does not
+   */
+  public void checkDirectIo() {
+    DirectWriter direct = access.direct();
+    if (direct != null) {
+      direct.probe(last());
+    }
+  }
+
+  public SpareFiles spares() {
+    return spares;
+  }
+
+  /** Returns the number of segments that were recycled since the log was opened. */
+  public long recycledCount() {
+    return recycled.get();
   }
 
   /** Returns the kind of this log: single-node or replicated. */
@@ -188,49 +223,24 @@ public final class LogSegments implements AutoCloseable {
     return done;
   }
 
-  /** Paces the creation of a segment. */
-  @FunctionalInterface
-  interface CreationPacer {
-    /**
-     * Blocks until this fraction of the segment, 0 to 1, is due. Returns true if the segment is
-     * needed urgently.
-     */
-    boolean await(double part) throws IOException;
+  /** Creates a durable segment in a new file, but does not add it to the log. */
+  LogSegment create(long base, long capacity, long nowMs, SegmentFactory.CreationPacer pacer)
+      throws IOException {
+    return factory.create(
+        pathOf(base), new SegmentHeader(storeId, base, capacity, nowMs, kind, 0), pacer);
   }
 
-  /**
-   * Creates a zero-filled segment file and syncs it with its directory entry, but does not add it
-   * to the log.
-   */
-  LogSegment create(long base, long capacity, long nowMs, CreationPacer creationPacer)
-      throws IOException {
-    Path path = pathOf(base);
-    SegmentHeader header = new SegmentHeader(storeId, base, capacity, nowMs, kind);
-    DiskFile file = disk.open(path);
-    try {
-      ByteBuffer zeros = ByteBuffer.allocateDirect(ZERO_CHUNK_BYTES);
-      for (long at = 0; at < capacity; at += ZERO_CHUNK_BYTES) {
-        boolean urgent = creationPacer.await((double) at / capacity);
-        zeros.clear().limit((int) Math.min(ZERO_CHUNK_BYTES, capacity - at));
-        file.write(zeros, at);
-        if (!urgent || at % URGENT_SYNC_BYTES == 0) {
-          file.force();
-        }
-      }
-      file.force();
-      file.write(header.encode(), 0);
-      file.force();
-      disk.forceDirectory(directory);
-      return new LogSegment(path, header, file, mappable());
-    } catch (IOException e) {
-      try {
-        file.close();
-        Files.deleteIfExists(path);
-      } catch (IOException alsoFailed) {
-        e.addSuppressed(alsoFailed);
-      }
-      throw e;
+  /** Like {@link #create}, but in a spare file. Returns empty if none is available. */
+  Optional<LogSegment> recycle(long base, long capacity, long nowMs) throws IOException {
+    Optional<Path> spare = spares.take(capacity);
+    if (spare.isEmpty()) {
+      return Optional.empty();
     }
+    SegmentHeader header =
+        new SegmentHeader(storeId, base, capacity, nowMs, kind, StoreRandomness.freshSalt());
+    LogSegment segment = factory.recycle(spare.get(), pathOf(base), header);
+    recycled.incrementAndGet();
+    return Optional.of(segment);
   }
 
   /** Adds a created segment, which must continue the last one. */
@@ -250,6 +260,16 @@ public final class LogSegments implements AutoCloseable {
     disk.forceDirectory(directory);
   }
 
+  /** Removes an expired segment, and keeps its file for recycling if that is possible. */
+  public void expire(LogSegment segment, long steadyMs) throws IOException {
+    byBase.remove(segment.base());
+    segment.detach();
+    if (!spares.add(segment, steadyMs)) {
+      Files.deleteIfExists(segment.path());
+      disk.forceDirectory(directory);
+    }
+  }
+
   /** Deletes the file of a segment that was created but never added. */
   void discard(LogSegment segment) throws IOException {
     segment.release();
@@ -262,6 +282,11 @@ public final class LogSegments implements AutoCloseable {
       segment.release();
     }
     byBase.clear();
+    try (DirectWriter _ = access.direct()) {
+      var _ = spares.deleteAll();
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot close the log in " + directory, e);
+    }
   }
 
   private void openFiles() throws IOException {
@@ -274,7 +299,7 @@ public final class LogSegments implements AutoCloseable {
       SegmentHeader header = readHeader(path, file);
       if (header != null) {
         registerSegment(path, header, file);
-      } else if (last && !containsFrames(file)) {
+      } else if (last && !containsFrames(path, file)) {
         file.close();
         Files.delete(path);
       } else {
@@ -298,7 +323,8 @@ public final class LogSegments implements AutoCloseable {
     if (byBase.isEmpty()) {
       storeId = header.storeId();
     }
-    LogSegment segment = new LogSegment(path, header, file, mappable());
+    LogSegment segment = new LogSegment(path, header, file, access);
+    segment.markTransferred();
     boolean continues = byBase.isEmpty() || last().end() == header.base();
     long size = file.size();
     boolean whole = size >= header.capacity();
@@ -327,16 +353,18 @@ public final class LogSegments implements AutoCloseable {
 
   /**
    * Returns whether the file contains the start of a frame, in which case a damaged header is
-   * corruption rather than an interrupted creation.
+   * corruption rather than an interrupted creation. A frame of a recycled segment has no magic, but
+   * names its own position.
    */
-  private static boolean containsFrames(DiskFile file) throws IOException {
-    ByteBuffer chunk = ByteBuffer.allocate(ZERO_CHUNK_BYTES);
+  private static boolean containsFrames(Path path, DiskFile file) throws IOException {
+    String name = path.getFileName().toString();
+    ByteBuffer chunk = ByteBuffer.allocate(SCAN_CHUNK_BYTES);
     long at = SegmentHeader.BYTES;
     file.readWhole(chunk, at);
     while (chunk.position() > 0) {
       chunk.flip();
-      for (int i = 0; i + Integer.BYTES <= chunk.limit(); i += FrameLayout.ALIGNMENT) {
-        if (chunk.getInt(i) == FrameLayout.MAGIC) {
+      for (int i = 0; i + FrameLayout.DECISIONS <= chunk.limit(); i += FrameLayout.ALIGNMENT) {
+        if (chunk.getInt(i) == FrameLayout.MAGIC || namesItsPosition(chunk, i, at + i, name)) {
           return true;
         }
       }
@@ -344,6 +372,11 @@ public final class LogSegments implements AutoCloseable {
       file.readWhole(chunk.clear(), at);
     }
     return false;
+  }
+
+  private static boolean namesItsPosition(ByteBuffer chunk, int at, long fileOffset, String name) {
+    long base = chunk.getLong(at + FrameLayout.POSITION) - fileOffset;
+    return base >= 0 && base % SegmentHeader.BYTES == 0 && name.equals(nameOf(base));
   }
 
   /**
@@ -377,12 +410,11 @@ public final class LogSegments implements AutoCloseable {
   }
 
   private Path pathOf(long base) {
-    return directory.resolve(String.format(Locale.ROOT, "%020d", base) + SUFFIX);
+    return directory.resolve(nameOf(base));
   }
 
-  /** Memory mapping would bypass a test's simulated disk, so only real files are mapped. */
-  private boolean mappable() {
-    return disk.equals(Disk.real());
+  private static String nameOf(long base) {
+    return String.format(Locale.ROOT, "%020d", base) + SUFFIX;
   }
 
   private static LogSegment present(Map.@Nullable Entry<Long, LogSegment> entry, long position) {

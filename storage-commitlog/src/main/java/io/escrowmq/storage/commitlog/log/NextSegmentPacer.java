@@ -17,10 +17,22 @@ final class NextSegmentPacer {
 
   private static final double READY = 0.8;
 
+  /**
+   * With this many bytes per sync, writing every byte twice costs more than the metadata that a
+   * sync writes in a file without zeros.
+   */
+  private static final int LARGE_SYNC_BYTES = 32 * 1024;
+
+  /** How many times the bytes per sync are measured while one segment fills. */
+  private static final int WINDOWS = 16;
+
   private final LogSegments segments;
   private final SegmentPreallocator preallocator;
   private final long segmentBytes;
   private long nextStep;
+  private long windowStart = -1;
+  private long windowSyncs;
+  private boolean largeSyncs;
 
   NextSegmentPacer(LogSegments segments, SegmentPreallocator preallocator, long segmentBytes) {
     this.segments = segments;
@@ -31,6 +43,7 @@ final class NextSegmentPacer {
   /** Records that a new segment has become active. */
   void begin(long position) {
     nextStep = position;
+    windowStart = -1;
   }
 
   /** Records that the active segment is filled up to the position. */
@@ -38,12 +51,30 @@ final class NextSegmentPacer {
     if (position >= nextStep) {
       long length = active.end() - active.base();
       nextStep = position + length / STEPS;
+      measureSyncs(active, position);
       double filled = (double) (position - active.base()) / length;
       if (filled > BEGIN && segments.at(active.end()).isEmpty()) {
         double part = Math.min(1, (filled - BEGIN) / (READY - BEGIN));
-        preallocator.prepare(active.end(), capacityAfter(active, 0), part);
+        preallocator.prepare(active.end(), capacityAfter(active, 0), part, hasLargeSyncs());
       }
     }
+  }
+
+  /** Returns whether the log is too fast to gain from zero-filled segments. */
+  boolean hasLargeSyncs() {
+    return largeSyncs;
+  }
+
+  private void measureSyncs(LogSegment active, long position) {
+    if (windowStart >= 0) {
+      long bytes = position - windowStart;
+      if (bytes < (active.end() - active.base()) / WINDOWS) {
+        return;
+      }
+      largeSyncs = bytes >= LARGE_SYNC_BYTES * (active.syncs() - windowSyncs);
+    }
+    windowStart = position;
+    windowSyncs = active.syncs();
   }
 
   /** Returns the size of the next segment, which must be able to hold the frame. */

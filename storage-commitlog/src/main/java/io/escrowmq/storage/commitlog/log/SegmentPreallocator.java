@@ -4,6 +4,7 @@ import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.spi.storage.engine.Signal;
 import io.escrowmq.spi.storage.engine.Threads;
+import io.escrowmq.storage.commitlog.log.SegmentFactory.Pace;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.Optional;
@@ -17,9 +18,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Preallocates the next segment in the background, so that the write path never extends a file and
- * never encounters a full disk. Preallocation keeps pace with the log, because writing a whole
- * segment at once would delay the log's syncs for a second. A failed preallocation is retried until
- * it succeeds. Thread-safe.
+ * never encounters a full disk. A spare file is recycled if there is one. Zero-filling keeps pace
+ * with the log, because writing a whole segment at once would delay the log's syncs for a second. A
+ * failed preallocation is retried until it succeeds. Thread-safe.
  */
 public final class SegmentPreallocator implements AutoCloseable {
 
@@ -29,6 +30,14 @@ public final class SegmentPreallocator implements AutoCloseable {
   /** The fraction of a segment by which preallocation may lag before it switches to large steps. */
   private static final double MAX_LAG_FRACTION = 0.05;
 
+  /**
+   * The state of the segment that the log wants next.
+   *
+   * @param fraction the part of the segment that is due, 0 to 1
+   * @param skipZeros whether the rest of the file is to be allocated without writing it
+   */
+  private record Demand(long base, double fraction, boolean skipZeros) {}
+
   private final LogSegments segments;
   private final TimeSource time;
   private final DiskPressure pressure;
@@ -37,8 +46,7 @@ public final class SegmentPreallocator implements AutoCloseable {
       Executors.newSingleThreadExecutor(
           Thread.ofPlatform().daemon().name("commitlog-segments").factory());
   private final Signal paced = new Signal();
-  private long wantedBase = -1;
-  private double targetFraction;
+  private Demand demand = new Demand(-1, 0, false);
   private @Nullable LogSegment ready;
   private @Nullable StorageException failure;
   private boolean busy;
@@ -55,22 +63,27 @@ public final class SegmentPreallocator implements AutoCloseable {
 
   /** Creates the first segment of a store, on the caller's thread. */
   public LogSegment createNow(long base, long capacity) throws IOException {
-    return segments.create(base, capacity, time.nowMs(), _ -> true);
+    return segments.create(base, capacity, time.nowMs(), _ -> Pace.URGENT);
   }
 
   /**
    * Prepares a segment, unless one is ready. The given fraction of the segment, 0 to 1, should be
    * allocated by now.
+   *
+   * @param skipZeros whether the log is too fast to gain from a zero-filled segment
    */
-  public void prepare(long base, long capacity, double fraction) {
-    setTargetProgress(base, fraction);
+  public void prepare(long base, long capacity, double fraction, boolean skipZeros) {
+    setDemand(base, skipZeros ? 1 : fraction, skipZeros);
     request(base, capacity);
   }
 
-  private void setTargetProgress(long base, double fraction) {
+  private void setDemand(long base, double fraction, boolean skipZeros) {
     synchronized (this) {
-      targetFraction = base == wantedBase ? Math.max(targetFraction, fraction) : fraction;
-      wantedBase = base;
+      demand =
+          base == demand.base()
+              ? new Demand(
+                  base, Math.max(demand.fraction(), fraction), demand.skipZeros() || skipZeros)
+              : new Demand(base, fraction, skipZeros);
     }
     paced.raise();
   }
@@ -117,7 +130,7 @@ public final class SegmentPreallocator implements AutoCloseable {
 
   private @Nullable LogSegment take(long base, long capacity, LongPredicate fits) {
     LogSegment taken = ready;
-    setTargetProgress(base, 1);
+    setDemand(base, 1, true);
     if (taken != null && !isSuitable(taken, base, fits)) {
       ready = null;
       busy = true;
@@ -175,8 +188,7 @@ public final class SegmentPreallocator implements AutoCloseable {
     while (!isClosed()) {
       StorageException problem;
       try {
-        pressure.checkNewSegment(capacity);
-        finished(segments.create(base, capacity, time.nowMs(), this::awaitDemand));
+        finished(recycleOrCreate(base, capacity));
         return;
       } catch (StorageException.Full e) {
         problem = e;
@@ -187,13 +199,29 @@ public final class SegmentPreallocator implements AutoCloseable {
     }
   }
 
-  /** Waits until this fraction of the segment is due. Returns true if preallocation is lagging. */
-  private boolean awaitDemand(double fraction) throws InterruptedIOException {
+  private LogSegment recycleOrCreate(long base, long capacity) throws IOException {
+    Optional<LogSegment> recycled = segments.recycle(base, capacity, time.nowMs());
+    if (recycled.isPresent()) {
+      return recycled.get();
+    }
+    pressure.checkNewSegment(capacity);
+    return segments.create(base, capacity, time.nowMs(), this::awaitDemand);
+  }
+
+  /** Waits until this fraction of the segment is due. */
+  private Pace awaitDemand(double fraction) throws InterruptedIOException {
     paced.await(() -> isDue(fraction) || isClosed());
     if (isClosed()) {
       throw new InterruptedIOException("the log was closed");
     }
-    return isDue(fraction + MAX_LAG_FRACTION);
+    return paceAt(fraction);
+  }
+
+  private synchronized Pace paceAt(double fraction) {
+    if (demand.skipZeros()) {
+      return Pace.ALLOCATE;
+    }
+    return isDue(fraction + MAX_LAG_FRACTION) ? Pace.URGENT : Pace.STEADY;
   }
 
   /**
@@ -201,7 +229,7 @@ public final class SegmentPreallocator implements AutoCloseable {
    * there is space again.
    */
   private synchronized boolean isDue(double fraction) {
-    return targetFraction >= fraction || failure != null;
+    return demand.fraction() >= fraction || failure != null;
   }
 
   private synchronized boolean isClosed() {

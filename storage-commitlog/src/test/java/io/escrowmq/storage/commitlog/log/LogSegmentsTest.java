@@ -87,7 +87,7 @@ class LogSegmentsTest {
 
   private LogSegments open(Disk disk) throws IOException {
     LogSegments segments = LogSegments.open(disk, directory, LogKind.SINGLE);
-    segments.add(segments.create(CAPACITY, CAPACITY, 0, _ -> true));
+    segments.add(segments.create(CAPACITY, CAPACITY, 0, _ -> SegmentFactory.Pace.URGENT));
     segments.first().write(ByteBuffer.wrap(DATA), POSITION);
     return segments;
   }

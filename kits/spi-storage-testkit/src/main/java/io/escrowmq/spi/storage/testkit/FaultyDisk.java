@@ -5,8 +5,10 @@ import io.escrowmq.spi.storage.DiskFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
@@ -14,10 +16,10 @@ import java.util.Set;
 /**
  * A disk with fault injection. It uses real files, so that an engine can also memory-map the data
  * that it wrote. It can simulate a power loss ({@link #cutPower()}): each sector that was not
- * forced either survives or is lost, and files whose directory was not forced may disappear. It can
- * also fail the n-th write, read or force, run out of space, and return short reads. As on Linux,
- * the sectors covered by a failed force are never made durable by a later successful force. All
- * random choices derive from the seed. Thread-safe.
+ * forced either survives or is lost, and files whose directory was not forced may disappear or get
+ * their old name back. It can also fail the n-th write, read or force, run out of space, and return
+ * short reads. As on Linux, the sectors covered by a failed force are never made durable by a later
+ * successful force. All random choices derive from the seed. Thread-safe.
  */
 public final class FaultyDisk implements Disk {
 
@@ -40,6 +42,7 @@ public final class FaultyDisk implements Disk {
   private final Map<Call, Long> calls = new HashMap<>();
   private final Map<Path, UnsyncedSectors> unsynced = new HashMap<>();
   private final Set<Path> unsyncedNames = new HashSet<>();
+  private final List<Rename> unsyncedRenames = new ArrayList<>();
   private Space space = new Space();
   private boolean shortReads;
   private boolean powered = true;
@@ -114,6 +117,12 @@ public final class FaultyDisk implements Disk {
         file.getValue().applyPowerLoss(file.getKey(), random, survival);
       }
     }
+    for (Rename rename : unsyncedRenames.reversed()) {
+      if (random.nextDouble() >= survival && Files.exists(rename.to())) {
+        Disk.real().rename(rename.to(), rename.from());
+      }
+    }
+    unsyncedRenames.clear();
     for (Path name : unsyncedNames) {
       if (random.nextDouble() >= survival) {
         Files.deleteIfExists(name);
@@ -146,11 +155,26 @@ public final class FaultyDisk implements Disk {
     return new FaultyFile(this, real, sectors, generation);
   }
 
+  /** Counts as a {@link Call#WRITE}. */
+  @Override
+  public synchronized void rename(Path file, Path newName) throws IOException {
+    count(Call.WRITE, generation);
+    Rename rename = new Rename(file.toAbsolutePath(), newName.toAbsolutePath());
+    Disk.real().rename(file, newName);
+    unsynced.remove(rename.to());
+    UnsyncedSectors sectors = unsynced.remove(rename.from());
+    if (sectors != null) {
+      unsynced.put(rename.to(), sectors);
+    }
+    unsyncedRenames.add(rename);
+  }
+
   @Override
   public synchronized void forceDirectory(Path directory) throws IOException {
     count(Call.FORCE, generation);
     Disk.real().forceDirectory(directory);
     unsyncedNames.removeIf(name -> directory.toAbsolutePath().equals(name.getParent()));
+    unsyncedRenames.removeIf(rename -> directory.toAbsolutePath().equals(rename.to().getParent()));
   }
 
   @Override
@@ -197,6 +221,8 @@ public final class FaultyDisk implements Disk {
   boolean readsShort() {
     return shortReads;
   }
+
+  private record Rename(Path from, Path to) {}
 
   private record Fault(long number, Repeat repeat) {
     boolean hits(long call) {

@@ -1,0 +1,132 @@
+package io.escrowmq.storage.commitlog.log;
+
+import io.escrowmq.spi.storage.StorageException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.OpenOption;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Appends to the log past the page cache ({@code O_DIRECT}). Such writes must be whole blocks from
+ * aligned memory, so frames are copied into the {@link TailCache} and written from there. The last
+ * block is written again with the next frames, as the kernel does with a page. A direct write is
+ * not durable before the segment is synced. One thread at a time.
+ */
+final class DirectWriter implements AutoCloseable {
+
+  /** Opens a file for direct I/O. */
+  @FunctionalInterface
+  interface Opener {
+    FileChannel open(Path file) throws IOException;
+  }
+
+  private static final int BLOCK_BYTES = TailCache.BLOCK_BYTES;
+
+  private final TailCache cache;
+  private final @Nullable Opener opener;
+  private @Nullable LogSegment current;
+  private @Nullable FileChannel channel;
+
+  /**
+   * Creates a writer.
+   *
+   * @param opener null on a simulated disk, which gets the same blocks through the segment's file
+   */
+  DirectWriter(TailCache cache, @Nullable Opener opener) {
+    this.cache = cache;
+    this.opener = opener;
+  }
+
+  static FileChannel openDirect(Path file) throws IOException {
+    return FileChannel.open(
+        file, StandardOpenOption.READ, StandardOpenOption.WRITE, directOption());
+  }
+
+  /** The JDK exports the option, but javac's warning about its package cannot be suppressed. */
+  private static OpenOption directOption() throws IOException {
+    try {
+      return (OpenOption)
+          Class.forName("com.sun.nio.file.ExtendedOpenOption").getField("DIRECT").get(null);
+    } catch (ReflectiveOperationException e) {
+      throw new IOException("this Java runtime lacks the module jdk.unsupported", e);
+    }
+  }
+
+  TailCache cache() {
+    return cache;
+  }
+
+  /**
+   * Reads a block of the segment directly, which needs no free space.
+   *
+   * @throws StorageException.Unavailable if the file system refuses
+   */
+  void probe(LogSegment segment) {
+    if (opener == null) {
+      return;
+    }
+    try (FileChannel probed = opener.open(segment.path())) {
+      ByteBuffer block = ByteBuffer.allocateDirect(2 * BLOCK_BYTES).alignedSlice(BLOCK_BYTES);
+      int _ = probed.read(block.limit(BLOCK_BYTES), 0);
+    } catch (IOException | UnsupportedOperationException e) {
+      throw StorageException.fatal(
+          "direct-io is on, but the file system of %s refuses direct I/O in blocks of 4 KB: %s"
+              .formatted(segment.path().getParent(), e.getMessage()),
+          "Set the storage option direct-io to false, or move the data directory to a local file"
+              + " system such as ext4 or XFS.",
+          e);
+    }
+  }
+
+  /** Writes the remaining bytes at the end of the log. */
+  void write(LogSegment segment, ByteBuffer source, long position) throws IOException {
+    if (!segment.equals(current)) {
+      close();
+      channel = opener == null ? null : opener.open(segment.path());
+      current = segment;
+    }
+    if (position != cache.end()) {
+      continueAt(segment, position);
+    }
+    while (source.hasRemaining()) {
+      long block = cache.end() & -BLOCK_BYTES;
+      writeBlocks(segment, cache.append(source), block);
+    }
+  }
+
+  /** Loads the start of the position's block, which the next write must preserve. */
+  private void continueAt(LogSegment segment, long position) throws IOException {
+    long block = position & -BLOCK_BYTES;
+    cache.skipTo(block);
+    if (position > block) {
+      ByteBuffer stored = ByteBuffer.allocate((int) (position - block));
+      segment.readFully(stored, block);
+      var _ = cache.append(stored.flip());
+    }
+  }
+
+  private void writeBlocks(LogSegment segment, ByteBuffer blocks, long position)
+      throws IOException {
+    FileChannel direct = channel;
+    if (direct == null) {
+      segment.write(blocks, position);
+      return;
+    }
+    long at = position - segment.base();
+    while (blocks.hasRemaining()) {
+      at += direct.write(blocks, at);
+    }
+  }
+
+  /** Closes the file; the next write opens it again. */
+  @Override
+  public void close() throws IOException {
+    current = null;
+    try (FileChannel _ = channel) {
+      channel = null;
+    }
+  }
+}

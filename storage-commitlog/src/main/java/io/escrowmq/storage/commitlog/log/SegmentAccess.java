@@ -1,0 +1,72 @@
+package io.escrowmq.storage.commitlog.log;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How the segments of one log are appended to and read. One thread appends at a time; the other
+ * methods are thread-safe.
+ *
+ * @param realDisk false on a test's simulated disk, which mappings and system calls would bypass
+ * @param direct null if the log is written through the page cache
+ */
+record SegmentAccess(LogKind kind, boolean realDisk, @Nullable DirectWriter direct) {
+
+  private static final int PAGE_BYTES = 4096;
+  private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(64 * 1024).asReadOnlyBuffer();
+
+  /** Writes sealed frames at the end of the log. A single node's buffer may be changed. */
+  void append(LogSegment segment, ByteBuffer frames, long position) throws IOException {
+    if (!frames.hasRemaining()) {
+      return;
+    }
+    if (!segment.frames().isRecycled()) {
+      write(segment, frames, position);
+      return;
+    }
+    // A replica's buffer is also sent to other members. Its log has a recycled segment only if it
+    // began as the log of a single node.
+    ByteBuffer stored =
+        kind == LogKind.SINGLE
+            ? frames
+            : ByteBuffer.allocate(frames.remaining()).put(frames).flip();
+    long end = position + stored.remaining();
+    boolean endsSegment = segment.frames().toStoredForm(stored);
+    clearLastPage(segment, position, end);
+    write(segment, stored, position);
+    // Otherwise deleted messages would stay behind the padding frame, and get into backups.
+    for (long at = end; endsSegment && at < segment.end(); at += ZEROS.capacity()) {
+      write(segment, ZEROS.slice(0, (int) Math.min(ZEROS.capacity(), segment.end() - at)), at);
+    }
+  }
+
+  /** Returns whether the position is in the cache of direct writes. */
+  boolean isCached(long position) {
+    return direct != null && direct.cache().contains(position);
+  }
+
+  /** Copies a range from the cache of direct writes. Returns false if the range is not there. */
+  boolean readCached(long position, byte[] target, int at, int length) {
+    return direct != null && direct.cache().read(position, target, at, length);
+  }
+
+  private void write(LogSegment segment, ByteBuffer source, long position) throws IOException {
+    if (direct == null) {
+      segment.write(source, position);
+    } else {
+      direct.write(segment, source, position);
+    }
+  }
+
+  /**
+   * Overwrites a page that the write is the first to touch and does not fill. The kernel would
+   * otherwise read the page's old content from the device first.
+   */
+  private void clearLastPage(LogSegment segment, long position, long end) throws IOException {
+    long page = end & -PAGE_BYTES;
+    if (direct == null && page >= position && page < end) {
+      segment.write(ZEROS.slice(0, PAGE_BYTES), page);
+    }
+  }
+}

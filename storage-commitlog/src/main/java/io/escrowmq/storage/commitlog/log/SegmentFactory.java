@@ -1,0 +1,116 @@
+package io.escrowmq.storage.commitlog.log;
+
+import io.escrowmq.spi.storage.Disk;
+import io.escrowmq.spi.storage.DiskFile;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/**
+ * Makes the files of new segments. Each file has its full size, and is synced with its header and
+ * its directory entry. Thread-safe.
+ */
+record SegmentFactory(Disk disk, Path directory, SegmentAccess access) {
+
+  /**
+   * The size of each write that zero-fills a new segment. Each write is synced unless the segment
+   * is needed urgently, which bounds the delay for the log's own syncs.
+   */
+  private static final int ZERO_CHUNK_BYTES = 256 * 1024;
+
+  /**
+   * The bytes per sync while the segment is needed urgently, because a slow disk manages only a few
+   * syncs per second.
+   */
+  private static final int URGENT_SYNC_BYTES = 8 * 1024 * 1024;
+
+  /** How the next part of a new file is made. */
+  enum Pace {
+    /** Zeros, synced in small steps. A small sync of the log then changes no metadata. */
+    STEADY,
+    /** Zeros, synced in large steps. */
+    URGENT,
+    /** {@code fallocate} for the rest of the file; where that is missing, like {@link #URGENT}. */
+    ALLOCATE
+  }
+
+  /** Paces the creation of a segment. */
+  @FunctionalInterface
+  interface CreationPacer {
+    /** Blocks until this fraction of the segment, 0 to 1, is due. */
+    Pace await(double part) throws IOException;
+  }
+
+  /** Creates a file that reads as zeros behind its header. */
+  LogSegment create(Path path, SegmentHeader header, CreationPacer pacer) throws IOException {
+    DiskFile file = disk.open(path);
+    try {
+      fill(path, file, header.capacity(), pacer);
+      file.force();
+      file.write(header.encode(), 0);
+      file.force();
+      disk.forceDirectory(directory);
+      return new LogSegment(path, header, file, access);
+    } catch (IOException e) {
+      try {
+        file.close();
+        Files.deleteIfExists(path);
+      } catch (IOException alsoFailed) {
+        e.addSuppressed(alsoFailed);
+      }
+      throw e;
+    }
+  }
+
+  /**
+   * Turns a spare file into a segment. The header is durable before the file gets the segment's
+   * name, so that no segment ever has old frames without the header that invalidates them.
+   */
+  LogSegment recycle(Path spare, Path path, SegmentHeader header) throws IOException {
+    try {
+      // The last segment of a restored backup may have holes.
+      var _ = allocate(spare, header.capacity());
+      try (DiskFile file = disk.open(spare)) {
+        file.write(header.encode(), 0);
+        file.force();
+      }
+      disk.rename(spare, path);
+      disk.forceDirectory(directory);
+      return new LogSegment(path, header, disk.open(path), access);
+    } catch (IOException e) {
+      try {
+        Files.deleteIfExists(spare);
+        Files.deleteIfExists(path);
+      } catch (IOException alsoFailed) {
+        e.addSuppressed(alsoFailed);
+      }
+      throw e;
+    }
+  }
+
+  private void fill(Path path, DiskFile file, long capacity, CreationPacer pacer)
+      throws IOException {
+    ByteBuffer zeros = ByteBuffer.allocateDirect(ZERO_CHUNK_BYTES);
+    boolean allocationTried = false;
+    for (long at = 0; at < capacity; at += ZERO_CHUNK_BYTES) {
+      Pace pace = pacer.await((double) at / capacity);
+      // A replicated log is synced only in large steps, so zeros would gain nothing.
+      if (!allocationTried && (pace == Pace.ALLOCATE || access.kind() == LogKind.REPLICATED)) {
+        allocationTried = true;
+        if (allocate(path, capacity) && file.size() >= capacity) {
+          return;
+        }
+      }
+      zeros.clear().limit((int) Math.min(ZERO_CHUNK_BYTES, capacity - at));
+      file.write(zeros, at);
+      if (pace == Pace.STEADY || at % URGENT_SYNC_BYTES == 0) {
+        file.force();
+      }
+    }
+  }
+
+  private boolean allocate(Path path, long capacity) {
+    return access.realDisk() && NativeFiles.allocate(path, capacity);
+  }
+}

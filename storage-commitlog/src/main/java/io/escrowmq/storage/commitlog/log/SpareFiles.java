@@ -1,0 +1,136 @@
+package io.escrowmq.storage.commitlog.log;
+
+import io.escrowmq.spi.storage.Disk;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.Stream;
+
+/**
+ * The files of expired segments that wait to be recycled. They contain deleted messages and take
+ * disk space, so their size and age are bounded, and they are deleted under disk pressure and when
+ * the log is opened or closed. Thread-safe; one thread at a time adds files.
+ */
+public final class SpareFiles {
+
+  /** A log that needs no segment for this long is slow enough for zero-filled segments. */
+  static final long MAX_AGE_MS = 10 * 60_000;
+
+  private static final String SUFFIX = ".spare";
+
+  /** A spare file, and the segment that it was; pins may still refer to that segment. */
+  private record Spare(Path path, LogSegment former, long sinceMs) {}
+
+  private final Disk disk;
+  private final Path directory;
+  private final long segmentBytes;
+  private final long maxFiles;
+  private final ConcurrentLinkedQueue<Spare> spares = new ConcurrentLinkedQueue<>();
+  private volatile boolean underPressure;
+
+  SpareFiles(Disk disk, Path directory, long segmentBytes, long maxBytes) {
+    this.disk = disk;
+    this.directory = directory;
+    this.segmentBytes = segmentBytes;
+    this.maxFiles = maxBytes == 0 ? 0 : maxBytes / segmentBytes;
+  }
+
+  public long sizeBytes() {
+    return spares.size() * segmentBytes;
+  }
+
+  /**
+   * Turns the file of a detached segment into a spare file. The old name is durably gone before the
+   * content can change. Returns false if the file must be deleted instead.
+   */
+  boolean add(LogSegment expired, long steadyMs) throws IOException {
+    if (underPressure
+        || spares.size() >= maxFiles
+        || expired.end() - expired.base() != segmentBytes
+        || !hasOneLink(expired.path())) {
+      return false;
+    }
+    Path path = directory.resolve(expired.base() + SUFFIX);
+    disk.rename(expired.path(), path);
+    try {
+      disk.forceDirectory(directory);
+    } catch (IOException e) {
+      Files.deleteIfExists(path);
+      throw e;
+    }
+    spares.add(new Spare(path, expired, steadyMs));
+    return true;
+  }
+
+  /** Takes a file of this size that nothing else refers to. The caller renames or deletes it. */
+  Optional<Path> take(long capacity) throws IOException {
+    for (Spare spare : spares) {
+      if (capacity == segmentBytes && spare.former().isClosed() && spares.remove(spare)) {
+        if (isExclusive(spare)) {
+          return Optional.of(spare.path());
+        }
+        Files.deleteIfExists(spare.path());
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Deletes the files that have waited for too long. */
+  public void deleteExpired(long steadyMs) throws IOException {
+    for (Spare spare : spares) {
+      if (steadyMs - spare.sinceMs() >= MAX_AGE_MS && spares.remove(spare)) {
+        Files.deleteIfExists(spare.path());
+      }
+    }
+  }
+
+  /**
+   * Deletes all waiting files, and accepts no others, while the disk is nearly full. Returns
+   * whether a file was deleted.
+   */
+  boolean yieldSpace(boolean aboveLimit, long usableBytes) throws IOException {
+    underPressure = aboveLimit || usableBytes < segmentBytes;
+    return underPressure && deleteAll();
+  }
+
+  /** Deletes all waiting files. Returns whether there was one. */
+  boolean deleteAll() throws IOException {
+    boolean deleted = false;
+    for (Spare spare = spares.poll(); spare != null; spare = spares.poll()) {
+      deleted |= Files.deleteIfExists(spare.path());
+    }
+    return deleted;
+  }
+
+  /** Deletes the files of an earlier process, whose recycling may have been interrupted. */
+  void deleteLeftovers() throws IOException {
+    List<Path> files;
+    try (Stream<Path> all = Files.list(directory)) {
+      files = all.filter(path -> path.toString().endsWith(SUFFIX)).toList();
+    }
+    for (Path file : files) {
+      Files.delete(file);
+    }
+  }
+
+  /**
+   * {@code sendfile} returns while the socket still refers to the file's cached pages (see the
+   * notes of sendfile(2)), so a slow client would receive the bytes that overwrite them.
+   */
+  private static boolean isExclusive(Spare spare) throws IOException {
+    return hasOneLink(spare.path())
+        && (!spare.former().mayBeInSockets() || NativeFiles.evict(spare.path()));
+  }
+
+  /** Backups are hard links. Returns false if the file system cannot count them. */
+  private static boolean hasOneLink(Path file) throws IOException {
+    return file.getFileSystem().supportedFileAttributeViews().contains("unix")
+        && Files.isRegularFile(file)
+        && !Files.isSymbolicLink(file)
+        && Files.getAttribute(file, "unix:nlink") instanceof Integer links
+        && links == 1;
+  }
+}

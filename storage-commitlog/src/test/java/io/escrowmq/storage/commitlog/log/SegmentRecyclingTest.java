@@ -1,0 +1,377 @@
+package io.escrowmq.storage.commitlog.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.Disk;
+import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.StorageException;
+import io.escrowmq.spi.storage.WriteBatch;
+import io.escrowmq.spi.storage.testkit.FaultyDisk;
+import io.escrowmq.storage.commitlog.log.SegmentFactory.Pace;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Which files are recycled, and that their old content never counts. */
+class SegmentRecyclingTest {
+
+  private static final int CAPACITY = 64 * 1024;
+  private static final SegmentOptions OPTIONS =
+      new SegmentOptions(CAPACITY, 2 * CAPACITY, false, 0);
+  private static final long OLD_FIRST = SegmentHeader.BYTES;
+  private static final long NEW_BASE = 2 * CAPACITY;
+  private static final long NEW_FIRST = NEW_BASE + SegmentHeader.BYTES;
+
+  @TempDir Path root;
+
+  private Path directory;
+  private Disk disk = new FaultyDisk(1);
+  private LogSegments segments;
+
+  @BeforeEach
+  void create() throws IOException {
+    createLog("log");
+  }
+
+  @AfterEach
+  void close() {
+    segments.close();
+  }
+
+  @Test
+  void oldFramesAreNeitherFramesNorATornTail() throws IOException {
+    fillFirst();
+    LogSegment recycled = recycleFirst();
+    long end = append(recycled, NEW_FIRST, "new");
+
+    reopen(LogKind.SINGLE);
+    LogScanner scanner = new LogScanner(segments, NEW_FIRST);
+    assertThat(positions(scanner)).containsExactly(NEW_FIRST);
+    assertThat(scanner.position()).isEqualTo(end);
+    assertThat(scanner.remainder()).isEqualTo(new LogScanner.Remainder(false, 0));
+  }
+
+  @Test
+  void anOldBodyThatImitatesAFutureFrameIsNeitherAFrameNorDamage() throws IOException {
+    segments.first().write(frame(NEW_FIRST, "imitation"), OLD_FIRST);
+    var _ = recycleFirst();
+
+    LogScanner scanner = new LogScanner(segments, NEW_FIRST);
+    assertThat(positions(scanner)).isEmpty();
+    assertThat(scanner.remainder().provenDurable()).isZero();
+  }
+
+  /** The frames have the same layout, and a write tears between the header and the records. */
+  @Test
+  void anIntactOldRecordDoesNotCompleteATornFrame() throws IOException {
+    var _ = append(segments.first(), OLD_FIRST, "old");
+    LogSegment recycled = recycleFirst();
+    var _ = append(recycled, NEW_FIRST, "new");
+    assertThat(positions(new LogScanner(segments, NEW_FIRST))).hasSize(1);
+
+    int records = FrameLayout.recordsAt(2);
+    recycled.write(frame(OLD_FIRST, "old").position(records), NEW_FIRST + records);
+    assertThat(positions(new LogScanner(segments, NEW_FIRST))).isEmpty();
+  }
+
+  @Test
+  void aFrameBehindALostOneIsRemoved() throws IOException {
+    fillFirst();
+    LogSegment recycled = recycleFirst();
+    long second = append(recycled, NEW_FIRST, "lost");
+    var _ = append(recycled, second, "kept");
+    recycled.write(frame(OLD_FIRST, "olds"), NEW_FIRST);
+
+    LogScanner scanner = new LogScanner(segments, NEW_FIRST);
+    assertThat(positions(scanner)).isEmpty();
+    assertThat(scanner.isFollowedByData()).isTrue();
+    assertThat(scanner.remainder()).isEqualTo(new LogScanner.Remainder(true, second));
+    scanner.truncate();
+    assertThat(append(recycled, NEW_FIRST, "next")).isEqualTo(second);
+    assertThat(positions(new LogScanner(segments, NEW_FIRST))).containsExactly(NEW_FIRST);
+  }
+
+  @Test
+  void aDamagedHeaderOfTheLastSegmentIsNotAnInterruptedCreation() throws IOException {
+    LogSegment recycled = recycleFirst();
+    var _ = append(recycled, NEW_FIRST, "acknowledged");
+    recycled.write(ByteBuffer.allocate(64), NEW_BASE);
+
+    assertThatThrownBy(() -> reopen(LogKind.SINGLE)).isInstanceOf(StorageException.Corrupt.class);
+    assertThat(recycled.path()).exists();
+  }
+
+  @Test
+  void aFinishedSegmentKeepsNoOldBytes() throws IOException {
+    fillFirst();
+    LogSegment recycled = recycleFirst();
+    ByteBuffer pad = ByteBuffer.allocate(FrameLayout.ALIGNMENT);
+    new FrameSealer(pad.duplicate(), segments.storeId())
+        .pad(0, CAPACITY - SegmentHeader.BYTES, NEW_FIRST, 5);
+    recycled.append(pad, NEW_FIRST);
+
+    byte[] file = Files.readAllBytes(recycled.path());
+    assertThat(Arrays.copyOfRange(file, SegmentHeader.BYTES + FrameLayout.ALIGNMENT, CAPACITY))
+        .containsOnly(0);
+    assertThat(positions(new LogScanner(segments, NEW_FIRST))).containsExactly(NEW_FIRST);
+  }
+
+  @Test
+  void aMemberThatBeganAsASingleNodeExchangesUnchangedFrames() throws IOException {
+    var _ = recycleFirst();
+    reopen(LogKind.REPLICATED);
+    ByteBuffer received = frame(NEW_FIRST, "replicated");
+    long end = NEW_FIRST + received.remaining();
+    segments.last().append(received.duplicate(), NEW_FIRST);
+
+    assertThat(received).isEqualTo(frame(NEW_FIRST, "replicated"));
+    assertThat(positions(new LogScanner(segments, NEW_FIRST))).containsExactly(NEW_FIRST);
+    assertThat(new FrameReader(segments).read(NEW_FIRST, end, 1).orElseThrow().bytes())
+        .isEqualTo(received);
+    segments.expire(segments.first(), 0);
+    assertThat(spareFiles()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"WRITE", "FORCE"})
+  void aPowerCutAtAnyStepLeavesAValidLog(FaultyDisk.Call call) throws IOException {
+    for (int seed = 0; seed < 6; seed++) {
+      boolean finished = false;
+      for (int step = 1; !finished; step++) {
+        FaultyDisk faulty = new FaultyDisk(31L * seed * seed + 1000L * step + seed * 7919L);
+        useDisk(faulty, seed + "-" + step);
+        fillFirst();
+        List<Long> old = positions(new LogScanner(segments, OLD_FIRST));
+        faulty.fail(call, step, FaultyDisk.Repeat.FOREVER);
+        finished = triesToRecycle(faulty);
+        faulty.crash();
+        faulty.heal();
+
+        reopen(LogKind.SINGLE);
+        assertThat(spareFiles()).isEmpty();
+        if (segments.first().base() == 0) {
+          assertThat(positions(new LogScanner(segments, OLD_FIRST))).isEqualTo(old);
+        }
+        assertThat(segments.last().base() == NEW_BASE || !finished).isTrue();
+        LogScanner scanner = new LogScanner(segments, NEW_FIRST);
+        assertThat(positions(scanner)).isEmpty();
+        assertThat(scanner.remainder().damaged()).isFalse();
+      }
+    }
+  }
+
+  /** Cuts the power at the failure, before anything is cleaned up durably. */
+  private boolean triesToRecycle(FaultyDisk faulty) {
+    try {
+      var _ = recycleFirst();
+      return true;
+    } catch (IOException e) {
+      assertThat(e).hasMessageContaining("fault injection");
+      faulty.cutPower();
+      return false;
+    }
+  }
+
+  @Test
+  void aFileWithAnotherLinkIsNotRecycled() throws IOException {
+    Files.createLink(root.resolve("backup"), segments.first().path());
+    segments.expire(segments.first(), 0);
+    assertThat(spareFiles()).isEmpty();
+
+    segments.add(segments.create(NEW_BASE, CAPACITY, 0, _ -> Pace.URGENT));
+    segments.expire(segments.first(), 0);
+    Files.createLink(root.resolve("later"), spareFiles().getFirst());
+    assertThat(segments.recycle(3 * CAPACITY, CAPACITY, 0)).isEmpty();
+    assertThat(spareFiles()).isEmpty();
+  }
+
+  @Test
+  void aPinnedFileIsRecycledOnlyAfterItsRelease() throws IOException {
+    useDisk(Disk.real(), "real");
+    fillFirst();
+    try (PinnedSegment pin = segments.pin(OLD_FIRST).orElseThrow()) {
+      segments.expire(segments.first(), 0);
+      assertThat(segments.recycle(NEW_BASE, CAPACITY, 0)).isEmpty();
+      ByteBuffer first = frame(OLD_FIRST, "old");
+      assertThat(pin.bytes(OLD_FIRST, first.remaining())).isEqualTo(first);
+    }
+    segments.add(segments.recycle(NEW_BASE, CAPACITY, 0).orElseThrow());
+  }
+
+  @Test
+  void aSlowClientReceivesTheBytesThatWereSent() throws IOException {
+    useDisk(Disk.real(), "real");
+    fillFirst();
+    ByteBuffer sent = frame(OLD_FIRST, "old");
+    try (ServerSocketChannel listener =
+            ServerSocketChannel.open()
+                .bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+        SocketChannel client = SocketChannel.open(listener.getLocalAddress());
+        SocketChannel server = listener.accept()) {
+      try (PinnedSegment pin = segments.pin(OLD_FIRST).orElseThrow()) {
+        assertThat(pin.channel().transferTo(OLD_FIRST, sent.remaining(), server))
+            .isEqualTo(sent.remaining());
+      }
+      segments.expire(segments.first(), 0);
+      Optional<LogSegment> recycled = segments.recycle(NEW_BASE, CAPACITY, 0);
+      if (recycled.isPresent()) {
+        segments.add(recycled.get());
+        var _ = append(recycled.get(), NEW_FIRST, "new");
+      }
+      assertThat(ByteBuffer.wrap(client.socket().getInputStream().readNBytes(sent.remaining())))
+          .isEqualTo(sent);
+    }
+  }
+
+  @Test
+  void aTransferredFileIsRecycledOnceNoSocketRefersToIt() throws IOException {
+    useDisk(Disk.real(), "real");
+    assumeTrue(NativeFiles.evict(segments.last().path()), "the file system keeps files in memory");
+    fillFirst();
+    try (PinnedSegment pin = segments.pin(OLD_FIRST).orElseThrow()) {
+      assertThat(pin.channel().read(ByteBuffer.allocate(64), OLD_FIRST)).isPositive();
+    }
+    assertThat(recycleFirst().base()).isEqualTo(NEW_BASE);
+  }
+
+  @Test
+  void spareFilesAreBoundedInSizeAndAge() throws IOException {
+    for (int i = 2; i < 5; i++) {
+      segments.add(segments.create((long) i * CAPACITY, CAPACITY, 0, _ -> Pace.URGENT));
+      segments.expire(segments.first(), i);
+    }
+    assertThat(spareFiles()).hasSize(2);
+    assertThat(segments.spares().sizeBytes()).isEqualTo(2 * CAPACITY);
+    assertThat(segments.recycle(5 * CAPACITY, 2 * CAPACITY, 0)).as("another size").isEmpty();
+
+    segments.spares().deleteExpired(2 + SpareFiles.MAX_AGE_MS);
+    assertThat(spareFiles()).hasSize(1);
+    segments.close();
+    assertThat(spareFiles()).isEmpty();
+  }
+
+  @Test
+  void spareFilesGiveWayToDiskPressure() throws IOException {
+    FaultyDisk faulty = (FaultyDisk) disk;
+    DiskPressure pressure =
+        new DiskPressure(disk, root, new DiskPressure.Limits(85, 90, 95), segments.spares());
+    segments.add(segments.create(NEW_BASE, CAPACITY, 0, _ -> Pace.URGENT));
+    segments.expire(segments.first(), 0);
+    faulty.report(16L << 20, 100L << 20);
+    pressure.sample();
+    assertThat(spareFiles()).hasSize(1);
+
+    faulty.report(14L << 20, 100L << 20);
+    pressure.sample();
+    assertThat(spareFiles()).isEmpty();
+    segments.expire(segments.first(), 0);
+    assertThat(spareFiles()).isEmpty();
+  }
+
+  @Test
+  void anAllocatedSegmentIsCompleteAtOnceAndReadsAsZeros() throws IOException {
+    useDisk(Disk.real(), "real");
+    assumeTrue(NativeFiles.allocate(segments.last().path(), CAPACITY), "there is no fallocate");
+    List<Double> steps = new ArrayList<>();
+    segments.add(
+        segments.create(
+            NEW_BASE,
+            16 * CAPACITY,
+            0,
+            part -> {
+              steps.add(part);
+              return part == 0 ? Pace.STEADY : Pace.ALLOCATE;
+            }));
+    assertThat(steps).containsExactly(0.0, 0.25);
+    reopen(LogKind.SINGLE);
+    assertThat(segments.last().path()).hasSize(16 * CAPACITY);
+    assertThat(new LogScanner(segments, NEW_FIRST).remainder().damaged()).isFalse();
+  }
+
+  private void useDisk(Disk other, String name) throws IOException {
+    segments.close();
+    disk = other;
+    createLog(name);
+  }
+
+  private void createLog(String name) throws IOException {
+    directory = root.resolve(name);
+    segments = LogSegments.open(disk, directory, LogKind.SINGLE, OPTIONS);
+    segments.add(segments.create(0, CAPACITY, 0, _ -> Pace.URGENT));
+    segments.add(segments.create(CAPACITY, CAPACITY, 0, _ -> Pace.URGENT));
+  }
+
+  private void reopen(LogKind kind) throws IOException {
+    segments.close();
+    segments = LogSegments.open(disk, directory, kind, OPTIONS);
+  }
+
+  private void fillFirst() throws IOException {
+    long position = OLD_FIRST;
+    while (position < CAPACITY - 4096) {
+      position = append(segments.first(), position, "old");
+    }
+    segments.first().force();
+  }
+
+  private LogSegment recycleFirst() throws IOException {
+    segments.expire(segments.first(), 0);
+    LogSegment recycled = segments.recycle(NEW_BASE, CAPACITY, 0).orElseThrow();
+    segments.add(recycled);
+    return recycled;
+  }
+
+  private long append(LogSegment segment, long position, String value) throws IOException {
+    ByteBuffer frame = frame(position, value);
+    long end = position + frame.remaining();
+    segment.append(frame, position);
+    return end;
+  }
+
+  /** Two puts, whose records do not depend on their position. The frame proves its position. */
+  private ByteBuffer frame(long position, String value) {
+    FramePlan plan =
+        new FramePlan(
+            WriteBatch.of(
+                new Mutation.Put("table", Bytes.utf8("a"), Bytes.utf8(value.repeat(100))),
+                new Mutation.Put("table", Bytes.utf8("b"), Bytes.utf8(value.repeat(100)))));
+    ByteBuffer frame = ByteBuffer.allocate(plan.frameBytes());
+    var _ = new FrameEncoder(frame.duplicate(), 0).encode(plan);
+    FrameSealer sealer = new FrameSealer(frame.duplicate(), segments.storeId());
+    sealer.decide(0, 0, 1, 0);
+    sealer.decide(0, 1, 1, 0);
+    sealer.seal(0, 2, position, 5, position);
+    return frame;
+  }
+
+  private static List<Long> positions(LogScanner scanner) throws IOException {
+    List<Long> positions = new ArrayList<>();
+    var _ = scanner.scan(Long.MAX_VALUE, frame -> positions.add(frame.position()));
+    return positions;
+  }
+
+  private List<Path> spareFiles() throws IOException {
+    try (Stream<Path> files = Files.list(directory)) {
+      return files.filter(file -> file.toString().endsWith(".spare")).toList();
+    }
+  }
+}
