@@ -16,6 +16,14 @@ public interface ConsumeServices {
   CompletionStage<PullAnswer> pull(PullRequest request);
 
   /**
+   * Like {@link #pull}, for a consumer that unpacks record batches. The response may contain their
+   * envelopes, as {@link io.escrowmq.spi.storage.MessageLog#readRecordBatches} returns them.
+   */
+  default CompletionStage<PullAnswer> pullRecordBatches(PullRequest request) {
+    return pull(request);
+  }
+
+  /**
    * Locks queues for one client of a group, or renews the client's locks. A lock lasts 60 s.
    *
    * @return the queues that the client has locked after this call

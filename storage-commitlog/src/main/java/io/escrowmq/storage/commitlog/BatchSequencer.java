@@ -294,12 +294,14 @@ final class BatchSequencer {
 
   private void stamp(
       FrameSealer sealer, int frameAt, LogOp op, MutationRules.RecordResult recordResult) {
-    if (op instanceof LogOp.Append append) {
+    if (op instanceof LogOp.Append || op instanceof LogOp.AppendBatch) {
       sealer.stampAppend(
           frameAt + op.recordAt(),
           recordResult.outcome().queueOffset(),
           recordResult.outcome().position(),
-          append.isRestored() ? append.storeTimeMs() : clock.nowMs());
+          op instanceof LogOp.Append append && append.isRestored()
+              ? append.storeTimeMs()
+              : clock.nowMs());
     } else if (op instanceof LogOp.Release) {
       long uid =
           recordResult.effect().orElse(null) instanceof ViewEffect.Released released

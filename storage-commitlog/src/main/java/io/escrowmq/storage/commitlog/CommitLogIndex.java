@@ -4,6 +4,7 @@ import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageIndex;
 import io.escrowmq.spi.storage.MessageLog;
+import io.escrowmq.spi.storage.batch.RecordBatch;
 import io.escrowmq.storage.commitlog.log.IndexKeys;
 import io.escrowmq.storage.commitlog.log.MessageSeries;
 import io.escrowmq.storage.commitlog.log.RecordReader;
@@ -53,15 +54,32 @@ record CommitLogIndex(KeyIndex keys, MessageLog log, RecordReader records) imple
         query.toMs(),
         after,
         row -> {
-          for (long position : candidates.apply(row)) {
-            log.at(position)
-                .filter(query::matches)
-                .ifPresent(message -> found.put(KeyIndex.SearchPosition.of(message), message));
+          Optional<RecordBatch> batch = records.batchAt(row);
+          List<Message> messages =
+              batch.isPresent()
+                  ? inBatch(query, batch.get())
+                  : candidates.apply(row).stream().flatMap(it -> log.at(it).stream()).toList();
+          for (Message message : messages) {
+            if (query.matches(message)) {
+              found.put(KeyIndex.SearchPosition.of(message), message);
+            }
           }
           after.ifPresent(last -> found.headMap(last, true).clear());
           return found.size() <= query.limit();
         });
     return found;
+  }
+
+  /** Returns the entries of a batch that are still visible, and that may match the query. */
+  private List<Message> inBatch(Query query, RecordBatch batch) {
+    Message envelope = batch.envelope();
+    if (!envelope.topic().equals(query.topic())) {
+      return List.of();
+    }
+    long trimmed = log.bounds(envelope.queueId()).min() - envelope.queueOffset();
+    int first = Math.clamp(trimmed, 0, batch.count());
+    boolean stored = log.at(envelope.position() + batch.count() - 1).isPresent();
+    return stored ? batch.unpack(first, batch.count(), Long.MAX_VALUE) : List.of();
   }
 
   /**

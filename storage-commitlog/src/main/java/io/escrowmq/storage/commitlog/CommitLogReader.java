@@ -8,17 +8,14 @@ import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.ReadLimits;
 import io.escrowmq.spi.storage.Registration;
-import io.escrowmq.spi.storage.StorageException;
+import io.escrowmq.spi.storage.batch.RecordBatch;
 import io.escrowmq.spi.storage.engine.AppendListeners;
 import io.escrowmq.storage.commitlog.log.RecordReader;
-import io.escrowmq.storage.commitlog.views.BodyRef;
-import io.escrowmq.storage.commitlog.views.IndexEntry;
 import io.escrowmq.storage.commitlog.views.QueueState;
 import io.escrowmq.storage.commitlog.views.QueuesView;
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiFunction;
 
 /** Reads visible messages. Thread-safe. Blocks for I/O, including page faults. */
 record CommitLogReader(
@@ -28,21 +25,41 @@ record CommitLogReader(
     WriteAdmissionControl admission)
     implements MessageLog {
 
-  private static final int MAX_ATTEMPTS = 3;
+  private static final ReadLimits ONE_MESSAGE = new ReadLimits(1, 1);
 
   @Override
   public MessageBatch read(QueueId id, long fromOffset, ReadLimits limits) {
+    return read(
+        id, fromOffset, limits, (scan, bounds) -> MessageBatch.owned(scan.unpacked(), bounds));
+  }
+
+  @Override
+  public MessageBatch readRecordBatches(QueueId id, long fromOffset, ReadLimits limits) {
+    return read(
+        id,
+        fromOffset,
+        limits,
+        (scan, bounds) ->
+            MessageBatch.owned(
+                scan.asStored((body, _) ->
+                    records
+                        .message(body.position(), body.offset(), body.size())
+                        .map(Message::wrapRecordBatch)),
+                bounds));
+  }
+
+  private MessageBatch read(
+      QueueId id,
+      long fromOffset,
+      ReadLimits limits,
+      BiFunction<QueueScan, QueueBounds, MessageBatch> reading) {
     admission.checkOpen();
     Optional<QueueState> queue = queuesView.find(id);
-    if (queue.isEmpty()) {
-      return MessageBatch.owned(List.of(), QueueBounds.EMPTY);
-    }
-    QueueBounds bounds = queue.get().bounds();
-    List<Message> messages = new ArrayList<>();
-    if (fromOffset >= bounds.min()) {
-      collect(queue.get(), fromOffset, bounds.max(), limits, messages);
-    }
-    return MessageBatch.owned(messages, bounds);
+    QueueBounds bounds = queue.map(QueueState::bounds).orElse(QueueBounds.EMPTY);
+    return fromOffset >= bounds.min() && fromOffset < bounds.max()
+        ? reading.apply(
+            new QueueScan(this, queue.orElseThrow(), fromOffset, bounds.max(), limits), bounds)
+        : MessageBatch.owned(List.of(), bounds);
   }
 
   @Override
@@ -60,6 +77,29 @@ record CommitLogReader(
   @Override
   public Optional<Message> at(long position) {
     admission.checkOpen();
+    return singleAt(position).or(() -> entryAt(position));
+  }
+
+  /** Finds an entry of a record batch, whose record starts up to 255 bytes before the position. */
+  private Optional<Message> entryAt(long position) {
+    Optional<Message> found = Optional.empty();
+    for (long start = position & -Long.BYTES;
+        found.isEmpty() && start > 0 && position - start < RecordBatch.MAX_ENTRIES;
+        start -= Long.BYTES) {
+      long index = position - start;
+      found =
+          records
+              .batchAt(start)
+              .map(RecordBatch::envelope)
+              .flatMap(envelope ->
+                  queuesView
+                      .find(envelope.queueId())
+                      .flatMap(queue -> visible(queue, envelope.queueOffset() + index, position)));
+    }
+    return found;
+  }
+
+  private Optional<Message> singleAt(long position) {
     Optional<RecordReader.MessageRecord> messageRecord = records.at(position);
     if (messageRecord.isEmpty()) {
       return Optional.empty();
@@ -97,82 +137,8 @@ record CommitLogReader(
     return queuesView
         .entry(queue, offset)
         .filter(entry -> entry.position() == position)
-        .flatMap(entry -> message(queue, offset, entry));
-  }
-
-  private void collect(
-      QueueState queue, long from, long max, ReadLimits limits, List<Message> messages) {
-    long end = Math.min(max, from + limits.maxMessages());
-    long bytes = 0;
-    boolean more = true;
-    while (more && from + messages.size() < end) {
-      long offset = from + messages.size();
-      List<IndexEntry> entries = queuesView.entries(queue, offset, end);
-      if (entries.isEmpty()) {
-        throw new StorageException.Corrupt(
-            "the index of " + queue.id() + " has no entry for offset " + offset);
-      }
-      int fitting = 0;
-      for (IndexEntry entry : entries) {
-        bytes += entry.body().size();
-        fitting += bytes <= limits.maxBytes() || offset + fitting == from ? 1 : 0;
-      }
-      add(queue, offset, entries.subList(0, fitting), messages);
-      more = from + messages.size() == offset + entries.size();
-    }
-  }
-
-  /**
-   * Adds the messages from the offset on, and stops at a message that retention has deleted
-   * meanwhile.
-   */
-  private void add(QueueState queue, long offset, List<IndexEntry> entries, List<Message> to) {
-    long[] positions = new long[entries.size()];
-    byte[][] bytes = new byte[entries.size()][];
-    for (int i = 0; i < positions.length; i++) {
-      BodyRef body = entries.get(i).body();
-      positions[i] = body.position();
-      bytes[i] = new byte[body.offset() + body.size()];
-    }
-    int read = records.fill(positions, bytes);
-    for (int i = 0; i < read; i++) {
-      BodyRef body = entries.get(i).body();
-      ByteBuffer record = ByteBuffer.wrap(bytes[i]).slice(body.offset(), body.size());
-      to.add(stamped(record, offset + i, entries.get(i)));
-    }
-    for (int i = read; i < positions.length; i++) {
-      Optional<Message> moved = message(queue, offset + i, entries.get(i));
-      if (moved.isEmpty()) {
-        return;
-      }
-      to.add(moved.get());
-    }
-  }
-
-  private static Message stamped(ByteBuffer record, long offset, IndexEntry entry) {
-    Message.stamp(record, offset, entry.position(), entry.storeTimeMs());
-    return Message.wrap(record);
-  }
-
-  /** Returns the stamped message, or empty if retention has deleted it meanwhile. */
-  private Optional<Message> message(QueueState queue, long offset, IndexEntry found) {
-    IndexEntry entry = found;
-    for (int i = 0; i < MAX_ATTEMPTS; i++) {
-      Optional<ByteBuffer> bytes =
-          records.message(entry.body().position(), entry.body().offset(), entry.body().size());
-      if (bytes.isPresent()) {
-        return Optional.of(stamped(bytes.get(), offset, entry));
-      }
-      if (offset < bounds(queue.id()).min()) {
-        return Optional.empty();
-      }
-      // Looks the queue up again, because its cached state may have been evicted.
-      entry =
-          queuesView.find(queue.id()).flatMap(now -> queuesView.entry(now, offset)).orElse(entry);
-    }
-    admission.checkOpen();
-    throw new StorageException.Corrupt(
-        "the log has no data for offset %s of %s, which should be at log position %s"
-            .formatted(offset, queue.id(), entry.body().position()));
+        .flatMap(_ ->
+            new QueueScan(this, queue, offset, bounds.max(), ONE_MESSAGE)
+                .unpacked().stream().findFirst());
   }
 }

@@ -12,6 +12,9 @@ import java.util.concurrent.CompletionStage;
 /** An open commitlog store. Thread-safe. */
 final class CommitLogStorage extends AssembledStorage {
 
+  private static final Set<Capability> CAPABILITIES =
+      Set.of(Capability.PUSH_NOTIFICATIONS, Capability.LARGE_BATCHES, Capability.RECORD_BATCHES);
+
   private final CommitLogRuntime commitLogRuntime;
 
   CommitLogStorage(CommitLogRuntime commitLogRuntime, StorageContext context) {
@@ -28,7 +31,7 @@ final class CommitLogStorage extends AssembledStorage {
 
   @Override
   public Set<Capability> capabilities() {
-    return Set.of(Capability.PUSH_NOTIFICATIONS, Capability.LARGE_BATCHES);
+    return CAPABILITIES;
   }
 
   @Override

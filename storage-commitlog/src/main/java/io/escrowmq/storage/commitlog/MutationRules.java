@@ -72,6 +72,7 @@ final class MutationRules implements Preconditions.Known {
   RecordResult decide(LogOp op) {
     return switch (op) {
       case LogOp.Append append -> append(append);
+      case LogOp.AppendBatch batch -> appendBatch(batch);
       case LogOp.Hold hold -> hold(hold.entry().id(), rowOf(hold));
       case LogOp.Release release -> release(release);
       case LogOp.Discard discard -> discard(discard);
@@ -119,6 +120,18 @@ final class MutationRules implements Preconditions.Known {
     long timeMs = append.isRestored() ? append.storeTimeMs() : storeTimeMs;
     ViewEffect.Visible visible = visible(queue, position, body, timeMs, append.keys());
     return new RecordResult(Outcome.appended(visible.offset(), position), Optional.of(visible));
+  }
+
+  private RecordResult appendBatch(LogOp.AppendBatch batch) {
+    long position = framePosition + batch.recordAt();
+    QueueState queue = views.queuesView().findOrCreate(batch.queue(), position);
+    long offset = queue.takeOffsets(batch.entries());
+    BodyRef body = bodyOf(batch, batch.body());
+    return new RecordResult(
+        Outcome.appended(offset, position),
+        Optional.of(
+            new ViewEffect.Visible(
+                queue, offset, position, body, storeTimeMs, batch.keys(), batch.entries())));
   }
 
   private RecordResult begin(LogOp.Begin begin) {
@@ -251,7 +264,7 @@ final class MutationRules implements Preconditions.Known {
 
   private static ViewEffect.Visible visible(
       QueueState queue, long position, BodyRef body, long timeMs, IndexKeys keys) {
-    return new ViewEffect.Visible(queue, queue.takeOffset(), position, body, timeMs, keys);
+    return new ViewEffect.Visible(queue, queue.takeOffsets(1), position, body, timeMs, keys);
   }
 
   private BodyRef bodyOf(LogOp op, LogOp.Body body) {

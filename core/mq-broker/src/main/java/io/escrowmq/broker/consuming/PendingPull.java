@@ -14,15 +14,20 @@ import java.util.List;
 final class PendingPull extends WaitingRequest<PullAnswer> {
   final PullRequest request;
 
+  /** Whether the client unpacks record batches. */
+  final boolean recordBatches;
+
   /** Mutable because the client may change its subscription while the pull waits. */
   volatile MessageFilter filter;
 
   /** The offset at which the next read starts. */
   volatile long nextOffset;
 
-  PendingPull(PullRequest request, MessageFilter filter, long deadlineNanos) {
+  PendingPull(
+      PullRequest request, MessageFilter filter, long deadlineNanos, boolean recordBatches) {
     super(deadlineNanos);
     this.request = request;
+    this.recordBatches = recordBatches;
     this.filter = filter;
     this.nextOffset = request.offset();
   }

@@ -11,6 +11,7 @@ import io.escrowmq.broker.pop.ReadContext;
 import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.broker.settings.TopicNames;
+import io.escrowmq.broker.topics.GroupRateLimiter;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ConsumeServices;
 import io.escrowmq.spi.protocol.ErrorCode;
@@ -26,6 +27,7 @@ import io.escrowmq.spi.storage.MessageBatch;
 import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.ReadLimits;
+import io.escrowmq.spi.storage.batch.RecordBatch;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -50,6 +52,9 @@ public final class PullService implements ConsumeServices {
   private static final int MAX_READS = 16;
 
   private static final int FILTERED_READ_MESSAGES = 1024;
+
+  /** The message limit of a pull that accepts record batches. The byte limit applies as usual. */
+  private static final int MAX_BATCHED_MESSAGES = 32_768;
 
   /**
    * After this time a pull returns the messages found so far, so that an expensive filter cannot
@@ -142,6 +147,15 @@ public final class PullService implements ConsumeServices {
 
   @Override
   public CompletionStage<PullAnswer> pull(PullRequest request) {
+    return pull(request, false);
+  }
+
+  @Override
+  public CompletionStage<PullAnswer> pullRecordBatches(PullRequest request) {
+    return pull(request, true);
+  }
+
+  private CompletionStage<PullAnswer> pull(PullRequest request, boolean recordBatches) {
     return BrokerExceptions.translateStage(() -> {
       readContext.admissionControl().checkOpen();
       // Create the group first, because this also creates its retry topic, which may be the topic
@@ -155,12 +169,19 @@ public final class PullService implements ConsumeServices {
       long suspendMs =
           Math.clamp(request.suspendMs(), 0, settings.timings().maxSuspend().toMillis());
       long deadline = readContext.time().nanos() + TimeUnit.MILLISECONDS.toNanos(suspendMs);
-      PendingPull pull = new PendingPull(request, filter, deadline);
+      PendingPull pull =
+          new PendingPull(request, filter, deadline, recordBatches && !isThrottled(request));
       if (!respondIfOffsetReset(pull)) {
         serve(pull);
       }
       return pull.answer();
     });
+  }
+
+  /** A group with a rate limit gets single messages, because whole batches would come in bursts. */
+  private boolean isThrottled(PullRequest request) {
+    GroupConfig config = registry.table().stored(request.consumerGroup());
+    return config != null && config.attributes().containsKey(GroupRateLimiter.ATTRIBUTE);
   }
 
   /** A broadcasting member keeps its own offsets, so its pulls do not conflict with pops. */
@@ -324,7 +345,11 @@ public final class PullService implements ConsumeServices {
   /** Performs one read and returns the queue's bounds, or null if the pull was completed. */
   private @Nullable QueueBounds readOnce(PendingPull pull, long stopNanos) {
     long offset = pull.nextOffset;
-    MessageBatch batch = readContext.log().read(pull.request.queue(), offset, limitsOf(pull));
+    MessageBatch batch =
+        // A filter needs each message, so only an unfiltered pull gets the batches as stored.
+        pull.recordBatches && pull.filter.matchesAll()
+            ? readContext.log().readRecordBatches(pull.request.queue(), offset, limitsOf(pull))
+            : readContext.log().read(pull.request.queue(), offset, limitsOf(pull));
     boolean handedOver = false;
     try {
       QueueBounds bounds = batch.bounds();
@@ -344,7 +369,7 @@ public final class PullService implements ConsumeServices {
         return bounds;
       }
       handedOver = true;
-      count(pull.request, filterResult.matching());
+      count(pull, filterResult);
       pull.respond(
           new PullAnswer(
               PullAnswer.Status.FOUND,
@@ -363,7 +388,7 @@ public final class PullService implements ConsumeServices {
   private record FilterResult(List<Message> matching, long nextOffset) {}
 
   private FilterResult applyFilter(PendingPull pull, List<Message> messages, long stopNanos) {
-    long end = messages.getLast().queueOffset() + 1;
+    long end = messages.getLast().queueOffset() + RecordBatch.messageCount(messages.getLast());
     if (pull.filter.matchesAll()) {
       return new FilterResult(messages, end);
     }
@@ -405,12 +430,18 @@ public final class PullService implements ConsumeServices {
   }
 
   private int maxMessages(PendingPull pull) {
-    return Math.clamp(pull.request.maxMessages(), 1, settings.limits().maxPullMessages());
+    int limit = settings.limits().maxPullMessages();
+    boolean batches = pull.recordBatches && pull.filter.matchesAll();
+    return Math.clamp(
+        pull.request.maxMessages(), 1, batches ? Math.max(limit, MAX_BATCHED_MESSAGES) : limit);
   }
 
-  private void count(PullRequest request, List<Message> messages) {
-    long bytes = messages.stream().mapToLong(Message::size).sum();
+  private void count(PendingPull pull, FilterResult result) {
+    List<Message> records = result.matching();
+    long bytes = records.stream().mapToLong(Message::size).sum();
+    int messages =
+        pull.filter.matchesAll() ? (int) (result.nextOffset() - pull.nextOffset) : records.size();
     readContext.recordDelivery(
-        request.consumerGroup(), request.queue().topic(), messages.size(), bytes);
+        pull.request.consumerGroup(), pull.request.queue().topic(), messages, bytes);
   }
 }

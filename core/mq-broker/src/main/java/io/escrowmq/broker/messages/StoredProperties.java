@@ -1,5 +1,6 @@
 package io.escrowmq.broker.messages;
 
+import io.escrowmq.spi.storage.MessageFormat;
 import io.escrowmq.spi.storage.MessageProperties;
 import org.jspecify.annotations.Nullable;
 
@@ -12,6 +13,11 @@ public final class StoredProperties {
 
   private static final String TRACE_ON = "true";
   private static final char VALUE_END = '\u0002';
+
+  private static final int MAX_UTF8_BYTES_PER_CHAR = 3;
+
+  /** The length of a generated unique key with its name and separators, rounded up. */
+  private static final int UNIQUE_KEY_PROPERTY_CHARS = 48;
 
   private final String common;
 
@@ -42,6 +48,24 @@ public final class StoredProperties {
     }
     boolean terminated = own.isEmpty() || own.charAt(own.length() - 1) == VALUE_END;
     return terminated ? own.concat(common) : own + VALUE_END + common;
+  }
+
+  /** Returns the properties that the server adds to every message. */
+  public String common() {
+    return common;
+  }
+
+  /**
+   * Whether {@link #of} would remove nothing from the text, and the result is certain to be within
+   * the size limit.
+   */
+  public boolean isOnlyExtended(String text, PropertyScan scan) {
+    int maxChars = text.length() + UNIQUE_KEY_PROPERTY_CHARS + common.length();
+    return scan.popCheckpoint == null
+        && scan.cluster == null
+        && scan.region == null
+        && scan.traceOn == null
+        && maxChars * MAX_UTF8_BYTES_PER_CHAR <= MessageFormat.MAX_PROPERTIES_BYTES;
   }
 
   private static String without(String text, String name, @Nullable String value) {

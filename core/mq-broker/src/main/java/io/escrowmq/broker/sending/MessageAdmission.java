@@ -19,6 +19,10 @@ import io.escrowmq.spi.storage.MessageFormat;
 import io.escrowmq.spi.storage.MessageProperties;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.TimeSource;
+import io.escrowmq.spi.storage.batch.EntryCursor;
+import io.escrowmq.spi.storage.batch.RecordBatch;
+import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -32,6 +36,18 @@ import java.util.function.Supplier;
 public final class MessageAdmission {
 
   private static final PropertyScan PLAIN = new PropertyScan("");
+
+  /**
+   * Properties that need the rules for single messages, and the replacement character, which stands
+   * for invalid UTF-8.
+   */
+  private static final List<String> BATCH_EXCLUDED_TEXTS =
+      List.of(
+          PropertyNames.IDEMPOTENCY_KEY,
+          PropertyNames.SENDER_CLIENT_ID,
+          PropertyNames.SENDER_USER,
+          PropertyNames.DEVICE,
+          "\uFFFD");
 
   private final BrokerSettings settings;
   private final BrokerAdmissionControl brokerAdmissionControl;
@@ -173,6 +189,61 @@ public final class MessageAdmission {
     String key = scan.uniqueKey == null ? newUniqueKey.get() : scan.uniqueKey;
     String text = properties.of(withoutForgedSender(request.propertiesText(), origin), scan, key);
     return new AdmittedMessage(request, queue, scan, key, text, deliverAtMs, encoder);
+  }
+
+  /**
+   * Puts a payload into an envelope with the request's shared fields and the broker's properties.
+   * The entries may be stored in this form only if {@link #admitsUnchanged} holds for them.
+   */
+  public RecordBatch envelope(SendRequest request, QueueId queue, ByteBuffer payload) {
+    return RecordBatch.of(
+        encoder
+            .builder(request, queue)
+            .body(payload)
+            .propertiesText(properties.common())
+            .buildRecordBatch());
+  }
+
+  /**
+   * Returns whether every entry of a batch is a plain message that {@link #admit} would accept and
+   * leave unchanged. If not, each entry has to be admitted as a single message.
+   *
+   * @throws io.escrowmq.spi.storage.batch.InvalidRecordBatchException if the batch is malformed
+   */
+  boolean admitsUnchanged(RecordBatch batch, TopicConfig topic) {
+    // Compressed bodies that cannot be read would stop every consumer of the queue.
+    ByteBuffer _ = batch.bodies();
+    int maxMessageBytes = settings.limits().maxMessageBytes();
+    for (EntryCursor entry = batch.entries(); entry.next(); ) {
+      if (entry.bodyLength() > maxMessageBytes
+          || !(entry.repeatsProperties()
+              || admitsUnchanged(entry.propertiesText(), batch.hasSequentialIds(), topic))) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /**
+   * Returns whether a message with these properties can be an entry of a record batch.
+   *
+   * @param sequentialId whether the batch supplies the message's unique key
+   * @throws BrokerException if the topic does not accept the type of the message
+   */
+  public boolean admitsUnchanged(String text, boolean sequentialId, TopicConfig topic) {
+    PropertyScan scan = new PropertyScan(text);
+    boolean unchanged =
+        !scan.isTransactional()
+            && !scan.hasDelay()
+            && (scan.uniqueKey == null) == sequentialId
+            && properties.isOnlyExtended(text, scan);
+    for (int i = 0; unchanged && i < BATCH_EXCLUDED_TEXTS.size(); i++) {
+      unchanged = !text.contains(BATCH_EXCLUDED_TEXTS.get(i));
+    }
+    if (unchanged) {
+      checkKind(topic, scan, SendOrigin.BATCH);
+    }
+    return unchanged;
   }
 
   /**

@@ -5,6 +5,8 @@ import io.escrowmq.broker.runtime.BrokerCounters;
 import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.broker.runtime.BrokerRuntime;
 import io.escrowmq.broker.runtime.IdGenerator;
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.SendReceipt;
 import io.escrowmq.spi.protocol.SendRequest;
 import io.escrowmq.spi.storage.Message;
@@ -20,6 +22,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Detects a sender's retries of a message. The attempts for one message run sequentially, and a
@@ -40,6 +45,9 @@ public final class SendDeduplicator {
    */
   private static final int MAX_COMPARED = 16;
 
+  /** The maximum length of a unique key. The keys of official clients have 32 or 56 characters. */
+  private static final int MAX_UNIQUE_KEY_LENGTH = 64;
+
   private final Storage storage;
   private final BrokerRuntime brokerRuntime;
   private final IdGenerator idGenerator;
@@ -50,6 +58,19 @@ public final class SendDeduplicator {
 
   /** The remembered later attempts, oldest first. Guarded by its own monitor. */
   private final Queue<SendAttempt> remembered = new ArrayDeque<>();
+
+  /**
+   * One attempt to store a message, or several messages atomically.
+   *
+   * @param uniqueKey the unique key of the first message
+   * @param isCopy whether a stored message with that key comes from an earlier attempt
+   * @param store stores the messages; does not throw
+   */
+  record Write(
+      String topic,
+      String uniqueKey,
+      Predicate<Message> isCopy,
+      Supplier<CompletionStage<SendReceipt>> store) {}
 
   private record SendAttempt(String uniqueKey, CompletableFuture<Void> end) {}
 
@@ -77,20 +98,53 @@ public final class SendDeduplicator {
     CompletableFuture<Void> end = new CompletableFuture<>();
     CompletableFuture<Void> earlier = newest.put(uniqueKey, end);
     if (earlier == null && !repeated) {
-      CompletionStage<SendReceipt> first = store.apply(request);
-      first.whenComplete((_, _) -> {
-        newest.remove(uniqueKey, end);
-        end.complete(null);
-      });
-      return first;
+      return first(uniqueKey, end, store.apply(request));
     }
-    remember(new SendAttempt(uniqueKey, end));
     SendRequest owned = SendRequestEncoder.withCopiedBody(request);
+    Predicate<Message> isCopy =
+        it -> it.bornTimeMs() == owned.bornTimeMs() && it.body().equals(owned.body());
+    return later(
+        new Write(owned.topic(), uniqueKey, isCopy, () -> store.apply(owned)), earlier, end);
+  }
+
+  /** Handles one send attempt whose bytes stay valid after the call. */
+  CompletionStage<SendReceipt> send(Write write, boolean repeated) {
+    CompletableFuture<Void> end = new CompletableFuture<>();
+    CompletableFuture<Void> earlier = newest.put(write.uniqueKey(), end);
+    return earlier == null && !repeated
+        ? first(write.uniqueKey(), end, write.store().get())
+        : later(write, earlier, end);
+  }
+
+  /** Returns the unique key of a retriable send, or rejects the send if the key is unusable. */
+  static String requireKey(@Nullable String uniqueKey) {
+    if (uniqueKey == null || uniqueKey.isEmpty() || uniqueKey.length() > MAX_UNIQUE_KEY_LENGTH) {
+      throw new BrokerException(
+          ErrorCode.INVALID_PARAMETER,
+          "a retriable message has no unique key, or its unique key is too long",
+          "Set the property UNIQ_KEY to a value of 1 to " + MAX_UNIQUE_KEY_LENGTH + " characters.");
+    }
+    return uniqueKey;
+  }
+
+  private CompletionStage<SendReceipt> first(
+      String uniqueKey, CompletableFuture<Void> end, CompletionStage<SendReceipt> stored) {
+    stored.whenComplete((_, _) -> {
+      newest.remove(uniqueKey, end);
+      end.complete(null);
+    });
+    return stored;
+  }
+
+  private CompletionStage<SendReceipt> later(
+      Write write, @Nullable CompletableFuture<Void> earlier, CompletableFuture<Void> end) {
+    remember(new SendAttempt(write.uniqueKey(), end));
     return BrokerExceptions.unwrapped(
         (earlier == null ? CompletableFuture.<Void>completedFuture(null) : earlier)
             .thenCompose(_ -> writeBarrier())
-            .thenApplyAsync(_ -> find(owned, uniqueKey), brokerRuntime.workers())
-            .thenCompose(found -> found.isPresent() ? duplicateOf(found.get()) : store.apply(owned))
+            .thenApplyAsync(_ -> find(write), brokerRuntime.workers())
+            .thenCompose(
+                found -> found.isPresent() ? duplicateOf(found.get()) : write.store().get())
             .whenComplete((_, _) -> end.complete(null)));
   }
 
@@ -112,19 +166,17 @@ public final class SendDeduplicator {
     return storage.write(WriteBatch.of(new Mutation.Discard(idGenerator.newHoldId())));
   }
 
-  private Optional<Message> find(SendRequest request, String uniqueKey) {
+  private Optional<Message> find(Write write) {
     MessageIndex.Query query =
         new MessageIndex.Query(
-            request.topic(),
+            write.topic(),
             MessageIndex.Field.UNIQUE_ID,
-            uniqueKey,
+            write.uniqueKey(),
             0,
             Long.MAX_VALUE,
             MAX_COMPARED,
             Optional.empty());
-    return storage.index().find(query).messages().stream()
-        .filter(it -> it.bornTimeMs() == request.bornTimeMs() && it.body().equals(request.body()))
-        .findFirst();
+    return storage.index().find(query).messages().stream().filter(write.isCopy()).findFirst();
   }
 
   private CompletionStage<SendReceipt> duplicateOf(Message stored) {

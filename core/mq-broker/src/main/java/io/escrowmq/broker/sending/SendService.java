@@ -1,11 +1,8 @@
 package io.escrowmq.broker.sending;
 
-import static io.escrowmq.broker.sending.SendOrigin.illegalBatch;
-
 import io.escrowmq.broker.audit.StoredAuditLog;
 import io.escrowmq.broker.messages.PropertyScan;
 import io.escrowmq.broker.messages.RecallHandle;
-import io.escrowmq.broker.messages.SendRequestEncoder;
 import io.escrowmq.broker.runtime.BrokerAdmissionControl;
 import io.escrowmq.broker.runtime.BrokerCounters;
 import io.escrowmq.broker.runtime.BrokerExceptions;
@@ -26,7 +23,6 @@ import io.escrowmq.spi.protocol.SendRequest;
 import io.escrowmq.spi.protocol.SendServices;
 import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.TransactionServices;
-import io.escrowmq.spi.protocol.messages.PropertyNames;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageProperties;
 import io.escrowmq.spi.storage.Mutation;
@@ -48,12 +44,6 @@ import java.util.concurrent.CompletionStage;
 public final class SendService implements SendServices {
 
   /**
-   * The maximum unique key length of a retriable send. The keys of official clients have 32 or 56
-   * characters.
-   */
-  private static final int MAX_UNIQUE_KEY_LENGTH = 64;
-
-  /**
    * The number in a send key that is built from a unique key. It distinguishes such keys from the
    * idempotency keys that applications choose, whose numbers start at 0.
    */
@@ -63,12 +53,14 @@ public final class SendService implements SendServices {
   private final MessageAdmission admission;
   private final BrokerSettings settings;
   private final JointServices joint;
+  private final RecordBatchSender batches;
 
   public SendService(
       Dependencies dependencies, BrokerSettings settings, MultiMessageCoordinator joint) {
     this.dependencies = dependencies;
     this.admission = dependencies.admission();
     this.settings = settings;
+    this.batches = new RecordBatchSender(dependencies, settings.limits().maxMessageBytes());
     this.joint =
         new MultiMessageTxService(
             joint, admission, dependencies.admissionControl(), dependencies.counters());
@@ -148,15 +140,7 @@ public final class SendService implements SendServices {
       dependencies.admissionControl().checkOpen();
       admission.checkSize(request);
       PropertyScan scan = PropertyScan.sentBy(request.producerGroup(), request.propertiesText());
-      String key = scan.uniqueKey;
-      if (key == null || key.isEmpty() || key.length() > MAX_UNIQUE_KEY_LENGTH) {
-        throw new BrokerException(
-            ErrorCode.INVALID_PARAMETER,
-            "a retriable message has no unique key, or its unique key is too long",
-            "Set the property UNIQ_KEY to a value of 1 to "
-                + MAX_UNIQUE_KEY_LENGTH
-                + " characters.");
-      }
+      String key = SendDeduplicator.requireKey(scan.uniqueKey);
       if (scan.isTransactional()) {
         return send(
             request); // the handle is derived from the message, so a retry is held only once anyway
@@ -174,20 +158,12 @@ public final class SendService implements SendServices {
 
   @Override
   public CompletionStage<SendReceipt> sendBatch(BatchSendRequest request) {
-    return BrokerExceptions.translateStage(() -> {
-      dependencies.admissionControl().checkOpen();
-      SendRequest envelope = request.envelope();
-      checkBatch(request);
-      TopicConfig topic = dependencies.topics().find(envelope.topic());
-      if (topic != null) {
-        return appendBatch(request, topic);
-      }
-      BatchSendRequest owned =
-          new BatchSendRequest(
-              envelope,
-              request.entries().stream().map(SendRequestEncoder::withCopiedBody).toList());
-      return admission.withNewTopic(envelope, made -> appendBatch(owned, made));
-    });
+    return BrokerExceptions.translateStage(() -> batches.sendBatch(request));
+  }
+
+  @Override
+  public CompletionStage<SendReceipt> sendRecordBatches(SendRequest request, boolean repeated) {
+    return BrokerExceptions.translateStage(() -> batches.sendRecordBatches(request, repeated));
   }
 
   @Override
@@ -294,81 +270,6 @@ public final class SendService implements SendServices {
                   key,
                   new RecallHandle(queue.topic(), settings.name(), deliverAtMs, key).encode());
             }));
-  }
-
-  private CompletionStage<SendReceipt> appendBatch(BatchSendRequest request, TopicConfig topic) {
-    SendRequest envelope = request.envelope();
-    QueueId queue = admission.queueFor(envelope, topic);
-    WriteBatch.Builder batch = WriteBatch.builder();
-    long bytes = 0;
-    String firstKey = "";
-    for (BatchSendRequest.Entry entry : request.entries()) {
-      SendRequest single =
-          envelope.toBuilder()
-              .flags(entry.flag(), envelope.systemFlag())
-              .contents(entry.propertiesText(), entry.body())
-              .build();
-      AdmittedMessage admitted = admission.admit(single, topic, queue, SendOrigin.BATCH);
-      if (admitted.isDelayed()) {
-        throw SendOrigin.BATCH.unsupportedKind();
-      }
-      firstKey = firstKey.isEmpty() ? admitted.uniqueKey() : firstKey;
-      Message message = admitted.encode();
-      bytes += message.size();
-      batch.add(new Mutation.Append(queue, message));
-    }
-    return writeBatch(queue, batch.build(), bytes, firstKey);
-  }
-
-  private CompletionStage<SendReceipt> writeBatch(
-      QueueId queue, WriteBatch batch, long bytes, String firstKey) {
-    return dependencies
-        .messageWriter()
-        .write(
-            batch,
-            bytes,
-            receipt -> {
-              dependencies.counters().sent(queue.topic(), batch.mutations().size(), bytes);
-              return new SendReceipt(
-                  queue.queue(),
-                  receipt.outcome(0).queueOffset(),
-                  receipt.outcomes().stream().map(Outcome::position).toList(),
-                  firstKey,
-                  Optional.empty());
-            });
-  }
-
-  private void checkBatch(BatchSendRequest request) {
-    String topic = request.envelope().topic();
-    SendOrigin.BATCH.checkTopic(topic);
-    if (dependencies.topics().isSagaTopic(topic)) {
-      throw illegalBatch("a batch cannot be sent to the topic " + topic);
-    }
-    int count = request.entries().size();
-    if (count == 0 || count > WriteBatch.MAX_MUTATIONS) {
-      throw illegalBatch(
-          "the batch has "
-              + count
-              + " messages; the allowed range is 1 to "
-              + WriteBatch.MAX_MUTATIONS);
-    }
-    long bytes = 0;
-    for (BatchSendRequest.Entry entry : request.entries()) {
-      bytes += entry.body().remaining() + (long) entry.propertiesText().length();
-      if (MessageProperties.find(entry.propertiesText(), PropertyNames.IDEMPOTENCY_KEY)
-          .isPresent()) {
-        throw illegalBatch(
-            "a message in a batch cannot have the property " + PropertyNames.IDEMPOTENCY_KEY);
-      }
-    }
-    if (bytes > settings.limits().maxMessageBytes()) {
-      throw illegalBatch(
-          "the batch has "
-              + bytes
-              + " bytes; the limit is "
-              + settings.limits().maxMessageBytes()
-              + " for all its messages together");
-    }
   }
 
   private int maxReconsumeTimes(SendRequest request) {

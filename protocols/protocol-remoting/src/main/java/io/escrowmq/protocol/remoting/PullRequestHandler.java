@@ -3,6 +3,7 @@ package io.escrowmq.protocol.remoting;
 import io.escrowmq.protocol.remoting.request.RequestFields;
 import io.escrowmq.protocol.remoting.wire.ResponseCodes;
 import io.escrowmq.spi.protocol.BrokerServices;
+import io.escrowmq.spi.protocol.ConsumeServices;
 import io.escrowmq.spi.protocol.PullAnswer;
 import io.escrowmq.spi.protocol.PullRequest;
 import io.escrowmq.spi.protocol.Subscription;
@@ -54,7 +55,10 @@ final class PullRequestHandler {
             Math.clamp(waitMs, 0, MAX_SUSPEND_MS),
             subscription(header, flags),
             header.longOr("subVersion", 0));
-    return from.runConcurrently(() -> services.consuming().pull(request))
+    boolean recordBatches = header.flag("recordBatches", false);
+    ConsumeServices consuming = services.consuming();
+    return from.runConcurrently(
+            () -> recordBatches ? consuming.pullRecordBatches(request) : consuming.pull(request))
         .thenCompose(waiting -> waiting)
         .thenApply(PullRequestHandler::toResponse);
   }

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 record CheckedConsuming(
     ConsumeServices consuming,
@@ -20,9 +21,22 @@ record CheckedConsuming(
     RetryOffsetGuard retryOffsetGuard)
     implements ConsumeServices {
 
-  /** Checks the permission again on the response, because the user may lose it during the wait. */
   @Override
   public CompletionStage<PullAnswer> pull(PullRequest request) {
+    return checked(request, consuming::pull);
+  }
+
+  /**
+   * Retry and dead-letter topics, whose messages are checked one by one, have no record batches.
+   */
+  @Override
+  public CompletionStage<PullAnswer> pullRecordBatches(PullRequest request) {
+    return checked(request, consuming::pullRecordBatches);
+  }
+
+  /** Checks the permission again on the response, because the user may lose it during the wait. */
+  private CompletionStage<PullAnswer> checked(
+      PullRequest request, Function<PullRequest, CompletionStage<PullAnswer>> pull) {
     return PermissionChecker.checkThenCall(
         () -> {
           require(request);
@@ -32,8 +46,7 @@ record CheckedConsuming(
           }
         },
         () ->
-            consuming
-                .pull(request)
+            pull.apply(request)
                 .thenApply(answer -> {
                   PermissionChecker.checkOrClose(() -> require(request), answer::close);
                   return allowed(request, answer);

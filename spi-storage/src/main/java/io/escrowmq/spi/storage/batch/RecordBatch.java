@@ -103,6 +103,11 @@ public final class RecordBatch {
     return parts;
   }
 
+  /** Returns the number of messages in a record: the entries of an envelope, or 1. */
+  public static int messageCount(Message record) {
+    return record.isRecordBatch() ? of(record).count() : 1;
+  }
+
   public Message envelope() {
     return envelope;
   }

@@ -10,6 +10,7 @@ import io.escrowmq.spi.storage.HoldStatus;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageFormat;
 import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.batch.RecordBatch;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -118,7 +119,7 @@ final class FrameDecoder {
 
   private static boolean stampsMatch(
       ByteBuffer view, int frameAt, LogOp op, LogFrame frame, LogFrame.Decision decision) {
-    if (!(op instanceof LogOp.Append append)) {
+    if (!(op instanceof LogOp.Append || op instanceof LogOp.AppendBatch)) {
       return true;
     }
     int message = frameAt + op.recordAt() + RecordType.APPEND.fixedBytes();
@@ -126,7 +127,7 @@ final class FrameDecoder {
     return view.getLong(message + MessageFormat.QUEUE_OFFSET) == decision.queueOffset()
         && view.getLong(message + MessageFormat.QUEUE_OFFSET + Long.BYTES)
             == frame.position() + op.recordAt()
-        && (append.isRestored()
+        && ((op instanceof LogOp.Append append && append.isRestored())
             || view.getLong(message + MessageFormat.storeTimeAt(flags)) == frame.storeTimeMs());
   }
 
@@ -139,6 +140,7 @@ final class FrameDecoder {
     LogOp.Body body = new LogOp.Body(type.fixedBytes(), length - type.fixedBytes());
     return switch (type) {
       case APPEND, RESTORED -> append(type, recordAt, message(view, at, body), body, series);
+      case RECORD_BATCH -> recordBatch(view, at, recordAt, body);
       case HOLD, RESTORED_HOLD -> hold(view, type, recordAt, at, length);
       case RELEASE -> new LogOp.Release(recordAt, id(view, fields));
       case DISCARD -> new LogOp.Discard(recordAt, id(view, fields));
@@ -201,6 +203,14 @@ final class FrameDecoder {
             recordAt, queue, body, series.keysOf(recordAt, queue.topic(), message), LogOp.OF_FRAME)
         : new LogOp.Append(
             recordAt, queue, body, IndexKeys.of(queue.topic(), message), message.storeTimeMs());
+  }
+
+  private static LogOp recordBatch(ByteBuffer view, int at, int recordAt, LogOp.Body body) {
+    RecordBatch batch =
+        RecordBatch.of(Message.wrapRecordBatch(view.slice(at + body.offset(), body.size())));
+    QueueId queue = batch.envelope().queueId();
+    return new LogOp.AppendBatch(
+        recordAt, queue, body, RecordBatchKeys.of(queue.topic(), batch), batch.count());
   }
 
   private static LogOp hold(ByteBuffer view, RecordType type, int recordAt, int at, int length) {

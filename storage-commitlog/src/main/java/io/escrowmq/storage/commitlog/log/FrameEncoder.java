@@ -9,6 +9,7 @@ import io.escrowmq.spi.storage.HoldStatus;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.batch.RecordBatch;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -101,6 +102,8 @@ public record FrameEncoder(ByteBuffer target, int frameAt) {
     int at = frameAt + recordAt;
     LogOp op =
         switch (mutation) {
+          case Mutation.Append append when append.message().isRecordBatch() ->
+              recordBatch(append, recordAt, length);
           case Mutation.Append append ->
               new LogOp.Append(
                   recordAt,
@@ -146,6 +149,15 @@ public record FrameEncoder(ByteBuffer target, int frameAt) {
     header(at, length, type, 0);
     putMessage(at + type.fixedBytes(), message);
     return new LogOp.Body(type.fixedBytes(), message.size());
+  }
+
+  private LogOp recordBatch(Mutation.Append append, int recordAt, int length) {
+    RecordBatch batch = RecordBatch.of(append.message());
+    int at = frameAt + recordAt;
+    LogOp.Body body = append(RecordType.RECORD_BATCH, append.message(), at, length);
+    target.putInt(at + FrameLayout.RECORD_EXTRA, batch.count());
+    IndexKeys keys = RecordBatchKeys.of(append.queue().topic(), batch);
+    return new LogOp.AppendBatch(recordAt, append.queue(), body, keys, batch.count());
   }
 
   private LogOp hold(HoldEntry entry, Message message, int recordAt, int length) {

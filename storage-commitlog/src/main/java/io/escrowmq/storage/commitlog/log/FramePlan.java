@@ -31,7 +31,7 @@ public final class FramePlan {
   public FramePlan(WriteBatch batch) {
     mutations = batch.mutations();
     int count = mutations.size();
-    long _ = BatchLimits.check(batch);
+    long _ = BatchLimits.check(batch, true);
     recordAt = new int[count];
     lengths = new int[count];
     int stored = 0;

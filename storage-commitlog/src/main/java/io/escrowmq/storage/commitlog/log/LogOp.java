@@ -34,6 +34,10 @@ public sealed interface LogOp {
     }
   }
 
+  /** An append of a record batch, whose body is the envelope. */
+  record AppendBatch(int recordAt, QueueId queue, Body body, IndexKeys keys, int entries)
+      implements LogOp {}
+
   /** A hold. A hold restored from another store keeps its original hold time. */
   record Hold(int recordAt, HoldEntry entry, Body body, IndexKeys keys) implements LogOp {}
 

@@ -24,7 +24,7 @@ final class RecordChecksums {
       int offsetAt = message + MessageFormat.QUEUE_OFFSET;
       update(crc, view, from, offsetAt);
       from = offsetAt + 2 * Long.BYTES;
-      if (type == RecordType.APPEND) {
+      if (type != RecordType.RESTORED) {
         int flags = view.getInt(message + MessageFormat.SYSTEM_FLAG);
         int timeAt = message + MessageFormat.storeTimeAt(flags);
         update(crc, view, from, timeAt);

@@ -1,8 +1,10 @@
 package io.escrowmq.storage.commitlog.log;
 
 import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.storage.commitlog.coldread.ColdReadLoader;
+import io.escrowmq.spi.storage.batch.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -14,6 +16,9 @@ import java.util.function.Predicate;
  * cold data is loaded.
  */
 public record RecordReader(LogSegments segments, ColdReadLoader coldReads) {
+  /** A payload, plus the largest topic, properties and fixed fields of an envelope. */
+  private static final int MAX_BATCH_RECORD_BYTES = 2 * RecordBatch.MAX_PAYLOAD_BYTES;
+
   /** The kind of record at a position. */
   public sealed interface MessageRecord {
 
@@ -75,7 +80,11 @@ public record RecordReader(LogSegments segments, ColdReadLoader coldReads) {
    * position may be any value.
    */
   public Optional<MessageRecord> at(long position) {
-    int length = announcedLength(position, type -> type.isAppend() || type == RecordType.RELEASE);
+    int length =
+        announcedLength(
+            position,
+            type ->
+                (type.isAppend() && type != RecordType.RECORD_BATCH) || type == RecordType.RELEASE);
     if (length < 0) {
       return Optional.empty();
     }
@@ -88,6 +97,32 @@ public record RecordReader(LogSegments segments, ColdReadLoader coldReads) {
       return Optional.empty();
     }
     return found(view, length);
+  }
+
+  /**
+   * Returns the record batch whose record starts at a position, or empty if there is no valid one.
+   * The position may be any value. A message body can imitate a record, so only the queue index
+   * proves that the batch was stored.
+   */
+  public Optional<RecordBatch> batchAt(long position) {
+    int length = announcedLength(position, type -> type == RecordType.RECORD_BATCH);
+    if (length < 0 || length > MAX_BATCH_RECORD_BYTES) {
+      return Optional.empty();
+    }
+    byte[] record = new byte[length];
+    ByteBuffer view = ByteBuffer.wrap(record);
+    if (!read(position, record, length) || FrameDecoder.validRecord(view, 0, 0, length) != length) {
+      return Optional.empty();
+    }
+    int offset = RecordType.RECORD_BATCH.fixedBytes();
+    try {
+      Message envelope = Message.wrapRecordBatch(view.slice(offset, length - offset));
+      QueueId _ = envelope.queueId();
+      return Optional.of(RecordBatch.of(envelope));
+    } catch (IllegalArgumentException imitation) {
+      // The engine stores only valid batches, so these bytes are part of a message body.
+      return Optional.empty();
+    }
   }
 
   /**

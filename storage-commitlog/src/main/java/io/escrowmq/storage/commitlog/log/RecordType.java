@@ -16,9 +16,10 @@ enum RecordType {
   RESTORED(12, 0),
   RESTORED_HOLD(13, 32),
   RESTORED_DECISION(14, 40),
-  EXPIRED(15, 24);
+  EXPIRED(15, 24),
+  RECORD_BATCH(16, 0);
 
-  private static final RecordType[] BY_CODE = new RecordType[16];
+  private static final RecordType[] BY_CODE = new RecordType[17];
 
   static {
     for (RecordType type : values()) {
@@ -45,7 +46,7 @@ enum RecordType {
 
   /** Returns whether a queue offset and a position are stamped into the record's message. */
   boolean isAppend() {
-    return this == APPEND || this == RESTORED;
+    return this == APPEND || this == RESTORED || this == RECORD_BATCH;
   }
 
   static boolean isCode(int code) {

@@ -4,31 +4,47 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * Consecutive index entries of a queue. One thread appends entries. Published entries never change;
- * moving a body replaces the whole block.
+ * The index of 128 consecutive offsets of a queue, as spans. A span is a single message, or the
+ * part of a record batch that lies in this block. One thread appends spans. Published spans never
+ * change; moving a body replaces the whole block.
  *
- * <pre>per entry: 0 body record position  8 message position  16 store time ms
- *            24 size (int32)  28 offset of the message in its record (int32)</pre>
+ * <pre>per span: 0 body record position  8 message position, or the batch's first queue offset
+ *           16 store time ms  24 size (int32)  28 entries of the batch, 0 for a single message (int16)
+ *           30 offset of the message in its record (int16)</pre>
+ *
+ * A block with one offset in each span is stored as its spans. Any other block is followed by the
+ * end of each span (int16) and a version byte, so that its length is odd.
  */
 final class IndexBlock {
 
-  /** The number of entries in a full block; blocks start at multiples of this number. */
+  /** The number of offsets in a full block; blocks start at multiples of this number. */
   static final int ENTRIES = 128;
 
   private static final int LONGS = 4;
-  private static final int FIRST_ENTRIES = 8;
+  private static final int SPAN_BYTES = LONGS * Long.BYTES;
+  private static final int INITIAL_SPANS = 4;
+  private static final byte VERSION = 1;
 
   private final long start;
   private final long[] words;
 
-  private IndexBlock(long start, long[] words) {
+  /** The number of the span that covers each offset. */
+  private final byte[] spanOf;
+
+  private IndexBlock(long start, long[] words, byte[] spanOf) {
     this.start = start;
     this.words = words;
+    this.spanOf = spanOf;
   }
 
-  /** Returns an empty block that starts at the block boundary at or before the offset. */
+  /**
+   * Returns an empty block that starts at the block boundary at or before the offset. Offsets
+   * before the given one have spans of zeros.
+   */
   static IndexBlock empty(long offset) {
-    return new IndexBlock(startOf(offset), new long[FIRST_ENTRIES * LONGS]);
+    int unused = (int) (offset - startOf(offset));
+    long[] words = new long[Math.max(INITIAL_SPANS, unused) * LONGS];
+    return new IndexBlock(startOf(offset), words, oneOffsetEach(unused));
   }
 
   static long startOf(long offset) {
@@ -36,14 +52,44 @@ final class IndexBlock {
   }
 
   static IndexBlock decode(long block, byte[] value) {
-    long[] words = new long[value.length / Long.BYTES];
-    ByteBuffer.wrap(value).asLongBuffer().get(words);
-    return new IndexBlock(block * ENTRIES, words);
+    boolean singles = value.length % 2 == 0;
+    int spans = value.length / (singles ? SPAN_BYTES : SPAN_BYTES + Short.BYTES);
+    ByteBuffer in = ByteBuffer.wrap(value);
+    long[] words = new long[spans * LONGS];
+    in.asLongBuffer().get(words);
+    byte[] spanOf = oneOffsetEach(singles ? spans : 0);
+    for (int span = 0, from = 0; !singles && span < spans; span++) {
+      int end = in.getShort(spans * SPAN_BYTES + span * Short.BYTES);
+      Arrays.fill(spanOf, from, end, (byte) span);
+      from = end;
+    }
+    return new IndexBlock(block * ENTRIES, words, spanOf);
   }
 
+  private static byte[] oneOffsetEach(int spans) {
+    byte[] spanOf = new byte[ENTRIES];
+    for (int i = 0; i < spans; i++) {
+      spanOf[i] = (byte) i;
+    }
+    return spanOf;
+  }
+
+  /** Encodes the spans of the block's first offsets. */
   byte[] encode(int count) {
-    ByteBuffer value = ByteBuffer.allocate(count * LONGS * Long.BYTES);
-    value.asLongBuffer().put(words, 0, count * LONGS);
+    int spans = spansBefore(count);
+    boolean singles = spans == count;
+    ByteBuffer value =
+        ByteBuffer.allocate(singles ? spans * SPAN_BYTES : spans * (SPAN_BYTES + Short.BYTES) + 1);
+    value.asLongBuffer().put(words, 0, spans * LONGS);
+    if (!singles) {
+      value.position(spans * SPAN_BYTES);
+      for (int end = 1; end <= count; end++) {
+        if (end == count || spanOf[end] != spanOf[end - 1]) {
+          value.putShort((short) end);
+        }
+      }
+      value.put(VERSION);
+    }
     return value.array();
   }
 
@@ -52,43 +98,65 @@ final class IndexBlock {
   }
 
   long sizeBytes() {
-    return (long) words.length * Long.BYTES;
+    return (long) words.length * Long.BYTES + ENTRIES;
   }
 
-  /** Returns this block, or a larger copy if the entry does not fit. */
+  /** Returns this block, or a larger copy if a span that starts at the offset does not fit. */
   IndexBlock roomFor(long offset) {
-    int needed = (int) (offset - start + 1) * LONGS;
+    int needed = (spansBefore((int) (offset - start)) + 1) * LONGS;
     if (needed <= words.length) {
       return this;
     }
     int length = Math.min(ENTRIES * LONGS, Math.max(needed, 2 * words.length));
-    return new IndexBlock(start, Arrays.copyOf(words, length));
+    return new IndexBlock(start, Arrays.copyOf(words, length), spanOf.clone());
   }
 
-  void set(long offset, IndexEntry entry) {
-    int at = (int) (offset - start) * LONGS;
+  /**
+   * Appends a span.
+   *
+   * @param end the offset after the span, within this block
+   * @param entry the entry of the span's first offset
+   */
+  void add(long offset, long end, IndexEntry entry) {
+    int span = spansBefore((int) (offset - start));
+    int at = span * LONGS;
     words[at] = entry.body().position();
-    words[at + 1] = entry.position();
+    words[at + 1] = entry.isBatched() ? offset - entry.indexInBatch() : entry.position();
     words[at + 2] = entry.storeTimeMs();
-    words[at + 3] = (long) entry.body().size() << 32 | entry.body().offset();
+    words[at + 3] = sizes(entry.body(), entry.batchEntries());
+    Arrays.fill(spanOf, (int) (offset - start), (int) (end - start), (byte) span);
   }
 
   IndexEntry get(long offset) {
-    int at = (int) (offset - start) * LONGS;
-    int size = (int) (words[at + 3] >>> 32);
-    int bodyOffset = (int) words[at + 3];
-    return new IndexEntry(new BodyRef(words[at], bodyOffset, size), words[at + 1], words[at + 2]);
+    int at = wordsAt(offset);
+    long sizes = words[at + 3];
+    int batchEntries = (char) (sizes >>> Short.SIZE);
+    BodyRef body = new BodyRef(words[at], (char) sizes, (int) (sizes >>> Integer.SIZE));
+    long position = batchEntries == 0 ? words[at + 1] : words[at] + offset - words[at + 1];
+    return new IndexEntry(body, position, words[at + 2], batchEntries);
   }
 
   long storeTimeMs(long offset) {
-    return words[(int) (offset - start) * LONGS + 2];
+    return words[wordsAt(offset) + 2];
   }
 
-  /** Returns a copy in which one entry has a new body location. */
+  /** Returns a copy in which a single message has a new body location. Batches are never moved. */
   IndexBlock moved(long offset, BodyRef body) {
-    IndexBlock copy = new IndexBlock(start, words.clone());
-    IndexEntry entry = get(offset);
-    copy.set(offset, new IndexEntry(body, entry.position(), entry.storeTimeMs()));
-    return copy;
+    long[] changed = words.clone();
+    changed[wordsAt(offset)] = body.position();
+    changed[wordsAt(offset) + 3] = sizes(body, 0);
+    return new IndexBlock(start, changed, spanOf.clone());
+  }
+
+  private static long sizes(BodyRef body, int batchEntries) {
+    return (long) body.size() << Integer.SIZE | (long) batchEntries << Short.SIZE | body.offset();
+  }
+
+  private int wordsAt(long offset) {
+    return spanOf[(int) (offset - start)] * LONGS;
+  }
+
+  private int spansBefore(int slot) {
+    return slot == 0 ? 0 : spanOf[slot - 1] + 1;
   }
 }

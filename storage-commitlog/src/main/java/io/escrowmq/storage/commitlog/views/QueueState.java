@@ -92,9 +92,10 @@ public final class QueueState {
     return decidedMax;
   }
 
-  /** Assigns the next offset. Sequencer only. */
-  public long takeOffset() {
-    return decidedMax++;
+  /** Assigns the next offsets, and returns the first one. Sequencer only. */
+  public long takeOffsets(int count) {
+    decidedMax += count;
+    return decidedMax - count;
   }
 
   /** Returns whether the queue has had a message or was given a first offset. Sequencer only. */

@@ -107,15 +107,15 @@ public final class QueuesView {
   }
 
   /**
-   * Returns the entries from the offset to the end of its block or to the limit, whichever comes
-   * first.
+   * Returns one entry for each record, from the offset to the end of its block or to the limit,
+   * whichever comes first. The entry of a record batch is that of its first offset in this range.
    */
   public List<IndexEntry> entries(QueueState queue, long from, long to) {
     IndexBlock block = block(queue, from);
     List<IndexEntry> entries = new ArrayList<>();
     if (block != null) {
       long end = Math.min(to, block.start() + IndexBlock.ENTRIES);
-      for (long offset = from; offset < end; offset++) {
+      for (long offset = from; offset < end; offset += entries.getLast().offsetsLeft()) {
         entries.add(block.get(offset));
       }
     }
@@ -168,14 +168,31 @@ public final class QueuesView {
       name(queue, viewWriteBatch);
     }
     touch(queue);
+    long end = offset + Math.max(1, visible.batchEntries());
+    while (queue.stagedMax() < end) {
+      long position = visible.position() + queue.stagedMax() - offset;
+      stageSpan(
+          queue,
+          end,
+          new IndexEntry(visible.body(), position, visible.storeTimeMs(), visible.batchEntries()),
+          viewWriteBatch);
+    }
+  }
+
+  /** Adds a record's offsets to the tail block, up to the end of the record or of the block. */
+  private void stageSpan(
+      QueueState queue, long recordEnd, IndexEntry first, ViewWriteBatch viewWriteBatch) {
+    long offset = queue.stagedMax();
     IndexBlock before = tailOf(queue);
     IndexBlock block = before.roomFor(offset);
-    block.set(offset, new IndexEntry(visible.body(), visible.position(), visible.storeTimeMs()));
-    queue.stageMax(offset + 1);
-    if (offset - block.start() == IndexBlock.ENTRIES - 1) {
+    long blockEnd = block.start() + IndexBlock.ENTRIES;
+    long end = Math.min(recordEnd, blockEnd);
+    block.add(offset, end, first);
+    queue.stageMax(end);
+    if (end == blockEnd) {
       viewWriteBatch.put(
           ViewFamily.BLOCKS, blockKey(queue, offset), block.encode(IndexBlock.ENTRIES));
-      block = IndexBlock.empty(offset + 1);
+      block = IndexBlock.empty(end);
     }
     bytes += block.sizeBytes() - before.sizeBytes();
     queue.stageTail(block);
@@ -379,7 +396,7 @@ public final class QueuesView {
         start == queue.stagedMax() ? null : store.get(ViewFamily.BLOCKS, blockKey(queue, start));
     IndexBlock loaded =
         value == null
-            ? IndexBlock.empty(start)
+            ? IndexBlock.empty(queue.stagedMax())
             : IndexBlock.decode(start / IndexBlock.ENTRIES, value);
     bytes += loaded.sizeBytes();
     queue.stageTail(loaded);

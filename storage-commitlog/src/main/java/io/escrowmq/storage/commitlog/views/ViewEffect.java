@@ -9,10 +9,32 @@ import java.util.Optional;
 /** The change that one decided record makes to the views. */
 public sealed interface ViewEffect {
 
-  /** A message becomes visible; the position is its address. */
+  /**
+   * A message or a record batch becomes visible; the position is its address.
+   *
+   * @param batchEntries the number of entries of a record batch; 0 for a single message
+   */
   record Visible(
-      QueueState queue, long offset, long position, BodyRef body, long storeTimeMs, IndexKeys keys)
-      implements ViewEffect {}
+      QueueState queue,
+      long offset,
+      long position,
+      BodyRef body,
+      long storeTimeMs,
+      IndexKeys keys,
+      int batchEntries)
+      implements ViewEffect {
+
+    /** Creates the effect of a single message. */
+    public Visible(
+        QueueState queue,
+        long offset,
+        long position,
+        BodyRef body,
+        long storeTimeMs,
+        IndexKeys keys) {
+      this(queue, offset, position, body, storeTimeMs, keys, 0);
+    }
+  }
 
   /** A new hold, which replaces an expired decision for the same id. */
   record Held(HoldId id, HoldRow row, Optional<HoldDecision> replacedDecision)

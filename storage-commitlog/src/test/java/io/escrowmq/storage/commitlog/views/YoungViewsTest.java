@@ -157,7 +157,7 @@ class YoungViewsTest {
       views.stage(
           new ViewEffect.Visible(
               queue,
-              queue.takeOffset(),
+              queue.takeOffsets(1),
               key.position(),
               new BodyRef(key.position(), 0, 1),
               key.timeMs(),

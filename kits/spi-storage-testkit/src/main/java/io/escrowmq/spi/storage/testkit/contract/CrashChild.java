@@ -17,6 +17,7 @@ import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.StorageProvider;
 import io.escrowmq.spi.storage.StorageSettings;
 import io.escrowmq.spi.storage.WriteBatch;
+import io.escrowmq.spi.storage.testkit.RecordBatchPacker;
 import java.io.DataInputStream;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -153,8 +154,7 @@ record CrashChild(Path directory, Storage storage, PrintStream out, Optional<Pat
   }
 
   private void submit(WriterState writerState, int index, WriteBatch batch) {
-    storage
-        .write(batch)
+    RecordBatchPacker.write(storage, batch)
         .whenComplete((receipt, failure) -> {
           if (failure == null) {
             out.println(CrashReport.acknowledgement(writerState.thread, index, receipt));

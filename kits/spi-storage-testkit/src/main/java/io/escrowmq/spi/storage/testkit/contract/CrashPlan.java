@@ -64,7 +64,8 @@ final class CrashPlan {
   WriteBatch next() {
     index++;
     return switch (random.nextInt(10)) {
-      case 0, 1, 2 -> durable(appends());
+      case 0, 1 -> durable(appends());
+      case 2 -> durable(appendsToOneQueue());
       case 3, 4 -> durable(holds());
       case 5, 6 -> durable(decisions());
       case 7 -> durable(everything());
@@ -90,6 +91,12 @@ final class CrashPlan {
 
   private List<Mutation> appends() {
     return Stream.generate(this::append).limit(1 + random.nextInt(4)).toList();
+  }
+
+  /** Returns appends that an engine with record batches stores as one record. */
+  private List<Mutation> appendsToOneQueue() {
+    QueueId queue = QUEUES.get(random.nextInt(QUEUES.size()));
+    return Stream.generate(() -> append(queue)).limit(2 + random.nextInt(6)).toList();
   }
 
   private List<Mutation> holds() {
@@ -141,7 +148,10 @@ final class CrashPlan {
   }
 
   private Mutation append() {
-    QueueId queue = QUEUES.get(random.nextInt(QUEUES.size()));
+    return append(QUEUES.get(random.nextInt(QUEUES.size())));
+  }
+
+  private Mutation append(QueueId queue) {
     int padding = random.nextInt(30) == 0 ? random.nextInt(40_000) : random.nextInt(200);
     String text = "a" + marker() + "|" + "+".repeat(padding);
     return StorageContract.appendOf(queue, text);

@@ -13,6 +13,7 @@ import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.StorageSettings;
 import io.escrowmq.spi.storage.WriteReceipt;
 import io.escrowmq.spi.storage.testkit.InMemoryStorage;
+import io.escrowmq.spi.storage.testkit.RecordBatchPacker;
 import io.escrowmq.spi.storage.testkit.Seeds;
 import io.escrowmq.spi.storage.testkit.contract.RandomBatches.PlannedBatch;
 import java.time.Duration;
@@ -76,7 +77,8 @@ public abstract class ModelContract extends StorageContract {
 
   private void compareOutcome(Storage model, PlannedBatch batch) {
     Optional<WriteReceipt> expected = unlessFenced(model.write(batch.resolve(model)));
-    Optional<WriteReceipt> actual = unlessFenced(storage().write(batch.resolve(storage())));
+    Optional<WriteReceipt> actual =
+        unlessFenced(RecordBatchPacker.write(storage(), batch.resolve(storage())));
     assertThat(actual.isPresent()).as("not fenced").isEqualTo(expected.isPresent());
     expected.ifPresent(receipt -> comparison.compare(receipt, actual.orElseThrow()));
   }

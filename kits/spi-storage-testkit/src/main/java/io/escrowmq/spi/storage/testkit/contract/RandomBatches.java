@@ -62,6 +62,13 @@ final class RandomBatches {
     for (int i = 0; i < size; i++) {
       mutations.add(change());
     }
+    if (random.nextInt(8) == 0) {
+      // An engine with record batches stores these appends as one record.
+      QueueId queue = queue();
+      for (int i = 2 + random.nextInt(8); i > 0; i--) {
+        mutations.add(new Mutation.Append(queue, message(queue)));
+      }
+    }
     if (random.nextInt(4) == 0) {
       mutations.add(random.nextInt(mutations.size() + 1), precondition());
     }

@@ -1,5 +1,6 @@
 package io.escrowmq.spi.storage.testkit.contract;
 
+import io.escrowmq.spi.storage.testkit.batch.RecordBatchContract;
 import org.junit.jupiter.api.Nested;
 
 /**
@@ -58,6 +59,9 @@ public abstract class WholeContract extends EngineSuites {
 
   @Nested
   class Read extends ReadContract {}
+
+  @Nested
+  class RecordBatches extends RecordBatchContract {}
 
   @Nested
   class Restart extends RestartContract {}

@@ -20,6 +20,7 @@
  * <tr><td>Append, Atomicity, Precondition, Limits</td><td>the semantics of a batch</td></tr>
  * <tr><td>Hold, HoldOrder</td><td>decisions, their retention, queries for holds</td></tr>
  * <tr><td>Read, Index, Table, Listener</td><td>reads and notifications</td></tr>
+ * <tr><td>RecordBatches</td><td>entries of a record batch behave like single messages</td></tr>
  * <tr><td>Trim, Retention, Ownership, Health</td><td>maintenance and lifecycle</td></tr>
  * <tr><td>Restart, Concurrency, ManyQueues</td><td>behavior after restarts and under load</td></tr>
  * <tr><td>Model</td><td>random batches, compared with the reference engine</td></tr>

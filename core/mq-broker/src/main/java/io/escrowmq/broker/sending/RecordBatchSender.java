@@ -1,0 +1,371 @@
+package io.escrowmq.broker.sending;
+
+import io.escrowmq.broker.messages.SendRequestEncoder;
+import io.escrowmq.broker.runtime.BrokerExceptions;
+import io.escrowmq.spi.protocol.BatchSendRequest;
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.ErrorCode;
+import io.escrowmq.spi.protocol.SendReceipt;
+import io.escrowmq.spi.protocol.SendRequest;
+import io.escrowmq.spi.protocol.TopicConfig;
+import io.escrowmq.spi.protocol.messages.PropertyNames;
+import io.escrowmq.spi.storage.Capability;
+import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.MessageProperties;
+import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.WriteBatch;
+import io.escrowmq.spi.storage.batch.EntryCursor;
+import io.escrowmq.spi.storage.batch.InvalidRecordBatchException;
+import io.escrowmq.spi.storage.batch.RecordBatch;
+import io.escrowmq.spi.storage.batch.RecordBatchBuilder;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+
+/**
+ * The send path for several messages of one queue: the record batches of the light client, and the
+ * batch sends of other clients. Both are stored as record batches if the engine supports them and
+ * {@link MessageAdmission} would change no message, and otherwise as single messages. Runs on the
+ * caller's thread. Thread-safe, non-blocking.
+ */
+final class RecordBatchSender {
+
+  /** With 256 entries each, the payloads of a request fit one write even as single messages. */
+  private static final int MAX_PAYLOADS = WriteBatch.MAX_MUTATIONS / RecordBatch.MAX_ENTRIES;
+
+  private final SendService.Dependencies dependencies;
+  private final MessageAdmission admission;
+  private final int maxMessageBytes;
+
+  RecordBatchSender(SendService.Dependencies dependencies, int maxMessageBytes) {
+    this.dependencies = dependencies;
+    this.admission = dependencies.admission();
+    this.maxMessageBytes = maxMessageBytes;
+  }
+
+  /** See {@link io.escrowmq.spi.protocol.SendServices#sendRecordBatches}. */
+  CompletionStage<SendReceipt> sendRecordBatches(SendRequest request, boolean repeated) {
+    checkTopic(request.topic());
+    if (!request.propertiesText().isEmpty()) {
+      throw SendOrigin.illegalBatch("only the entries of a record batch can have properties");
+    }
+    try {
+      // Chooses the queue before the payloads are copied, because each envelope names its queue.
+      TopicConfig topic = dependencies.topics().find(request.topic());
+      SendRequest routed =
+          topic == null
+              ? request
+              : request.toBuilder().queue(admission.queueFor(request, topic).queue()).build();
+      List<RecordBatch> batches = envelopes(routed);
+      if (request.queue() < 0) {
+        batches.forEach(RecordBatchSender::requireUnordered);
+      }
+      return deduplicated(
+          routed.toBuilder().contents("", ByteBuffer.allocate(0)).build(), batches, repeated);
+    } catch (InvalidRecordBatchException e) {
+      throw illegal(e);
+    }
+  }
+
+  private List<RecordBatch> envelopes(SendRequest request) {
+    QueueId queue = new QueueId(request.topic(), Math.max(0, request.queue()));
+    List<RecordBatch> batches = new ArrayList<>();
+    for (ByteBuffer payload : RecordBatch.split(request.body(), MAX_PAYLOADS)) {
+      batches.add(admission.envelope(request, queue, payload));
+    }
+    return batches;
+  }
+
+  private CompletionStage<SendReceipt> deduplicated(
+      SendRequest shared, List<RecordBatch> batches, boolean repeated) {
+    RecordBatch first = batches.getFirst();
+    String id = firstId(first);
+    Predicate<Message> isCopy =
+        stored -> {
+          EntryCursor entry = first.entries();
+          return entry.next()
+              && stored.bornTimeMs() == entry.bornTimeMs()
+              && stored.body().equals(entry.body());
+        };
+    SendDeduplicator.Write write =
+        new SendDeduplicator.Write(
+            shared.topic(),
+            id,
+            isCopy,
+            () -> BrokerExceptions.translateStage(() -> route(shared, batches, id)));
+    return dependencies
+        .admissionControl()
+        .track(() -> dependencies.deduplicator().send(write, repeated));
+  }
+
+  private static String firstId(RecordBatch batch) {
+    if (batch.hasSequentialIds()) {
+      return batch.sequentialId(0);
+    }
+    EntryCursor entry = batch.entries();
+    String properties = entry.next() ? entry.propertiesText() : "";
+    return SendDeduplicator.requireKey(
+        MessageProperties.find(properties, MessageProperties.UNIQUE_KEY).orElse(null));
+  }
+
+  private static void requireUnordered(RecordBatch batch) {
+    for (EntryCursor entry = batch.entries(); entry.next(); ) {
+      if (!entry.repeatsProperties()
+          && MessageProperties.find(entry.propertiesText(), PropertyNames.ORDERING_KEY)
+              .isPresent()) {
+        throw SendOrigin.illegalBatch("a record batch with ordering keys must name its queue");
+      }
+    }
+  }
+
+  private CompletionStage<SendReceipt> route(
+      SendRequest shared, List<RecordBatch> batches, String firstId) {
+    TopicConfig topic = dependencies.topics().find(shared.topic());
+    if (topic != null) {
+      return store(shared, topic, batches, firstId);
+    }
+    batches.forEach(RecordBatchSender::requireReadable);
+    return admission.withNewTopic(shared, made -> store(shared, made, batches, firstId));
+  }
+
+  /** Rejects a malformed batch, which must not create a topic. */
+  private static void requireReadable(RecordBatch batch) {
+    try {
+      List<Message> _ = batch.unpack();
+    } catch (InvalidRecordBatchException e) {
+      throw illegal(e);
+    }
+  }
+
+  private CompletionStage<SendReceipt> store(
+      SendRequest shared, TopicConfig topic, List<RecordBatch> batches, String firstId) {
+    QueueId queue = admission.queueFor(shared, topic);
+    boolean supported = supportsRecordBatches();
+    List<Mutation> appends = new ArrayList<>();
+    try {
+      for (RecordBatch batch : batches) {
+        Message envelope = batch.envelope();
+        if (supported && admission.admitsUnchanged(batch, topic)) {
+          appends.add(
+              new Mutation.Append(
+                  queue,
+                  envelope.queue() == queue.queue()
+                      ? envelope
+                      : envelope.withQueue(queue.queue())));
+        } else {
+          addSingly(shared, topic, queue, batch, appends);
+        }
+      }
+    } catch (InvalidRecordBatchException e) {
+      throw illegal(e);
+    }
+    return write(queue, appends, firstId, false);
+  }
+
+  private void addSingly(
+      SendRequest shared,
+      TopicConfig topic,
+      QueueId queue,
+      RecordBatch batch,
+      List<Mutation> appends) {
+    for (EntryCursor entry = batch.entries(); entry.next(); ) {
+      String properties = entry.propertiesText();
+      if (batch.hasSequentialIds()) {
+        if (MessageProperties.find(properties, MessageProperties.UNIQUE_KEY).isPresent()) {
+          throw SendOrigin.illegalBatch(
+              "an entry of a record batch with sequential ids has an id of its own");
+        }
+        properties =
+            MessageProperties.append(
+                properties, MessageProperties.UNIQUE_KEY, batch.sequentialId(entry.index()));
+      }
+      SendRequest single =
+          shared.toBuilder()
+              .sender(
+                  shared.producerGroup(), shared.clientId(), shared.bornHost(), entry.bornTimeMs())
+              .flags(entry.flag(), shared.systemFlag())
+              .contents(properties, entry.body())
+              .build();
+      appends.add(new Mutation.Append(queue, admit(single, topic, queue).encode()));
+    }
+  }
+
+  /** See {@link io.escrowmq.spi.protocol.SendServices#sendBatch}. */
+  CompletionStage<SendReceipt> sendBatch(BatchSendRequest request) {
+    SendRequest shared = request.envelope();
+    checkTopic(shared.topic());
+    checkSize(request);
+    TopicConfig topic = dependencies.topics().find(shared.topic());
+    if (topic != null) {
+      return store(request, topic);
+    }
+    request.entries().forEach(entry -> requireNoIdempotencyKey(entry.propertiesText()));
+    BatchSendRequest owned =
+        new BatchSendRequest(
+            shared, request.entries().stream().map(SendRequestEncoder::withCopiedBody).toList());
+    return admission.withNewTopic(shared, made -> store(owned, made));
+  }
+
+  private CompletionStage<SendReceipt> store(BatchSendRequest request, TopicConfig topic) {
+    SendRequest shared = request.envelope();
+    QueueId queue = admission.queueFor(shared, topic);
+    List<Mutation> appends =
+        request.entries().size() > 1 && supportsRecordBatches()
+            ? pack(request, topic, queue)
+            : List.of();
+    if (!appends.isEmpty()) {
+      String properties = request.entries().getFirst().propertiesText();
+      String firstId =
+          MessageProperties.find(properties, MessageProperties.UNIQUE_KEY).orElseThrow();
+      return write(queue, appends, firstId, true);
+    }
+    List<AdmittedMessage> admitted = new ArrayList<>();
+    for (BatchSendRequest.Entry entry : request.entries()) {
+      SendRequest single =
+          shared.toBuilder()
+              .flags(entry.flag(), shared.systemFlag())
+              .contents(entry.propertiesText(), entry.body())
+              .build();
+      admitted.add(admit(single, topic, queue));
+    }
+    List<Mutation> singles =
+        admitted.stream().<Mutation>map(it -> new Mutation.Append(queue, it.encode())).toList();
+    return write(queue, singles, admitted.getFirst().uniqueKey(), true);
+  }
+
+  /** Returns the appends of record batches, or none if a message cannot be part of a batch. */
+  private List<Mutation> pack(BatchSendRequest request, TopicConfig topic, QueueId queue) {
+    SendRequest shared = request.envelope();
+    List<BatchSendRequest.Entry> entries = request.entries();
+    List<Mutation> appends = new ArrayList<>();
+    for (int next = 0; next < entries.size(); ) {
+      RecordBatchBuilder builder = RecordBatchBuilder.withOwnIds(shared.bornTimeMs());
+      while (next < entries.size() && add(builder, shared, entries.get(next), topic)) {
+        next++;
+      }
+      if (builder.count() == 0) {
+        return List.of();
+      }
+      appends.add(
+          new Mutation.Append(
+              queue, admission.envelope(shared, queue, builder.build()).envelope()));
+    }
+    return appends;
+  }
+
+  private boolean add(
+      RecordBatchBuilder builder,
+      SendRequest shared,
+      BatchSendRequest.Entry entry,
+      TopicConfig topic) {
+    return admission.admitsUnchanged(entry.propertiesText(), false, topic)
+        && builder.add(entry.flag(), shared.bornTimeMs(), entry.propertiesText(), entry.body());
+  }
+
+  private AdmittedMessage admit(SendRequest single, TopicConfig topic, QueueId queue) {
+    requireNoIdempotencyKey(single.propertiesText());
+    AdmittedMessage admitted = admission.admit(single, topic, queue, SendOrigin.BATCH);
+    if (admitted.isDelayed()) {
+      throw SendOrigin.BATCH.unsupportedKind();
+    }
+    return admitted;
+  }
+
+  /**
+   * Writes the appends of one queue.
+   *
+   * @param allPositions whether the receipt lists the position of each message, or only the first
+   */
+  private CompletionStage<SendReceipt> write(
+      QueueId queue, List<Mutation> appends, String firstId, boolean allPositions) {
+    int[] counts = new int[appends.size()];
+    long size = 0;
+    for (int i = 0; i < counts.length; i++) {
+      Message record = ((Mutation.Append) appends.get(i)).message();
+      counts[i] = RecordBatch.messageCount(record);
+      size += record.size();
+    }
+    long bytes = size;
+    return dependencies
+        .messageWriter()
+        .write(
+            new WriteBatch(appends, Optional.empty()),
+            bytes,
+            receipt -> {
+              List<Long> positions = new ArrayList<>();
+              int messages = 0;
+              for (int i = 0; i < counts.length; i++) {
+                messages += counts[i];
+                for (int entry = 0;
+                    entry < counts[i] && (allPositions || positions.isEmpty());
+                    entry++) {
+                  positions.add(receipt.outcome(i).position() + entry);
+                }
+              }
+              dependencies.counters().sent(queue.topic(), messages, bytes);
+              return new SendReceipt(
+                  queue.queue(),
+                  receipt.outcome(0).queueOffset(),
+                  positions,
+                  firstId,
+                  Optional.empty());
+            });
+  }
+
+  private boolean supportsRecordBatches() {
+    return dependencies
+        .messageWriter()
+        .storage()
+        .capabilities()
+        .contains(Capability.RECORD_BATCHES);
+  }
+
+  private void checkTopic(String topic) {
+    dependencies.admissionControl().checkOpen();
+    SendOrigin.BATCH.checkTopic(topic);
+    if (dependencies.topics().isSagaTopic(topic)) {
+      throw SendOrigin.illegalBatch("a batch cannot be sent to the topic " + topic);
+    }
+  }
+
+  private void checkSize(BatchSendRequest request) {
+    int count = request.entries().size();
+    if (count == 0 || count > WriteBatch.MAX_MUTATIONS) {
+      throw SendOrigin.illegalBatch(
+          "the batch has "
+              + count
+              + " messages; the allowed range is 1 to "
+              + WriteBatch.MAX_MUTATIONS);
+    }
+    long bytes = 0;
+    for (BatchSendRequest.Entry entry : request.entries()) {
+      bytes += entry.body().remaining() + (long) entry.propertiesText().length();
+    }
+    if (bytes > maxMessageBytes) {
+      throw SendOrigin.illegalBatch(
+          "the batch has "
+              + bytes
+              + " bytes; the limit is "
+              + maxMessageBytes
+              + " for all its messages together");
+    }
+  }
+
+  private static void requireNoIdempotencyKey(String properties) {
+    if (MessageProperties.find(properties, PropertyNames.IDEMPOTENCY_KEY).isPresent()) {
+      throw SendOrigin.illegalBatch(
+          "a message in a batch cannot have the property " + PropertyNames.IDEMPOTENCY_KEY);
+    }
+  }
+
+  private static BrokerException illegal(InvalidRecordBatchException cause) {
+    return new BrokerException(
+        ErrorCode.MESSAGE_ILLEGAL,
+        String.valueOf(cause.getMessage()),
+        "Send the messages one by one, and report the fault to the maintainers of the client.");
+  }
+}
