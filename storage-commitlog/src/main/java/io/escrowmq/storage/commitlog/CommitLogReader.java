@@ -1,6 +1,7 @@
 package io.escrowmq.storage.commitlog;
 
 import io.escrowmq.spi.storage.AppendListener;
+import io.escrowmq.spi.storage.FileRange;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageBatch;
 import io.escrowmq.spi.storage.MessageLog;
@@ -10,6 +11,7 @@ import io.escrowmq.spi.storage.ReadLimits;
 import io.escrowmq.spi.storage.Registration;
 import io.escrowmq.spi.storage.batch.RecordBatch;
 import io.escrowmq.spi.storage.engine.AppendListeners;
+import io.escrowmq.storage.commitlog.log.PinnedEnvelopes;
 import io.escrowmq.storage.commitlog.log.RecordReader;
 import io.escrowmq.storage.commitlog.views.QueueState;
 import io.escrowmq.storage.commitlog.views.QueuesView;
@@ -35,17 +37,31 @@ record CommitLogReader(
 
   @Override
   public MessageBatch readRecordBatches(QueueId id, long fromOffset, ReadLimits limits) {
-    return read(
-        id,
-        fromOffset,
-        limits,
-        (scan, bounds) ->
-            MessageBatch.owned(
-                scan.asStored((body, _) ->
-                    records
-                        .message(body.position(), body.offset(), body.size())
-                        .map(Message::wrapRecordBatch)),
-                bounds));
+    return read(id, fromOffset, limits, this::pinned);
+  }
+
+  private MessageBatch pinned(QueueScan scan, QueueBounds bounds) {
+    PinnedEnvelopes envelopes = new PinnedEnvelopes(records);
+    try {
+      return new PinnedMessageBatch(scan.asStored(envelopes), bounds, envelopes);
+    } catch (RuntimeException | Error e) {
+      envelopes.close();
+      throw e;
+    }
+  }
+
+  private record PinnedMessageBatch(
+      List<Message> messages, QueueBounds bounds, PinnedEnvelopes envelopes)
+      implements MessageBatch {
+    @Override
+    public Optional<FileRange> fileRange(int index) {
+      return envelopes.fileRange(index);
+    }
+
+    @Override
+    public void close() {
+      envelopes.close();
+    }
   }
 
   private MessageBatch read(

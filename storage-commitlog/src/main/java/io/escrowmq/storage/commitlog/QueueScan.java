@@ -3,7 +3,9 @@ package io.escrowmq.storage.commitlog;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.ReadLimits;
 import io.escrowmq.spi.storage.StorageException;
+import io.escrowmq.spi.storage.batch.InvalidRecordBatchException;
 import io.escrowmq.spi.storage.batch.RecordBatch;
+import io.escrowmq.storage.commitlog.log.PinnedEnvelopes;
 import io.escrowmq.storage.commitlog.log.RecordReader;
 import io.escrowmq.storage.commitlog.views.BodyRef;
 import io.escrowmq.storage.commitlog.views.IndexEntry;
@@ -31,17 +33,6 @@ final class QueueScan {
   private long next;
   private long bytesLeft;
 
-  /** Reads the envelope of a record batch; empty if its segment was deleted. */
-  @FunctionalInterface
-  interface EnvelopeSource {
-    /**
-     * Returns the envelope.
-     *
-     * @param index the index that the envelope will have in the result of the read
-     */
-    Optional<Message> envelope(BodyRef body, int index);
-  }
-
   /**
    * Prepares a read.
    *
@@ -64,7 +55,7 @@ final class QueueScan {
   }
 
   /** Returns the messages, with each record batch as its envelope. */
-  List<Message> asStored(EnvelopeSource source) {
+  List<Message> asStored(PinnedEnvelopes source) {
     return read(entry -> addEnvelope(entry, source));
   }
 
@@ -137,15 +128,15 @@ final class QueueScan {
 
   private boolean addUnpacked(IndexEntry entry) {
     BodyRef body = entry.body();
-    Optional<ByteBuffer> envelope = records.message(body.position(), body.offset(), body.size());
-    if (envelope.isEmpty()) {
+    byte[] record = new byte[body.offset() + body.size()];
+    if (records.fill(new long[] {body.position()}, new byte[][] {record}) == 0) {
       requireDeleted(entry);
       return false;
     }
     int from = entry.indexInBatch();
     int wanted = (int) Math.min(entry.offsetsLeft(), end - next);
     List<Message> entries =
-        RecordBatch.of(Message.wrapRecordBatch(envelope.get()))
+        RecordBatch.of(Message.wrapRecordBatch(ByteBuffer.wrap(record, body.offset(), body.size())))
             .unpack(from, from + wanted, bytesLeft);
     for (Message message : entries) {
       bytesLeft -= message.size();
@@ -158,12 +149,13 @@ final class QueueScan {
     return entries.size() == wanted;
   }
 
-  private boolean addEnvelope(IndexEntry entry, EnvelopeSource source) {
+  private boolean addEnvelope(IndexEntry entry, PinnedEnvelopes source) {
     bytesLeft -= entry.body().size();
     if (bytesLeft < 0 && !messages.isEmpty()) {
       return false;
     }
-    Optional<Message> envelope = source.envelope(entry.body(), messages.size());
+    Optional<Message> envelope =
+        source.envelope(entry.body().position(), entry.body().size(), messages.size());
     if (envelope.isEmpty()) {
       requireDeleted(entry);
       return false;
@@ -179,10 +171,18 @@ final class QueueScan {
     if (envelope.queueOffset() != next - entry.indexInBatch()
         || envelope.position() != entry.body().position()
         || envelope.storeTimeMs() != entry.storeTimeMs()
-        || RecordBatch.messageCount(envelope) != entry.batchEntries()) {
+        || !hasEntries(envelope, entry.batchEntries())) {
       throw new StorageException.Corrupt(
           "the record batch at log position %s does not match the index of %s"
               .formatted(entry.body().position(), queue.id()));
+    }
+  }
+
+  private static boolean hasEntries(Message envelope, int count) {
+    try {
+      return RecordBatch.messageCount(envelope) == count;
+    } catch (InvalidRecordBatchException damagedHeader) {
+      return false;
     }
   }
 

@@ -1,5 +1,4 @@
 package io.escrowmq.broker.sending;
-import java.util.Locale;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -16,6 +15,7 @@ import io.escrowmq.spi.storage.testkit.Seeds;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
@@ -56,8 +56,8 @@ final class RecordBatchFuzzTest {
     int rejected = 0;
     for (int round = 0; round < 300; round++) {
       ByteBuffer bytes = randomPayload(random, new QueueId("t", 0), new ArrayList<>());
- int at = random.nextInt(Math.min(bytes.limit(), 64));
- bytes.put(at, (byte) (bytes.get(at) ^ (1 + random.nextInt(255))));
+      int at = random.nextInt(Math.min(bytes.limit(), 64));
+      bytes.put(at, (byte) (bytes.get(at) ^ (1 + random.nextInt(255))));
       rejected += parses(bytes) ? 0 : 1;
     }
     assertThat(rejected).isGreaterThan(50);
@@ -103,7 +103,8 @@ final class RecordBatchFuzzTest {
     int firstId = random.nextInt(256);
     RecordBatchBuilder batch =
         sequential
-            ? RecordBatchBuilder.withSequentialIds(1_000, String.format(Locale.ROOT, "%032X", firstId))
+            ? RecordBatchBuilder.withSequentialIds(
+                1_000, String.format(Locale.ROOT, "%032X", firstId))
             : RecordBatchBuilder.withOwnIds(1_000);
     int maxBody = 1 << random.nextInt(12);
     for (int i = random.nextInt(300); i >= 0; i--) {

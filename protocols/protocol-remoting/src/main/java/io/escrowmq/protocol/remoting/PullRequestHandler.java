@@ -7,6 +7,7 @@ import io.escrowmq.spi.protocol.ConsumeServices;
 import io.escrowmq.spi.protocol.PullAnswer;
 import io.escrowmq.spi.protocol.PullRequest;
 import io.escrowmq.spi.protocol.Subscription;
+import io.escrowmq.spi.storage.FileRange;
 import io.escrowmq.spi.storage.Message;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
@@ -89,11 +90,29 @@ final class PullRequestHandler {
     List<ByteBuffer> body = found.messages().stream().map(Message::bytes).toList();
     return switch (found.status()) {
       case FOUND ->
-          new RemotingResponse(ResponseCodes.SUCCESS, "FOUND", fields, body, found::close);
+          new RemotingResponse(
+              ResponseCodes.SUCCESS, "FOUND", fields, body, fileRanges(found), found::close, false);
       case NOTHING_NEW -> emptyResponse(found, ResponseCodes.PULL_NOT_FOUND, fields);
       case NONE_MATCHED -> emptyResponse(found, ResponseCodes.PULL_RETRY_IMMEDIATELY, fields);
       case OFFSET_MOVED -> emptyResponse(found, ResponseCodes.PULL_OFFSET_MOVED, fields);
     };
+  }
+
+  private static Map<Integer, FileRange> fileRanges(PullAnswer found) {
+    Map<Integer, FileRange> ranges = new HashMap<>();
+    try {
+      for (int i = 0; i < found.messages().size(); i++) {
+        // Envelopes are never filtered, so they have the same index in the source.
+        if (found.messages().get(i).isRecordBatch()) {
+          int index = i;
+          found.source().fileRange(i).ifPresent(range -> ranges.put(index, range));
+        }
+      }
+    } catch (RuntimeException e) {
+      found.close();
+      throw e;
+    }
+    return ranges;
   }
 
   private static RemotingResponse emptyResponse(

@@ -406,7 +406,10 @@ final class RemotingConnection extends SimpleChannelInboundHandler<RemotingFrame
             remotingResponse.code(), remotingResponse.remark(), remotingResponse.fields());
     writeQueue.add(
         new RemotingWriteQueue.Outbound(
-            responseHeader, remotingResponse.body(), remotingResponse.release()));
+            responseHeader,
+            remotingResponse.body(),
+            remotingResponse.fileRanges(),
+            remotingResponse.release()));
   }
 
   /**

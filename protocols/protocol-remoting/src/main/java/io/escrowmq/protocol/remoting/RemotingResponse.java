@@ -2,6 +2,7 @@ package io.escrowmq.protocol.remoting;
 
 import io.escrowmq.protocol.remoting.wire.JsonWriter;
 import io.escrowmq.protocol.remoting.wire.ResponseCodes;
+import io.escrowmq.spi.storage.FileRange;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param remark the human-readable reason for a failure
  * @param fields the header fields
  * @param body the buffers that make up the body
+ * @param fileRanges the files that have the same bytes as some buffers of the body, by index
  * @param release releases the memory of the body; run exactly once, whether or not the response is
  *     encoded
  * @param closesConnection whether the connection is closed after this response
@@ -23,6 +25,7 @@ record RemotingResponse(
     @Nullable String remark,
     Map<String, String> fields,
     List<ByteBuffer> body,
+    Map<Integer, FileRange> fileRanges,
     Runnable release,
     boolean closesConnection) {
 
@@ -32,7 +35,7 @@ record RemotingResponse(
       Map<String, String> fields,
       List<ByteBuffer> body,
       Runnable release) {
-    this(code, remark, fields, body, release, false);
+    this(code, remark, fields, body, Map.of(), release, false);
   }
 
   /** Creates a response without a body. */
@@ -75,7 +78,7 @@ record RemotingResponse(
    * to another server.
    */
   RemotingResponse thenClose() {
-    return new RemotingResponse(code, remark, fields, body, release, true);
+    return new RemotingResponse(code, remark, fields, body, fileRanges, release, true);
   }
 
   /** The release action for bodies that need no release. */

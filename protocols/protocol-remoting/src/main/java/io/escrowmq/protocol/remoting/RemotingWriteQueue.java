@@ -1,11 +1,14 @@
 package io.escrowmq.protocol.remoting;
 
+import io.escrowmq.protocol.remoting.wire.FileBackedFrameWriter;
 import io.escrowmq.protocol.remoting.wire.FrameEncoder;
 import io.escrowmq.protocol.remoting.wire.RemotingCommand;
+import io.escrowmq.spi.storage.FileRange;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.RejectedExecutionException;
@@ -40,10 +43,24 @@ final class RemotingWriteQueue {
   RemotingWriteQueue(Channel channel, Runnable afterDrain) {
     this.channel = channel;
     this.afterDrain = afterDrain;
+    channel.config().setMessageSizeEstimator(FileBackedFrameWriter.SIZE_ESTIMATOR);
   }
 
-  /** An outbound frame. {@code release} is run exactly once, whether or not the frame is sent. */
-  record Outbound(RemotingCommand command, List<ByteBuffer> body, Runnable release) {}
+  /**
+   * An outbound frame.
+   *
+   * @param fileRanges the files that have the same bytes as some buffers of the body, by index
+   * @param release run exactly once, whether or not the frame is sent
+   */
+  record Outbound(
+      RemotingCommand command,
+      List<ByteBuffer> body,
+      Map<Integer, FileRange> fileRanges,
+      Runnable release) {
+    Outbound(RemotingCommand command, List<ByteBuffer> body, Runnable release) {
+      this(command, body, Map.of(), release);
+    }
+  }
 
   /** Enqueues a frame. */
   void add(Outbound frame) {
@@ -97,23 +114,34 @@ final class RemotingWriteQueue {
     ByteBuf buffer = null;
     boolean wrote = false;
     for (Outbound frame = queued.poll(); frame != null; frame = queued.poll()) {
-      buffer = append(buffer, frame);
+      if (frame.fileRanges().isEmpty() || !FileBackedFrameWriter.isSupported(channel)) {
+        buffer = append(buffer, frame);
+      } else {
+        write(buffer);
+        buffer = null;
+        FileBackedFrameWriter.write(
+            channel, frame.command(), frame.body(), frame.fileRanges(), frame.release());
+      }
       wrote = true;
     }
-    if (buffer != null) {
-      var _ = channel.write(buffer, channel.voidPromise());
-    }
+    write(buffer);
     if (wrote) {
       channel.flush();
     }
     afterDrain.run();
   }
 
+  private void write(@Nullable ByteBuf buffer) {
+    if (buffer != null) {
+      var _ = channel.write(buffer, channel.voidPromise());
+    }
+  }
+
   private ByteBuf append(@Nullable ByteBuf buffer, Outbound frame) {
     int bytes = FrameEncoder.HEADER_ESTIMATE_BYTES + FrameEncoder.bodyBytes(frame.body());
     ByteBuf out = buffer;
     if (out != null && out.writableBytes() < bytes) {
-      var _ = channel.write(out, channel.voidPromise());
+      write(out);
       out = null;
     }
     if (out == null) {

@@ -155,7 +155,7 @@ public record FrameEncoder(ByteBuffer target, int frameAt) {
     RecordBatch batch = RecordBatch.of(append.message());
     int at = frameAt + recordAt;
     LogOp.Body body = append(RecordType.RECORD_BATCH, append.message(), at, length);
-    target.putInt(at + FrameLayout.RECORD_EXTRA, batch.count());
+    target.putInt(at + FrameLayout.RECORD_EXTRA, RecordChecksums.envelopeCrc(append.message()));
     IndexKeys keys = RecordBatchKeys.of(append.queue().topic(), batch);
     return new LogOp.AppendBatch(recordAt, append.queue(), body, keys, batch.count());
   }

@@ -1,5 +1,6 @@
 package io.escrowmq.storage.commitlog.log;
 
+import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageFormat;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
@@ -32,6 +33,22 @@ final class RecordChecksums {
       }
     }
     update(crc, view, from, end);
+    return (int) crc.getValue();
+  }
+
+  /**
+   * Returns the checksum of an envelope without its payload and its stamped fields, so that a
+   * zero-copy read can verify these fields without touching the payload.
+   */
+  static int envelopeCrc(Message envelope) {
+    ByteBuffer view = envelope.bytes();
+    int timeAt = MessageFormat.storeTimeAt(envelope.systemFlag());
+    int payloadAt = MessageFormat.bodyLengthAt(envelope.systemFlag()) + Integer.BYTES;
+    CRC32C crc = new CRC32C();
+    update(crc, view, 0, MessageFormat.QUEUE_OFFSET);
+    update(crc, view, MessageFormat.SYSTEM_FLAG, timeAt);
+    update(crc, view, timeAt + Long.BYTES, payloadAt);
+    update(crc, view, payloadAt + envelope.bodyLength(), envelope.size());
     return (int) crc.getValue();
   }
 

@@ -3,8 +3,8 @@ package io.escrowmq.storage.commitlog.log;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.StorageException;
-import io.escrowmq.storage.commitlog.coldread.ColdReadLoader;
 import io.escrowmq.spi.storage.batch.RecordBatch;
+import io.escrowmq.storage.commitlog.coldread.ColdReadLoader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -18,6 +18,9 @@ import java.util.function.Predicate;
 public record RecordReader(LogSegments segments, ColdReadLoader coldReads) {
   /** A payload, plus the largest topic, properties and fixed fields of an envelope. */
   private static final int MAX_BATCH_RECORD_BYTES = 2 * RecordBatch.MAX_PAYLOAD_BYTES;
+
+  /** The largest position to which a record length can be added without an overflow. */
+  private static final long MAX_POSITION = Long.MAX_VALUE - FrameLayout.MAX_FRAME_BYTES;
 
   /** The kind of record at a position. */
   public sealed interface MessageRecord {
@@ -142,7 +145,10 @@ public record RecordReader(LogSegments segments, ColdReadLoader coldReads) {
    */
   private int announcedLength(long position, Predicate<RecordType> wanted) {
     byte[] header = new byte[FrameLayout.RECORD_FIELDS];
-    if (position <= 0 || position % Long.BYTES != 0 || !read(position, header, header.length)) {
+    if (position <= 0
+        || position > MAX_POSITION
+        || position % Long.BYTES != 0
+        || !read(position, header, header.length)) {
       return -1;
     }
     int code = header[FrameLayout.RECORD_TYPE];
@@ -178,14 +184,14 @@ public record RecordReader(LogSegments segments, ColdReadLoader coldReads) {
     }
   }
 
-  private static StorageException unreadable(String description, Throwable cause) {
+  static StorageException unreadable(String description, Throwable cause) {
     return StorageException.retriable(
         "cannot read " + description + ": " + cause.getMessage(),
         "Check the device that holds the data directory.",
         cause);
   }
 
-  private static StorageException.Corrupt damaged(long position, int length) {
+  static StorageException.Corrupt damaged(long position, int length) {
     return new StorageException.Corrupt(
         "the record at log positions %s to %s does not match its checksum"
             .formatted(position, position + length));

@@ -65,7 +65,7 @@ final class DirtyQueueWriterTest {
       QueueState queue = views.queuesView().findOrCreate(queue(i), position);
       BodyRef body = new BodyRef(position, 0, 1);
       views.stage(
-          new ViewEffect.Visible(queue, queue.takeOffset(), position, body, 1, IndexKeys.NONE));
+          new ViewEffect.Visible(queue, queue.takeOffsets(1), position, body, 1, IndexKeys.NONE));
       position += 8;
     }
     views.publish();

@@ -169,7 +169,12 @@ class PackedKeysTest {
     long at = position++;
     views.stage(
         new ViewEffect.Visible(
-            queue, queue.takeOffset(), at, new BodyRef(at, 0, 1), timeMs, IndexKeys.wrap(hashes)));
+            queue,
+            queue.takeOffsets(1),
+            at,
+            new BodyRef(at, 0, 1),
+            timeMs,
+            IndexKeys.wrap(hashes)));
     views.publish();
     remember(new SearchPosition(timeMs, at), hashes);
   }

@@ -28,14 +28,7 @@ public final class FrameEncoder {
   public static void encode(RemotingCommand command, List<ByteBuffer> body, ByteBuf out) {
     int start = out.writerIndex();
     try {
-      out.writeLong(0);
-      switch (command.encoding()) {
-        case JSON -> JsonHeaderCodec.encode(command, out);
-        case BINARY -> BinaryHeaderEncoder.encode(command, out);
-      }
-      int headerBytes = out.writerIndex() - start - 8;
-      out.setInt(start, 4 + headerBytes + bodyBytes(body));
-      out.setInt(start + 4, (command.encoding().code() << 24) | headerBytes);
+      encodeHeader(command, bodyBytes(body), out);
       for (ByteBuffer buffer : body) {
         out.writeBytes(buffer.duplicate());
       }
@@ -43,5 +36,18 @@ public final class FrameEncoder {
       out.writerIndex(start);
       throw e;
     }
+  }
+
+  /** Appends the start of a frame, which a body of the given size must follow. */
+  public static void encodeHeader(RemotingCommand command, int bodyBytes, ByteBuf out) {
+    int start = out.writerIndex();
+    out.writeLong(0);
+    switch (command.encoding()) {
+      case JSON -> JsonHeaderCodec.encode(command, out);
+      case BINARY -> BinaryHeaderEncoder.encode(command, out);
+    }
+    int headerBytes = out.writerIndex() - start - 8;
+    out.setInt(start, 4 + headerBytes + bodyBytes);
+    out.setInt(start + 4, (command.encoding().code() << 24) | headerBytes);
   }
 }

@@ -1,5 +1,4 @@
 package io.escrowmq.spi.storage.testkit.batch;
-import java.util.Locale;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -7,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Capability;
+import io.escrowmq.spi.storage.FileRange;
 import io.escrowmq.spi.storage.HoldKind;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageBatch;
@@ -21,10 +21,12 @@ import io.escrowmq.spi.storage.batch.RecordBatchBuilder;
 import io.escrowmq.spi.storage.testkit.ManualTimeSource;
 import io.escrowmq.spi.storage.testkit.SampleMessages;
 import io.escrowmq.spi.storage.testkit.contract.StorageContract;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -90,6 +92,26 @@ public abstract class RecordBatchContract extends StorageContract {
     for (ReadLimits limits : List.of(ALL, new ReadLimits(1, 1))) {
       for (int from : new int[] {0, 130, 256, 296}) {
         assertThat(readAsStored(from, limits)).isEqualTo(all.subList(from, all.size()));
+      }
+    }
+  }
+
+  @Test
+  void aFileRangeHasTheBytesOfItsRecord() throws IOException {
+    RecordBatchBuilder large = RecordBatchBuilder.withOwnIds(BORN_MS);
+    assertThat(large.add(0, BORN_MS, "", SampleMessages.sized(ORDERS, 40_000).body())).isTrue();
+    append(ORDERS, "single");
+    store(envelope(large.build()));
+    assertThat(readAsStored(0, ALL)).isEqualTo(readAll(ORDERS));
+    try (MessageBatch read = storage().log().readRecordBatches(ORDERS, 0, ALL)) {
+      for (int i = 0; i < read.messages().size(); i++) {
+        Optional<FileRange> range = read.fileRange(i);
+        if (range.isPresent()) {
+          ByteBuffer bytes = ByteBuffer.allocate(range.get().length());
+          assertThat(range.get().file().read(bytes, range.get().offset()))
+              .isEqualTo(bytes.capacity());
+          assertThat(bytes.flip()).isEqualTo(read.messages().get(i).bytes());
+        }
       }
     }
   }
@@ -226,7 +248,8 @@ public abstract class RecordBatchContract extends StorageContract {
   private RecordBatch batch(int count, boolean compressed) {
     int number = batches++;
     RecordBatchBuilder builder =
-        RecordBatchBuilder.withSequentialIds(BORN_MS, String.format(Locale.ROOT, "%030X00", number));
+        RecordBatchBuilder.withSequentialIds(
+            BORN_MS, String.format(Locale.ROOT, "%030X00", number));
     IntStream.range(0, count)
         .forEach(i -> {
           String keys =
