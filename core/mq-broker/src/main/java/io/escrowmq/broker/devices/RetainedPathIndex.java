@@ -2,6 +2,8 @@ package io.escrowmq.broker.devices;
 
 import io.escrowmq.spi.protocol.DevicePaths;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -10,13 +12,14 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The paths that have a retained message, sorted and in memory. Each path has a 64-bit Bloom filter
- * of its levels, so a search with wildcards compares one number for most paths that do not match.
- * Not thread-safe.
+ * The paths that have a retained message, sorted and in memory. Each block of paths, and each path,
+ * has a Bloom filter of its levels, so a search with wildcards skips most blocks and paths that do
+ * not match. Not thread-safe.
  */
 final class RetainedPathIndex {
   private static final int BLOCK_SIZE = 256;
   private static final int BITS_PER_LEVEL = 4;
+  private static final int BLOCK_FILTER_BITS = 4_096;
 
   /** The blocks by the lowest path that they may contain. The first block is never removed. */
   private final NavigableMap<String, Block> blocks = new TreeMap<>(Map.of("", new Block()));
@@ -56,6 +59,44 @@ final class RetainedPathIndex {
     private final List<PathEntry> entries = new ArrayList<>();
     private final long[] signatures = new long[BLOCK_SIZE];
 
+    /** The Bloom filter of all entries, which may also have the bits of removed entries. */
+    private final BitSet levels = new BitSet(BLOCK_FILTER_BITS);
+
+    private int removals;
+    private @Nullable Block next;
+
+    void addLevels(long[] hashes) {
+      for (long hash : hashes) {
+        levels.set(firstBit(hash));
+        levels.set(secondBit(hash));
+      }
+    }
+
+    boolean mayHaveLevels(long[] hashes) {
+      for (long hash : hashes) {
+        if (!levels.get(firstBit(hash)) || !levels.get(secondBit(hash))) {
+          return false;
+        }
+      }
+      return true;
+    }
+
+    private static int firstBit(long hash) {
+      return (int) (hash >>> 28) & (BLOCK_FILTER_BITS - 1);
+    }
+
+    private static int secondBit(long hash) {
+      return (int) (hash >>> 16) & (BLOCK_FILTER_BITS - 1);
+    }
+
+    void rebuildLevels() {
+      levels.clear();
+      removals = 0;
+      for (PathEntry entry : entries) {
+        addLevels(hashesOf(entry.path));
+      }
+    }
+
     /** Returns the number of entries with a lower path. */
     int rank(String path) {
       int low = 0;
@@ -89,12 +130,17 @@ final class RetainedPathIndex {
     Block block = blockOf(entry.path).getValue();
     int at = block.rank(entry.path);
     System.arraycopy(block.signatures, at, block.signatures, at + 1, block.entries.size() - at);
-    block.signatures[at] = signatureOf(entry.path);
+    long[] hashes = hashesOf(entry.path);
+    block.signatures[at] = signatureOf(hashes);
+    block.addLevels(hashes);
     block.entries.add(at, entry);
     if (block.entries.size() == BLOCK_SIZE) {
       Block upper = new Block();
       blocks.put(block.entries.get(BLOCK_SIZE / 2).path, upper);
       move(block, BLOCK_SIZE / 2, upper);
+      block.rebuildLevels();
+      upper.next = block.next;
+      block.next = upper;
     }
   }
 
@@ -111,7 +157,10 @@ final class RetainedPathIndex {
         && block.entries.size() < BLOCK_SIZE / 4
         && lower.getValue().entries.size() + block.entries.size() < BLOCK_SIZE) {
       move(block, 0, lower.getValue());
+      lower.getValue().next = block.next;
       blocks.remove(found.getKey());
+    } else if (++block.removals == BLOCK_SIZE / 2) {
+      block.rebuildLevels();
     }
   }
 
@@ -121,12 +170,13 @@ final class RetainedPathIndex {
         source.signatures, from, target.signatures, target.entries.size(), moved.size());
     target.entries.addAll(moved);
     moved.clear();
+    target.rebuildLevels();
   }
 
   /** Returns the entries that follow a path in one block; none only if no path follows. */
   List<PathEntry> blockAfter(String path) {
     String start = path + '\0';
-    for (Block block : blocks.tailMap(blockOf(start).getKey(), true).values()) {
+    for (Block block = blockOf(start).getValue(); block != null; block = block.next) {
       int at = block.rank(start);
       if (at < block.entries.size()) {
         return List.copyOf(block.entries.subList(at, block.entries.size()));
@@ -145,14 +195,23 @@ final class RetainedPathIndex {
     // The prefix has no final slash, because "a/#" also matches "a".
     String prefix = literal.substring(0, Math.max(0, literal.length() - 1));
     String start = after.compareTo(prefix) < 0 ? prefix : after + '\0';
-    long wanted = signatureOf(filter);
+    return scan(filter, prefix, start, limit);
+  }
+
+  /** Searches the paths with a prefix, beginning at the given path. */
+  private List<PathEntry> scan(String filter, String prefix, String start, int limit) {
+    long[] hashes = hashesOf(filter);
     List<PathEntry> found = new ArrayList<>();
-    for (Map.Entry<String, Block> next : blocks.tailMap(blockOf(start).getKey(), true).entrySet()) {
-      boolean first = next.getKey().compareTo(start) <= 0;
-      if (found.size() >= limit || !(first || next.getKey().startsWith(prefix))) {
-        break;
+    Block first = blockOf(start).getValue();
+    // No path contains U+FFFF. A start beyond the prefix ends the search after the first block.
+    String last = prefix + Character.MAX_VALUE;
+    Block end = start.compareTo(last) < 0 ? blockOf(last).getValue().next : first.next;
+    for (Block block = first;
+        block != null && block != end && found.size() < limit;
+        block = block.next) {
+      if (block.mayHaveLevels(hashes)) {
+        collect(block, block == first ? block.rank(start) : 0, filter, signatureOf(hashes), found);
       }
-      collect(next.getValue(), first ? next.getValue().rank(start) : 0, filter, wanted, found);
     }
     return found.subList(0, Math.min(limit, found.size()));
   }
@@ -176,27 +235,37 @@ final class RetainedPathIndex {
   }
 
   /**
-   * Returns the Bloom filter of a path or filter. A path has every bit of each filter that matches
-   * the path.
+   * Returns a hash of each level that is no wildcard, and of the number of levels. A path has every
+   * hash of each filter that matches the path.
    */
-  private static long signatureOf(String text) {
+  private static long[] hashesOf(String text) {
     List<String> levels = DevicePaths.levels(text);
-    long signature = levels.getLast().equals(DevicePaths.ALL) ? 0 : bitsOf(0, -levels.size());
+    long[] hashes = new long[levels.size() + 1];
+    int count = 0;
     for (int depth = 0; depth < levels.size(); depth++) {
       String level = levels.get(depth);
       if (!level.equals(DevicePaths.ONE) && !level.equals(DevicePaths.ALL)) {
-        signature |= bitsOf(level.hashCode(), depth + 1);
+        hashes[count++] = mix(level.hashCode(), depth + 1);
       }
     }
-    return signature;
+    if (!levels.getLast().equals(DevicePaths.ALL)) {
+      hashes[count++] = mix(0, -levels.size());
+    }
+    return Arrays.copyOf(hashes, count);
   }
 
-  private static long bitsOf(int hash, int depth) {
+  private static long mix(int hash, int depth) {
     long mixed = (((long) depth << Integer.SIZE) + hash) * 0x9E37_79B9_7F4A_7C15L;
-    mixed = (mixed ^ (mixed >>> Integer.SIZE)) * 0x9E37_79B9_7F4A_7C15L;
+    return (mixed ^ (mixed >>> Integer.SIZE)) * 0x9E37_79B9_7F4A_7C15L;
+  }
+
+  /** Returns the 64-bit Bloom filter of a path or filter. */
+  private static long signatureOf(long[] hashes) {
     long bits = 0;
-    for (int i = 1; i <= BITS_PER_LEVEL; i++) {
-      bits |= 1L << ((mixed >>> (Long.SIZE - 6 * i)) & (Long.SIZE - 1));
+    for (long hash : hashes) {
+      for (int i = 1; i <= BITS_PER_LEVEL; i++) {
+        bits |= 1L << ((hash >>> (Long.SIZE - 6 * i)) & (Long.SIZE - 1));
+      }
     }
     return bits;
   }

@@ -69,7 +69,11 @@ record RetainedMessageSender(
   private void deliver(ActiveSubscription subscription, String path, Message retained) {
     PublishedMessage message = DeviceMessageCodec.of(retained, path);
     if (!isDeliveredFromQueue(message, subscription)) {
-      SessionRow.RetainedAt source = SessionRow.RetainedAt.of(path, retained);
+      // Only a redelivery to a later connection compares the digest.
+      SessionRow.RetainedAt source =
+          subscription.session.identity.stored()
+              ? SessionRow.RetainedAt.of(path, retained)
+              : new SessionRow.RetainedAt(path, 0);
       sessionDispatcher.deliver(
           subscription.session, message, List.of(subscription.filter), source, false);
     }
