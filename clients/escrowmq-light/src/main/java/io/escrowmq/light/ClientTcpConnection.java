@@ -5,6 +5,7 @@ import io.escrowmq.light.internal.InboundFrame;
 import io.escrowmq.light.internal.OutboundRequest;
 import io.escrowmq.light.internal.RequestAttempt;
 import io.escrowmq.light.internal.ServerEndpoint;
+import io.escrowmq.light.internal.WriteQueue;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -79,7 +80,7 @@ final class ClientTcpConnection {
     this.serverEndpoint = serverEndpoint;
     this.transport = transport;
     this.connectionListener = connectionListener;
-    this.writeQueue = new WriteQueue(transport, this::close);
+    this.writeQueue = new WriteQueue(transport::write, this::close);
     this.lastReceivedNanos = transport.clock().nanos();
     this.missedSinceNanos = lastReceivedNanos - 1;
   }

@@ -1,6 +1,7 @@
 package io.escrowmq.light;
 
 import io.escrowmq.light.internal.DelayLevels;
+import io.escrowmq.light.internal.FetchedBatch;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

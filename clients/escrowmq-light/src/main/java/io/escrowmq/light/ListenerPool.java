@@ -1,9 +1,11 @@
 package io.escrowmq.light;
 
 import io.escrowmq.light.internal.ClientClock;
+import io.escrowmq.light.internal.FetchedBatch;
 import io.escrowmq.light.internal.InboundFrame;
 import io.escrowmq.light.internal.MixedModeWarning;
 import io.escrowmq.light.internal.OutboundRequest;
+import io.escrowmq.light.internal.PrefetchLimiter;
 import io.escrowmq.light.internal.PropertyCodec;
 import io.escrowmq.light.internal.ProtocolCodes;
 import io.escrowmq.light.internal.StoredMessage;
@@ -75,7 +77,8 @@ final class ListenerPool {
     this.batchListener = batchListener;
     this.onCapacity = onCapacity;
     this.mixedModeWarning = new MixedModeWarning(listening.consumerGroupSpec().name());
-    this.prefetchLimiter = new PrefetchLimiter(listening, batchListener.batchSize());
+    this.prefetchLimiter =
+        new PrefetchLimiter(listening.isOrdered(), listening.threads(), batchListener.batchSize());
     ClassLoader application = Thread.currentThread().getContextClassLoader();
     this.threads =
         new ThreadPoolExecutor(
@@ -133,7 +136,11 @@ final class ListenerPool {
 
   /** Submits the messages of one response for processing. Does not block. */
   void accept(List<InFlightMessage> messages, int bytes) {
-    FetchedBatch fetchedBatch = new FetchedBatch(messages, clientContext.clock().nanos());
+    FetchedBatch fetchedBatch =
+        new FetchedBatch(
+            messages.size(),
+            lease -> messages.forEach(one -> one.renew(lease)),
+            clientContext.clock().nanos());
     unsettled.addAndGet(messages.size());
     fetchedBatches.add(fetchedBatch);
     prefetchLimiter.onFetched(messages.size(), bytes);

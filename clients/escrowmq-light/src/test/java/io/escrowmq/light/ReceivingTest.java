@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.escrowmq.light.internal.DelayLevels;
 import io.escrowmq.light.internal.JsonElement;
+import io.escrowmq.light.internal.PrefetchLimiter;
 import io.escrowmq.light.internal.ProtocolCodes;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -294,7 +295,7 @@ final class ReceivingTest {
 
   @Test
   void asManyAreWantedAsTheListenerFinishesInASecond() {
-    PrefetchLimiter load = new PrefetchLimiter(ORDERS.concurrency(4), 1);
+    PrefetchLimiter load = new PrefetchLimiter(false, 4, 1);
     assertThat(load.demand()).as("before anything is known").isEqualTo(4);
 
     load.onHandled(1, TimeUnit.MILLISECONDS.toNanos(100));

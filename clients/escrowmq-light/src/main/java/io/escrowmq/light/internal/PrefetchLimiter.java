@@ -1,4 +1,4 @@
-package io.escrowmq.light;
+package io.escrowmq.light.internal;
 
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -8,12 +8,15 @@ import java.util.concurrent.atomic.AtomicInteger;
  * second. A larger prefetch would withhold messages from other clients; a smaller one would cost
  * the broker a write for every few messages. Thread-safe; the figures are estimates.
  */
-final class PrefetchLimiter {
+public final class PrefetchLimiter {
 
   private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+  /** The largest number of messages that a broker returns for one pop. */
+  private static final int MAX_POP_MESSAGES = 256;
+
   /** Allows one full response to be processed while the next is fetched. */
-  private static final int MAX_PREFETCH_MESSAGES = 2 * Listening.MAX_POP_BATCH_SIZE;
+  private static final int MAX_PREFETCH_MESSAGES = 2 * MAX_POP_MESSAGES;
 
   private static final int MAX_PREFETCH_BYTES = 32 << 20;
 
@@ -31,35 +34,35 @@ final class PrefetchLimiter {
 
   private volatile int meanBytes = 1;
 
-  PrefetchLimiter(Listening listening, int batch) {
-    this.ordered = listening.isOrdered();
-    this.threads = listening.threads();
+  public PrefetchLimiter(boolean ordered, int threads, int batch) {
+    this.ordered = ordered;
+    this.threads = threads;
     this.batch = batch;
   }
 
   /** Returns the number of messages to fetch next, or 0 for none. */
-  int demand() {
+  public int demand() {
     long mean = meanNanos;
     long perThread = mean == 0 ? 0 : SECOND_NANOS / mean;
     long fitting = Math.min(MAX_PREFETCH_MESSAGES, MAX_PREFETCH_BYTES / meanBytes);
     if (ordered) { // one thread processes all messages fetched from a queue
       long one = Math.max(batch, Math.min(perThread, fitting));
-      return jobs.get() < threads ? (int) Math.min(one, Listening.MAX_POP_BATCH_SIZE) : 0;
+      return jobs.get() < threads ? (int) Math.min(one, MAX_POP_MESSAGES) : 0;
     }
     int busy = threads * batch;
     int target = (int) Math.max(busy, Math.min(perThread * threads, fitting));
     int held = messages.get();
     return held > Math.max(busy - batch, target / 2)
         ? 0
-        : Math.min(target - held, Listening.MAX_POP_BATCH_SIZE);
+        : Math.min(target - held, MAX_POP_MESSAGES);
   }
 
-  void onFetched(int count, int bytes) {
+  public void onFetched(int count, int bytes) {
     meanBytes = Math.max(1, bytes / count);
   }
 
   /** Records that a job was submitted to the thread pool. */
-  void onQueued(int count) {
+  public void onQueued(int count) {
     messages.addAndGet(count);
     jobs.incrementAndGet();
   }
@@ -68,12 +71,12 @@ final class PrefetchLimiter {
    * Records that a job has finished or is backing off. A blocked queue must not hold up the other
    * queues.
    */
-  void onDequeued(int count) {
+  public void onDequeued(int count) {
     messages.addAndGet(-count);
     jobs.decrementAndGet();
   }
 
-  void onHandled(int count, long nanos) {
+  public void onHandled(int count, long nanos) {
     long mean = meanNanos;
     long each = Math.max(1, nanos / count);
     meanNanos = mean == 0 ? each : mean + (each - mean) / SMOOTHING_DIVISOR;

@@ -1,11 +1,11 @@
-package io.escrowmq.light;
+package io.escrowmq.light.internal;
 
-import io.escrowmq.light.internal.RequestAttempt;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * writes all queued frames, so the requests of many threads are batched without a linger time.
  * Thread-safe.
  */
-final class WriteQueue {
+public final class WriteQueue {
 
   private static final int BUFFER_BYTES = 64 << 10;
 
@@ -26,7 +26,7 @@ final class WriteQueue {
    */
   private static final int MAX_FLUSH_BYTES = 1 << 20;
 
-  private final ClientTransport transport;
+  private final Executor writers;
   private final Consumer<IOException> onFailure;
   private final Queue<Supplier<RequestAttempt.@Nullable EncodedFrame>> waiting =
       new ConcurrentLinkedQueue<>();
@@ -40,22 +40,23 @@ final class WriteQueue {
   private final ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
   private OutputStream out = OutputStream.nullOutputStream();
 
-  WriteQueue(ClientTransport transport, Consumer<IOException> onFailure) {
-    this.transport = transport;
+  /** Creates a queue whose background writes run on {@code writers}. */
+  public WriteQueue(Executor writers, Consumer<IOException> onFailure) {
+    this.writers = writers;
     this.onFailure = onFailure;
   }
 
   /** Called when the connection is established. Writes the frames queued so far. */
-  void open(OutputStream stream) {
+  public void open(OutputStream stream) {
     out = stream;
-    transport.write(this::writeAll);
+    writers.execute(this::writeAll);
   }
 
   /**
    * Queues a frame. The supplier is called when the frame is due to be written, and may return null
    * to skip the frame.
    */
-  void add(Supplier<RequestAttempt.@Nullable EncodedFrame> frame) {
+  public void add(Supplier<RequestAttempt.@Nullable EncodedFrame> frame) {
     waiting.add(frame);
   }
 
@@ -65,7 +66,7 @@ final class WriteQueue {
    * @param contended whether other threads are using the connection. If so, the caller yields to
    *     let them add their frames; otherwise nearly every frame would be a separate write
    */
-  void flush(boolean contended) {
+  public void flush(boolean contended) {
     if (tryBecomeWriter()) {
       if (contended) {
         yieldForBatching();
@@ -81,9 +82,9 @@ final class WriteQueue {
   }
 
   /** Flushes on a writer thread. Does not block. */
-  void flushLater() {
+  public void flushLater() {
     if (tryBecomeWriter()) {
-      transport.write(this::writeAll);
+      writers.execute(this::writeAll);
     }
   }
 

@@ -1,12 +1,12 @@
-package io.escrowmq.light;
+package io.escrowmq.light.internal;
 
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 
 /** The messages of one fetch response, whose leases are renewed together. Thread-safe. */
-final class FetchedBatch {
+public final class FetchedBatch {
 
   /**
    * The time without a completed listener call after which the batch counts as stalled and its
@@ -17,39 +17,44 @@ final class FetchedBatch {
   /** Allows two renewals to fail before the lease expires. */
   private static final int RENEWALS_PER_LEASE = 3;
 
-  private final List<InFlightMessage> messages;
+  private final Consumer<Duration> renewal;
   private final AtomicInteger remaining;
   private volatile long progressNanos;
   private long renewedNanos;
 
-  FetchedBatch(List<InFlightMessage> messages, long nowNanos) {
-    this.messages = messages;
+  /**
+   * Creates a batch of {@code count} messages.
+   *
+   * @param renewal extends the leases of all messages by the given time
+   */
+  public FetchedBatch(int count, Consumer<Duration> renewal, long nowNanos) {
+    this.renewal = renewal;
     this.progressNanos = nowNanos;
     this.renewedNanos = nowNanos;
-    this.remaining = new AtomicInteger(messages.size());
+    this.remaining = new AtomicInteger(count);
   }
 
   /** Records that a listener has returned from some messages of this batch. */
-  void recordProgress(long nowNanos) {
+  public void recordProgress(long nowNanos) {
     progressNanos = nowNanos;
   }
 
   /**
    * Records that one message needs no further renewal. Returns true if that was the last message.
    */
-  boolean completeOne() {
+  public boolean completeOne() {
     return remaining.decrementAndGet() == 0;
   }
 
-  boolean isStalled(long nowNanos) {
+  public boolean isStalled(long nowNanos) {
     return nowNanos - progressNanos >= STALL_TIMEOUT_NANOS;
   }
 
   /** Renews the leases when due. Called on the timer thread. */
-  void renewIfDue(Duration lease, long nowNanos) {
+  public void renewIfDue(Duration lease, long nowNanos) {
     if (nowNanos - renewedNanos >= lease.toNanos() / RENEWALS_PER_LEASE && !isStalled(nowNanos)) {
       renewedNanos = nowNanos;
-      messages.forEach(one -> one.renew(lease));
+      renewal.accept(lease);
     }
   }
 }
