@@ -3,14 +3,12 @@ package io.escrowmq.light;
 import io.escrowmq.light.internal.ClientClock;
 import io.escrowmq.light.internal.ConsumerGroupSpec;
 import io.escrowmq.light.internal.InboundFrame;
+import io.escrowmq.light.internal.MessageIdGenerator;
 import io.escrowmq.light.internal.OutboundRequest;
-import java.security.SecureRandom;
-import java.util.HexFormat;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The state shared by the components of one client.
@@ -22,29 +20,11 @@ import java.util.concurrent.atomic.AtomicLong;
 record ClientContext(
     ClientTransport transport,
     TopicRouteCache topicRouteCache,
-    IdGenerator idGenerator,
+    MessageIdGenerator idGenerator,
     String clientId,
     String producerGroup,
     Map<String, QueueRebalancer> rebalancers,
     ReplyCorrelator replyCorrelator) {
-
-  /** Generates unique message ids from 64 random bits and a counter. Thread-safe. */
-  static final class IdGenerator {
-    private static final HexFormat HEX = HexFormat.of().withUpperCase();
-
-    private final String prefix;
-    private final AtomicLong counter;
-
-    IdGenerator() {
-      SecureRandom random = new SecureRandom();
-      this.prefix = HEX.toHexDigits(random.nextLong());
-      this.counter = new AtomicLong(random.nextLong());
-    }
-
-    String next() {
-      return prefix.concat(HEX.toHexDigits(counter.incrementAndGet()));
-    }
-  }
 
   ClientClock clock() {
     return transport.clock();

@@ -55,6 +55,7 @@ final class ClientTcpConnection {
   private final AtomicInteger opaques = new AtomicInteger();
   private final AtomicReference<@Nullable IOException> closeCause = new AtomicReference<>();
   private volatile long lastReceivedNanos;
+  private volatile boolean acceptsRecordBatches;
 
   /**
    * The start of the period without received frames in which a request timed out; obsolete once a
@@ -214,6 +215,18 @@ final class ClientTcpConnection {
     if (requestAttempt != null) {
       requestAttempt.onFailure(cause);
     }
+  }
+
+  /**
+   * Whether the server has announced in its latest heartbeat response that it stores record
+   * batches.
+   */
+  boolean acceptsRecordBatches() {
+    return acceptsRecordBatches;
+  }
+
+  void setAcceptsRecordBatches(boolean accepts) {
+    acceptsRecordBatches = accepts;
   }
 
   boolean isOpen() {

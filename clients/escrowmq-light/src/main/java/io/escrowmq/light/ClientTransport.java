@@ -28,6 +28,9 @@ final class ClientTransport {
 
   private static final Logger log = LoggerFactory.getLogger(ClientTransport.class);
 
+  /** The default, for which the client measures no durations. */
+  static final ClientEvents NO_EVENTS = new ClientEvents() {};
+
   private final @Nullable SSLContext tls;
   private volatile @Nullable RequestSigner signer;
   private final Duration timeout;
@@ -102,6 +105,11 @@ final class ClientTransport {
   /** Returns the deadline, in {@link ClientClock#nanos} time, of a request that starts now. */
   long deadline() {
     return clock.nanos() + timeout.toNanos();
+  }
+
+  /** Whether the application listens to events. */
+  boolean hasEvents() {
+    return !NO_EVENTS.equals(events);
   }
 
   void emit(Consumer<ClientEvents> event) {

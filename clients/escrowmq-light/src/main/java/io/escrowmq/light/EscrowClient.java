@@ -2,6 +2,7 @@ package io.escrowmq.light;
 
 import io.escrowmq.light.internal.ClientClock;
 import io.escrowmq.light.internal.InboundFrame;
+import io.escrowmq.light.internal.MessageIdGenerator;
 import io.escrowmq.light.internal.PropertyCodec;
 import io.escrowmq.light.internal.ProtocolCodes;
 import io.escrowmq.light.internal.RequestSigner;
@@ -44,7 +45,7 @@ public final class EscrowClient implements AutoCloseable {
     ClientTransport transport =
         new ClientTransport(
             settings.tls, settings.signer, settings.timeout, settings.events, settings.clock);
-    ClientContext.IdGenerator idGenerator = new ClientContext.IdGenerator();
+    MessageIdGenerator idGenerator = new MessageIdGenerator();
     String clientId = "light-" + ProcessHandle.current().pid() + "-" + idGenerator.next();
     TopicRouteCache topicRouteCache =
         new TopicRouteCache(transport, settings.servers, clientId, this::handleBrokerRequest);
@@ -60,7 +61,9 @@ public final class EscrowClient implements AutoCloseable {
             settings.producerGroup,
             new ConcurrentHashMap<>(),
             new ReplyCorrelator());
-    this.messageDispatcher = new MessageDispatcher(clientContext);
+    this.messageDispatcher =
+        new MessageDispatcher(clientContext, settings.maxInFlight, settings.compressBatches);
+    messageDispatcher.start();
     topicRouteCache.start();
     this.transactions =
         settings.checkBack == null
@@ -92,12 +95,12 @@ public final class EscrowClient implements AutoCloseable {
   }
 
   /**
-   * Sends a message asynchronously. Order is preserved only among messages with the same ordering
-   * key.
+   * Sends a message asynchronously. Messages that are in flight together share requests. Order is
+   * preserved only among messages with the same ordering key.
    *
    * @return a future that completes on a small thread pool shared by all callbacks of this client.
-   *     A failure is a {@link ClientException}, of kind {@code BUSY} while 8,192 messages or 32 MiB
-   *     are in flight
+   *     A failure is a {@link ClientException}, of kind {@code BUSY} while {@link
+   *     Builder#maxInFlight} messages or 32 MiB are in flight
    */
   public CompletableFuture<Sent> sendAsync(Outgoing message) {
     requireUsable();
@@ -303,13 +306,18 @@ public final class EscrowClient implements AutoCloseable {
   /** Builds an {@link EscrowClient}. Not thread-safe. */
   public static final class Builder {
 
+    private static final int DEFAULT_MAX_IN_FLIGHT = 8_192;
+    private static final int MAX_IN_FLIGHT_LIMIT = 262_144;
+
     private final List<ServerEndpoint> servers;
     private @Nullable RequestSigner signer;
     private @Nullable SSLContext tls;
     private String producerGroup = "EMQ_LIGHT";
     private @Nullable CheckBack checkBack;
     private Duration timeout = Duration.ofSeconds(15);
-    private ClientEvents events = new ClientEvents() {};
+    private ClientEvents events = ClientTransport.NO_EVENTS;
+    private int maxInFlight = DEFAULT_MAX_IN_FLIGHT;
+    private boolean compressBatches;
     private ClientClock clock = ClientClock.SYSTEM;
 
     private Builder(String servers) {
@@ -369,6 +377,35 @@ public final class EscrowClient implements AutoCloseable {
      */
     public Builder timeout(Duration time) {
       timeout = checkDuration("the timeout", time);
+      return this;
+    }
+
+    /**
+     * Sets how many messages may be sent but not yet acknowledged. The default of 8,192 allows
+     * about one million messages per second if a broker takes 8 ms to respond. The limit of 32 MiB
+     * applies as well.
+     *
+     * @param messages 1 to 262,144
+     */
+    public Builder maxInFlight(int messages) {
+      if (messages < 1 || messages > MAX_IN_FLIGHT_LIMIT) {
+        throw new IllegalArgumentException(
+            "the number of messages in flight must be 1 to "
+                + MAX_IN_FLIGHT_LIMIT
+                + ", not "
+                + messages);
+      }
+      maxInFlight = messages;
+      return this;
+    }
+
+    /**
+     * Sets whether the bodies in a record batch are compressed with zlib, which saves network and
+     * disk space and costs processor time. Off by default. Messages that are sent singly are not
+     * compressed. Consumers need no setting.
+     */
+    public Builder compressBatches(boolean enabled) {
+      compressBatches = enabled;
       return this;
     }
 

@@ -1,9 +1,12 @@
 package io.escrowmq.light;
 
+import io.escrowmq.light.internal.CallbackPool;
 import io.escrowmq.light.internal.InboundFrame;
 import io.escrowmq.light.internal.OutboundRequest;
 import io.escrowmq.light.internal.PropertyCodec;
 import io.escrowmq.light.internal.ProtocolCodes;
+import io.escrowmq.light.internal.SendAccumulator;
+import io.escrowmq.light.internal.SendGroup;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -11,77 +14,89 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.IntConsumer;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends non-transactional messages with bounded memory, preserving the order within each ordering
- * key. Thread-safe.
+ * Sends non-transactional messages with bounded memory. A {@link SendAccumulator} for each topic
+ * gathers the messages and preserves the order within each ordering key. Thread-safe.
  */
 final class MessageDispatcher {
 
-  /** The unit in which in-flight capacity is counted. A message takes at least one unit. */
-  private static final int UNIT_BYTES = 4 << 10;
-
-  /** Allows up to 8,192 messages or 32 MiB in flight. */
-  private static final int MAX_IN_FLIGHT_UNITS = 8_192;
-
-  private static final int CALLBACK_THREADS = 4;
+  private static final int MAX_IN_FLIGHT_BYTES = 32 << 20;
+  private static final long SWEEP_INTERVAL_MS = 100;
 
   private final ClientContext clientContext;
   private final ClientTransport transport;
-  private final Semaphore capacity = new Semaphore(MAX_IN_FLIGHT_UNITS);
-  private final AtomicInteger roundRobin;
-  private final Map<OrderingScope, CompletableFuture<Sent>> lastSends = new ConcurrentHashMap<>();
-  private final Map<Transaction, CompletableFuture<?>> decisions = new ConcurrentHashMap<>();
+  private final int maxInFlight;
 
-  /** Completes the futures returned to the application, whose callbacks may block. */
-  private final ThreadPoolExecutor callbacks =
-      new ThreadPoolExecutor(
-          CALLBACK_THREADS,
-          CALLBACK_THREADS,
-          1,
-          TimeUnit.MINUTES,
-          new LinkedBlockingQueue<>(), // bounded by sendAsync
-          ClientTransport.daemonThreadFactory("callback"),
-          (task, closed) -> task.run());
+  /** The unit in which in-flight capacity is counted. A message takes at least one unit. */
+  private final int unitBytes;
+
+  private final boolean compress;
+  private final Semaphore capacity;
+  private final AtomicInteger roundRobin;
+  private final Map<String, SendAccumulator<PendingSend>> accumulators = new ConcurrentHashMap<>();
+  private final Map<Transaction, CompletableFuture<?>> decisions = new ConcurrentHashMap<>();
+  private final CallbackPool callbacks;
 
   /** Identifies the messages that are ordered relative to each other. */
-  private record OrderingScope(String topic, String orderingKey) {
-    static @Nullable OrderingScope of(Outgoing message) {
-      return message
-          .find(PropertyCodec.ORDERING_KEY)
-          .map(key -> new OrderingScope(message.topic(), key))
-          .orElse(null);
-    }
-  }
+  private record OrderingScope(String topic, String orderingKey) {}
 
-  MessageDispatcher(ClientContext clientContext) {
+  MessageDispatcher(ClientContext clientContext, int maxInFlight, boolean compress) {
     this.clientContext = clientContext;
     this.transport = clientContext.transport();
+    this.maxInFlight = maxInFlight;
+    this.unitBytes = MAX_IN_FLIGHT_BYTES / maxInFlight;
+    this.compress = compress;
+    this.capacity = new Semaphore(maxInFlight);
     this.roundRobin = new AtomicInteger(transport.clock().random().nextInt());
-    callbacks.allowCoreThreadTimeOut(true);
+    this.callbacks =
+        new CallbackPool(
+            ClientTransport.daemonThreadFactory("callback"),
+            check -> clientContext.schedule(CallbackPool.CHECK_INTERVAL_MS, check));
+  }
+
+  void start() {
+    Future<?> unused = transport.scheduleRepeating(SWEEP_INTERVAL_MS, this::sweep);
+  }
+
+  private void sweep() {
+    long nowNanos = transport.clock().nanos();
+    accumulators.forEach((topic, accumulator) -> {
+      if (accumulator.sweep(nowNanos)) {
+        accumulators.remove(topic, accumulator);
+      }
+      dispatchReady(accumulator, null);
+    });
   }
 
   /**
-   * Waits for capacity and writes the request on the calling thread, which has the lowest latency
-   * for a single message.
+   * Waits for capacity and, unless the message has to wait for others, writes the request on the
+   * calling thread, which has the lowest latency for a single message.
    */
   CompletableFuture<Sent> send(Outgoing message, long deadlineNanos) {
-    return sendWhenPermitted(
-        new SendOperation(message, deadlineNanos, Thread.currentThread()), ClientFutures.DONE);
+    return send(message, true, deadlineNanos);
   }
 
   /** Like {@link #send}, but not ordered relative to other in-flight messages. */
   CompletableFuture<Sent> sendUnordered(Outgoing message) {
-    return sendWhenPermitted(
-        new SendOperation(message, null, transport.deadline(), Thread.currentThread()),
-        ClientFutures.DONE);
+    return send(message, false, transport.deadline());
+  }
+
+  private CompletableFuture<Sent> send(Outgoing message, boolean ordered, long deadlineNanos) {
+    PendingSend send = new PendingSend(message, false, transport);
+    send.setDeadline(deadlineNanos);
+    if (awaitCapacity(send, deadlineNanos)) {
+      enqueue(send, ordered, null, Thread.currentThread());
+    }
+    return send.outcome();
   }
 
   /**
@@ -89,57 +104,192 @@ final class MessageDispatcher {
    * even if the earlier one fails immediately.
    */
   List<CompletableFuture<Sent>> sendEach(List<Outgoing> messages) {
-    List<CompletableFuture<Sent>> all = new ArrayList<>();
-    Map<OrderingScope, CompletableFuture<?>> previous = new HashMap<>();
+    List<CompletableFuture<Sent>> all = new ArrayList<>(messages.size());
+    Map<OrderingScope, PendingSend> latest = new HashMap<>();
     for (Outgoing message : messages) {
-      SendOperation sendOperation = new SendOperation(message, transport.deadline(), null);
-      CompletableFuture<Sent> outcome =
-          sendWhenPermitted(
-              sendOperation,
-              previous.getOrDefault(sendOperation.orderingScope, ClientFutures.DONE));
-      if (sendOperation.orderingScope != null) {
-        previous.put(sendOperation.orderingScope, outcome);
+      PendingSend send = new PendingSend(message, false, transport);
+      String key = message.orderingKey();
+      PendingSend previous =
+          key == null ? null : latest.put(new OrderingScope(message.topic(), key), send);
+      if (acquirePaced(send)) {
+        enqueue(send, true, previous, null);
       }
-      all.add(outcome);
+      all.add(send.outcome());
     }
     return all;
   }
 
-  private CompletableFuture<Sent> sendWhenPermitted(
-      SendOperation sendOperation, CompletableFuture<?> previous) {
-    try {
-      long leftNanos = sendOperation.deadlineNanos - transport.clock().nanos();
-      return capacity.tryAcquire(unitsOf(sendOperation.message), leftNanos, TimeUnit.NANOSECONDS)
-          ? sendOperation.begin(previous)
-          : busy(sendOperation.message);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return notSent(
-          sendOperation.message, ClientException.Kind.UNAVAILABLE, "the thread was interrupted");
-    }
-  }
-
   /** Starts a send, or fails with {@code BUSY} if there is no capacity. Does not block. */
   CompletableFuture<Sent> sendAsync(Outgoing message) {
-    if (callbacks.getQueue().size() >= MAX_IN_FLIGHT_UNITS
-        || !capacity.tryAcquire(unitsOf(message))) {
-      return busy(message);
+    PendingSend send = new PendingSend(message, true, transport);
+    if (callbacks.backlog() < maxInFlight && capacity.tryAcquire(unitsOf(message))) {
+      enqueue(send, true, null, null);
+    } else {
+      rejectAsBusy(send);
     }
-    return onCallbackThread(
-        new SendOperation(message, transport.deadline(), null).begin(ClientFutures.DONE));
+    return send.outcome();
   }
 
   /** Like {@link #sendAsync}, but waits for capacity. */
   CompletableFuture<Sent> sendPaced(Outgoing message) {
+    PendingSend send = new PendingSend(message, true, transport);
+    if (acquirePaced(send)) {
+      enqueue(send, true, null, null);
+    }
+    return send.outcome();
+  }
+
+  /** Like {@link #awaitCapacity} with the client's timeout, but reads the clock only to wait. */
+  private boolean acquirePaced(PendingSend send) {
+    if (!Thread.currentThread().isInterrupted()
+        && !waitsForCallbacks(send)
+        && capacity.tryAcquire(unitsOf(send.message()))) {
+      return true;
+    }
     long deadline = transport.deadline();
-    while (callbacks.getQueue().size() >= MAX_IN_FLIGHT_UNITS) {
+    // The timeout of an ordered send restarts after its predecessors, which may be thousands.
+    if (send.message().orderingKey() == null) {
+      send.setDeadline(deadline);
+    }
+    while (waitsForCallbacks(send)) {
       if (deadline - transport.clock().nanos() <= 0 || Thread.currentThread().isInterrupted()) {
-        return busy(message);
+        rejectAsBusy(send);
+        return false;
       }
       LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
     }
-    return onCallbackThread(
-        sendWhenPermitted(new SendOperation(message, deadline, null), ClientFutures.DONE));
+    return awaitCapacity(send, deadline);
+  }
+
+  private boolean waitsForCallbacks(PendingSend send) {
+    return send.isAsync() && callbacks.backlog() >= maxInFlight;
+  }
+
+  /** Acquires the capacity for a send, or fails the send and returns false. */
+  private boolean awaitCapacity(PendingSend send, long deadlineNanos) {
+    try {
+      long leftNanos = deadlineNanos - transport.clock().nanos();
+      if (capacity.tryAcquire(unitsOf(send.message()), leftNanos, TimeUnit.NANOSECONDS)) {
+        return true;
+      }
+      rejectAsBusy(send);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      reject(send, ClientException.Kind.UNAVAILABLE, "the thread was interrupted");
+    }
+    return false;
+  }
+
+  private int unitsOf(Outgoing message) {
+    int bytes = message.sizeBytes();
+    return bytes < unitBytes ? 1 : Math.min(maxInFlight, 1 + bytes / unitBytes);
+  }
+
+  private void rejectAsBusy(PendingSend send) {
+    reject(
+        send,
+        ClientException.Kind.BUSY,
+        maxInFlight
+            + " messages or 32 MiB are already in flight on this client. Wait for some sends"
+            + " to complete");
+  }
+
+  private void reject(PendingSend send, ClientException.Kind kind, String why) {
+    send.markFailed();
+    transport.emit(events -> events.sendFailed(send.message().topic(), kind));
+    send.outcome()
+        .completeExceptionally(new ClientException(kind, send.message() + " was not sent: " + why));
+  }
+
+  /**
+   * Passes a send that has its capacity to the accumulator of its topic.
+   *
+   * @param writer the calling thread if it may block on a socket
+   */
+  private void enqueue(
+      PendingSend send, boolean ordered, @Nullable PendingSend previous, @Nullable Thread writer) {
+    String topic = send.message().topic();
+    SendAccumulator<PendingSend> accumulator = accumulators.get(topic);
+    if (accumulator == null) {
+      accumulator =
+          accumulators.computeIfAbsent(
+              topic,
+              unused -> new SendAccumulator<>(transport.clock(), transport.timeout().toNanos()));
+    }
+    switch (accumulator.add(send, ordered, previous)) {
+      case QUEUED -> {}
+      case READY -> dispatchReady(accumulator, writer);
+      case PREDECESSOR_FAILED -> failSuccessors(List.of(send));
+      case RETIRED -> {
+        accumulators.remove(topic, accumulator);
+        enqueue(send, ordered, previous, writer);
+      }
+    }
+  }
+
+  /** Takes all groups at once, because requests that fail immediately would otherwise recurse. */
+  private void dispatchReady(SendAccumulator<PendingSend> accumulator, @Nullable Thread writer) {
+    for (SendGroup<PendingSend> group : accumulator.takeReady()) {
+      new GroupDispatch(accumulator, group, writer).begin();
+    }
+  }
+
+  /** Releases the capacity of sends, and completes each future on the thread that it requires. */
+  private void finish(List<PendingSend> sends, IntConsumer completion) {
+    int units = 0;
+    int async = 0;
+    for (PendingSend send : sends) {
+      units += unitsOf(send.message());
+      async += send.isAsync() ? 1 : 0;
+    }
+    capacity.release(units);
+    if (async == sends.size()) {
+      callbacks.execute(async, completion);
+      return;
+    }
+    int[] asyncIndexes = new int[async];
+    for (int i = 0, found = 0; i < sends.size(); i++) {
+      if (sends.get(i).isAsync()) {
+        asyncIndexes[found++] = i;
+      } else {
+        completion.accept(i);
+      }
+    }
+    if (async > 0) {
+      callbacks.execute(async, i -> completion.accept(asyncIndexes[i]));
+    }
+  }
+
+  private void fail(List<PendingSend> sends, IntFunction<ClientException> failures) {
+    List<ClientException> each = new ArrayList<>(sends.size());
+    for (PendingSend send : sends) {
+      ClientException failure = withEarlierDoubt(send, failures.apply(each.size()));
+      each.add(failure);
+      transport.emit(events -> events.sendFailed(send.message().topic(), failure.kind()));
+    }
+    finish(sends, index -> sends.get(index).fail(each.get(index)));
+  }
+
+  private static ClientException withEarlierDoubt(PendingSend send, ClientException failure) {
+    return send.brokerInDoubt() == null || failure.kind() == ClientException.Kind.OUTCOME_UNKNOWN
+        ? failure
+        : new ClientException(
+            ClientException.Kind.OUTCOME_UNKNOWN,
+            failure.code(),
+            "an earlier attempt may have stored message %s; the retry failed: %s"
+                .formatted(send.id(), failure.getMessage()),
+            failure);
+  }
+
+  private void failSuccessors(List<PendingSend> sends) {
+    fail(
+        sends,
+        index ->
+            new ClientException(
+                ClientException.Kind.UNAVAILABLE,
+                sends.get(index).message()
+                    + " was not sent, because an earlier message with the same ordering key"
+                    + " failed"));
   }
 
   /**
@@ -151,7 +301,7 @@ final class MessageDispatcher {
     ClientFutures.whenComplete(
         outcome,
         (value, failure) ->
-            callbacks.execute(() -> ClientFutures.complete(result, value, failure)));
+            callbacks.execute(1, unused -> ClientFutures.complete(result, value, failure)));
     return result;
   }
 
@@ -162,205 +312,146 @@ final class MessageDispatcher {
         decision, (response, failure) -> decisions.remove(transaction, decision));
   }
 
-  private static int unitsOf(Outgoing message) {
-    return Math.min(MAX_IN_FLIGHT_UNITS, 1 + message.sizeBytes() / UNIT_BYTES);
-  }
-
-  private CompletableFuture<Sent> busy(Outgoing message) {
-    return notSent(
-        message,
-        ClientException.Kind.BUSY,
-        MAX_IN_FLIGHT_UNITS
-            + " messages or 32 MiB are already in flight on this client. Wait for some sends"
-            + " to complete");
-  }
-
-  private CompletableFuture<Sent> notSent(Outgoing message, ClientException.Kind kind, String why) {
-    transport.emit(events -> events.sendFailed(message.topic(), kind));
-    return CompletableFuture.failedFuture(
-        new ClientException(kind, message + " was not sent: " + why));
-  }
-
   /**
    * Waits until the deadline for in-flight sends, then briefly for pending decisions and
    * application callbacks.
    */
   void drain(long deadlineNanos) throws InterruptedException {
     if (capacity.tryAcquire(
-        MAX_IN_FLIGHT_UNITS, deadlineNanos - transport.clock().nanos(), TimeUnit.NANOSECONDS)) {
-      capacity.release(MAX_IN_FLIGHT_UNITS);
+        maxInFlight, deadlineNanos - transport.clock().nanos(), TimeUnit.NANOSECONDS)) {
+      capacity.release(maxInFlight);
     }
     ClientFutures.awaitCompletion(
         ClientFutures.allCompleted(decisions.values()), TimeUnit.SECONDS.toNanos(1));
     callbacks.shutdown();
     // Wait only briefly, because the client may be closed from a callback.
-    callbacks.awaitTermination(1, TimeUnit.SECONDS);
+    callbacks.awaitTermination(TimeUnit.SECONDS.toNanos(1));
   }
 
   void close() {
     callbacks.shutdown();
   }
 
-  /** The send of one message. All attempts are identical except for the {@code repeated} field. */
-  private final class SendOperation implements RetryingRequest.Operation {
-    private final String id;
-    private final long bornMs = transport.clock().nowMs();
-    private final long sinceNanos = transport.clock().nanos();
-    private final Outgoing message;
-    private long deadlineNanos;
+  /** Routes one group, sends its requests, and reports their outcomes. */
+  private final class GroupDispatch {
+    private final SendAccumulator<PendingSend> accumulator;
+    private final SendGroup<PendingSend> group;
     private final @Nullable Thread writer;
-    private final @Nullable OrderingScope orderingScope;
-    private @Nullable CompletableFuture<Sent> outcome;
-    private List<ServerChannel> candidates = List.of();
-    private int queue = OutboundRequest.ANY_QUEUE;
-    private String broker = "";
+    private final Outgoing first;
 
-    SendOperation(Outgoing message, long deadlineNanos, @Nullable Thread writer) {
-      this(message, OrderingScope.of(message), deadlineNanos, writer);
-    }
-
-    SendOperation(
-        Outgoing message,
-        @Nullable OrderingScope orderingScope,
-        long deadlineNanos,
+    GroupDispatch(
+        SendAccumulator<PendingSend> accumulator,
+        SendGroup<PendingSend> group,
         @Nullable Thread writer) {
-      this.message = message;
-      this.id = message.id(clientContext.idGenerator());
-      this.deadlineNanos = deadlineNanos;
+      this.accumulator = accumulator;
+      this.group = group;
       this.writer = writer;
-      this.orderingScope = orderingScope;
+      this.first = group.sends().get(0).message();
     }
 
-    /**
-     * Starts the send after its predecessors. Thousands of sends may be chained, so the chain uses
-     * dependent futures: they propagate a failure iteratively, whereas callbacks would overflow the
-     * stack.
-     *
-     * @param previous the previous send with the same ordering key, which may already have failed
-     */
-    CompletableFuture<Sent> begin(CompletableFuture<?> previous) {
-      if (orderingScope == null) {
-        return dispatch().handle(this::end);
+    void begin() {
+      ClientFutures.whenComplete(
+          clientContext.topicRouteCache().forSending(first.topic(), group.deadlineNanos()),
+          (route, failure) -> {
+            if (route == null) {
+              onFailed(group.sends(), Objects.requireNonNull(failure));
+            } else if (first.orderingKey() == null || group.sends().size() == 1) {
+              request(group.sends(), route);
+            } else {
+              requestPerQueue(route);
+            }
+          });
+    }
+
+    private void requestPerQueue(PublishedRoute route) {
+      int queues = route.writeQueueCount();
+      Map<Integer, List<PendingSend>> byQueue = new HashMap<>();
+      for (PendingSend send : group.sends()) {
+        String key = Objects.requireNonNull(send.message().orderingKey());
+        byQueue
+            .computeIfAbsent(PublishedRoute.queueIndexOf(key, queues), unused -> new ArrayList<>())
+            .add(send);
       }
-      CompletableFuture<CompletableFuture<?>> earlier = new CompletableFuture<>();
-      CompletableFuture<Sent> mine =
-          earlier
-              .thenCompose(all -> all.handle((stored, failure) -> failure == null))
-              .thenCompose(allStored -> allStored ? dispatchInOrder() : predecessorFailed())
-              .handle(this::end);
-      outcome = mine;
-      CompletableFuture<?> before = lastSends.put(orderingScope, mine);
-      earlier.complete(before == null ? previous : CompletableFuture.allOf(before, previous));
-      return mine;
+      byQueue.values().forEach(sends -> request(sends, route));
     }
 
-    /**
-     * Dispatches the send after its predecessors. If no thread is waiting for this send, the
-     * timeout restarts here, because thousands of successful predecessors may have used it up.
-     */
-    private CompletableFuture<Sent> dispatchInOrder() {
-      deadlineNanos = writer == null ? transport.deadline() : deadlineNanos;
-      return dispatch();
-    }
-
-    private CompletableFuture<Sent> predecessorFailed() {
-      return CompletableFuture.failedFuture(
-          new ClientException(
-              ClientException.Kind.UNAVAILABLE,
-              message
-                  + " was not sent, because an earlier message with the same ordering key failed"));
-    }
-
-    private CompletableFuture<Sent> dispatch() {
-      return clientContext
-          .topicRouteCache()
-          .forSending(message.topic(), deadlineNanos)
-          .thenCompose(this::sendRequest)
-          .thenApply(this::toSendResult);
-    }
-
-    private CompletableFuture<InboundFrame> sendRequest(PublishedRoute route) {
-      PublishedRoute.TargetQueue targetQueue = message.selectQueue(route).orElse(null);
-      if (targetQueue != null) {
-        candidates = List.of(targetQueue.broker());
-        queue = targetQueue.queue();
-      } else {
-        candidates =
-            message
-                .find(PropertyCodec.IDEMPOTENCY_KEY)
-                .map(key -> List.of(route.brokerOf(key)))
-                .orElse(route.writableBrokers());
+    private void request(List<PendingSend> sends, PublishedRoute route) {
+      SendOperation operation;
+      CompletableFuture<InboundFrame> response;
+      try {
+        SendOperation.Destination destination = destinationOf(sends.get(0).message(), route);
+        operation =
+            new SendOperation(clientContext, sends, destination, compress, this::onBatchSupport);
+        response =
+            RetryingRequest.begin(
+                transport, operation, group.deadlineNanos(), Thread.currentThread().equals(writer));
+      } catch (RuntimeException | Error e) { // includes a failure of an application's selector
+        onFailed(sends, ClientFutures.failureOf(e));
+        return;
       }
-      return RetryingRequest.begin(
-          transport, this, deadlineNanos, Thread.currentThread().equals(writer));
+      ClientFutures.whenComplete(
+          response.thenAccept(frame -> onResponse(sends, operation, frame)),
+          (none, failure) -> {
+            if (failure != null) {
+              if (failure.kind() == ClientException.Kind.REFUSED) {
+                // The topic may have fewer queues than the cached route.
+                clientContext.topicRouteCache().refresh(first.topic());
+              }
+              onFailed(sends, failure);
+            }
+          });
     }
 
-    @Override
-    public ServerChannel channel() {
-      ServerChannel serverChannel =
-          candidates.size() == 1
-              ? candidates.get(0)
-              : ServerChannel.choose(candidates, roundRobin.incrementAndGet());
-      broker = serverChannel.name();
-      return serverChannel;
-    }
-
-    @Override
-    public OutboundRequest request(boolean repeated) {
-      if (repeated) {
-        transport.emit(events -> events.repeated(message.topic()));
+    private SendOperation.Destination destinationOf(Outgoing message, PublishedRoute route) {
+      PublishedRoute.TargetQueue target = message.selectQueue(route).orElse(null);
+      if (target != null) {
+        return new SendOperation.Destination(target::broker, target.queue());
       }
-      return message
-          .toRequest(
-              new OutboundRequest(ProtocolCodes.SEND),
-              clientContext.producerGroup(),
-              queue,
-              bornMs,
-              id)
-          .with("repeated", repeated);
+      List<ServerChannel> candidates =
+          message
+              .find(PropertyCodec.IDEMPOTENCY_KEY)
+              .map(key -> List.of(route.brokerOf(key)))
+              .orElse(route.writableBrokers());
+      return new SendOperation.Destination(
+          () ->
+              candidates.size() == 1
+                  ? candidates.get(0)
+                  : ServerChannel.choose(candidates, roundRobin.incrementAndGet()),
+          OutboundRequest.ANY_QUEUE);
     }
 
-    @Override
-    public String description() {
-      return "sending message " + id + " to topic " + message.topic();
+    private void onBatchSupport(boolean supported) {
+      if (accumulator.setBatching(supported)) {
+        dispatchReady(accumulator, null);
+      }
     }
 
-    /**
-     * Builds the send result. A message with an idempotency key gets the id of the first message
-     * stored with that key.
-     */
-    private Sent toSendResult(InboundFrame response) {
-      String stored = response.field("transactionId");
-      return new Sent(
-          stored.isEmpty() ? id : stored,
-          message.topic(),
-          broker,
-          (int) response.number("queueId"),
-          response.number("queueOffset"));
+    private void onResponse(List<PendingSend> sends, SendOperation operation, InboundFrame frame) {
+      if (frame.code() != ProtocolCodes.SUCCESS) {
+        operation.passDoubtToMessages();
+        accumulator.onRefusedAsBatch(group, sends);
+        dispatchReady(accumulator, null);
+        return;
+      }
+      IntFunction<Sent> results = operation.results(frame);
+      accumulator.onStored(group, sends);
+      if (transport.hasEvents()) {
+        long nowNanos = transport.clock().nanos();
+        for (PendingSend send : sends) {
+          transport.emit(events -> events.sent(first.topic(), nowNanos - send.sinceNanos()));
+        }
+      }
+      finish(sends, index -> sends.get(index).outcome().complete(results.apply(index)));
+      dispatchReady(accumulator, null);
     }
 
-    /**
-     * Releases the capacity, then returns the result or throws the failure that the application
-     * receives.
-     */
-    private Sent end(@Nullable Sent sent, @Nullable Throwable failure) {
-      if (orderingScope != null) {
-        lastSends.remove(orderingScope, outcome);
+    private void onFailed(List<PendingSend> sends, ClientException failure) {
+      List<PendingSend> successors = accumulator.onFailed(group, sends);
+      fail(sends, index -> failure);
+      if (!successors.isEmpty()) {
+        failSuccessors(successors);
       }
-      capacity.release(unitsOf(message));
-      if (failure == null) {
-        transport.emit(
-            events -> events.sent(message.topic(), transport.clock().nanos() - sinceNanos));
-        return Objects.requireNonNull(sent);
-      }
-      ClientException why = ClientFutures.failureOf(failure);
-      transport.emit(events -> events.sendFailed(message.topic(), why.kind()));
-      if (why.kind() == ClientException.Kind.REFUSED && !candidates.isEmpty()) {
-        clientContext
-            .topicRouteCache()
-            .refresh(message.topic()); // the topic may have fewer queues than the cached route
-      }
-      throw why;
+      dispatchReady(accumulator, null);
     }
   }
 }

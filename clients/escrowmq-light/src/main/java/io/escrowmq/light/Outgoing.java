@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.escrowmq.light.internal.ClientClock;
 import io.escrowmq.light.internal.DeliveryTimeCheck;
+import io.escrowmq.light.internal.MessageIdGenerator;
 import io.escrowmq.light.internal.OutboundRequest;
 import io.escrowmq.light.internal.PropertyCodec;
 import io.escrowmq.light.internal.StoredMessage;
@@ -33,7 +34,19 @@ public final class Outgoing {
   private final String properties;
   private final @Nullable IntUnaryOperator queue;
 
-  private Outgoing(String topic, byte[] body, String properties, @Nullable IntUnaryOperator queue) {
+  /** A copy of the property, so that a send need not search for it. */
+  private final @Nullable String orderingKey;
+
+  /** Whether the message has a property or a queue selector that excludes a record batch. */
+  private final boolean single;
+
+  private Outgoing(
+      String topic,
+      byte[] body,
+      String properties,
+      @Nullable IntUnaryOperator queue,
+      @Nullable String orderingKey,
+      boolean single) {
     if (properties.length() > MAX_PROPERTY_CHARACTERS) {
       throw new IllegalArgumentException(
           ("the tag, keys and properties together exceed %s characters; move some data into"
@@ -44,6 +57,8 @@ public final class Outgoing {
     this.body = body;
     this.properties = properties;
     this.queue = queue;
+    this.orderingKey = orderingKey;
+    this.single = single;
   }
 
   /**
@@ -60,7 +75,7 @@ public final class Outgoing {
               + " bytes is too large for any server; store the data elsewhere and send a"
               + " reference to it");
     }
-    return new Outgoing(PropertyCodec.checked("the topic", topic), body, "", null);
+    return new Outgoing(PropertyCodec.checked("the topic", topic), body, "", null, null, false);
   }
 
   /** Creates a message with a UTF-8 text body. */
@@ -96,8 +111,8 @@ public final class Outgoing {
   }
 
   /**
-   * Sets the ordering key. All messages of the topic with this key go to one queue, and each is
-   * sent after the previous one is stored. If a send fails, the sends queued behind it at that time
+   * Sets the ordering key. All messages of the topic with this key go to one queue, and are stored
+   * in the order in which they were sent. If a send fails, the sends queued behind it at that time
    * fail too. Later sends proceed, and a message whose outcome is unknown may appear among them.
    * Use {@link Listening#ordered} to preserve the order on the consumer side.
    */
@@ -135,18 +150,24 @@ public final class Outgoing {
   }
 
   Outgoing with(String name, String value) {
-    return new Outgoing(topic, body, PropertyCodec.with(properties, name, value), queue);
+    return new Outgoing(
+        topic,
+        body,
+        PropertyCodec.with(properties, name, value),
+        queue,
+        name.equals(PropertyCodec.ORDERING_KEY) ? value : orderingKey,
+        single || !PropertyCodec.isAllowedInBatch(name));
   }
 
   /** Sets a function that maps the number of queues to the index of the target queue. */
   Outgoing withQueueSelector(IntUnaryOperator choice) {
-    return new Outgoing(topic, body, properties, choice);
+    return new Outgoing(topic, body, properties, choice, orderingKey, true);
   }
 
   /** Returns the target queue, or empty if the message may go to any queue. */
   Optional<PublishedRoute.TargetQueue> selectQueue(PublishedRoute route) {
     return queue == null
-        ? find(PropertyCodec.ORDERING_KEY).map(route::selectQueue)
+        ? Optional.ofNullable(orderingKey).map(route::selectQueue)
         : Optional.of(route.selectQueue(queue));
   }
 
@@ -161,12 +182,25 @@ public final class Outgoing {
   }
 
   /** Returns the message's preset id, or a new id. */
-  String id(ClientContext.IdGenerator idGenerator) {
+  String id(MessageIdGenerator idGenerator) {
     return find(PropertyCodec.ID).orElseGet(idGenerator::next);
   }
 
   Optional<String> find(String name) {
     return PropertyCodec.find(properties, name);
+  }
+
+  @Nullable String orderingKey() {
+    return orderingKey;
+  }
+
+  byte[] body() {
+    return body;
+  }
+
+  /** Returns the encoded properties, or null if the message cannot be in a record batch. */
+  @Nullable String batchProperties() {
+    return single ? null : properties;
   }
 
   int sizeBytes() {

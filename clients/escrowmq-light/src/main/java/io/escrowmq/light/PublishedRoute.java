@@ -162,7 +162,16 @@ record PublishedRoute(
    * official producers.
    */
   TargetQueue selectQueue(String orderingKey) {
-    return selectQueue(queues -> Math.abs(orderingKey.hashCode() % queues));
+    return selectQueue(queues -> queueIndexOf(orderingKey, queues));
+  }
+
+  /** Returns the index of a key's queue among the writable queues on all brokers. */
+  static int queueIndexOf(String orderingKey, int queues) {
+    return Math.abs(orderingKey.hashCode() % queues);
+  }
+
+  int writeQueueCount() {
+    return brokerQueues.stream().mapToInt(BrokerQueues::writeQueues).sum();
   }
 
   /**
@@ -170,7 +179,7 @@ record PublishedRoute(
    * all brokers.
    */
   TargetQueue selectQueue(IntUnaryOperator choice) {
-    int queues = brokerQueues.stream().mapToInt(BrokerQueues::writeQueues).sum();
+    int queues = writeQueueCount();
     int chosen = choice.applyAsInt(queues);
     int index = chosen;
     for (BrokerQueues entry : brokerQueues) {

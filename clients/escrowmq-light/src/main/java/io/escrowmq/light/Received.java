@@ -2,6 +2,7 @@ package io.escrowmq.light;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.escrowmq.light.internal.MessageIdGenerator;
 import io.escrowmq.light.internal.PropertyCodec;
 import io.escrowmq.light.internal.StoredMessage;
 import java.time.Instant;
@@ -38,7 +39,7 @@ public final class Received {
    */
   public static Received of(Outgoing message, int attempt) {
     return new Received(
-        message.unstored(message.id(new ClientContext.IdGenerator())).withAttempts(attempt - 1),
+        message.unstored(message.id(new MessageIdGenerator())).withAttempts(attempt - 1),
         message.topic(),
         attempt,
         null);

@@ -6,6 +6,8 @@ import io.escrowmq.light.internal.ProtocolCodes;
 import io.escrowmq.light.internal.RequestAttempt;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
+import java.nio.ByteBuffer;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -57,6 +59,19 @@ final class RetryingRequest implements RequestAttempt.ResponseHandler {
      */
     default boolean isReadOnly() {
       return false;
+    }
+
+    /** Whether an earlier request may already have had this operation's effect. */
+    default boolean startsInDoubt() {
+      return false;
+    }
+
+    /**
+     * Called before each attempt. If false, the request is not written, and ends as if the server
+     * had responded with {@link ProtocolCodes#NOT_SUPPORTED}.
+     */
+    default boolean isSupported(ClientTcpConnection connection, boolean repeated) {
+      return true;
     }
 
     /** Whether a response with this code counts as success. */
@@ -116,6 +131,7 @@ final class RetryingRequest implements RequestAttempt.ResponseHandler {
     this.operation = operation;
     this.deadlineNanos = deadlineNanos;
     this.channel = operation.channel();
+    this.inDoubt = operation.startsInDoubt();
   }
 
   /**
@@ -159,8 +175,17 @@ final class RetryingRequest implements RequestAttempt.ResponseHandler {
       fail(ClientException.Kind.UNAVAILABLE);
     } else if (connection == null) {
       channel.whenReady(this::retry);
-    } else {
+    } else if (operation.isSupported(connection, inDoubt)) {
       call(connection, remainingNanos, mayBlock);
+    } else {
+      onResponse(
+          new InboundFrame(
+              ProtocolCodes.NOT_SUPPORTED,
+              0,
+              InboundFrame.RESPONSE,
+              "the server does not support the request",
+              Map.of(),
+              ByteBuffer.allocate(0)));
     }
   }
 

@@ -188,6 +188,7 @@ final class ServerChannel implements ClientTcpConnection.ConnectionListener {
         new RequestAttempt.ResponseHandler() {
           @Override
           public void onResponse(InboundFrame response) {
+            target.setAcceptsRecordBatches(response.field("recordBatches").equals("true"));
             if (!target.equals(established)) {
               connected(target);
             }

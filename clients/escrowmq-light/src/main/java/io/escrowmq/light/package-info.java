@@ -2,12 +2,13 @@
  * The light client, which sends and receives over the remoting protocol without the official
  * client. Applications start at {@link io.escrowmq.light.EscrowClient}.
  *
- * <p>Internally, a {@code RetryingRequest} retries a request over the {@code ServerChannel} to a
- * broker, which has one {@code ClientTcpConnection} at a time; {@code TopicRouteCache} knows the
- * brokers of each topic. A {@link io.escrowmq.light.Subscription} has a {@code SubscriptionSource}:
- * either {@code PopSource} with a {@code PopFetcher} per broker, or {@code PullSource} with a
- * {@code QueueReader} per queue. Listener threads run each {@code ListenerJob}. Only listener
- * threads and application threads ever block on a response.
+ * <p>Internally, {@code MessageDispatcher} gathers sends into record batches, and a {@code
+ * RetryingRequest} retries a request over the {@code ServerChannel} to a broker, which has one
+ * {@code ClientTcpConnection} at a time; {@code TopicRouteCache} knows the brokers of each topic. A
+ * {@link io.escrowmq.light.Subscription} has a {@code SubscriptionSource}: either {@code PopSource}
+ * with a {@code PopFetcher} per broker, or {@code PullSource} with a {@code QueueReader} per queue.
+ * Listener threads run each {@code ListenerJob}. Only listener threads and application threads ever
+ * block on a response.
  */
 @NullMarked
 package io.escrowmq.light;

@@ -62,9 +62,17 @@ public final class PropertyCodec {
 
   /** Whether servers use the name or reserve it for future use. */
   public static boolean isReserved(String name) {
-    return isProtocolName(name)
-        || SERVER_NAMES.contains(name)
-        || RESERVED_PREFIXES.stream().anyMatch(name::startsWith);
+    for (String prefix : RESERVED_PREFIXES) {
+      if (name.startsWith(prefix)) {
+        return true;
+      }
+    }
+    return isProtocolName(name) || SERVER_NAMES.contains(name);
+  }
+
+  /** Whether a message with this property may be sent in a record batch. */
+  public static boolean isAllowedInBatch(String name) {
+    return name.equals(TAG) || name.equals(KEYS) || name.equals(ORDERING_KEY) || !isReserved(name);
   }
 
   /**
@@ -138,7 +146,9 @@ public final class PropertyCodec {
    */
   public static String checked(String description, String text) {
     boolean valid = !text.isEmpty();
-    for (int at = 0; valid && at < text.length(); at = text.offsetByCodePoints(at, 1)) {
+    for (int at = printableAsciiPrefix(text);
+        valid && at < text.length();
+        at = text.offsetByCodePoints(at, 1)) {
       int next = text.codePointAt(at);
       valid = !Character.isISOControl(next) && Character.getType(next) != Character.SURROGATE;
     }
@@ -149,5 +159,13 @@ public final class PropertyCodec {
               + " such text in the body");
     }
     return text;
+  }
+
+  private static int printableAsciiPrefix(String text) {
+    int length = 0;
+    while (length < text.length() && text.charAt(length) >= ' ' && text.charAt(length) <= '~') {
+      length++;
+    }
+    return length;
   }
 }

@@ -34,6 +34,7 @@ public final class ProtocolCodes {
   public static final int DECIDE_TRANSACTION = 30_003;
   public static final int VIEW_SAGA = 30_020;
   public static final int CANCEL_SAGA = 30_021;
+  public static final int SEND_RECORD_BATCHES = 30_030;
   public static final int POP = 200_050;
   public static final int ACKNOWLEDGE_ONE = 200_051;
   public static final int CHANGE_LEASE = 200_053;
@@ -54,6 +55,7 @@ public final class ProtocolCodes {
   public static final int NOTHING_STORED = 22;
   public static final int INVALID_FILTER = 23;
   public static final int NO_GROUP = 26;
+  public static final int INVALID_PARAMETER = 29;
   public static final int NOT_ONLINE = 206;
   public static final int NO_MESSAGE = 208;
   public static final int POLLING_FULL = 209;
@@ -100,6 +102,14 @@ public final class ProtocolCodes {
   /** Whether the same request may succeed after a short backoff. */
   public static boolean isRetriable(int code) {
     return code == BUSY || code == NOT_SERVING || code == FLOW_CONTROL;
+  }
+
+  /** Whether single sends may succeed where a record batch got this error response. */
+  public static boolean refusesBatch(int code) {
+    return code == NOT_SUPPORTED
+        || code == MESSAGE_ILLEGAL
+        || code == INVALID_PARAMETER
+        || code == KEY_USED;
   }
 
   /** Whether the request conflicts with an earlier operation under the same key. */

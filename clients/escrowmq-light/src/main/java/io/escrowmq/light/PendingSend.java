@@ -1,0 +1,63 @@
+package io.escrowmq.light;
+
+import io.escrowmq.light.internal.QueuedSend;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
+
+/** A message and the future of its outcome. Accessed by one thread at a time. */
+final class PendingSend extends QueuedSend {
+
+  private final Outgoing message;
+  private final CompletableFuture<Sent> outcome = new CompletableFuture<>();
+  private final boolean async;
+  private final long sinceNanos;
+  private @Nullable ServerChannel brokerInDoubt;
+
+  /**
+   * Creates the send without starting it.
+   *
+   * @param async whether the application gets the future before it is complete
+   */
+  PendingSend(Outgoing message, boolean async, ClientTransport transport) {
+    super(
+        message.body(),
+        message.batchProperties(),
+        message.orderingKey(),
+        transport.clock().nowMs());
+    this.message = message;
+    this.async = async;
+    this.sinceNanos = transport.hasEvents() ? transport.clock().nanos() : 0;
+  }
+
+  Outgoing message() {
+    return message;
+  }
+
+  CompletableFuture<Sent> outcome() {
+    return outcome;
+  }
+
+  /** Whether the future must be completed on a thread that the application may block. */
+  boolean isAsync() {
+    return async;
+  }
+
+  /** Returns the start time. Defined only if the client reports events. */
+  long sinceNanos() {
+    return sinceNanos;
+  }
+
+  /** Returns the broker that may have stored the message as part of a record batch, or null. */
+  @Nullable ServerChannel brokerInDoubt() {
+    return brokerInDoubt;
+  }
+
+  void setBrokerInDoubt(ServerChannel broker) {
+    brokerInDoubt = broker;
+  }
+
+  void fail(ClientException failure) {
+    outcome.completeExceptionally(async ? failure : new CompletionException(failure));
+  }
+}

@@ -1,0 +1,91 @@
+package io.escrowmq.light.internal;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A message from its admission until its outcome is known, as {@link SendAccumulator} and {@link
+ * RecordBatchEncoder} see the message. Accessed by one thread at a time.
+ */
+public class QueuedSend {
+
+  /** Far below the servers' limit, which includes the properties that servers add. */
+  private static final int MAX_PROPERTIES_BYTES = 16 << 10;
+
+  private static final byte[] NO_PROPERTIES = {};
+
+  final byte[] body;
+  final byte[] properties;
+  private final long bornMs;
+  final @Nullable String orderingKey;
+
+  /** Whether the message must be sent in a request of its own. */
+  boolean single;
+
+  boolean hasDeadline;
+  long deadlineNanos;
+  boolean failed;
+
+  /** The state of the ordering key, if this send waits for the key's earlier sends. */
+  SendAccumulator.@Nullable KeyState<?> keyState;
+
+  /** The whole id if {@link #idIndex} is negative; otherwise the digits that a batch shares. */
+  private String id = "";
+
+  private int idIndex = -1;
+
+  /**
+   * Creates a send that may join a record batch if the message is small enough.
+   *
+   * @param properties in the wire format; null for a message that cannot be in a record batch
+   */
+  public QueuedSend(
+      byte[] body, @Nullable String properties, @Nullable String orderingKey, long bornMs) {
+    this.body = body;
+    this.properties =
+        properties == null || properties.isEmpty() ? NO_PROPERTIES : properties.getBytes(UTF_8);
+    this.orderingKey = orderingKey;
+    this.bornMs = bornMs;
+    this.single =
+        properties == null
+            || this.properties.length > MAX_PROPERTIES_BYTES
+            || RecordBatchEncoder.maxEntryBytes(this) > RecordBatchEncoder.MAX_CONTENT_BYTES;
+  }
+
+  /** Returns the time at which the application sent the message. */
+  public final long bornMs() {
+    return bornMs;
+  }
+
+  /** Whether the message must be sent in a request of its own. */
+  public final boolean isSingle() {
+    return single;
+  }
+
+  /** Sets the deadline. Without one, the timeout starts when the send joins a request. */
+  public final void setDeadline(long nanos) {
+    hasDeadline = true;
+    deadlineNanos = nanos;
+  }
+
+  /** Records a failure before the send was queued, so that the send's successors fail too. */
+  public final void markFailed() {
+    failed = true;
+  }
+
+  /** Returns the message id, or an empty string before the first request is built. */
+  public final String id() {
+    return idIndex < 0 ? id : MessageIdGenerator.idOf(id, idIndex);
+  }
+
+  /** Sets the id of a message that has not been in a record batch. */
+  public final void setId(String wholeId) {
+    setId(wholeId, -1);
+  }
+
+  final void setId(String stem, int index) {
+    id = stem;
+    idIndex = index;
+  }
+}

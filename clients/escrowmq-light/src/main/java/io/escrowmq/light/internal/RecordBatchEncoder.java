@@ -1,0 +1,205 @@
+package io.escrowmq.light.internal;
+
+import static io.escrowmq.light.internal.RecordBatchFormat.HEADER_BYTES;
+import static io.escrowmq.light.internal.RecordBatchFormat.MAX_ENTRIES;
+
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.List;
+import java.util.zip.Deflater;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Encodes the body of a {@link ProtocolCodes#SEND_RECORD_BATCHES} request, and gives the messages
+ * their ids. Each body is copied once.
+ */
+public final class RecordBatchEncoder {
+
+  /** The room for entries and bodies in one payload. */
+  static final int MAX_CONTENT_BYTES = RecordBatchFormat.MAX_BYTES - HEADER_BYTES;
+
+  private static final int MAX_PAYLOADS = 16;
+
+  /** Below 512 KiB, from which G1 allocates an array outside the young generation. */
+  private static final int MAX_REQUEST_BYTES = 480 << 10;
+
+  /** Two lengths of up to 3 bytes each, and a time difference of up to 10. */
+  private static final int MAX_ENTRY_OVERHEAD_BYTES = 16;
+
+  private final byte[] out;
+  private final long baseMs;
+  private final MessageIdGenerator ids;
+  private int at;
+
+  /**
+   * Counts the room that messages take in one request. Messages that fit together also fit after
+   * some of them are left out.
+   */
+  static final class RequestSize {
+    private int payloads = 1;
+    private int entries;
+    private int payloadBytes;
+    private int requestBytes;
+
+    /** Counts a message. Returns false and changes nothing if the message does not fit. */
+    boolean tryAdd(QueuedSend send) {
+      int bytes = maxEntryBytes(send);
+      boolean overflows = entries == MAX_ENTRIES || payloadBytes + bytes > MAX_CONTENT_BYTES;
+      if (requestBytes + bytes > MAX_REQUEST_BYTES || (overflows && payloads == MAX_PAYLOADS)) {
+        return false;
+      }
+      if (overflows) {
+        payloads++;
+        entries = 0;
+        payloadBytes = 0;
+      }
+      entries++;
+      payloadBytes += bytes;
+      requestBytes += bytes;
+      return true;
+    }
+  }
+
+  private RecordBatchEncoder(int sizeBytes, long baseMs, MessageIdGenerator ids) {
+    this.out = new byte[sizeBytes];
+    this.baseMs = baseMs;
+    this.ids = ids;
+  }
+
+  static int maxEntryBytes(QueuedSend send) {
+    return MAX_ENTRY_OVERHEAD_BYTES + send.properties.length + send.body.length;
+  }
+
+  /**
+   * Returns the payloads for messages that fit into one request. The request's born time must be
+   * the first message's.
+   *
+   * @param compress whether to compress the bodies of each payload that becomes smaller by it
+   */
+  public static byte[] encode(
+      List<? extends QueuedSend> sends, MessageIdGenerator ids, boolean compress) {
+    long baseMs = sends.get(0).bornMs();
+    int sizeBytes = 0;
+    for (int from = 0, to; from < sends.size(); from = to) {
+      to = endOfPayload(sends, from);
+      sizeBytes += HEADER_BYTES;
+      for (int i = from; i < to; i++) {
+        sizeBytes += entryBytes(sends.get(i), baseMs);
+      }
+    }
+    RecordBatchEncoder encoder = new RecordBatchEncoder(sizeBytes, baseMs, ids);
+    Deflater deflater = compress ? new Deflater(Deflater.BEST_SPEED) : null;
+    try {
+      for (int from = 0, to; from < sends.size(); from = to) {
+        to = endOfPayload(sends, from);
+        encoder.putPayload(sends, from, to, deflater);
+      }
+    } finally {
+      if (deflater != null) {
+        deflater.end();
+      }
+    }
+    return encoder.at == sizeBytes ? encoder.out : Arrays.copyOf(encoder.out, encoder.at);
+  }
+
+  private static int endOfPayload(List<? extends QueuedSend> sends, int from) {
+    int limit = Math.min(sends.size(), from + MAX_ENTRIES);
+    int bytes = maxEntryBytes(sends.get(from));
+    for (int i = from + 1; i < limit; i++) {
+      bytes += maxEntryBytes(sends.get(i));
+      if (bytes > MAX_CONTENT_BYTES) {
+        return i;
+      }
+    }
+    return limit;
+  }
+
+  private static int entryBytes(QueuedSend send, long baseMs) {
+    long deltaMs = send.bornMs() - baseMs;
+    return varintBytes(send.body.length)
+        + varintBytes((long) send.properties.length << RecordBatchFormat.PROPERTIES_SHIFT)
+        + (deltaMs == 0 ? 0 : varintBytes(zigzag(deltaMs)))
+        + send.properties.length
+        + send.body.length;
+  }
+
+  private void putPayload(
+      List<? extends QueuedSend> sends, int from, int to, @Nullable Deflater deflater) {
+    int start = at;
+    ByteBuffer header = ByteBuffer.wrap(out, start, HEADER_BYTES).slice();
+    String stem = ids.nextBlock(header.position(RecordBatchFormat.FIRST_ID_AT));
+    at += HEADER_BYTES;
+    for (int i = from; i < to; i++) {
+      sends.get(i).setId(stem, i - from);
+      putEntry(sends.get(i));
+    }
+    int bodiesAt = at;
+    for (int i = from; i < to; i++) {
+      put(sends.get(i).body);
+    }
+    int bodiesBytes = at - bodiesAt;
+    int codec = deflater != null && compress(bodiesAt, deflater) ? RecordBatchFormat.CODEC_ZLIB : 0;
+    header
+        .position(0)
+        .putInt(at - start)
+        .put((byte) RecordBatchFormat.VERSION)
+        .put((byte) (RecordBatchFormat.SEQUENTIAL_IDS | codec))
+        .putShort((short) (to - from))
+        .putInt(bodiesAt - start - HEADER_BYTES)
+        .putInt(bodiesBytes);
+  }
+
+  private void putEntry(QueuedSend send) {
+    long deltaMs = send.bornMs() - baseMs;
+    putVarint(send.body.length);
+    putVarint(
+        ((long) send.properties.length << RecordBatchFormat.PROPERTIES_SHIFT)
+            | (deltaMs == 0 ? 0 : RecordBatchFormat.HAS_TIME_DELTA));
+    if (deltaMs != 0) {
+      putVarint(zigzag(deltaMs));
+    }
+    if (send.properties.length > 0) {
+      put(send.properties);
+    }
+  }
+
+  /** Replaces the bodies by their compressed form. Returns false if that form is not smaller. */
+  private boolean compress(int bodiesAt, Deflater deflater) {
+    byte[] compressed = new byte[at - bodiesAt];
+    deflater.reset();
+    deflater.setInput(out, bodiesAt, compressed.length);
+    deflater.finish();
+    int bytes = 0;
+    while (!deflater.finished() && bytes < compressed.length) {
+      bytes += deflater.deflate(compressed, bytes, compressed.length - bytes);
+    }
+    if (bytes == compressed.length) {
+      return false;
+    }
+    System.arraycopy(compressed, 0, out, bodiesAt, bytes);
+    at = bodiesAt + bytes;
+    return true;
+  }
+
+  private void put(byte[] bytes) {
+    System.arraycopy(bytes, 0, out, at, bytes.length);
+    at += bytes.length;
+  }
+
+  private void putVarint(long value) {
+    long rest = value;
+    while ((rest & ~0x7FL) != 0) {
+      out[at++] = (byte) (rest | 0x80);
+      rest >>>= 7;
+    }
+    out[at++] = (byte) rest;
+  }
+
+  private static int varintBytes(long value) {
+    return (Long.SIZE + 6 - Long.numberOfLeadingZeros(value | 1)) / 7;
+  }
+
+  private static long zigzag(long value) {
+    return (value << 1) ^ (value >> (Long.SIZE - 1));
+  }
+}

@@ -1,0 +1,28 @@
+package io.escrowmq.light.internal;
+
+/** The constants of a record batch's payload; see {@code docs/formats/remoting.md}. */
+final class RecordBatchFormat {
+
+  static final int VERSION = 1;
+  static final int HEADER_BYTES = 32;
+  static final int FIRST_ID_AT = 16;
+  static final int ID_BYTES = 16;
+  static final int MAX_ENTRIES = 256;
+
+  /** Applies to a payload both before and after compression. */
+  static final int MAX_BYTES = 64 << 10;
+
+  /** The bits of the attributes. */
+  static final int CODEC_MASK = 0x7;
+
+  static final int CODEC_ZLIB = 1;
+  static final int SEQUENTIAL_IDS = 0x8;
+
+  /** The bits below the properties length of an entry. */
+  static final int HAS_TIME_DELTA = 1;
+
+  static final int HAS_FLAG = 2;
+  static final int PROPERTIES_SHIFT = 2;
+
+  private RecordBatchFormat() {}
+}

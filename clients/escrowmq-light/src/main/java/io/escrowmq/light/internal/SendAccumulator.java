@@ -1,0 +1,307 @@
+package io.escrowmq.light.internal;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gathers the sends of one topic into groups, without a linger time: a group leaves when it is
+ * full, or when fewer than two groups are unanswered. After each call that changes the state, the
+ * caller must send the groups of {@link #takeReady}. Thread-safe and non-blocking.
+ *
+ * <p>The in-flight messages of an ordering key are always in one request, which a broker stores
+ * atomically. The key's later messages wait for that request and then leave together. Retries and
+ * refusals therefore cannot reorder a key, and the broker needs no sequence numbers.
+ */
+public final class SendAccumulator<T extends QueuedSend> {
+
+  private static final int MAX_UNANSWERED_GROUPS = 2;
+
+  /**
+   * After this time, an unanswered group stops holding back the next group, which may go to another
+   * broker. Also the most by which a send's deadline may shorten the deadline of its group.
+   */
+  private static final long MAX_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+  /**
+   * The size of a full group without ordering keys. The size doubles with each unanswered group, so
+   * that a short burst is spread over the queues and a sustained load gets large requests.
+   */
+  private static final int INITIAL_GROUP_SIZE = 8;
+
+  private static final int MAX_DOUBLINGS = 9;
+
+  private final ClientClock clock;
+  private final long timeoutNanos;
+  private final Gathering unkeyed = new Gathering();
+  private final Gathering keyed = new Gathering();
+  private final Map<String, KeyState<T>> keys = new HashMap<>();
+  private final List<SendGroup<T>> ready = new ArrayList<>();
+  private volatile boolean batching = true;
+  private int unfinished;
+  private boolean usedSinceSweep = true;
+  private boolean retired;
+
+  /** The result of {@link #add}. */
+  public enum Admission {
+    /** The send waits in the accumulator. */
+    QUEUED,
+    /** The send is accepted, and a group is ready. */
+    READY,
+    /** The send is rejected, because its predecessor has failed. */
+    PREDECESSOR_FAILED,
+    /** The send is rejected, because the accumulator was idle and must be replaced. */
+    RETIRED
+  }
+
+  /** The unfinished sends of one ordering key. */
+  static final class KeyState<T> {
+    private final ArrayDeque<T> waiting = new ArrayDeque<>(0);
+
+    /** The number of sends that are in a group. */
+    private int released = 1;
+  }
+
+  /** The open group and the unanswered groups of one kind of messages. */
+  private final class Gathering {
+    private final Queue<SendGroup<T>> unanswered = new ArrayDeque<>();
+    private @Nullable SendGroup<T> open;
+
+    SendGroup<T> add(T send) {
+      SendGroup<T> group = open;
+      if (group == null || !group.tryAdd(send)) {
+        seal();
+        group = new SendGroup<>(clock.nanos() + timeoutNanos);
+        group.tryAdd(send);
+        open = group;
+      }
+      return group;
+    }
+
+    void sealIfDue() {
+      SendGroup<T> group = open;
+      if (group != null && (unanswered.size() < MAX_UNANSWERED_GROUPS || isFull(group))) {
+        seal();
+      }
+    }
+
+    private boolean isFull(SendGroup<T> group) {
+      return group.sends.size() >= INITIAL_GROUP_SIZE << Math.min(unanswered.size(), MAX_DOUBLINGS)
+          && group.sends.get(0).orderingKey == null;
+    }
+
+    void seal() {
+      SendGroup<T> group = open;
+      if (group != null) {
+        open = null;
+        group.sealedNanos = clock.nanos();
+        unanswered.add(group);
+        ready.add(group);
+      }
+    }
+
+    void sweep(long nowNanos) {
+      unanswered.removeIf(group -> nowNanos - group.sealedNanos >= MAX_DELAY_NANOS);
+      sealIfDue();
+    }
+  }
+
+  /** Creates an accumulator whose groups time out {@code timeoutNanos} after their first send. */
+  public SendAccumulator(ClientClock clock, long timeoutNanos) {
+    this.clock = clock;
+    this.timeoutNanos = timeoutNanos;
+  }
+
+  /**
+   * Adds a send.
+   *
+   * @param ordered whether the send must follow the earlier sends with its ordering key, if any
+   * @param previous an earlier send that this send must not overtake even if that send has failed
+   */
+  public synchronized Admission add(T send, boolean ordered, @Nullable T previous) {
+    if (retired) {
+      return Admission.RETIRED;
+    }
+    if (previous != null && previous.failed) {
+      send.failed = true;
+      return Admission.PREDECESSOR_FAILED;
+    }
+    usedSinceSweep = true;
+    unfinished++;
+    if (ordered && send.orderingKey != null && waitsForKey(send, send.orderingKey)) {
+      return Admission.QUEUED;
+    }
+    if (mayJoin(send)) {
+      gatheringOf(send).add(send);
+      gatheringOf(send).sealIfDue();
+    } else {
+      sendSingly(send);
+    }
+    return ready.isEmpty() ? Admission.QUEUED : Admission.READY;
+  }
+
+  private boolean waitsForKey(T send, String orderingKey) {
+    KeyState<T> state = keys.get(orderingKey);
+    if (state == null) {
+      state = new KeyState<>();
+      keys.put(orderingKey, state);
+      send.keyState = state;
+      return false;
+    }
+    send.keyState = state;
+    return state.waiting.add(send);
+  }
+
+  /** A send with little time left stays single, so that the other sends keep their timeout. */
+  private boolean mayJoin(T send) {
+    return batching
+        && !send.single
+        && (!send.hasDeadline
+            || send.deadlineNanos - clock.nanos() >= timeoutNanos - MAX_DELAY_NANOS);
+  }
+
+  private Gathering gatheringOf(T send) {
+    return send.orderingKey == null ? unkeyed : keyed;
+  }
+
+  private void sendSingly(T send) {
+    send.single = true;
+    SendGroup<T> group =
+        new SendGroup<>(send.hasDeadline ? send.deadlineNanos : clock.nanos() + timeoutNanos);
+    group.sends.add(send);
+    ready.add(group);
+  }
+
+  /** Removes and returns the groups to send. */
+  public synchronized List<SendGroup<T>> takeReady() {
+    List<SendGroup<T>> all = List.copyOf(ready);
+    ready.clear();
+    return all;
+  }
+
+  /**
+   * Records whether the broker of the latest request accepts record batches. While brokers do not,
+   * no send waits for a group. Returns true if a group may have become ready.
+   */
+  public boolean setBatching(boolean supported) {
+    if (batching == supported) {
+      return false;
+    }
+    synchronized (this) {
+      batching = supported;
+      unkeyed.seal();
+      keyed.seal();
+    }
+    return true;
+  }
+
+  /** Records that a broker has stored these messages of a group. */
+  public synchronized void onStored(SendGroup<T> group, List<T> sends) {
+    unfinished -= sends.size();
+    if (!keys.isEmpty()) {
+      for (T send : sends) {
+        if (leaveGroup(send)) {
+          release(send);
+        }
+      }
+    }
+    end(group, sends);
+  }
+
+  /** Records that these messages have failed. Returns the sends that were waiting behind them. */
+  public synchronized List<T> onFailed(SendGroup<T> group, List<T> sends) {
+    List<T> successors = new ArrayList<>();
+    for (T send : sends) {
+      send.failed = true;
+      if (leaveGroup(send)) {
+        successors.addAll(Objects.requireNonNull(keys.remove(send.orderingKey)).waiting);
+      }
+    }
+    successors.forEach(send -> send.failed = true);
+    unfinished -= sends.size() + successors.size();
+    end(group, sends);
+    return successors;
+  }
+
+  /**
+   * Records that a broker does not accept these messages as a record batch. Each message is sent
+   * again in a request of its own, and the messages of an ordering key one after another.
+   */
+  public synchronized void onRefusedAsBatch(SendGroup<T> group, List<T> sends) {
+    for (int i = sends.size() - 1; i >= 0; i--) {
+      T send = sends.get(i);
+      send.single = true;
+      if (send.keyState != null) {
+        stateOf(send).waiting.addFirst(send);
+      }
+    }
+    for (T send : sends) {
+      if (send.keyState == null) {
+        send.setDeadline(group.deadlineNanos);
+        sendSingly(send);
+      } else if (leaveGroup(send)) {
+        release(send);
+      }
+    }
+    end(group, sends);
+  }
+
+  /** Returns true if the send was the last one of its ordering key in a group. */
+  private static boolean leaveGroup(QueuedSend send) {
+    KeyState<?> state = send.keyState;
+    return state != null && --state.released == 0;
+  }
+
+  private KeyState<T> stateOf(T send) {
+    return Objects.requireNonNull(keys.get(send.orderingKey));
+  }
+
+  /** Moves as many of the sends behind {@code last} as possible into one group. */
+  private void release(T last) {
+    KeyState<T> state = stateOf(last);
+    T first = state.waiting.poll();
+    if (first == null) {
+      keys.remove(last.orderingKey);
+      return;
+    }
+    state.released = 1;
+    if (!mayJoin(first)) {
+      sendSingly(first);
+      return;
+    }
+    SendGroup<T> group = keyed.add(first);
+    for (T next = state.waiting.peek();
+        next != null && mayJoin(next) && group.tryAdd(next);
+        next = state.waiting.peek()) {
+      state.waiting.remove();
+      state.released++;
+    }
+  }
+
+  private void end(SendGroup<T> group, List<T> sends) {
+    Gathering gathering = gatheringOf(sends.get(0));
+    group.ended += sends.size();
+    if (group.ended == group.sends.size()) {
+      gathering.unanswered.remove(group);
+    }
+    gathering.sealIfDue();
+  }
+
+  /**
+   * Lets the open groups pass requests that are overdue. Returns true if the accumulator has been
+   * idle since the previous call; the accumulator then rejects all further sends.
+   */
+  public synchronized boolean sweep(long nowNanos) {
+    unkeyed.sweep(nowNanos);
+    keyed.sweep(nowNanos);
+    retired = unfinished == 0 && !usedSinceSweep;
+    usedSinceSweep = false;
+    return retired;
+  }
+}
