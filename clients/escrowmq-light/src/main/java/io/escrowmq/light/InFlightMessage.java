@@ -1,6 +1,6 @@
 package io.escrowmq.light;
 
-import io.escrowmq.light.internal.StoredMessage;
+import io.escrowmq.light.internal.MessageView;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -11,7 +11,7 @@ import java.util.Optional;
  */
 interface InFlightMessage {
 
-  StoredMessage message();
+  MessageView message();
 
   ServerChannel broker();
 

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -58,6 +59,13 @@ final class ListenerJob {
     return nowNanos - resumeNanos >= 0 || !inFlight.get(next).isValid();
   }
 
+  /** Like {@link #run}, after a listener call with all messages of this job has failed. */
+  void runAfter(Throwable failure) {
+    if (afterCall(inFlight, received(inFlight), failure)) {
+      run();
+    }
+  }
+
   /** Processes messages until none remain or a message has to wait for a local retry. */
   void run() {
     boolean proceed = true;
@@ -81,9 +89,19 @@ final class ListenerJob {
   }
 
   private boolean process(List<InFlightMessage> slice) {
+    List<Received> messages = received(slice);
+    return afterCall(slice, messages, listenerPool.call(messages, fetchedBatch));
+  }
+
+  private List<Received> received(List<InFlightMessage> slice) {
     List<Received> messages = new ArrayList<>(slice.size());
     slice.forEach(lease -> messages.add(listenerPool.received(lease, failures)));
-    Throwable failure = listenerPool.call(messages, fetchedBatch);
+    return messages;
+  }
+
+  /** Settles or retries the messages of a listener call. Returns false if the job has to wait. */
+  private boolean afterCall(
+      List<InFlightMessage> slice, List<Received> messages, @Nullable Throwable failure) {
     if (failure == null) {
       failures = 0;
       boolean willBeRedelivered = !slice.stream().allMatch(InFlightMessage::isValid);
@@ -173,7 +191,7 @@ final class ListenerJob {
   private void settle(int count, Consumer<InFlightMessage> action) {
     for (int i = 0; i < count; i++) {
       action.accept(inFlight.get(next++));
-      listenerPool.onSettled(fetchedBatch);
+      listenerPool.onSettled(fetchedBatch, 1);
     }
   }
 }

@@ -3,12 +3,14 @@ package io.escrowmq.light;
 import io.escrowmq.light.internal.ClientClock;
 import io.escrowmq.light.internal.FetchedBatch;
 import io.escrowmq.light.internal.InboundFrame;
+import io.escrowmq.light.internal.MessageView;
 import io.escrowmq.light.internal.MixedModeWarning;
 import io.escrowmq.light.internal.OutboundRequest;
 import io.escrowmq.light.internal.PrefetchLimiter;
 import io.escrowmq.light.internal.PropertyCodec;
 import io.escrowmq.light.internal.ProtocolCodes;
 import io.escrowmq.light.internal.StoredMessage;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.OptionalInt;
@@ -20,6 +22,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -35,18 +38,27 @@ final class ListenerPool {
   /** The interval between checks whether all messages are settled. */
   private static final long POLL_INTERVAL_MS = 5;
 
+  /** Fewer messages are not worth a bulk job, in which a slow message delays the others. */
+  private static final int MIN_BULK_SIZE = 16;
+
   private final ClientContext clientContext;
   private final Listening listening;
   private final BatchListener batchListener;
   private final PrefetchLimiter prefetchLimiter;
   private final ThreadPoolExecutor threads;
   private final Set<FetchedBatch> fetchedBatches = ConcurrentHashMap.newKeySet();
+  private final Set<BulkListenerJob> runningInBulk = ConcurrentHashMap.newKeySet();
   private final Queue<ListenerJob> backingOff = new ConcurrentLinkedQueue<>();
   private final AtomicInteger unsettled = new AtomicInteger();
   private final Runnable onCapacity;
   private final MixedModeWarning mixedModeWarning;
-  private volatile boolean closing;
-  private volatile boolean abandoned;
+  private volatile State state = State.OPEN;
+
+  private enum State {
+    OPEN,
+    CLOSING,
+    ABANDONED
+  }
 
   /** The application's listener and its maximum batch size. */
   record BatchListener(Listener<List<Received>> listener, int batchSize) {}
@@ -78,7 +90,11 @@ final class ListenerPool {
     this.onCapacity = onCapacity;
     this.mixedModeWarning = new MixedModeWarning(listening.consumerGroupSpec().name());
     this.prefetchLimiter =
-        new PrefetchLimiter(listening.isOrdered(), listening.threads(), batchListener.batchSize());
+        new PrefetchLimiter(
+            !listening.isPop(),
+            listening.isOrdered(),
+            listening.threads(),
+            batchListener.batchSize());
     ClassLoader application = Thread.currentThread().getContextClassLoader();
     this.threads =
         new ThreadPoolExecutor(
@@ -126,39 +142,65 @@ final class ListenerPool {
   }
 
   boolean isClosing() {
-    return closing;
+    return state != State.OPEN;
   }
 
   /** Whether no further listener call may start. */
   boolean isAbandoned() {
-    return abandoned;
+    return state == State.ABANDONED;
   }
 
   /** Submits the messages of one response for processing. Does not block. */
   void accept(List<InFlightMessage> messages, int bytes) {
     FetchedBatch fetchedBatch =
-        new FetchedBatch(
-            messages.size(),
-            lease -> messages.forEach(one -> one.renew(lease)),
-            clientContext.clock().nanos());
-    unsettled.addAndGet(messages.size());
-    fetchedBatches.add(fetchedBatch);
-    prefetchLimiter.onFetched(messages.size(), bytes);
-    int batch = batchListener.batchSize();
+        register(messages.size(), bytes, lease -> messages.forEach(one -> one.renew(lease)));
     if (listening.isOrdered()) {
       messages.stream()
           .collect(Collectors.groupingBy(lease -> lease.message().queue()))
           .values()
-          .forEach(queue -> submit(new ListenerJob(this, fetchedBatch, queue, batch)));
+          .forEach(queue -> submit(new ListenerJob(this, fetchedBatch, queue, batchSize())));
+    } else {
+      submitEach(fetchedBatch, messages);
+    }
+  }
+
+  /** Like {@link #accept}, for a pull. A fast listener gets the messages in bulk jobs. */
+  void acceptPulled(BulkListenerJob.Source source, int bytes) {
+    int count = source.messages().size();
+    int bulkSize = Math.min(count, prefetchLimiter.bulkSize());
+    if (listening.isOrdered() || bulkSize < MIN_BULK_SIZE) {
+      accept(source.inFlight(0, count, false), bytes);
       return;
     }
+    FetchedBatch fetchedBatch = register(count, bytes, lease -> {});
+    prefetchLimiter.onBulkChanged(count);
+    int step = (bulkSize + batchSize() - 1) / batchSize() * batchSize();
+    for (int from = 0; from < count; from += step) {
+      BulkListenerJob job =
+          new BulkListenerJob(this, fetchedBatch, source, from, Math.min(count, from + step));
+      threads.execute(() -> {
+        runningInBulk.add(job);
+        job.run();
+        runningInBulk.remove(job);
+        onCapacity.run();
+      });
+    }
+  }
+
+  private FetchedBatch register(int count, int bytes, Consumer<Duration> renewal) {
+    FetchedBatch fetchedBatch = new FetchedBatch(count, renewal, clientContext.clock().nanos());
+    unsettled.addAndGet(count);
+    fetchedBatches.add(fetchedBatch);
+    prefetchLimiter.onFetched(count, bytes);
+    return fetchedBatch;
+  }
+
+  /** Submits one job for each listener call. */
+  private void submitEach(FetchedBatch fetchedBatch, List<InFlightMessage> messages) {
+    int batch = batchSize();
     for (int from = 0; from < messages.size(); from += batch) {
-      submit(
-          new ListenerJob(
-              this,
-              fetchedBatch,
-              messages.subList(from, Math.min(messages.size(), from + batch)),
-              batch));
+      List<InFlightMessage> slice = messages.subList(from, Math.min(messages.size(), from + batch));
+      submit(new ListenerJob(this, fetchedBatch, slice, batch));
     }
   }
 
@@ -168,27 +210,58 @@ final class ListenerPool {
     threads.execute(() -> {
       job.run();
       prefetchLimiter.onDequeued(count);
-      if (job.remaining() > 0) {
-        backingOff.add(job);
-      }
+      backOffIfUnfinished(job);
       onCapacity.run();
     });
   }
 
+  private void backOffIfUnfinished(ListenerJob job) {
+    if (job.remaining() > 0) {
+      backingOff.add(job);
+    }
+  }
+
+  /** Settles the messages that a bulk job has processed since the given time. */
+  void onFinishedInBulk(FetchedBatch fetchedBatch, int count, long sinceNanos) {
+    if (count > 0) {
+      long nowNanos = clientContext.clock().nanos();
+      fetchedBatch.recordProgress(nowNanos);
+      prefetchLimiter.onHandled(count, nowNanos - sinceNanos);
+      prefetchLimiter.onBulkChanged(-count);
+      onSettled(fetchedBatch, count);
+      unsettled.addAndGet(-count);
+    }
+  }
+
+  /** Submits ordinary jobs for messages that a bulk job has not started. */
+  void takeOver(FetchedBatch fetchedBatch, List<InFlightMessage> messages) {
+    submitEach(fetchedBatch, messages);
+    prefetchLimiter.onBulkChanged(-messages.size());
+  }
+
+  /** Handles, on the calling listener thread, the messages of a failed call of a bulk job. */
+  void continueAfterFailure(
+      FetchedBatch fetchedBatch, List<InFlightMessage> messages, Throwable failure) {
+    ListenerJob job = new ListenerJob(this, fetchedBatch, messages, batchSize());
+    job.runAfter(failure);
+    prefetchLimiter.onBulkChanged(-messages.size());
+    backOffIfUnfinished(job);
+  }
+
   Received received(InFlightMessage inFlightMessage, int localFailures) {
-    StoredMessage message = inFlightMessage.message();
+    Received.Origin origin = new Received.Origin(clientContext, inFlightMessage.broker());
+    return received(inFlightMessage.message(), origin, localFailures);
+  }
+
+  Received received(MessageView message, Received.Origin origin, int localFailures) {
     boolean isCopy =
         message.topic().startsWith("%")
             && message.topic().equals(listening.consumerGroupSpec().retryTopic());
     String topic =
         isCopy
-            ? message.property(PropertyCodec.RETRY_TOPIC).orElse(message.topic())
+            ? message.stored().property(PropertyCodec.RETRY_TOPIC).orElse(message.topic())
             : message.topic();
-    return new Received(
-        message,
-        topic,
-        1 + message.earlierAttempts() + localFailures,
-        new Received.Origin(clientContext, inFlightMessage.broker()));
+    return new Received(message, topic, 1 + message.earlierAttempts() + localFailures, origin);
   }
 
   /**
@@ -199,7 +272,7 @@ final class ListenerPool {
     if (listening.isBroadcast()) {
       return false;
     }
-    StoredMessage message = inFlightMessage.message();
+    StoredMessage message = inFlightMessage.message().stored();
     OptionalInt maxAttempts = listening.failurePolicy().attempts();
     boolean isLast = attempt >= maxAttempts.orElse(Integer.MAX_VALUE);
     OutboundRequest back = listening.consumerGroupSpec().sendBack(message, delayLevel);
@@ -224,7 +297,7 @@ final class ListenerPool {
 
   private InboundFrame send(
       InFlightMessage inFlightMessage, OutboundRequest request, Set<Integer> acceptedCodes) {
-    String description = "sending back message " + inFlightMessage.message().id();
+    String description = "sending back message " + inFlightMessage.message().stored().id();
     return ClientFutures.await(
         RetryingRequest.begin(
             clientContext.transport(),
@@ -240,6 +313,22 @@ final class ListenerPool {
     long after = clientContext.clock().nanos();
     fetchedBatch.recordProgress(after);
     prefetchLimiter.onHandled(messages.size(), after - before);
+    emitHandled(messages, after - before, failure);
+    return failure;
+  }
+
+  /** Like {@link #call}, but reads the clock only if the application listens to events. */
+  @Nullable Throwable callUntimed(List<Received> messages) {
+    if (!clientContext.transport().hasEvents()) {
+      return failureOf(messages);
+    }
+    long before = clientContext.clock().nanos();
+    Throwable failure = failureOf(messages);
+    emitHandled(messages, clientContext.clock().nanos() - before, failure);
+    return failure;
+  }
+
+  private void emitHandled(List<Received> messages, long nanos, @Nullable Throwable failure) {
     clientContext
         .transport()
         .emit(events ->
@@ -247,9 +336,8 @@ final class ListenerPool {
                 messages.get(0).topic(),
                 listening.consumerGroupSpec().name(),
                 messages.size(),
-                after - before,
+                nanos,
                 failure != null));
-    return failure;
   }
 
   private @Nullable Throwable failureOf(List<Received> messages) {
@@ -269,14 +357,14 @@ final class ListenerPool {
    * failed. The interrupt from {@link #abandon} stays set.
    */
   void clearInterrupt() {
-    if (Thread.interrupted() && abandoned) {
+    if (Thread.interrupted() && isAbandoned()) {
       Thread.currentThread().interrupt();
     }
   }
 
-  /** Records that one message of the batch needs no further renewal. */
-  void onSettled(FetchedBatch fetchedBatch) {
-    if (fetchedBatch.completeOne()) {
+  /** Records that messages of the batch need no further renewal. */
+  void onSettled(FetchedBatch fetchedBatch, int count) {
+    if (fetchedBatch.complete(count)) {
       fetchedBatches.remove(fetchedBatch);
     }
   }
@@ -285,8 +373,9 @@ final class ListenerPool {
   void tick() {
     long now = clientContext.clock().nanos();
     fetchedBatches.forEach(fetchedBatch -> fetchedBatch.renewIfDue(listening.leaseTime(), now));
+    runningInBulk.forEach(BulkListenerJob::splitIfSlow);
     for (ListenerJob job : List.copyOf(backingOff)) {
-      if ((closing || job.isDue(now)) && backingOff.remove(job)) {
+      if ((isClosing() || job.isDue(now)) && backingOff.remove(job)) {
         submit(job);
       }
     }
@@ -301,8 +390,10 @@ final class ListenerPool {
   }
 
   /** Stops fetching messages. */
-  void beginToClose() {
-    closing = true;
+  synchronized void beginToClose() {
+    if (state == State.OPEN) {
+      state = State.CLOSING;
+    }
   }
 
   /** Waits until all messages are settled. Returns false if the deadline passes first. */
@@ -318,7 +409,10 @@ final class ListenerPool {
    * broker.
    */
   void abandon() {
-    abandoned = true;
+    synchronized (this) {
+      state = State.ABANDONED;
+    }
+    runningInBulk.forEach(BulkListenerJob::splitRest);
     threads.shutdownNow().forEach(Runnable::run);
     for (ListenerJob job = backingOff.poll(); job != null; job = backingOff.poll()) {
       job.run();

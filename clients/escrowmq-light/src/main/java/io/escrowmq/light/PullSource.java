@@ -84,7 +84,8 @@ final class PullSource implements SubscriptionSource, QueueRebalancer.RebalanceL
             clientContext,
             listenerPool,
             new QueueOwnership(clientContext, listenerPool.listening(), queue, owner),
-            idleReaders::add);
+            idleReaders::add,
+            readers::size);
     if (readers.putIfAbsent(queue, reader) == null) {
       reader.start(startPositions.getOrDefault(queue, QueueOwnership.StartPosition.END));
       ClientFutures.whenComplete(

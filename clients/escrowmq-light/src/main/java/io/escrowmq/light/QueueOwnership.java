@@ -185,11 +185,15 @@ final class QueueOwnership {
 
   CompletableFuture<InboundFrame> pull(QueueOffsetTracker queueOffsetTracker, int count) {
     OutboundRequest request =
-        consumerGroupSpec.pull(
-            queue,
-            queueOffsetTracker.next(),
-            count,
-            isBroadcast() ? ConsumerGroupSpec.NO_OFFSET : queueOffsetTracker.committableOffset());
+        consumerGroupSpec
+            .pull(
+                queue,
+                queueOffsetTracker.next(),
+                count,
+                isBroadcast()
+                    ? ConsumerGroupSpec.NO_OFFSET
+                    : queueOffsetTracker.committableOffset())
+            .with("recordBatches", true);
     return clientContext.sendLongPoll(
         readOnlyOperation(
             request, ProtocolCodes.NOTHING_PULLED, () -> !queueOffsetTracker.isClosed()));

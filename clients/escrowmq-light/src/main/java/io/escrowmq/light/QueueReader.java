@@ -3,10 +3,11 @@ package io.escrowmq.light;
 import io.escrowmq.light.internal.ConsumerGroupSpec;
 import io.escrowmq.light.internal.DelayLevels;
 import io.escrowmq.light.internal.InboundFrame;
+import io.escrowmq.light.internal.MessageView;
 import io.escrowmq.light.internal.ProtocolCodes;
+import io.escrowmq.light.internal.PulledMessages;
 import io.escrowmq.light.internal.QueueName;
 import io.escrowmq.light.internal.QueueOffsetTracker;
-import io.escrowmq.light.internal.StoredMessage;
 import io.escrowmq.light.internal.SubscriptionFilter;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,6 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,9 +32,13 @@ final class QueueReader {
   private static final int MIN_PULL_BATCH_SIZE = 32;
 
   /**
-   * The maximum number of offsets by which the reader runs ahead of the oldest unfinished message.
+   * The reader stops pulling while it is more than this many offsets ahead of the oldest unfinished
+   * message.
    */
   private static final int MAX_OFFSET_SPAN = 4_096;
+
+  /** Limits the large pulls of a subscription with many queues, which all pull at once. */
+  private static final int MAX_REQUESTED_MESSAGES = 65_536;
 
   private static final long FAILURE_BACKOFF_MS = 1_000;
   private static final long EMPTY_PULL_BACKOFF_MS = 10;
@@ -45,6 +51,7 @@ final class QueueReader {
   private final ListenerPool listenerPool;
   private final QueueOwnership queueOwnership;
   private final Consumer<QueueReader> onIdle;
+  private final IntSupplier readerCount;
   private final QueueOffsetTracker queueOffsetTracker = new QueueOffsetTracker();
 
   /** True while this reader has too many unfinished messages to pull again. */
@@ -58,12 +65,15 @@ final class QueueReader {
    * Creates a reader without starting it.
    *
    * @param onIdle arranges for {@link #pull} to be called when the listener pool has capacity
+   * @param readerCount returns the number of the subscription's readers
    */
   QueueReader(
       ClientContext clientContext,
       ListenerPool listenerPool,
       QueueOwnership queueOwnership,
-      Consumer<QueueReader> onIdle) {
+      Consumer<QueueReader> onIdle,
+      IntSupplier readerCount) {
+    this.readerCount = readerCount;
     this.clientContext = clientContext;
     this.listenerPool = listenerPool;
     this.queueOwnership = queueOwnership;
@@ -82,7 +92,8 @@ final class QueueReader {
           offset -> {
             if (offset == ConsumerGroupSpec.NO_OFFSET) { // the previous owner still holds the lock
               clientContext.schedule(LOCK_RETRY_BACKOFF_MS, () -> start(startPosition));
-            } else if (queueOffsetTracker.fetched(List.of(), offset)) {
+            } else if (queueOffsetTracker.fetched(
+                new QueueOffsetTracker.Fetch(List.of()), offset)) {
               next();
             }
           },
@@ -117,8 +128,14 @@ final class QueueReader {
 
   void pull() {
     if (!queueOffsetTracker.isClosed()) {
+      int share =
+          Math.max(
+              Listening.MAX_POP_BATCH_SIZE,
+              MAX_REQUESTED_MESSAGES / Math.max(1, readerCount.getAsInt()));
       int count =
-          Math.max(Math.max(MIN_PULL_BATCH_SIZE, listenerPool.batchSize()), listenerPool.demand());
+          Math.max(
+              Math.max(MIN_PULL_BATCH_SIZE, listenerPool.batchSize()),
+              Math.min(share, listenerPool.demand()));
       then(
           queueOwnership.pull(queueOffsetTracker, count).thenApply(this::handleResponse),
           pauseMs -> scheduleNext(pauseMs),
@@ -151,15 +168,17 @@ final class QueueReader {
     }
     SubscriptionFilter subscriptionFilter =
         listenerPool.listening().consumerGroupSpec().filterFor(queue().topic());
-    List<StoredMessage> messages =
+    PulledMessages pulled =
         response.code() == ProtocolCodes.SUCCESS
-            ? StoredMessage.allOf(response.body())
-            : new ArrayList<>();
-    messages.removeIf(message -> !subscriptionFilter.accepts(message));
-    if (queueOffsetTracker.fetched(messages, end) && !messages.isEmpty()) {
-      List<InFlightMessage> inFlightMessages = new ArrayList<>(messages.size());
-      messages.forEach(message -> inFlightMessages.add(new PulledMessage(message)));
-      listenerPool.accept(inFlightMessages, response.body().remaining());
+            ? PulledMessages.decode(response.body(), queueOffsetTracker.next(), end)
+            : new PulledMessages(new ArrayList<>(), end, 0);
+    List<MessageView> messages = pulled.messages();
+    if (!subscriptionFilter.isAll()) {
+      messages.removeIf(message -> !subscriptionFilter.accepts(message));
+    }
+    QueueOffsetTracker.Fetch fetch = new QueueOffsetTracker.Fetch(messages);
+    if (queueOffsetTracker.fetched(fetch, pulled.endOffset()) && !messages.isEmpty()) {
+      listenerPool.acceptPulled(new Pull(messages, fetch), pulled.sizeBytes());
     }
     return response.code() == ProtocolCodes.NOT_FOUND ? EMPTY_PULL_BACKOFF_MS : 0;
   }
@@ -254,19 +273,83 @@ final class QueueReader {
     return listenerPool.listening().isOrdered();
   }
 
+  /** The messages of one pull. */
+  private final class Pull implements BulkListenerJob.Source {
+    private final List<MessageView> messages;
+    private final QueueOffsetTracker.Fetch fetch;
+    private final Received.Origin origin =
+        new Received.Origin(clientContext, queueOwnership.broker());
+
+    Pull(List<MessageView> messages, QueueOffsetTracker.Fetch fetch) {
+      this.messages = messages;
+      this.fetch = fetch;
+    }
+
+    @Override
+    public List<MessageView> messages() {
+      return messages;
+    }
+
+    @Override
+    public Received.Origin origin() {
+      return origin;
+    }
+
+    @Override
+    public List<InFlightMessage> inFlight(int from, int to, boolean begun) {
+      List<InFlightMessage> range = new ArrayList<>(to - from);
+      for (int index = from; index < to; index++) {
+        range.add(new PulledMessage(messages.get(index), fetch, index, begun));
+      }
+      if (begun) {
+        queueOffsetTracker.addRunning(range.size());
+      }
+      return range;
+    }
+
+    @Override
+    public boolean begin() {
+      return queueOffsetTracker.begin();
+    }
+
+    @Override
+    public boolean isOpen() {
+      return !queueOffsetTracker.isClosed();
+    }
+
+    @Override
+    public void finish(int from, int to) {
+      for (int index = from; index < to; index++) {
+        fetch.finish(index);
+      }
+    }
+
+    @Override
+    public void end() {
+      queueOffsetTracker.end();
+      endIfIdle();
+      pullIfAllowed();
+    }
+  }
+
   /**
    * A message pulled from this queue. Only offsets and failed messages are reported to the broker.
    */
   private final class PulledMessage implements InFlightMessage {
-    private final StoredMessage message;
+    private final MessageView message;
+    private final QueueOffsetTracker.Fetch fetch;
+    private final int index;
     private boolean begun;
 
-    PulledMessage(StoredMessage message) {
+    PulledMessage(MessageView message, QueueOffsetTracker.Fetch fetch, int index, boolean begun) {
       this.message = message;
+      this.fetch = fetch;
+      this.index = index;
+      this.begun = begun;
     }
 
     @Override
-    public StoredMessage message() {
+    public MessageView message() {
       return message;
     }
 
@@ -291,7 +374,8 @@ final class QueueReader {
 
     @Override
     public void acknowledge() {
-      queueOffsetTracker.finish(message.offset());
+      fetch.finish(index);
+      queueOffsetTracker.end();
       endIfIdle();
       listenerPool.unsettled().decrementAndGet();
       pullIfAllowed();
@@ -301,7 +385,7 @@ final class QueueReader {
     @Override
     public void drop() {
       if (begun) {
-        queueOffsetTracker.abort();
+        queueOffsetTracker.end();
       }
       close();
       listenerPool.unsettled().decrementAndGet();

@@ -3,6 +3,7 @@ package io.escrowmq.light;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.escrowmq.light.internal.MessageIdGenerator;
+import io.escrowmq.light.internal.MessageView;
 import io.escrowmq.light.internal.PropertyCodec;
 import io.escrowmq.light.internal.StoredMessage;
 import java.time.Instant;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /** A message delivered to a listener. Immutable. */
 public final class Received {
 
-  private final StoredMessage message;
+  private final MessageView message;
   private final String topic;
   private final int attempt;
   private final @Nullable Origin origin;
@@ -24,7 +25,7 @@ public final class Received {
   /** The client that received the message, and the broker that delivered it. */
   record Origin(ClientContext clientContext, ServerChannel broker) {}
 
-  Received(StoredMessage message, String topic, int attempt, @Nullable Origin origin) {
+  Received(MessageView message, String topic, int attempt, @Nullable Origin origin) {
     this.message = message;
     this.topic = topic;
     this.attempt = attempt;
@@ -46,7 +47,7 @@ public final class Received {
   }
 
   StoredMessage stored() {
-    return message;
+    return message.stored();
   }
 
   Optional<String> broker() {
@@ -65,7 +66,7 @@ public final class Received {
    * Sent#id}.
    */
   public String id() {
-    return message.id();
+    return property(PropertyCodec.ID).orElseGet(() -> stored().id());
   }
 
   /** Returns the topic of the message. */
@@ -80,7 +81,7 @@ public final class Received {
    *     the decompressed body exceeds 64 MiB
    */
   public byte[] body() {
-    return StoredMessage.decompress(message.body(), message.systemFlag());
+    return message.copyBody();
   }
 
   /** Returns the {@link #body} decoded as UTF-8. */
@@ -107,7 +108,7 @@ public final class Received {
 
   /** Returns a property, which may also be one that a server added. */
   public Optional<String> property(String name) {
-    return message.property(name);
+    return PropertyCodec.find(message.properties(), name);
   }
 
   /** Returns the user properties set by the sender. */

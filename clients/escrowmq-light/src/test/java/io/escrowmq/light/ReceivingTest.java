@@ -295,7 +295,7 @@ final class ReceivingTest {
 
   @Test
   void asManyAreWantedAsTheListenerFinishesInASecond() {
-    PrefetchLimiter load = new PrefetchLimiter(false, 4, 1);
+    PrefetchLimiter load = new PrefetchLimiter(false, false, 4, 1);
     assertThat(load.demand()).as("before anything is known").isEqualTo(4);
 
     load.onHandled(1, TimeUnit.MILLISECONDS.toNanos(100));

@@ -23,6 +23,12 @@ public record ConsumerGroupSpec(
   /** The size limit of a pull response. A larger message is returned alone. */
   private static final int MAX_PULL_BYTES = 512 << 10;
 
+  /** The size limit of the response to a fast listener's pull. */
+  private static final int MAX_LARGE_PULL_BYTES = 1 << 20;
+
+  /** A pull for more messages than this is a fast listener's. */
+  private static final int MAX_SMALL_PULL_MESSAGES = 1_024;
+
   private static final int FLAG_COMMIT_OFFSET = 1;
   private static final int FLAG_SUSPEND = 2;
   private static final int FLAG_SUBSCRIPTION = 4;
@@ -155,7 +161,8 @@ public record ConsumerGroupSpec(
     return request(ProtocolCodes.PULL, queue)
         .with("queueOffset", from)
         .with("maxMsgNums", count)
-        .with("maxMsgBytes", MAX_PULL_BYTES)
+        .with(
+            "maxMsgBytes", count > MAX_SMALL_PULL_MESSAGES ? MAX_LARGE_PULL_BYTES : MAX_PULL_BYTES)
         .with(
             "sysFlag",
             FLAG_SUSPEND | FLAG_SUBSCRIPTION | (commitOffset == NO_OFFSET ? 0 : FLAG_COMMIT_OFFSET))

@@ -39,11 +39,9 @@ public final class FetchedBatch {
     progressNanos = nowNanos;
   }
 
-  /**
-   * Records that one message needs no further renewal. Returns true if that was the last message.
-   */
-  public boolean completeOne() {
-    return remaining.decrementAndGet() == 0;
+  /** Records that messages need no further renewal. Returns true if they were the last ones. */
+  public boolean complete(int count) {
+    return remaining.addAndGet(-count) == 0;
   }
 
   public boolean isStalled(long nowNanos) {

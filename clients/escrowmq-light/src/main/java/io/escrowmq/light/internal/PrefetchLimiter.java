@@ -18,11 +18,24 @@ public final class PrefetchLimiter {
   /** Allows one full response to be processed while the next is fetched. */
   private static final int MAX_PREFETCH_MESSAGES = 2 * MAX_POP_MESSAGES;
 
+  /** The largest pull. Pulled messages are not leased, so their prefetch may be larger. */
+  private static final int MAX_PULL_MESSAGES = 4_096;
+
+  /** The number of large pulls that a fast listener may hold. */
+  private static final int MAX_PREFETCH_PULLS = 8;
+
+  /** The processing time that one hand-over to a listener thread should cover. */
+  private static final long BULK_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+
+  /** The processing time that one pull may cover if it exceeds the size of a pop. */
+  private static final long PULL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
   private static final int MAX_PREFETCH_BYTES = 32 << 20;
 
   /** The inverse of a new sample's weight in the moving average. */
   private static final int SMOOTHING_DIVISOR = 8;
 
+  private final boolean pulls;
   private final boolean ordered;
   private final int threads;
   private final int batch;
@@ -34,7 +47,14 @@ public final class PrefetchLimiter {
 
   private volatile int meanBytes = 1;
 
-  public PrefetchLimiter(boolean ordered, int threads, int batch) {
+  /**
+   * Creates a limiter.
+   *
+   * @param pulls false for a subscription that uses POP
+   * @param batch the listener's maximum batch size
+   */
+  public PrefetchLimiter(boolean pulls, boolean ordered, int threads, int batch) {
+    this.pulls = pulls;
     this.ordered = ordered;
     this.threads = threads;
     this.batch = batch;
@@ -44,17 +64,30 @@ public final class PrefetchLimiter {
   public int demand() {
     long mean = meanNanos;
     long perThread = mean == 0 ? 0 : SECOND_NANOS / mean;
-    long fitting = Math.min(MAX_PREFETCH_MESSAGES, MAX_PREFETCH_BYTES / meanBytes);
+    int maxFetch = maxFetch(mean);
+    int maxHeld =
+        maxFetch == MAX_POP_MESSAGES ? MAX_PREFETCH_MESSAGES : MAX_PREFETCH_PULLS * maxFetch;
+    long fitting = Math.min(maxHeld, MAX_PREFETCH_BYTES / meanBytes);
     if (ordered) { // one thread processes all messages fetched from a queue
       long one = Math.max(batch, Math.min(perThread, fitting));
-      return jobs.get() < threads ? (int) Math.min(one, MAX_POP_MESSAGES) : 0;
+      return jobs.get() < threads ? (int) Math.min(one, maxFetch) : 0;
     }
     int busy = threads * batch;
     int target = (int) Math.max(busy, Math.min(perThread * threads, fitting));
     int held = messages.get();
-    return held > Math.max(busy - batch, target / 2)
-        ? 0
-        : Math.min(target - held, MAX_POP_MESSAGES);
+    return held > Math.max(busy - batch, target / 2) ? 0 : Math.min(target - held, maxFetch);
+  }
+
+  private int maxFetch(long mean) {
+    return pulls && mean > 0
+        ? (int) Math.max(MAX_POP_MESSAGES, Math.min(MAX_PULL_MESSAGES, PULL_NANOS / mean))
+        : MAX_POP_MESSAGES;
+  }
+
+  /** Returns the number of messages that the listener processes in a millisecond; 0 if unknown. */
+  public int bulkSize() {
+    long mean = meanNanos;
+    return mean == 0 ? 0 : (int) (BULK_NANOS / mean);
   }
 
   public void onFetched(int count, int bytes) {
@@ -74,6 +107,11 @@ public final class PrefetchLimiter {
   public void onDequeued(int count) {
     messages.addAndGet(-count);
     jobs.decrementAndGet();
+  }
+
+  /** Records that messages in bulk jobs were added or, if negative, removed. */
+  public void onBulkChanged(int count) {
+    messages.addAndGet(count);
   }
 
   public void onHandled(int count, long nanos) {

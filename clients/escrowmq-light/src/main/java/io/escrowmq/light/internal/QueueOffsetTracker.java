@@ -1,8 +1,9 @@
 package io.escrowmq.light.internal;
 
+import java.util.ArrayDeque;
 import java.util.List;
-import java.util.NavigableSet;
-import java.util.TreeSet;
+import java.util.Queue;
+import java.util.concurrent.atomic.AtomicIntegerArray;
 
 /**
  * Tracks a member's position in a queue whose messages may finish in any order. After closing, no
@@ -10,20 +11,52 @@ import java.util.TreeSet;
  */
 public final class QueueOffsetTracker {
 
-  /** The offsets that are fetched but not finished. */
-  private final NavigableSet<Long> unfinished = new TreeSet<>();
+  /** The pulls that have unfinished messages, oldest first. */
+  private final Queue<Fetch> fetches = new ArrayDeque<>();
 
   private long next = ConsumerGroupSpec.NO_OFFSET;
   private int running;
-  private boolean closed;
+  private volatile boolean closed;
+
+  /** Tracks which messages of one pull are finished. */
+  public static final class Fetch {
+    private final long[] offsets;
+    private final AtomicIntegerArray finished;
+
+    /** Guarded by the tracker. */
+    private int firstUnfinished;
+
+    /** Creates the record for messages in offset order. */
+    public Fetch(List<MessageView> messages) {
+      this.offsets = new long[messages.size()];
+      this.finished = new AtomicIntegerArray(offsets.length);
+      for (int i = 0; i < offsets.length; i++) {
+        offsets[i] = messages.get(i).offset();
+      }
+    }
+
+    /** Records that the message with this index is finished. Takes no lock. */
+    public void finish(int index) {
+      finished.setRelease(index, 1);
+    }
+
+    private boolean isFinished() {
+      while (firstUnfinished < offsets.length && finished.get(firstUnfinished) != 0) {
+        firstUnfinished++;
+      }
+      return firstUnfinished == offsets.length;
+    }
+  }
 
   /**
    * Records the messages of a pull, possibly none; the next pull starts at {@code end}. Returns
    * false if the tracker is closed.
    */
-  public synchronized boolean fetched(List<StoredMessage> messages, long end) {
+  public synchronized boolean fetched(Fetch fetch, long end) {
     if (!closed) {
-      messages.forEach(message -> unfinished.add(message.offset()));
+      if (!fetch.isFinished()) {
+        fetches.add(fetch);
+      }
       next = end;
     }
     return !closed;
@@ -39,7 +72,11 @@ public final class QueueOffsetTracker {
    * ConsumerGroupSpec#NO_OFFSET} until the start offset is known.
    */
   public synchronized long committableOffset() {
-    return unfinished.isEmpty() ? next : unfinished.first();
+    while (!fetches.isEmpty() && fetches.element().isFinished()) {
+      fetches.remove();
+    }
+    Fetch oldest = fetches.peek();
+    return oldest == null ? next : oldest.offsets[oldest.firstUnfinished];
   }
 
   /**
@@ -59,14 +96,16 @@ public final class QueueOffsetTracker {
     return !closed;
   }
 
-  /** Records that a started message is finished. */
-  public synchronized void finish(long offset) {
-    unfinished.remove(offset);
-    running--;
+  /** Like {@link #begin}, for messages that a listener started before the tracker was closed. */
+  public synchronized void addRunning(int count) {
+    running += count;
   }
 
-  /** Records that a started message is left to the queue's next owner. */
-  public synchronized void abort() {
+  /**
+   * Records that a started message is no longer running. Unless the message is {@link Fetch#finish
+   * finished}, it is left to the queue's next owner.
+   */
+  public synchronized void end() {
     running--;
   }
 
@@ -83,12 +122,12 @@ public final class QueueOffsetTracker {
    */
   public synchronized void moveTo(long offset) {
     closed = true;
-    unfinished.clear();
+    fetches.clear();
     next = offset;
   }
 
   /** Whether the tracker is closed. */
-  public synchronized boolean isClosed() {
+  public boolean isClosed() {
     return closed;
   }
 

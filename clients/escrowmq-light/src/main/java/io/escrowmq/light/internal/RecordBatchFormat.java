@@ -12,10 +12,9 @@ final class RecordBatchFormat {
   /** Applies to a payload both before and after compression. */
   static final int MAX_BYTES = 64 << 10;
 
-  /** The bits of the attributes. */
-  static final int CODEC_MASK = 0x7;
-
+  /** The values of the attributes. */
   static final int CODEC_ZLIB = 1;
+
   static final int SEQUENTIAL_IDS = 0x8;
 
   /** The bits below the properties length of an entry. */

@@ -15,6 +15,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.zip.CRC32;
 import java.util.zip.InflaterInputStream;
 
 /**
@@ -34,14 +35,22 @@ public record StoredMessage(
     int earlierAttempts,
     ByteBuffer body,
     String properties,
-    ByteBuffer bytes) {
+    ByteBuffer bytes)
+    implements MessageView {
 
   /** A body that decompresses to more than this size is rejected. */
   public static final int MAX_DECOMPRESSED_BYTES = 64 << 20;
 
   private static final int MAGIC_OF_LONG_TOPICS = 0xDAA320AB;
+  private static final int MAGIC_OF_SHORT_TOPICS = 0xDAA320A7;
+  private static final int MAGIC_OF_RECORD_BATCHES = 0xDAA320B1;
+  private static final int MAGIC_AT = 4;
+  private static final int CHECKSUM_AT = 8;
+  private static final int FLAG_AT = 16;
+  private static final int OFFSET_AT = 20;
   private static final int POSITION_AT = 28;
   private static final int SYSTEM_FLAG_AT = 36;
+  private static final int BORN_TIME_AT = 40;
   private static final int BORN_HOST_AT = 48;
 
   /** The size of the fields before the body length, if both hosts are IPv4. */
@@ -109,10 +118,60 @@ public record StoredMessage(
     ByteBuffer body = ClientFrameCodec.take(in, in.getInt());
     String topic =
         ClientFrameCodec.text(
-            in, magic == MAGIC_OF_LONG_TOPICS ? in.getShort() : Byte.toUnsignedInt(in.get()));
+            in,
+            magic == MAGIC_OF_LONG_TOPICS || magic == MAGIC_OF_RECORD_BATCHES
+                ? in.getShort()
+                : Byte.toUnsignedInt(in.get()));
     String properties = ClientFrameCodec.text(in, Short.toUnsignedInt(in.getShort()));
     return new StoredMessage(
         topic, queue, offset, systemFlag, bornMs, earlierAttempts, body, properties, bytes);
+  }
+
+  /** Whether this record is an envelope whose body is a record batch. */
+  boolean isRecordBatch() {
+    return bytes.getInt(MAGIC_AT) == MAGIC_OF_RECORD_BATCHES;
+  }
+
+  /** Returns the CRC-32 of the body as stored, without its top bit. */
+  int bodyChecksum() {
+    return bytes.getInt(CHECKSUM_AT);
+  }
+
+  /** Encodes an entry of this envelope as a message of its own. */
+  StoredMessage unpack(
+      int index, int flag, long entryBornMs, ByteBuffer entryBody, String entryProperties) {
+    byte[] name = topic.getBytes(UTF_8);
+    byte[] text = entryProperties.getBytes(UTF_8);
+    boolean longTopic = name.length > Byte.MAX_VALUE;
+    int headBytes = body.arrayOffset() - bytes.arrayOffset() - Integer.BYTES;
+    int lengthBytes = Integer.BYTES + (longTopic ? Short.BYTES : Byte.BYTES) + Short.BYTES;
+    int size = headBytes + lengthBytes + entryBody.remaining() + name.length + text.length;
+    CRC32 crc = new CRC32();
+    crc.update(entryBody.duplicate());
+    ByteBuffer out = ByteBuffer.allocate(size).put(bytes.slice(0, headBytes));
+    out.putInt(0, size)
+        .putInt(MAGIC_AT, longTopic ? MAGIC_OF_LONG_TOPICS : MAGIC_OF_SHORT_TOPICS)
+        .putInt(CHECKSUM_AT, (int) crc.getValue() & Integer.MAX_VALUE)
+        .putInt(FLAG_AT, flag)
+        .putLong(OFFSET_AT, offset + index)
+        .putLong(POSITION_AT, position() + index)
+        .putLong(BORN_TIME_AT, entryBornMs);
+    out.putInt(entryBody.remaining()).put(entryBody.duplicate());
+    if (longTopic) {
+      out.put((byte) (name.length >> Byte.SIZE));
+    }
+    out.put((byte) name.length).put(name).putShort((short) text.length).put(text);
+    return of(out.flip());
+  }
+
+  @Override
+  public byte[] copyBody() {
+    return decompress(body, systemFlag);
+  }
+
+  @Override
+  public StoredMessage stored() {
+    return this;
   }
 
   /** Returns a copy with the given number of earlier attempts. */

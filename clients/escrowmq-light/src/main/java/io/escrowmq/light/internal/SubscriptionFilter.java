@@ -57,8 +57,11 @@ public record SubscriptionFilter(String topic, String type, String expression, S
   }
 
   /** Whether a delivered message really matches the tags. Brokers compare only tag hashes. */
-  public boolean accepts(StoredMessage message) {
-    return tags.isEmpty() || message.property(PropertyCodec.TAG).filter(tags::contains).isPresent();
+  public boolean accepts(MessageView message) {
+    return tags.isEmpty()
+        || PropertyCodec.find(message.properties(), PropertyCodec.TAG)
+            .filter(tags::contains)
+            .isPresent();
   }
 
   String json() {
