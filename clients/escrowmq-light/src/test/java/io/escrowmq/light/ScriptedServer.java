@@ -40,6 +40,7 @@ final class ScriptedServer implements AutoCloseable {
   private final Semaphore ignored = new Semaphore(0);
   private volatile boolean silent;
   private volatile String mixedModeTopics = "";
+  private volatile boolean recordBatches;
 
   /** A request, and the connection that it came on. */
   record Asked(InboundFrame frame, Socket from) {
@@ -97,6 +98,11 @@ final class ScriptedServer implements AutoCloseable {
   /** Sets the topics that heartbeat responses report as read in both modes. */
   void reportsMixedModes(String topics) {
     mixedModeTopics = topics;
+  }
+
+  /** Sets whether heartbeat responses announce record batches, as those of older servers do not. */
+  void acceptsRecordBatches(boolean accepts) {
+    recordBatches = accepts;
   }
 
   /** As a paused process: it takes connections, and says nothing. */
@@ -168,7 +174,12 @@ final class ScriptedServer implements AutoCloseable {
       ignored.release();
     } else {
       request.answer(
-          ProtocolCodes.SUCCESS, routeAsJson().getBytes(UTF_8), "mixedModeTopics", mixedModeTopics);
+          ProtocolCodes.SUCCESS,
+          routeAsJson().getBytes(UTF_8),
+          "mixedModeTopics",
+          mixedModeTopics,
+          "recordBatches",
+          recordBatches ? "true" : "");
     }
   }
 

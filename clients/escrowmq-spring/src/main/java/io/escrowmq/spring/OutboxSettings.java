@@ -11,9 +11,13 @@ import java.util.Optional;
  *     unnamed applications never answer each other's check-backs
  * @param transactions how a message joins a transaction
  * @param commitPatience the {@link #commitTimeout()}
+ * @param compressBatches whether the bodies in a record batch are compressed with zlib
  */
 public record OutboxSettings(
-    Optional<String> group, TransactionMode transactions, Duration commitPatience) {
+    Optional<String> group,
+    TransactionMode transactions,
+    Duration commitPatience,
+    boolean compressBatches) {
 
   /** The default commit timeout, which is longer than a server restart or a failover takes. */
   public static final Duration DEFAULT_COMMIT_TIMEOUT = Duration.ofSeconds(8);
@@ -28,6 +32,12 @@ public record OutboxSettings(
       throw new IllegalArgumentException(
           "the commit timeout must be positive, not " + commitPatience);
     }
+  }
+
+  /** Creates settings without compression. */
+  public OutboxSettings(
+      Optional<String> group, TransactionMode transactions, Duration commitPatience) {
+    this(group, transactions, commitPatience, false);
   }
 
   /**

@@ -37,7 +37,8 @@ public final class Outboxes {
   /** Creates an outbox with the given settings. */
   public static Outbox create(
       ServerAddress address, OutboxSettings settings, Optional<BusinessDatabase> database) {
-    SharedClient client = new SharedClient(address, settings.group().orElse(UNNAMED));
+    SharedClient client =
+        new SharedClient(address, settings.group().orElse(UNNAMED), settings.compressBatches());
     PlainSender plain = new PlainSender(client);
     if (settings.transactions() == TransactionMode.AFTER_COMMIT) {
       return new Outbox(plain, new AfterCommitPath(plain));

@@ -18,6 +18,7 @@ final class SharedClient implements AutoCloseable {
 
   private final ServerAddress address;
   private final String group;
+  private final boolean compressBatches;
   private final Lock starting = new ReentrantLock();
   private volatile @Nullable EscrowClient client;
   private boolean closed;
@@ -28,6 +29,11 @@ final class SharedClient implements AutoCloseable {
    * @param group identifies the application
    */
   SharedClient(ServerAddress address, String group) {
+    this(address, group, false);
+  }
+
+  SharedClient(ServerAddress address, String group, boolean compressBatches) {
+    this.compressBatches = compressBatches;
     this.address = address;
     this.group = group;
   }
@@ -69,7 +75,10 @@ final class SharedClient implements AutoCloseable {
 
   private EscrowClient.Builder settings() {
     EscrowClient.Builder settings =
-        EscrowClient.at(address.servers()).name(group + "-plain").timeout(REQUEST_TIMEOUT);
+        EscrowClient.at(address.servers())
+            .name(group + "-plain")
+            .timeout(REQUEST_TIMEOUT)
+            .compressBatches(compressBatches);
     if (!address.user().isEmpty()) {
       settings.user(address.user(), address.secret());
     }

@@ -75,6 +75,7 @@ import tools.jackson.databind.json.JsonMapper;
 @EnableConfigurationProperties({
   EscrowClientProperties.class,
   EscrowCommitProperties.class,
+  EscrowSendProperties.class,
   EscrowListenerProperties.class
 })
 public class EscrowAutoConfiguration {
@@ -117,12 +118,16 @@ public class EscrowAutoConfiguration {
       ServerAddress address,
       EscrowClientProperties properties,
       EscrowCommitProperties commit,
+      EscrowSendProperties send,
       @Value("${spring.application.name:}") String application,
       ObjectProvider<BusinessDatabase> database) {
     return Outboxes.create(
         address,
         new OutboxSettings(
-            group(properties.group(), application), properties.transactions(), commit.timeout()),
+            group(properties.group(), application),
+            properties.transactions(),
+            commit.timeout(),
+            send.compressBatches()),
         Optional.ofNullable(database.getIfAvailable()));
   }
 

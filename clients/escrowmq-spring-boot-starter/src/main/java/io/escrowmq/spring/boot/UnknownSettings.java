@@ -34,6 +34,7 @@ final class UnknownSettings {
               names("escrowmqclient", EscrowClientProperties.class),
               names("escrowmqclientcommit", EscrowCommitProperties.class),
               Stream.of("escrowmqclientcommittimeout"),
+              names("escrowmqclientsend", EscrowSendProperties.class),
               names("escrowmqclientlistener", EscrowListenerProperties.class),
               ofStreams())
           .flatMap(it -> it)

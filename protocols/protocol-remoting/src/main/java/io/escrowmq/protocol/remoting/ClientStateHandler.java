@@ -56,7 +56,9 @@ final class ClientStateHandler {
     Map<String, String> fields = new HashMap<>();
     fields.put("IS_SUPPORT_HEART_BEAT_V2", "false");
     fields.put("IS_SUB_CHANGE", Boolean.toString(sendAll));
-    // Only the light client reads this field. Each of its heartbeats names one group.
+    // Only the light client reads the following fields.
+    fields.put("recordBatches", "true");
+    // Each of the light client's heartbeats names one group.
     if (effective.consumers().size() == 1) {
       List<String> mixed =
           services.groups().mixedModeTopics(effective.consumers().getFirst().group());

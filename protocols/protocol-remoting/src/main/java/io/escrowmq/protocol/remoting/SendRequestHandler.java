@@ -36,7 +36,8 @@ final class SendRequestHandler {
   }
 
   CompletionStage<RemotingResponse> send(Send send, RemotingConnection from) {
-    if (send.attempt() != Send.Attempt.UNTOLD && send.kind() != Send.Kind.SINGLE) {
+    if (send.attempt() != Send.Attempt.UNTOLD
+        && (send.kind() == Send.Kind.BATCH || send.kind() == Send.Kind.REPLY)) {
       throw new ProtocolException(
           Fault.BAD_FIELD,
           "retries are deduplicated only for single messages: send a batch or a reply"
@@ -45,6 +46,14 @@ final class SendRequestHandler {
     return switch (send.kind()) {
       case SINGLE ->
           sendSingle(request(send, send.properties(), send.body(), from), send.attempt());
+      case RECORD_BATCHES ->
+          respond(
+              services
+                  .sending()
+                  .sendRecordBatches(
+                      request(send, send.properties(), send.body(), from),
+                      send.attempt() == Send.Attempt.LATER),
+              send.attempt());
       case REPLY ->
           services
               .sending()
@@ -73,6 +82,11 @@ final class SendRequestHandler {
                 attempt == Send.Attempt.UNTOLD
                     ? sending.send(request)
                     : sending.repeatable().send(request, attempt == Send.Attempt.LATER));
+    return respond(stored, attempt);
+  }
+
+  private CompletionStage<RemotingResponse> respond(
+      CompletionStage<SendReceipt> stored, Send.Attempt attempt) {
     CompletionStage<RemotingResponse> response = stored.thenApply(this::receipt);
     return attempt == Send.Attempt.FIRST
         ? response.exceptionallyCompose(RemotingErrorMapper::notStoredOrFail)

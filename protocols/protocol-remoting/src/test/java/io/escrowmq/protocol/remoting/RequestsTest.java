@@ -380,7 +380,8 @@ final class RequestsTest {
     assertThat(first.command().version()).isGreaterThanOrEqualTo(232);
     assertThat(first.command().extFields())
         .containsEntry("IS_SUPPORT_HEART_BEAT_V2", "false")
-        .containsEntry("IS_SUB_CHANGE", "true");
+        .containsEntry("IS_SUB_CHANGE", "true")
+        .containsEntry("recordBatches", "true");
     try (WireClient second = fixture.client(HeaderEncoding.BINARY)) {
       second.call(34, Map.of(), heartbeat("m2", "cg-members"));
       Received notified = client.receive();

@@ -41,8 +41,8 @@ public sealed interface RemotingRequest {
       implements RemotingRequest {}
 
   /**
-   * Requests 10, 310, 320, 324 and 325: a single message, several messages in the inner batch
-   * encoding, or the reply to a request-reply message.
+   * Requests 10, 310, 320, 324, 325 and 30030: a single message, several messages in the inner
+   * batch encoding or in record batches, or the reply to a request-reply message.
    *
    * @param queue the target queue, or negative to let the server choose
    * @param bornTimeMs the producer's clock, in milliseconds since the epoch
@@ -82,6 +82,8 @@ public sealed interface RemotingRequest {
       SINGLE,
       /** Several messages, see {@link BatchBodyDecoder}. */
       BATCH,
+      /** The payloads of record batches for one queue. */
+      RECORD_BATCHES,
       /** The reply of a request-reply exchange. */
       REPLY
     }

@@ -36,6 +36,7 @@ public final class RequestParser {
       case RequestCodes.SEND_MESSAGE,
           RequestCodes.SEND_MESSAGE_V2,
           RequestCodes.SEND_BATCH_MESSAGE,
+          RequestCodes.SEND_RECORD_BATCHES,
           RequestCodes.SEND_REPLY_MESSAGE,
           RequestCodes.SEND_REPLY_MESSAGE_V2 ->
           send(command.code(), fields, body);
@@ -122,13 +123,21 @@ public final class RequestParser {
 
   /** Parses a send request, using the field names of the given request code. */
   public static Send send(int code, RequestFields fields, ByteBuffer body) {
-    boolean reply =
-        code == RequestCodes.SEND_REPLY_MESSAGE || code == RequestCodes.SEND_REPLY_MESSAGE_V2;
-    boolean full = code == RequestCodes.SEND_MESSAGE || code == RequestCodes.SEND_REPLY_MESSAGE;
-    boolean batch =
-        code == RequestCodes.SEND_BATCH_MESSAGE
-            || fields.flag(fieldName(full, "batch", "m"), false);
-    Send.Kind kind = reply ? Send.Kind.REPLY : batch ? Send.Kind.BATCH : Send.Kind.SINGLE;
+    boolean full =
+        code == RequestCodes.SEND_MESSAGE
+            || code == RequestCodes.SEND_REPLY_MESSAGE
+            || code == RequestCodes.SEND_RECORD_BATCHES;
+    Send.Kind kind =
+        switch (code) {
+          case RequestCodes.SEND_REPLY_MESSAGE, RequestCodes.SEND_REPLY_MESSAGE_V2 ->
+              Send.Kind.REPLY;
+          case RequestCodes.SEND_BATCH_MESSAGE -> Send.Kind.BATCH;
+          case RequestCodes.SEND_RECORD_BATCHES -> Send.Kind.RECORD_BATCHES;
+          default ->
+              fields.flag(fieldName(full, "batch", "m"), false)
+                  ? Send.Kind.BATCH
+                  : Send.Kind.SINGLE;
+        };
     return new Send(
         kind,
         fields.text(fieldName(full, "producerGroup", "a")),
@@ -159,7 +168,7 @@ public final class RequestParser {
     };
   }
 
-  /** Requests 10 and 324 use full field names; 310, 320 and 325 use single letters. */
+  /** Requests 10, 324 and 30030 use full field names; 310, 320 and 325 use single letters. */
   private static String fieldName(boolean full, String name, String letter) {
     return full ? name : letter;
   }

@@ -120,6 +120,7 @@ public final class RequestCodes {
   public static final int OPEN_STREAMS = StreamRequests.OPEN_STREAMS;
   public static final int VIEW_SAGA = 30_020;
   public static final int CANCEL_SAGA = 30_021;
+  public static final int SEND_RECORD_BATCHES = 30_030;
 
   public static final int POP_MESSAGE = 200_050;
   public static final int ACK_MESSAGE = 200_051;

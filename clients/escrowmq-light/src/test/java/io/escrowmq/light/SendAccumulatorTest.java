@@ -1,0 +1,135 @@
+package io.escrowmq.light;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.escrowmq.light.internal.QueuedSend;
+import io.escrowmq.light.internal.SendAccumulator;
+import io.escrowmq.light.internal.SendGroup;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+
+/** When groups leave, and that no sequence of outcomes reorders an ordering key. */
+final class SendAccumulatorTest {
+
+  private static final Duration TIMEOUT = Duration.ofSeconds(15);
+
+  private final long seed = Long.getLong("escrowmq.seed", 55);
+  private final ManualClock clock = new ManualClock();
+  private final SendAccumulator<Numbered> accumulator =
+      new SendAccumulator<>(clock, TIMEOUT.toNanos());
+
+  /** The numbers of the sends that are neither stored nor failed, by ordering key. */
+  private final Map<String, TreeSet<Integer>> unfinished = new HashMap<>();
+
+  private static final class Numbered extends QueuedSend {
+    private final String key;
+    private final int number;
+
+    Numbered(String key, int number, int bodyBytes) {
+      super(new byte[bodyBytes], "", key, 0);
+      this.key = key;
+      this.number = number;
+    }
+  }
+
+  private void add(int count) {
+    for (int i = 0; i < count; i++) {
+      accumulator.add(new Numbered(null, i, 10), true, null);
+    }
+  }
+
+  private List<Integer> readySizes() {
+    return accumulator.takeReady().stream().map(group -> group.sends().size()).toList();
+  }
+
+  @Test
+  void groupsGrowWithTheNumberOfUnansweredGroups() {
+    add(300);
+
+    assertThat(readySizes()).containsExactly(1, 1, 32, 64, 128);
+  }
+
+  @Test
+  void overdueGroupsStopHoldingBackTheOpenGroup() {
+    add(5);
+    accumulator.sweep(clock.nanos());
+    assertThat(readySizes()).containsExactly(1, 1);
+
+    clock.advance(Duration.ofMillis(100));
+    accumulator.sweep(clock.nanos());
+    assertThat(readySizes()).containsExactly(3);
+  }
+
+  @Test
+  void aSendWithLittleTimeLeftDoesNotShortenTheTimeoutOfOthers() {
+    add(3);
+    accumulator.takeReady();
+    Numbered late = new Numbered(null, 0, 10);
+    late.setDeadline(5);
+    accumulator.add(late, true, null);
+    accumulator.setBatching(false);
+
+    assertThat(accumulator.takeReady())
+        .map(SendGroup::deadlineNanos)
+        .containsExactly(5L, TIMEOUT.toNanos());
+  }
+
+  @Test
+  void anIdleAccumulatorRetires() {
+    add(1);
+    SendGroup<Numbered> group = accumulator.takeReady().get(0);
+    assertThat(accumulator.sweep(0) || accumulator.sweep(0)).isFalse();
+    accumulator.onStored(group, group.sends());
+
+    assertThat(accumulator.sweep(0)).isTrue();
+    assertThat(accumulator.add(new Numbered(null, 0, 1), true, null))
+        .isEqualTo(SendAccumulator.Admission.RETIRED);
+  }
+
+  @Test
+  void noOutcomeReordersAKeyOrLosesASend() {
+    Random random = new Random(seed);
+    List<SendGroup<Numbered>> inFlight = new ArrayList<>();
+    for (int step = 0; step < 20_000 || !inFlight.isEmpty(); step++) {
+      if (step < 20_000 && random.nextInt(5) > 0) {
+        int bodyBytes = random.nextInt(50) == 0 ? random.nextInt(90_000) : 10;
+        Numbered send = new Numbered("k" + random.nextInt(6), step, bodyBytes);
+        unfinished.computeIfAbsent(send.key, key -> new TreeSet<>()).add(step);
+        accumulator.add(send, true, null);
+      } else if (!inFlight.isEmpty()) {
+        answer(inFlight.remove(random.nextInt(inFlight.size())), random.nextInt(10));
+      }
+      if (step % 500 == 0) {
+        accumulator.setBatching(random.nextInt(4) > 0);
+      }
+      inFlight.addAll(accumulator.takeReady());
+    }
+
+    assertThat(unfinished.values()).as("seed %d", seed).allMatch(TreeSet::isEmpty);
+    assertThat(accumulator.sweep(0) || accumulator.sweep(0)).as("seed %d", seed).isTrue();
+  }
+
+  private void answer(SendGroup<Numbered> group, int outcome) {
+    List<Numbered> sends = group.sends();
+    if (outcome == 0 && sends.size() > 1) {
+      accumulator.onRefusedAsBatch(group, sends);
+    } else if (outcome == 1) {
+      sends.forEach(this::finishInOrder);
+      accumulator.onFailed(group, sends).forEach(this::finishInOrder);
+      sends.forEach(send -> assertThat(unfinished.get(send.key)).as("seed %d", seed).isEmpty());
+    } else {
+      sends.forEach(this::finishInOrder);
+      accumulator.onStored(group, sends);
+    }
+  }
+
+  private void finishInOrder(Numbered send) {
+    assertThat(unfinished.get(send.key).pollFirst()).as("seed %d", seed).isEqualTo(send.number);
+  }
+}
