@@ -13,13 +13,15 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 final class BulkListenerJob implements Runnable {
 
+  private static final int SPLIT = -1;
+
   private final ListenerPool listenerPool;
   private final FetchedBatch fetchedBatch;
   private final Source source;
   private final int start;
   private final int end;
 
-  /** The index of the first message that has not started. */
+  /** The index of the first message that has not started, or {@link #SPLIT}. */
   private final AtomicInteger next;
 
   /** Used only by the timer thread. */
@@ -113,9 +115,9 @@ final class BulkListenerJob implements Runnable {
 
   /** Passes the messages that have not started to ordinary jobs. */
   void splitRest() {
-    int from = next.getAndSet(end);
-    if (from < end) {
-      listenerPool.takeOver(fetchedBatch, source.inFlight(from, end, false));
+    int from = next.getAndSet(SPLIT);
+    if (from != SPLIT) {
+      listenerPool.takeOver(fetchedBatch, source.inFlight(from, end, false), end - start);
     }
   }
 }

@@ -227,16 +227,18 @@ final class ListenerPool {
       long nowNanos = clientContext.clock().nanos();
       fetchedBatch.recordProgress(nowNanos);
       prefetchLimiter.onHandled(count, nowNanos - sinceNanos);
-      prefetchLimiter.onBulkChanged(-count);
       onSettled(fetchedBatch, count);
       unsettled.addAndGet(-count);
     }
   }
 
-  /** Submits ordinary jobs for messages that a bulk job has not started. */
-  void takeOver(FetchedBatch fetchedBatch, List<InFlightMessage> messages) {
+  /**
+   * Submits ordinary jobs for the messages that a bulk job has not started. The whole bulk job
+   * stops counting as prefetched, because one blocked call must not stop the fetching.
+   */
+  void takeOver(FetchedBatch fetchedBatch, List<InFlightMessage> messages, int bulkSize) {
     submitEach(fetchedBatch, messages);
-    prefetchLimiter.onBulkChanged(-messages.size());
+    prefetchLimiter.onBulkChanged(-bulkSize);
   }
 
   /** Handles, on the calling listener thread, the messages of a failed call of a bulk job. */
@@ -244,7 +246,6 @@ final class ListenerPool {
       FetchedBatch fetchedBatch, List<InFlightMessage> messages, Throwable failure) {
     ListenerJob job = new ListenerJob(this, fetchedBatch, messages, batchSize());
     job.runAfter(failure);
-    prefetchLimiter.onBulkChanged(-messages.size());
     backOffIfUnfinished(job);
   }
 

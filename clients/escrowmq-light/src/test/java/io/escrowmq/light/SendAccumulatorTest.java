@@ -84,7 +84,8 @@ final class SendAccumulatorTest {
   void anIdleAccumulatorRetires() {
     add(1);
     SendGroup<Numbered> group = accumulator.takeReady().get(0);
-    assertThat(accumulator.sweep(0) || accumulator.sweep(0)).isFalse();
+    accumulator.sweep(0);
+    assertThat(accumulator.sweep(0)).isFalse();
     accumulator.onStored(group, group.sends());
 
     assertThat(accumulator.sweep(0)).isTrue();
@@ -112,7 +113,8 @@ final class SendAccumulatorTest {
     }
 
     assertThat(unfinished.values()).as("seed %d", seed).allMatch(TreeSet::isEmpty);
-    assertThat(accumulator.sweep(0) || accumulator.sweep(0)).as("seed %d", seed).isTrue();
+    accumulator.sweep(0);
+    assertThat(accumulator.sweep(0)).as("seed %d", seed).isTrue();
   }
 
   private void answer(SendGroup<Numbered> group, int outcome) {

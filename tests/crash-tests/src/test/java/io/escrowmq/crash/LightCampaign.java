@@ -8,6 +8,7 @@ import io.escrowmq.light.EscrowClient;
 import io.escrowmq.light.Listening;
 import io.escrowmq.light.Outcome;
 import io.escrowmq.light.Outgoing;
+import io.escrowmq.light.Sent;
 import io.escrowmq.light.Transaction;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -39,6 +41,11 @@ final class LightCampaign {
   private static final Duration SLOW = Duration.ofMillis(100);
   private static final Duration PATIENCE = Duration.ofMinutes(5);
   private static final int SENDERS = 16;
+
+  /** Further senders send bursts, which become record batches; every second one in order. */
+  private static final int BURST_SENDERS = 2;
+
+  private static final int BURST_SIZE = 12;
   private static final List<String> TOPICS =
       List.of(MixedLoad.PLAIN, MixedLoad.DELAYED, MixedLoad.TRANSACTIONAL);
 
@@ -70,7 +77,7 @@ final class LightCampaign {
   List<String> run(int rounds, Killer killer) throws Exception {
     try (EscrowClient client = connect()) {
       List<Thread> senders =
-          IntStream.range(0, SENDERS)
+          IntStream.range(0, SENDERS + BURST_SENDERS)
               .mapToObj(i -> Thread.ofVirtual().start(() -> send(client, i)))
               .toList();
       for (String topic : TOPICS) {
@@ -194,7 +201,8 @@ final class LightCampaign {
     for (int number = 0; sending; number++) {
       String key = "%d-%09d".formatted(sender, number);
       try {
-        switch (sender % 4) {
+        switch (sender < SENDERS ? sender % 4 : -1) {
+          case -1 -> sendBurst(client, sender, key);
           case 0 -> send(client, message(MixedLoad.PLAIN, key), key);
           case 1 ->
               send(client, message(MixedLoad.PLAIN, "o" + key).orderedBy("s" + sender), "o" + key);
@@ -210,6 +218,24 @@ final class LightCampaign {
       }
       LockSupport.parkNanos(PAUSE.toNanos());
     }
+  }
+
+  private void sendBurst(EscrowClient client, int sender, String burst) {
+    boolean ordered = sender % 2 == 1;
+    Map<String, CompletableFuture<Sent>> sends = new HashMap<>();
+    for (int i = 0; i < BURST_SIZE; i++) {
+      String key = "%s%s.%02d".formatted(ordered ? "o" : "", burst, i);
+      Outgoing message = message(MixedLoad.PLAIN, key);
+      sends.put(key, client.sendAsync(ordered ? message.orderedBy("s" + sender) : message));
+    }
+    sends.forEach((key, sent) -> {
+      Throwable failure = sent.handle((_, why) -> why).join();
+      if (failure == null) {
+        promised.add(key);
+      } else {
+        wrong.add(key + " failed: " + failure);
+      }
+    });
   }
 
   private static Outgoing message(String topic, String key) {

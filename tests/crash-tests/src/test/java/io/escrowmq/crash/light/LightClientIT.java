@@ -9,14 +9,17 @@ import io.escrowmq.light.EscrowClient;
 import io.escrowmq.light.Listening;
 import io.escrowmq.light.Outcome;
 import io.escrowmq.light.Outgoing;
+import io.escrowmq.light.Received;
 import io.escrowmq.light.Sent;
 import io.escrowmq.light.Subscription;
 import io.escrowmq.server.process.ServerProcess;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -216,6 +219,68 @@ final class LightClientIT extends LightContract {
     client.listen(listening.byQueue().ordered(), inbox::add);
 
     assertThat(next(13)).isEqualTo(numbers(20).subList(7, 20));
+  }
+
+  @Test
+  void messagesOfCompressedBatchesArriveAsTheyWereSentInBothModes() throws Exception {
+    List<Outgoing> messages =
+        numbers(700).stream()
+            .map(it -> Outgoing.to(topic, it).tag("t" + it).key("k" + it).property("p", it))
+            .toList();
+    List<String> expected = new ArrayList<>();
+    try (EscrowClient compressing = EscrowClient.at(nameServer()).compressBatches(true).start()) {
+      for (CompletableFuture<Sent> sent : compressing.sendEach(messages)) {
+        int n = expected.size();
+        expected.add("%s %d t%d [k%d] {p=%d}".formatted(sent.join().id(), n, n, n, n));
+      }
+    }
+
+    for (Listening mode : List.of(listening.byQueue(), Listening.to(topic, "pop-" + topic))) {
+      List<String> got = new ArrayList<>();
+      try (Subscription _ = client.listen(mode, 100, inbox::addAll)) {
+        while (got.size() < messages.size()) {
+          Received it = next();
+          got.add(
+              "%s %s %s %s %s"
+                  .formatted(it.id(), it.text(), it.tag().orElse(""), it.keys(), it.properties()));
+        }
+      }
+      assertThat(Set.copyOf(got)).isEqualTo(Set.copyOf(expected));
+    }
+  }
+
+  @Test
+  void aFastListenerGetsPastAFailedAndABlockedMessageOfABatch() throws Exception {
+    int count = 6_000;
+    sendAll(numbers(count).stream().map(number -> Outgoing.to(topic, number).orderedBy("one")));
+    Set<String> seen = ConcurrentHashMap.newKeySet();
+    CountDownLatch unblock = new CountDownLatch(1);
+    Subscription subscription =
+        client.listen(
+            listening.byQueue().retryAfter(MOMENT),
+            message -> {
+              if (message.text().equals("2500") && message.attempt() == 1) {
+                throw new IllegalStateException("not yet");
+              }
+              if (!seen.add(message.text())) {
+                inbox.add(message);
+              }
+              if (message.text().equals("5000")) {
+                unblock.await();
+              }
+            });
+
+    Awaitility.await().atMost(PATIENCE).until(() -> seen.size() == count);
+    Awaitility.await("the offset to stay before the blocked message")
+        .atMost(PATIENCE)
+        .until(() -> server.get("/api/v1/groups/g-" + topic).contains("\"lag\":1000"));
+    unblock.countDown();
+    subscription.close();
+    assertThat(inbox).as("duplicates").isEmpty();
+
+    client.listen(listening.byQueue().ordered(), inbox::add);
+    client.send(Outgoing.to(topic, "marker").orderedBy("one"));
+    assertThat(next().text()).isEqualTo("marker");
   }
 
   @Test
