@@ -23,29 +23,39 @@ final class ArrivalOrder {
 
   private ArrivalOrder() {}
 
-  static boolean isNeeded(
+  /** Whether the results are the same for any order of the events of a step. */
+  static boolean isCommutative(
       Collection<Plan.Step> named, List<TopologyNode> nodes, List<CompiledTopology.Step> steps) {
-    return !named.stream().map(Plan.Step::meaning).allMatch(COMMUTATIVE.asMatchPredicate())
-        || nodes.stream().anyMatch(ArrivalOrder::observesIntermediateValues)
-        || steps.stream()
-            .anyMatch(
+    boolean timed = steps.stream().anyMatch(CompiledTopology.TimerStep.class::isInstance);
+    // Whether an event is late for a session depends on the sessions that are open.
+    return named.stream()
+            .map(Plan.Step::meaning)
+            .allMatch(it -> COMMUTATIVE.matcher(it).matches() && !it.contains(" in sessions "))
+        && nodes.stream().noneMatch(it -> observesIntermediateValues(it, timed))
+        && steps.stream()
+            .noneMatch(
                 it -> it instanceof CompiledTopology.Repartition step && !step.tables().isEmpty());
   }
 
   /**
    * Whether a step deletes keys, joins with a count or a sum, or receives each value of a running
-   * sum.
+   * sum. The event time of each value of a running count depends on the order too, which matters in
+   * a {@code timed} topology.
    */
-  private static boolean observesIntermediateValues(TopologyNode node) {
+  private static boolean observesIntermediateValues(TopologyNode node, boolean timed) {
     for (TopologyNode before : node.before()) {
       String label = before.label();
-      boolean runningSum = label.startsWith("sum ") && !label.endsWith("when closed");
-      if ((runningSum && !node.label().matches("(late )?to .*"))
+      if ((isRunning(label, timed) && !node.label().matches("(late )?to .*"))
           || node.label().startsWith("delete ")
           || (label.startsWith("count ") && node.before().size() > 1)) {
         return true;
       }
     }
     return false;
+  }
+
+  private static boolean isRunning(String label, boolean timed) {
+    return (label.startsWith("sum ") || (timed && label.startsWith("count ")))
+        && !label.endsWith("when closed");
   }
 }

@@ -6,8 +6,8 @@ import io.escrowmq.light.EscrowClient;
 import io.escrowmq.light.Wire;
 import io.escrowmq.stream.coordinator.Open;
 import io.escrowmq.stream.coordinator.StreamRequests;
+import io.escrowmq.streams.internal.RemoteBroker;
 import io.escrowmq.streams.runtime.InstanceSettings;
-import io.escrowmq.streams.runtime.RemoteBroker;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -58,6 +58,7 @@ public interface Streams extends AutoCloseable {
    *
    * @throws StreamsException if the key's broker does not respond, or the table's format cannot
    *     read the value
+   * @throws IllegalArgumentException if the key is null
    */
   <K, V> Optional<V> get(Table<K, V> table, K key);
 
@@ -130,6 +131,7 @@ public interface Streams extends AutoCloseable {
         Math.min(MAX_DEFAULT_MEMORY_BYTES, Runtime.getRuntime().maxMemory() / 4);
     private Duration idleAfter = Duration.ofSeconds(30);
     private boolean followsClock = true;
+    private boolean watermarkPerTopic;
     private OptionalLong startMs = OptionalLong.empty();
     private Duration lease = Duration.ofSeconds(10);
 
@@ -175,6 +177,17 @@ public interface Streams extends AutoCloseable {
      */
     public Builder followClock(boolean follow) {
       followsClock = follow;
+      return this;
+    }
+
+    /**
+     * Sets whether the watermark waits for each input topic instead of each input queue. The
+     * default is false. With true, a topic counts with the newest event time of all its queues, so
+     * the same events are late for any number of queues. The grace period must then also cover the
+     * time by which one queue lags another.
+     */
+    public Builder watermarkPerTopic(boolean perTopic) {
+      watermarkPerTopic = perTopic;
       return this;
     }
 
@@ -260,7 +273,7 @@ public interface Streams extends AutoCloseable {
           member,
           handling,
           memoryBytes,
-          new InstanceSettings.Time(idleAfter, followsClock, startMs),
+          new InstanceSettings.Time(idleAfter, followsClock, watermarkPerTopic, startMs),
           lease,
           partitions,
           clock);

@@ -120,7 +120,7 @@ public final class TableQuery<K, V> {
   /** Restricts the query to the keys that begin with a prefix. See {@link #range}. */
   public TableQuery<K, V> prefix(K prefix) {
     requireSortedKeys();
-    StateKey start = source.stored().apply(prefix);
+    StateKey start = storedKey(prefix);
     int length = start.bytes().length;
     return restricted(
         start,
@@ -206,7 +206,7 @@ public final class TableQuery<K, V> {
   }
 
   Optional<V> get(K key) {
-    StateKey stored = source.stored().apply(key);
+    StateKey stored = storedKey(key);
     return read(queries ->
         source.rows().apply(queries.read(source.store(), stored)).entrySet().stream()
             .filter(it ->
@@ -219,7 +219,7 @@ public final class TableQuery<K, V> {
   /** Returns the windows of the given window's key that start between its bounds, inclusive. */
   static <K, V> Map<Window<K>, V> windows(TableQuery<Window<K>, V> query, Window<K> bounds) {
     Source<Window<K>, V> source = query.source;
-    StateKey stored = source.stored().apply(bounds);
+    StateKey stored = query.storedKey(bounds);
     Map<Window<K>, V> found = new LinkedHashMap<>();
     return query.read(queries -> {
       source
@@ -233,6 +233,13 @@ public final class TableQuery<K, V> {
           });
       return found;
     });
+  }
+
+  private StateKey storedKey(K key) {
+    StandardFormats.requirePresent(
+        key instanceof Window<?> window ? window.key() : key,
+        "the key to look up in " + source.store().name());
+    return source.stored().apply(key);
   }
 
   private <T> T read(Function<StateQueries, T> query) {

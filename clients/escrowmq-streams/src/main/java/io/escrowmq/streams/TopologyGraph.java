@@ -379,7 +379,8 @@ final class TopologyGraph implements Topology {
     List<String> watermarks = new ArrayList<>(List.of(TaskRow.SOURCE));
 
     watermarks.addAll(timed);
-    boolean ordered = ArrivalOrder.isNeeded(rules.steps(), nodes, all);
+    boolean commutative = ArrivalOrder.isCommutative(rules.steps(), nodes, all);
+    boolean ordered = !commutative || !timed.isEmpty();
     Plan plan =
         new Plan(
             inputs,
@@ -388,7 +389,14 @@ final class TopologyGraph implements Topology {
             TopologyNode.text(application, nodes) + (ordered ? ArrivalOrder.DESCRIPTION : ""),
             TopologyNode.drawing(nodes));
     return new CompiledTopology(
-        application, plan, reading, all, watermarks, ordered, stored -> adapt(stored, poison));
+        application,
+        plan,
+        reading,
+        all,
+        watermarks,
+        ordered,
+        commutative,
+        stored -> adapt(stored, poison));
   }
 
   /** Returns the steps that have timers, and all steps whose watermarks they wait for. */

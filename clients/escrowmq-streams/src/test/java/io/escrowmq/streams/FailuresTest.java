@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.escrowmq.stream.coordinator.Take;
-import io.escrowmq.streams.runtime.MemoryBroker;
+import io.escrowmq.streams.internal.MemoryBroker;
 import io.escrowmq.streams.runtime.StreamsInstance;
 import java.time.Duration;
 import java.time.Instant;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.escrowmq.stream.coordinator.Commit;
 import io.escrowmq.stream.coordinator.StreamRequests;
 import io.escrowmq.stream.coordinator.TaskRow;
+import io.escrowmq.streams.internal.MemoryBroker;
 import io.escrowmq.streams.runtime.InstanceSettings;
-import io.escrowmq.streams.runtime.MemoryBroker;
 import io.escrowmq.streams.runtime.StreamsInstance;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -21,6 +21,8 @@ import java.util.stream.IntStream;
 
 /** Brokers in memory and instances on them, all driven by the test's thread. */
 final class Lab {
+  static final long START_MS = 1_000_000;
+
   private static final int PARTITIONS = 4;
   private static final int QUEUES = 2;
 
@@ -31,7 +33,7 @@ final class Lab {
   UnaryOperator<StreamRequests> network = it -> it;
 
   long memoryBytes = 1 << 20;
-  long nowMs = 1_000_000;
+  long nowMs = START_MS;
 
   /** How far the clocks of instances are behind that of brokers. */
   long behindMs;
@@ -166,6 +168,17 @@ final class Lab {
 
   List<String> texts(String topic) {
     return results(topic).stream().map(it -> Format.text().decode(it.body())).toList();
+  }
+
+  /** Returns the last value of each ordering key in a topic, without the deleted keys. */
+  Map<String, String> lastValues(String topic) {
+    Map<String, String> last = new HashMap<>();
+    for (Commit.Output output : results(topic)) {
+      last.compute(
+          output.key(),
+          (key, old) -> output.body().length == 0 ? null : Format.text().decode(output.body()));
+    }
+    return last;
   }
 
   List<TaskRow> tasks() {

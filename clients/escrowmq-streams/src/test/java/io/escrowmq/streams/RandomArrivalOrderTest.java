@@ -3,6 +3,8 @@ package io.escrowmq.streams;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.escrowmq.streams.runtime.StreamsInstance;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -15,8 +17,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Random topologies whose results depend on the order of events, with tables that change and lose
- * rows between the events. Each key has the same sequence of results as when one instance processes
- * each message on its arrival.
+ * rows between the events, late events and timers. Each key has the same sequence of results as
+ * when one instance processes each message on its arrival.
  */
 final class RandomArrivalOrderTest {
   private static final Format<String> TEXT = Format.text();
@@ -29,7 +31,7 @@ final class RandomArrivalOrderTest {
   private Random random;
   private int names;
 
-  private record Input(String topic, String key, String body) {}
+  private record Input(String topic, String key, String body, long pauseMs, long ageMs) {}
 
   @Test
   void someDoNotDependOnHowTheyAreRun() {
@@ -51,7 +53,7 @@ final class RandomArrivalOrderTest {
     List<Input> inputs = IntStream.range(0, 40).mapToObj(it -> input()).toList();
     String run = ", seed " + seed + "\n" + topology.describe().replaceAll("(?s)flowchart.*", "");
 
-    Lab first = new Lab(1, 1, TOPICS);
+    Lab first = lab(1, 1);
     StreamsInstance.Worker worker = first.start(topology, OnPoison.STOP).workers().get(0);
     for (Input input : inputs) {
       send(first, input);
@@ -60,7 +62,7 @@ final class RandomArrivalOrderTest {
     first.settle();
     Map<String, List<String>> expected = results(first);
 
-    Lab live = new Lab(1 + random.nextInt(3), 1 + random.nextInt(4), TOPICS);
+    Lab live = lab(1 + random.nextInt(3), 1 + random.nextInt(4));
     RoughRequests.Weather weather = new RoughRequests.Weather(random);
     live.network = broker -> new RoughRequests(broker, weather);
     live.memoryBytes = random.nextBoolean() ? 0 : 1 << 20;
@@ -76,11 +78,17 @@ final class RandomArrivalOrderTest {
     live.replay(topology, 1 + random.nextInt(3), random);
     assertThat(results(live)).as("after a reset" + run).isEqualTo(expected);
 
-    Lab backlog = new Lab(1, 2 + random.nextInt(5), TOPICS);
+    Lab backlog = lab(1, 2 + random.nextInt(5));
     inputs.forEach(it -> send(backlog, it));
     backlog.start(topology, OnPoison.STOP);
     backlog.settle();
     assertThat(results(backlog)).as("as a backlog" + run).isEqualTo(expected);
+  }
+
+  private static Lab lab(int brokers, int queues) {
+    Lab lab = new Lab(brokers, queues, TOPICS);
+    lab.settings = it -> it.watermarkPerTopic(true);
+    return lab;
   }
 
   private Input input() {
@@ -89,14 +97,21 @@ final class RandomArrivalOrderTest {
     return new Input(
         topic,
         isRow ? "k" + random.nextInt(3) : "",
-        isRow && random.nextInt(4) == 0 ? "" : "" + random.nextInt(1_000));
+        isRow && random.nextInt(4) == 0 ? "" : "" + random.nextInt(1_000),
+        1 + random.nextInt(random.nextInt(8) == 0 ? 50_000 : 4_000),
+        random.nextInt(random.nextInt(4) == 0 ? 30_000 : 2_000));
   }
 
   /** Even the messages of one row go to any queue, as after a change of the number of queues. */
   private void send(Lab lab, Input input) {
+    lab.nowMs += input.pauseMs();
     lab.broker(random.nextInt(lab.brokers.size()))
-        .append(input.topic(), random.nextInt(60), input.key(), 0, TEXT.encode(input.body()));
-    lab.nowMs++;
+        .append(
+            input.topic(),
+            random.nextInt(60),
+            input.key(),
+            lab.nowMs - input.ageMs(),
+            TEXT.encode(input.body()));
   }
 
   private Map<String, List<String>> results(Lab lab) {
@@ -115,15 +130,17 @@ final class RandomArrivalOrderTest {
   private void draw() {
     streams.add(topology.stream("one", TEXT));
     streams.add(topology.stream("two", TEXT));
-    tables.add(topology.table("rows", TEXT, TEXT));
-    tables.add(topology.table("more-rows", TEXT, TEXT));
+    tables.add(expiring(topology.table("rows", TEXT, TEXT)));
+    tables.add(expiring(topology.table("more-rows", TEXT, TEXT)));
     for (int steps = 1 + random.nextInt(5); steps > 0; steps--) {
-      switch (random.nextInt(7)) {
+      switch (random.nextInt(10)) {
         case 0 ->
             streams.add(
                 pick(streams).merge(pick(streams)).flatMap(it -> List.of(it, mix(it, "")), TEXT));
         case 1, 2 -> output(keyed().leftJoin(pick(tables), RandomArrivalOrderTest::mix, TEXT));
-        case 3 -> output(keyed().reduce(name(), RandomArrivalOrderTest::mix));
+        case 3 -> output(expiring(keyed().reduce(name(), RandomArrivalOrderTest::mix)));
+        case 6, 7 -> output(windows());
+        case 8 -> output(keyed().process(name(), TEXT, new TimerMixer(), TEXT));
         case 4 ->
             output(
                 tables.get(0).outerJoin(name(), tables.get(1), RandomArrivalOrderTest::mix, TEXT));
@@ -148,6 +165,35 @@ final class RandomArrivalOrderTest {
                         (all, one) -> mix(one, all),
                         TEXT));
       }
+    }
+  }
+
+  private Table<String, String> expiring(Table<String, String> table) {
+    return random.nextInt(3) == 0 ? table.expireAfter(Duration.ofSeconds(15)) : table;
+  }
+
+  private Stream<String> windows() {
+    Duration size = Duration.ofSeconds(8);
+    Windows windows = random.nextBoolean() ? Windows.tumbling(size) : Windows.session(size);
+    Windowed<String, String> windowed = keyed().window(windows.grace(Duration.ofSeconds(1)));
+    return (random.nextBoolean() ? windowed : windowed.whenClosed())
+        .aggregate(name(), "", RandomArrivalOrderTest::mix, TEXT)
+        .changes((window, value) -> mix("" + window, value), TEXT);
+  }
+
+  /** Mixes events and timers into its state, so that each result shows their order. */
+  private static final class TimerMixer implements Processor<String, String, String, String> {
+    @Override
+    public void event(String key, String event, Context<String, String> context) {
+      context.state(mix(context.state(), event));
+      context.emit(context.state());
+      context.scheduleTimer(context.time().plusSeconds(Math.floorMod(event.hashCode(), 10)));
+    }
+
+    @Override
+    public void timer(String key, Instant due, Context<String, String> context) {
+      context.state(mix(context.state(), "" + due));
+      context.emit(context.state());
     }
   }
 

@@ -50,7 +50,25 @@ final class RandomTopology {
   record Event(String key, long number, long timeMs) {}
 
   /** {@code timed} is false if the times of its events depend on the order of earlier ones. */
-  record Flow(Stream<Event> stream, List<Event> expected, boolean timed) {}
+  record Flow(Stream<Event> stream, List<Event> expected, boolean timed) {
+    List<String> shown(List<Event> events) {
+      return events.stream()
+          .map(it -> it.key() + " " + it.number() + (timed ? " at " + it.timeMs() : ""))
+          .sorted()
+          .toList();
+    }
+
+    /** Returns the events that a run has sent to a topic, as {@link #shown}. */
+    List<String> results(Lab lab, String topic) {
+      return shown(
+          lab.results(topic).stream()
+              .map(it -> {
+                Event event = EVENTS.decode(it.body());
+                return new Event(event.key(), event.number(), it.timeMs());
+              })
+              .toList());
+    }
+  }
 
   private record Cut(String key, long startMs, long endMs, long resultMs, List<Event> events) {}
 

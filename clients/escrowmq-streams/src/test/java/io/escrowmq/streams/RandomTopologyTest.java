@@ -2,10 +2,9 @@ package io.escrowmq.streams;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.escrowmq.stream.coordinator.Commit;
 import io.escrowmq.stream.coordinator.StateSize;
 import io.escrowmq.stream.coordinator.TaskRow;
-import io.escrowmq.streams.runtime.MemoryBroker;
+import io.escrowmq.streams.internal.MemoryBroker;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -13,7 +12,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.function.Function;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -22,7 +20,8 @@ import org.junit.jupiter.api.Test;
  * Random topologies on one to three brokers, while instances come, die and hang, and the network
  * delays, repeats and loses: the results are those of a plain computation, and no event is late.
  * Each topology runs live, again after a reset, and as a backlog with other numbers of brokers,
- * queues and instances.
+ * queues and instances. It then does the same with late events, where the reference is one instance
+ * that processes each message on its arrival.
  */
 final class RandomTopologyTest {
   private static final List<String> TOPICS = List.of("one", "two");
@@ -30,17 +29,22 @@ final class RandomTopologyTest {
   @Test
   void someAgreeWithAPlainComputation() {
     // Replays triple the time, so only the campaign replays every topology.
-    LongStream.range(0, 60).forEach(seed -> run(seed, seed % 6 == 0));
+    LongStream.range(0, 60).forEach(seed -> run(seed, seed % 6 == 0, seed % 6 == 1));
   }
 
   @Test
   void whatATimerCausesWaitsForTheTableToo() {
-    run(315);
+    run(315, true, false);
   }
 
   @Test
   void anInstanceThatHasLostAPartitionDoesNotWorkOnItsSuccessorsState() {
-    run(535);
+    run(535, true, false);
+  }
+
+  @Test
+  void aQueueWithoutEventsIsIdleFromTheFirstEventOnAnyBroker() {
+    run(43, false, true);
   }
 
   @Test
@@ -51,18 +55,14 @@ final class RandomTopologyTest {
     LongStream.range(first, first + Integer.getInteger("escrowmq.rounds", 2_000))
         .forEach(seed -> {
           try {
-            run(seed);
+            run(seed, true, true);
           } catch (AssertionError e) {
             throw new AssertionError("seed " + seed, e);
           }
         });
   }
 
-  private static void run(long seed) {
-    run(seed, true);
-  }
-
-  private static void run(long seed, boolean replays) {
+  private static void run(long seed, boolean replays, boolean lateEvents) {
     Random random = new Random(seed * 0x9E3779B97F4A7C15L);
     Lab lab = new Lab(1 + random.nextInt(3), "one", "two", "rows");
     RoughRequests.Weather weather = new RoughRequests.Weather(random);
@@ -100,6 +100,9 @@ final class RandomTopologyTest {
     finish("live, " + run, lab, drawn);
     if (replays) {
       replay(run, lab, drawn, messages, random);
+    }
+    if (lateEvents) {
+      new LateEventRuns(drawn, random).compare(run);
     }
   }
 
@@ -155,28 +158,12 @@ final class RandomTopologyTest {
     assertThat(lab.tasks().stream().mapToLong(it -> it.counts().late()).sum())
         .as("late events, " + run)
         .isZero();
-    drawn.streams.forEach((topic, flow) -> {
-      Function<RandomTopology.Event, String> shown =
-          it -> it.key() + " " + it.number() + (flow.timed() ? " at " + it.timeMs() : "");
-      List<String> results = new ArrayList<>();
-      for (Commit.Output output : lab.results(topic)) {
-        RandomTopology.Event event = RandomTopology.EVENTS.decode(output.body());
-        results.add(
-            shown.apply(new RandomTopology.Event(event.key(), event.number(), output.timeMs())));
-      }
-      assertThat(results.stream().sorted().toList())
-          .as(topic + ", " + run)
-          .isEqualTo(flow.expected().stream().map(shown).sorted().toList());
-    });
-    drawn.tables.forEach((topic, expected) -> {
-      Map<String, String> last = new HashMap<>();
-      lab.results(topic)
-          .forEach(it ->
-              last.compute(
-                  it.key(),
-                  (key, old) -> it.body().length == 0 ? null : Format.text().decode(it.body())));
-      assertThat(last).as(topic + ", " + run).isEqualTo(expected);
-    });
+    drawn.streams.forEach((topic, flow) ->
+        assertThat(flow.results(lab, topic))
+            .as(topic + ", " + run)
+            .isEqualTo(flow.shown(flow.expected())));
+    drawn.tables.forEach((topic, expected) ->
+        assertThat(lab.lastValues(topic)).as(topic + ", " + run).isEqualTo(expected));
     for (MemoryBroker broker : lab.brokers) {
       assertThat(broker.tasks().stream().map(TaskRow::size).reduce(StateSize.NONE, StateSize::plus))
           .as("the size of state, " + run)

@@ -205,8 +205,9 @@ final class SemanticsTest {
   @Test
   void aSilentQueueHoldsNobodyBackAndWhenAllAreSilentTheClockCounts() {
     count(keyed("in").window(Windows.tumbling(MINUTE)).whenClosed());
+    send("a@1");
     test.advance(Duration.ofSeconds(20));
-    send("a@1", "a@100");
+    send("a@100");
     test.advance(Duration.ofSeconds(9));
     assertThat(out()).isEmpty();
     test.advance(Duration.ofSeconds(1));

@@ -35,6 +35,23 @@ final class TableQueryTest {
   }
 
   @Test
+  void aNullKeyIsRejectedWithTheNameOfTheStore() {
+    Topology own = Topology.of("null-keys");
+    Keyed<String, String> keyed =
+        own.stream("in", Format.text()).keyBy("k", it -> it, Format.text());
+    Table<String, Long> counts = keyed.count("counts");
+    Table<Window<String>, Long> hourly =
+        keyed.window(Windows.tumbling(Duration.ofHours(1))).count("hourly");
+    TestStreams streams = TestStreams.of(own);
+    assertThatThrownBy(() -> streams.get(counts, null))
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessage("the key to look up in counts is null");
+    assertThatThrownBy(() -> streams.query(counts).prefix(null)).hasMessageContaining("is null");
+    assertThatThrownBy(() -> streams.windows(hourly, null, streams.now(), streams.now()))
+        .hasMessage("the key to look up in hourly is null");
+  }
+
+  @Test
   void pagesRangesAndPrefixesAreSortedAcrossPartitions() {
     Table<String, Long> counts = keyed.count("counts");
     TestStreams test = TestStreams.of(topology);

@@ -3,6 +3,7 @@ package io.escrowmq.streams;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.escrowmq.stream.coordinator.ReadEvents;
+import io.escrowmq.stream.coordinator.StreamRequests;
 import io.escrowmq.stream.coordinator.TaskRow;
 import io.escrowmq.streams.runtime.StreamsInstance;
 import java.time.Duration;
@@ -11,7 +12,11 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The rules of {@code docs/streams-time.md} for watermarks. An event is its key and its time. */
 final class WatermarkTest {
@@ -21,9 +26,13 @@ final class WatermarkTest {
   private final Lab lab = new Lab(1, "in");
 
   private Keyed<String, String> keyed() {
-    return topology.stream("in", TEXT)
+    return keyed("in", "by-key");
+  }
+
+  private Keyed<String, String> keyed(String topic, String step) {
+    return topology.stream(topic, TEXT)
         .timestamps(it -> Instant.ofEpochMilli(Long.parseLong(it.substring(1))))
-        .keyBy("by-key", it -> it.substring(0, 1), TEXT);
+        .keyBy(step, it -> it.substring(0, 1), TEXT);
   }
 
   private Windowed<String, String> windows() {
@@ -149,27 +158,103 @@ final class WatermarkTest {
   }
 
   @Test
+  void thereIsNoWatermarkBeforeTheFirstEvent() {
+    count(windows());
+    lab.start(topology, OnPoison.STOP);
+    pass(3_600_000);
+    send(0, "a", 1_000);
+    pass(29_000);
+    send(1, "a", 2_000);
+    pass(60_000);
+    assertThat(lab.texts("out")).containsExactly("a0=2");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3})
+  void aTopicThatIsLoadedAfterIdleAfterIsLateOnAnyNumberOfInstances(int instances) {
+    lab.broker(0).createTopic("other", 2);
+    keyed()
+        .join(keyed("other", "by-other"), Duration.ofSeconds(1), (one, other) -> one, TEXT)
+        .to("out");
+    for (String topic : List.of("in", "other")) {
+      for (int i = 0; i < 300; i++) {
+        lab.broker(0).append(topic, i, "", 0, TEXT.encode("abc".charAt(i % 3) + "" + 1_000 * i));
+        lab.nowMs += 200;
+      }
+    }
+    IntStream.range(0, instances).forEach(it -> lab.start(topology, OnPoison.STOP));
+    pass(3_600_000);
+    // The second topic was idle, so its watermark had reached the clock.
+    assertThat(lab.texts("out")).isEmpty();
+    assertThat(late()).isEqualTo(300);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aQueueThatLagsHoldsTheWatermarkUnlessTheWatermarkIsPerTopic(boolean perTopic) {
+    count(windows());
+    lab.settings = it -> it.watermarkPerTopic(perTopic);
+    lab.start(topology, OnPoison.STOP);
+    send(0, "a", 1_000);
+    send(1, "a", 50_000);
+    pass(1);
+    send(0, "a", 2_000);
+    pass(60_000);
+    assertThat(late()).isEqualTo(perTopic ? 1 : 0);
+  }
+
+  @Test
+  void aLongBacklogOnSeveralInstancesKeepsTheRowsOfItsQueuesSmall() {
+    count(windows());
+    for (int i = 0; i < 8_000; i++) {
+      send(i % 2, "abcde".substring(i % 5, i % 5 + 1), lab.nowMs - (i % 100 == 99 ? 60_000 : 0));
+      lab.nowMs += 10;
+    }
+    lab.start(topology, OnPoison.STOP);
+    lab.start(topology, OnPoison.STOP);
+    pass(3_600_000);
+    assertThat(late()).isEqualTo(80);
+    assertThat(lab.tasks()).allMatch(it -> it.bytes().length < 500);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void moreTimersThanACommitHoldsFireBeforeTheNextEventOfTheirKey(int instances) {
+    Processor<String, String, String, String> processor =
+        new Processor<>() {
+          @Override
+          public void event(String key, String event, Context<String, String> context) {
+            context.emit("event");
+            for (int i = 1; i <= 1_500 && context.time().toEpochMilli() < 10_000; i++) {
+              context.scheduleTimer(context.time().plusMillis(i));
+            }
+          }
+
+          @Override
+          public void timer(String key, Instant due, Context<String, String> context) {
+            context.emit("timer");
+          }
+        };
+    keyed()
+        .process("timers", TEXT, processor, TEXT)
+        .keyBy("again", it -> "a", TEXT)
+        .process("copy", TEXT, (key, value, context) -> context.emit(value), TEXT)
+        .to("out");
+    send(0, "a", 0);
+    send(0, "a", 2_000);
+    lab.nowMs += 60_000;
+    send(0, "a", lab.nowMs);
+    IntStream.range(0, instances).forEach(it -> lab.start(topology, OnPoison.STOP));
+    pass(1);
+    assertThat(lab.texts("out")).hasSize(3_003).startsWith("event", "event").endsWith("event");
+  }
+
+  @Test
   void aStoppedWriterHoldsTheWatermarkAndIsNamed() {
     count(windows());
     AtomicReference<ReadEvents.Writer> writer =
         new AtomicReference<>(new ReadEvents.Writer("in", "cleaner", 1_000_000));
-    lab.network =
-        broker ->
-            new RoughRequests(broker, RoughRequests.Weather.calm()) {
-              @Override
-              public CompletionStage<ReadEvents.Answer> events(ReadEvents request) {
-                return super.events(request)
-                    .thenApply(it ->
-                        new ReadEvents.Answer(
-                            it.nowMs(),
-                            it.servingSinceMs(),
-                            it.revision(),
-                            it.pages(),
-                            it.tasks(),
-                            it.frontierMs(),
-                            List.of(writer.get())));
-              }
-            };
+    lab.network = broker -> withWriter(broker, writer::get);
     StreamsInstance instance = lab.start(topology, OnPoison.STOP);
     send(0, "a", 1_000_000);
     pass(600_000);
@@ -191,6 +276,50 @@ final class WatermarkTest {
     lab.start(topology, OnPoison.STOP);
     lab.settle();
     assertThat(lab.texts("out")).as("in a replay, the outage is no idleness").contains("a1500=2");
+  }
+
+  private static StreamRequests withWriter(
+      StreamRequests broker, Supplier<ReadEvents.Writer> writer) {
+    return new RoughRequests(broker, RoughRequests.Weather.calm()) {
+      @Override
+      public CompletionStage<ReadEvents.Answer> events(ReadEvents request) {
+        return super.events(request)
+            .thenApply(it ->
+                new ReadEvents.Answer(
+                    it.nowMs(),
+                    it.servingSinceMs(),
+                    it.revision(),
+                    it.pages(),
+                    it.tasks(),
+                    it.frontierMs(),
+                    List.of(writer.get())));
+      }
+    };
+  }
+
+  @Test
+  void resultsAreNotLateIfAWriterHoldsOneInstanceLongerThanAnother() {
+    windows()
+        .count("counts")
+        .changes((window, count) -> window.key(), TEXT)
+        .keyBy("all", it -> it + "-again", TEXT)
+        .window(Windows.tumbling(Duration.ofSeconds(10)).grace(Duration.ZERO))
+        .whenClosed()
+        .count("again")
+        .to("out");
+    long[] boundsMs = {1_000_000, Long.MAX_VALUE};
+    for (int i = 0; i < boundsMs.length; i++) {
+      int own = i;
+      lab.network = it -> withWriter(it, () -> new ReadEvents.Writer("in", "", boundsMs[own]));
+      lab.start(topology, OnPoison.STOP);
+    }
+    lab.settle();
+    "abcdefghijklmnop".chars().forEach(it -> send(it, Character.toString(it), 1_000_000));
+    IntStream.range(0, 3).forEach(it -> pass(60_000));
+    boundsMs[0] = Long.MAX_VALUE;
+    IntStream.range(0, 3).forEach(it -> pass(1_000));
+    assertThat(late()).isZero();
+    assertThat(lab.texts("out")).hasSize(16);
   }
 
   @Test
@@ -220,7 +349,7 @@ final class WatermarkTest {
   void aDroppedEventIsReportedForFiveMinutesWithItsTimeAndMessage() {
     count(windows());
     StreamsInstance instance = lab.start(topology, OnPoison.STOP);
-    lab.settle();
+    send(0, "a", lab.nowMs);
     pass(60_000);
     send(1, "a", 1_060);
     lab.settle();
@@ -238,7 +367,7 @@ final class WatermarkTest {
   void aLateEventThatGoesToATopicIsNoProblem() {
     count(windows().late("late"));
     StreamsInstance instance = lab.start(topology, OnPoison.STOP);
-    lab.settle();
+    send(0, "a", lab.nowMs);
     pass(60_000);
     send(1, "a", 1_060);
     lab.settle();

@@ -33,7 +33,7 @@ final class ActiveTask {
   final List<ArrivalQueue> arrivals = new ArrayList<>();
 
   /** The watermarks at the time when this instance took the task. */
-  final long[] initialWatermarks;
+  private final long[] initialWatermarks;
 
   TaskState current;
 
@@ -69,6 +69,9 @@ final class ActiveTask {
 
     @Nullable DroppedEvent dropped;
 
+    /** Null unless the task reads a topic whose watermark a step waits for. */
+    @Nullable WatermarkHistory history;
+
     /** True if the task must be included in the commit. */
     boolean changed;
 
@@ -86,6 +89,7 @@ final class ActiveTask {
       copy.skip = skip;
       copy.sentResults = sentResults;
       copy.dropped = dropped;
+      copy.history = history == null ? null : history.copy();
       return copy;
     }
   }
@@ -110,6 +114,9 @@ final class ActiveTask {
     current.stop = row.stop().orElse(null);
     current.skip = row.skip();
     current.sentResults = row.progress().position(sentResultsName());
+    if (!row.name().isPartition() && compiledTopology.awaitsTopic(row.name().topic())) {
+      current.history = WatermarkHistory.of(row.progress());
+    }
     beforeBatch = current;
     if (row.name().isPartition()) {
       compiledTopology.repartitions().forEach(step -> read(step.name(), brokers));
@@ -178,17 +185,37 @@ final class ActiveTask {
     current.watermarks[watermark] = Math.max(current.watermarks[watermark], timeMs);
   }
 
-  /** Whether any watermark is ahead of its value in the row. */
-  boolean hasAdvanced() {
-    for (int i = 0; i < current.watermarks.length; i++) {
-      if (current.watermarks[i]
-          > row.progress()
-              .watermarks()
-              .getOrDefault(compiledTopology.watermarks().get(i), NO_TIME)) {
-        return true;
-      }
+  /** Advances the watermarks of a store and its inputs, so that the store's timers become due. */
+  void advance(StepGraph.Timers timers, long[] watermarksMs) {
+    storePartition(timers.step().store()).dueUntilMs = watermarksMs[timers.watermark()];
+    advance(timers.watermark(), watermarksMs[timers.watermark()]);
+    for (String input : timers.step().inputs()) {
+      int index = compiledTopology.watermarks().indexOf(input);
+      advance(index, watermarksMs[index]);
     }
-    return false;
+  }
+
+  /**
+   * Returns the time up to which a store's windows count as closed for an event. A longer grace
+   * period, or an event from a new input, must not reopen windows.
+   *
+   * @param atArrivalMs the store's watermark at the event's arrival
+   */
+  long closedMs(int watermark, long atArrivalMs) {
+    // An owner of the first release may have fired some timers of the next millisecond.
+    long initialMs = initialWatermarks[watermark];
+    return Math.max(
+        atArrivalMs < initialMs ? initialMs + 1 : atArrivalMs, current.watermarks[watermark]);
+  }
+
+  /** Whether the partition has timers that are due. */
+  boolean hasDueTimers() {
+    return !isParked() && stores.values().stream().anyMatch(StorePartition::hasDueTimers);
+  }
+
+  /** Returns the number of points of the watermark history in the last row. */
+  long storedPoints() {
+    return WatermarkHistory.storedSize(row.progress());
   }
 
   void beginBatch() {
@@ -243,6 +270,9 @@ final class ActiveTask {
         watermarks.put(compiledTopology.watermarks().get(i), current.watermarks[i]);
       }
     }
+    if (current.history != null) {
+      current.history.save(watermarks);
+    }
     DroppedEvent dropped = current.dropped;
     if (dropped != null) {
       watermarks.put(TaskRow.LATE_EVENT, dropped.timeMs());
@@ -268,7 +298,7 @@ final class ActiveTask {
         lowestMs =
             Math.min(
                 lowestMs,
-                WatermarkCalculator.before(
+                WatermarkTimeline.before(
                     storePartition(step.store()).timerCache.firstDueMs(), step.delayMs()));
       }
     }

@@ -27,7 +27,7 @@ final class ArrivalQueue {
 
   /** The sort key. {@code offset} orders the events of one sender. */
   private record Place(long stamp, long sender, long offset) implements Comparable<Place> {
-    static final Place FIRST = new Place(Arrival.NONE, 0, Long.MAX_VALUE);
+    static final Place FIRST = new Place(ArrivalPosition.NONE, 0, Long.MAX_VALUE);
 
     @Override
     public int compareTo(Place other) {
@@ -137,7 +137,7 @@ final class ArrivalQueue {
       while (message != null) {
         add(
             lane,
-            RepartitionedEvent.of(message, Arrival.NONE),
+            RepartitionedEvent.of(message, ArrivalPosition.NONE),
             lane.queue.position() + lane.entries.size());
         message = lane.queue.peek(lane.entries.size());
       }
@@ -149,7 +149,8 @@ final class ArrivalQueue {
     Place place = new Place(event.arrival().stamp(), event.arrival().sender(), offset);
     // An event whose turn has passed, or that has no stamp, goes first, in offset order.
     boolean overdue = place.compareTo(last) <= 0;
-    Entry entry = new Entry(event, overdue ? new Place(Arrival.NONE, 0, offset) : place, lane);
+    Entry entry =
+        new Entry(event, overdue ? new Place(ArrivalPosition.NONE, 0, offset) : place, lane);
     entry.taken = overdue && offset < lane.takenEnd;
     lane.entries.add(entry);
     if (!entry.taken) {
@@ -170,11 +171,11 @@ final class ArrivalQueue {
   }
 
   /**
-   * Returns the stamp of the next event, {@link Arrival#NONE} if it is overdue, or {@link
-   * Arrival#UNLIMITED} if there is none.
+   * Returns the stamp of the next event, {@link ArrivalPosition#NONE} if it is overdue, or {@link
+   * ArrivalPosition#UNLIMITED} if there is none.
    */
   long nextStamp() {
-    return waiting.isEmpty() ? Arrival.UNLIMITED : waiting.element().place.stamp();
+    return waiting.isEmpty() ? ArrivalPosition.UNLIMITED : waiting.element().place.stamp();
   }
 
   /** Returns the stamp of the last event taken from a repartition queue. */

@@ -35,13 +35,4 @@ record AssignedTasks(
   private static List<InputQueue> inputsOf(List<ActiveTask> tasks) {
     return tasks.stream().flatMap(it -> it.inputs.values().stream()).flatMap(List::stream).toList();
   }
-
-  /** Returns the lowest frontier of the sources that are not parked. */
-  long runningSourcesFrontier() {
-    long lowest = Arrival.UNLIMITED;
-    for (InputQueue queue : sources) {
-      lowest = queue.source.activeTask().isParked() ? lowest : Math.min(lowest, queue.frontier());
-    }
-    return lowest;
-  }
 }

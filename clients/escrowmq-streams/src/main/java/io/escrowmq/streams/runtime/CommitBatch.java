@@ -124,10 +124,6 @@ final class CommitBatch {
     }
   }
 
-  boolean hasInMemoryEvents() {
-    return inMemoryEvents > 0;
-  }
-
   /** Removes and returns the events that were repartitioned to a step in memory. */
   List<RepartitionedEvent> drainInMemory(String step) {
     List<RepartitionedEvent> events = Objects.requireNonNullElse(inMemory.remove(step), List.of());
@@ -203,6 +199,14 @@ final class CommitBatch {
     if (fill() > 1) {
       throw new RerunException("");
     }
+  }
+
+  /**
+   * Whether a further event or timer may start. A batch of single events must never become too
+   * large, because it cannot be rerun with fewer events.
+   */
+  boolean hasRoom() {
+    return !single || fill() <= 0.5;
   }
 
   /** Returns the fraction of a commit's capacity that the batch uses. */

@@ -2,6 +2,7 @@ package io.escrowmq.streams.runtime;
 
 import io.escrowmq.stream.coordinator.Commit;
 import io.escrowmq.stream.coordinator.ReadEvents;
+import io.escrowmq.stream.coordinator.TaskRow;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -27,7 +28,8 @@ final class CommitBatchBuilder {
   /** Null if the topology does not depend on the order of events. */
   private final @Nullable PartitionMerger partitionMerger;
 
-  private final ProgressPublisher progressPublisher;
+  private final WatermarkTracker watermarks;
+  private final ProgressPublisher progressPublisher = new ProgressPublisher();
   private AssignedTasks assigned = AssignedTasks.NONE;
   private long number;
   private boolean sourcesPaused;
@@ -36,8 +38,9 @@ final class CommitBatchBuilder {
     this.runnerContext = runnerContext;
     CompiledTopology topology = runnerContext.compiledTopology();
     this.sourceMerger = new SourceMerger(runnerContext);
-    this.partitionMerger = topology.ordered() ? new PartitionMerger(topology) : null;
-    this.progressPublisher = new ProgressPublisher(topology);
+    this.watermarks = new WatermarkTracker(topology, runnerContext.settings().time());
+    this.partitionMerger =
+        topology.ordered() ? new PartitionMerger(topology, watermarks.timeline) : null;
     this.repartitionRouter =
         new RepartitionRouter(
             runnerContext.compiledTopology(), runnerContext.layout().partitions());
@@ -54,6 +57,8 @@ final class CommitBatchBuilder {
     assigned = AssignedTasks.of(tasks, runnerContext.compiledTopology());
     sourceMerger.assign(assigned.sources());
     progressPublisher.clear();
+    watermarks.clear();
+    onResponses(List.of());
     repartitionRouter.assign(tasks);
     batchSizer.slowStart();
     stateCache.clearRequests();
@@ -64,9 +69,16 @@ final class CommitBatchBuilder {
     return progressPublisher.reports(committedBatch);
   }
 
-  /** Records the stamp before which the partitions on all brokers have processed their events. */
-  void processedBefore(long stamp) {
-    sourceMerger.window().processedBefore(stamp);
+  /** Records the newest response of each broker, or none if a broker has not responded. */
+  void onResponses(List<UpstreamWatermarks> responses) {
+    watermarks.onResponses(responses);
+    sourceMerger
+        .window()
+        .processedBefore(
+            responses.stream()
+                .mapToLong(it -> it.lowestFrontier(TaskRow.SOURCE))
+                .min()
+                .orElse(ArrivalPosition.NONE));
   }
 
   /** Returns the number of the last batch. */
@@ -146,6 +158,7 @@ final class CommitBatchBuilder {
 
   private void undo(CommitBatch commitBatch) {
     commitBatch.state.undoBatch();
+    watermarks.clear();
     sourceMerger.window().undo(commitBatch.number);
     stateCache.clearRequests();
     assigned.tasks().forEach(ActiveTask::undoBatch);
@@ -158,15 +171,12 @@ final class CommitBatchBuilder {
     UpstreamWatermarks home = first;
     long beganMs = runnerContext.steadyMs().getAsLong();
     sourcesPaused = repartitionRouter.plan(!commitBatch.single && keepsOrderInMemory(home));
-    long nowMs = beganMs;
-    int taken = 0;
     boolean more = true;
     while (more) {
       double fill = commitBatch.fill();
       long roundMs = runnerContext.steadyMs().getAsLong();
       int events = round(commitBatch, home);
-      taken += events;
-      nowMs = runnerContext.steadyMs().getAsLong();
+      long nowMs = runnerContext.steadyMs().getAsLong();
       more =
           !commitBatch.single
               && events >= batchSizer.events() / 2
@@ -177,14 +187,19 @@ final class CommitBatchBuilder {
         commitBatch.nowMs = home.trustedNowMs();
       }
     }
+    long unusedLimit = trimHistories(commitBatch);
     finish(commitBatch, assigned.sources());
     finish(commitBatch, assigned.queues());
-    progressPublisher.publishWatermarks(
-        assigned, taken > 0, !repartitionRouter.isAllDirect(), nowMs);
     Optional<Commit> commit = commitBatch.seal(assigned.tasks());
     commit.ifPresent(unused -> batchSizer.committed());
-    progressPublisher.recordFrontiers(
-        number, assigned, repartitionRouter.isAllDirect() ? null : partitionMerger);
+    PartitionMerger merger = partitionMerger;
+    if (merger != null) {
+      boolean withFired = watermarks.dependsOnTiming();
+      progressPublisher.recordFrontiers(
+          number,
+          assigned,
+          repartitionRouter.isAllDirect() ? null : it -> merger.frontiersOf(it, withFired));
+    }
     return commit;
   }
 
@@ -203,12 +218,17 @@ final class CommitBatchBuilder {
   private int round(CommitBatch commitBatch, UpstreamWatermarks home) {
     // Due timers take priority because they delete state, which would grow without bound if they
     // fell behind the events.
-    int events = !commitBatch.single && repartitionRouter.hasDueTimers() ? 0 : batchSizer.events();
+    boolean timersFirst =
+        !commitBatch.single && assigned.partitions().stream().anyMatch(ActiveTask::hasDueTimers);
+    int events = timersFirst ? 0 : batchSizer.events();
+    if (!repartitionRouter.isAllDirect()) {
+      watermarks.extendFromResponses();
+    }
     PartitionEventProcessor partitions =
         new PartitionEventProcessor(
             runnerContext,
             commitBatch,
-            repartitionRouter,
+            watermarks.timeline,
             poisonPillHandler,
             stateCache,
             assigned.partitions());
@@ -216,9 +236,30 @@ final class CommitBatchBuilder {
     int taken = takeQueued(partitions, events - events / 4);
     SourceEventProcessor sources =
         new SourceEventProcessor(runnerContext, commitBatch, repartitionRouter, poisonPillHandler);
-    taken += sourceMerger.run(sources, home, events - taken, sourcesPaused);
+    taken +=
+        sourceMerger.run(sources, home, events - taken, sourcesPaused, trimHistories(commitBatch));
     int maxTimers = Math.max((batchSizer.events() + 1) / 2, batchSizer.events() - taken);
-    return taken + new BatchRound(assigned, partitions, partitionMerger).runSteps(maxTimers);
+    if (partitionMerger == null) {
+      runnerContext.compiledTopology().repartitions().forEach(partitions::run);
+      return taken;
+    }
+    if (!repartitionRouter.isAllDirect()) {
+      return taken + partitionMerger.runQueuedTimers(partitions, maxTimers);
+    }
+    watermarks.extendFromOwn(assigned.sources(), home);
+    return taken + partitionMerger.runInMemory(partitions, maxTimers);
+  }
+
+  /** Trims the sources' watermark histories, and returns the highest stamp that they may take. */
+  private long trimHistories(CommitBatch commitBatch) {
+    long processedBefore =
+        partitionMerger != null && repartitionRouter.isAllDirect()
+            ? partitionMerger.nextTimer(assigned.partitions())
+            : sourceMerger.window().processedBefore();
+    // The events that the partitions wait for always pass.
+    return watermarks.trim(assigned.sources(), processedBefore, commitBatch)
+        ? processedBefore
+        : ArrivalPosition.UNLIMITED;
   }
 
   /**
@@ -267,63 +308,5 @@ final class CommitBatchBuilder {
         task,
         origin,
         new CommitBatch.Failure(inputQueue.source.name(), new NoSuchElementException(why)));
-  }
-
-  /** Runs some events and timers of a task runner through all steps. Not thread-safe. */
-  private record BatchRound(
-      AssignedTasks assigned,
-      PartitionEventProcessor partitions,
-      @Nullable PartitionMerger merger) {
-
-    /**
-     * Processes the partitions' events, advances their watermarks and fires their timers. Returns
-     * the number of timers fired.
-     */
-    int runSteps(int maxTimers) {
-      if (assigned.partitions().isEmpty()) {
-        return 0;
-      }
-      int timers = 0;
-      for (CompiledTopology.Step step : partitions.runnerContext().compiledTopology().steps()) {
-        if (merger != null) {
-          merger.runInMemory(partitions);
-        }
-        if (step instanceof CompiledTopology.Repartition repartition) {
-          if (merger == null) {
-            partitions.run(repartition);
-          }
-          advance(repartition);
-        } else if (step instanceof CompiledTopology.TimerStep timerStep) {
-          timers +=
-              partitions
-                  .timers()
-                  .run(timerStep, maxTimers - timers, task -> arrivalOf(task, timerStep));
-        }
-      }
-      if (merger != null) {
-        merger.runInMemory(partitions);
-      }
-      return timers;
-    }
-
-    private Arrival arrivalOf(ActiveTask task, CompiledTopology.TimerStep step) {
-      return merger == null
-          ? new Arrival(Arrival.stampOf(partitions.commitBatch().nowMs), 0, null)
-          : merger.arrivalOf(task, step, partitions.repartitionRouter().isAllDirect());
-    }
-
-    private void advance(CompiledTopology.Repartition step) {
-      if (step.timed()) {
-        CommitBatch batch = partitions.commitBatch();
-        WatermarkCalculator calculator =
-            new WatermarkCalculator(step, assigned, batch, partitions.runnerContext());
-        int watermark = batch.watermarkOf(step.name());
-        for (ActiveTask task : assigned.partitions()) {
-          if (!task.isParked()) {
-            task.advance(watermark, calculator.reached(task));
-          }
-        }
-      }
-    }
   }
 }

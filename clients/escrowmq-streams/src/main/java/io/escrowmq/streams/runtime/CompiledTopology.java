@@ -15,8 +15,10 @@ import java.util.function.Function;
  * @param steps the steps, each after all steps that send to it
  * @param watermarks the names of all watermarks that a task keeps; the first is the source
  *     watermark
- * @param ordered whether results depend on the order of events, so that each key must receive its
- *     events in arrival order
+ * @param ordered whether results depend on the order of events or on the watermark, so that all
+ *     queues must be merged by arrival
+ * @param commutative whether each step has the same results for any order of its events, given the
+ *     watermark at each event's arrival
  * @param adapt returns the form that continues with the state of the stored steps, or rejects them
  */
 public record CompiledTopology(
@@ -26,6 +28,7 @@ public record CompiledTopology(
     List<Step> steps,
     List<String> watermarks,
     boolean ordered,
+    boolean commutative,
     Function<Open.StoredSteps, CompiledTopology> adapt) {
 
   /** Receives values, and records their effects in the current processing context. */
@@ -174,16 +177,9 @@ public record CompiledTopology(
     return repartitions().stream().anyMatch(Repartition::timed);
   }
 
-  /** Whether any step depends on the progress of other tasks. */
-  boolean waitsForOthers() {
-    return ordered || isTimed();
-  }
-
-  /** Whether a watermark of the partitions waits for another watermark of the partitions. */
-  boolean hasChainedWatermarks() {
-    return repartitions().stream()
-        .filter(Repartition::timed)
-        .flatMap(it -> it.upstream().stream())
-        .anyMatch(it -> it.topic().isEmpty());
+  /** Whether the name is that of a store whose timers have results. */
+  boolean hasTimerResults(String name) {
+    return timerSteps().stream()
+        .anyMatch(it -> it.name().equals(name) && it.delayMs() != TimerStep.NO_RESULTS);
   }
 }

@@ -230,7 +230,7 @@ final class EventFetcher {
             runnerContext.layout().id(),
             waitMs,
             revision,
-            runnerContext.compiledTopology().waitsForOthers(),
+            runnerContext.compiledTopology().ordered(),
             cursors,
             new ReadEvents.Options(
                 runnerContext.compiledTopology().inputsWithProperties(),

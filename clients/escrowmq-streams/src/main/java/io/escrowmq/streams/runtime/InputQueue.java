@@ -74,13 +74,12 @@ final class InputQueue {
     long end;
 
     /** The stamp of the last fetched event. */
-    private long lastStamp = Arrival.NONE;
+    private long lastStamp = ArrivalPosition.NONE;
 
     /** True if the messages that follow the buffered events are missing from the queue. */
     boolean gap;
 
     private @Nullable UpstreamWatermarks newest;
-    private final ReachedResponse taken = new ReachedResponse();
     private final ReachedResponse fetched = new ReachedResponse();
   }
 
@@ -122,11 +121,6 @@ final class InputQueue {
     return index < waiting() ? events.get(position() + index) : null;
   }
 
-  /** Returns the newest response up to whose end offset all events have been taken. */
-  @Nullable UpstreamWatermarks takenResponse() {
-    return bounds.taken.at(position(), bounds.newest, bounds.end);
-  }
-
   /** Returns the newest response up to whose end offset all events have been fetched. */
   @Nullable UpstreamWatermarks fetchedResponse() {
     return bounds.fetched.at(events.end(), bounds.newest, bounds.end);
@@ -149,7 +143,7 @@ final class InputQueue {
   long frontier() {
     ReadEvents.Event next = peek(0);
     if (next != null) {
-      return Arrival.stampOf(next);
+      return ArrivalPosition.stampOf(next);
     }
     return isDrained() ? requireNonNull(bounds.newest).brokerFrontier() : bounds.lastStamp;
   }
@@ -202,7 +196,7 @@ final class InputQueue {
     bounds.gap = next < page.first() || next > page.end();
     bounds.newest = upstreamWatermarks;
     if (page.events().count() > 0) {
-      bounds.lastStamp = Arrival.stampOf(page.events().get(page.events().count() - 1));
+      bounds.lastStamp = ArrivalPosition.stampOf(page.events().get(page.events().count() - 1));
     }
     if (ownEnd == UNKNOWN && committedBatch >= lastWrittenIn) {
       ownEnd = page.end();
@@ -227,7 +221,6 @@ final class InputQueue {
   /** Called when the task runner's set of tasks has changed. */
   void resetWatermarks() {
     ownEnd = UNKNOWN;
-    bounds.taken.clear();
     bounds.fetched.clear();
     bounds.newest = null;
   }
@@ -242,7 +235,6 @@ final class InputQueue {
 
   void undoBatch() {
     taken = 0;
-    bounds.taken.clear();
   }
 
   /** Discards the taken events, once the batch can no longer be rolled back. */

@@ -43,10 +43,12 @@ public record InstanceSettings(
    *
    * @param idleAfter how long a queue must be idle before it stops holding back watermarks
    * @param followsClock whether watermarks follow the broker's clock while all queues are idle
+   * @param perTopic whether a topic's newest event time counts instead of that of its slowest queue
    * @param startMs the store time from which new streams are read, or {@link Open.Definition#NOW};
    *     empty for their oldest message
    */
-  public record Time(Duration idleAfter, boolean followsClock, OptionalLong startMs) {}
+  public record Time(
+      Duration idleAfter, boolean followsClock, boolean perTopic, OptionalLong startMs) {}
 
   Duration idleAfter() {
     return time.idleAfter();

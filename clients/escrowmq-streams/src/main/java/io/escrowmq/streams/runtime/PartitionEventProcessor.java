@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 record PartitionEventProcessor(
     TaskRunner.RunnerContext runnerContext,
     CommitBatch commitBatch,
-    RepartitionRouter repartitionRouter,
+    WatermarkTimeline timeline,
     PoisonPillHandler poisonPillHandler,
     StateCache stateCache,
     List<ActiveTask> partitions) {
@@ -29,7 +29,7 @@ record PartitionEventProcessor(
 
   TimerProcessor timers() {
     return new TimerProcessor(
-        runnerContext, commitBatch, repartitionRouter, poisonPillHandler, stateCache, partitions);
+        runnerContext, commitBatch, timeline, poisonPillHandler, stateCache, partitions);
   }
 
   void request(ActiveTask task, List<StateStore> stores, StateKey key) {
@@ -49,7 +49,7 @@ record PartitionEventProcessor(
       }
     }
     for (RepartitionedEvent event : commitBatch.drainInMemory(step.name())) {
-      ActiveTask task = repartitionRouter.owner(event.key());
+      ActiveTask task = commitBatch.repartitionRouter.owner(event.key());
       if (task.isParked()) {
         throw new CommitBatch.RerunException(step.name());
       }
@@ -101,7 +101,7 @@ record PartitionEventProcessor(
       ReadEvents.Event event = requireNonNull(inputQueue.peek(i));
       events.add(
           new PartitionEvent(
-              task, inputQueue, RepartitionedEvent.of(event, Arrival.stampOf(event))));
+              task, inputQueue, RepartitionedEvent.of(event, ArrivalPosition.stampOf(event))));
     }
   }
 
@@ -114,7 +114,7 @@ record PartitionEventProcessor(
       CompiledTopology.Repartition step,
       ActiveTask task,
       RepartitionedEvent event,
-      Arrival arrival,
+      ArrivalPosition arrival,
       boolean inMemory) {
     CommitBatch.Failure failure = null;
     if (!task.isParked()) {
@@ -123,7 +123,7 @@ record PartitionEventProcessor(
               () ->
                   new ProcessingContext(
                           commitBatch, task, event.origin(), event.timeMs(), arrival, step.name())
-                      .withKey(event.key()),
+                      .withKey(event.key(), timeline),
               processingContext -> step.sink().accept(event.value(step), processingContext));
     }
     boolean taken =

@@ -5,24 +5,32 @@ import static java.util.Objects.requireNonNull;
 import io.escrowmq.stream.coordinator.TaskRow;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /**
- * Feeds the events of an ordered topology to the partitions' steps in arrival order. An event is
- * ready when no earlier event can still reach its step or a step that shares state with it. A
- * <em>frontier</em> is the stamp before which a step has received all its events. Not thread-safe.
+ * Feeds the events and timers of an ordered topology to the partitions' steps in arrival order. An
+ * event is ready when no earlier event can still reach its step or a step that shares state with
+ * it. A <em>frontier</em> is the stamp before which a step has received all its events. Not
+ * thread-safe.
  */
 final class PartitionMerger {
+  /** The number of timers that a round fires while events in memory wait for their results. */
+  private static final int MAX_AWAITED_TIMERS = 4 * BatchSizer.MAX_EVENTS;
+
+  private final CompiledTopology topology;
   private final StepGraph graph;
+  private final WatermarkTimeline timeline;
   private final List<String> senderNames;
 
   private record ReadyEvent(ActiveTask task, int step, ArrivalQueue.Entry entry) {}
 
-  PartitionMerger(CompiledTopology topology) {
+  PartitionMerger(CompiledTopology topology, WatermarkTimeline timeline) {
+    this.topology = topology;
+    this.timeline = timeline;
     graph = new StepGraph(topology);
     senderNames = graph.senderNames();
   }
@@ -54,32 +62,151 @@ final class PartitionMerger {
     return ready.size();
   }
 
-  /** Processes all events that were passed in memory, including those that they cause. */
-  void runInMemory(PartitionEventProcessor processor) {
-    CommitBatch batch = processor.commitBatch();
-    boolean more = batch.hasInMemoryEvents();
+  /** Fires due timers while events pass through the repartition queues. Returns their number. */
+  int runQueuedTimers(PartitionEventProcessor processor, int maxTimers) {
+    if (graph.timers.isEmpty()) {
+      return 0;
+    }
+    Map<ActiveTask, long[]> frontiers = new HashMap<>();
+    for (ActiveTask task : processor.partitions()) {
+      task.arrivals.forEach(ArrivalQueue::addFetched);
+      frontiers.put(task, fetchedFrontiers(task));
+    }
+    return fireTimers(processor, task -> requireNonNull(frontiers.get(task)), maxTimers);
+  }
+
+  /**
+   * Processes all events that were passed in memory, including those that they cause, and fires due
+   * timers. Returns the number of timers fired.
+   */
+  int runInMemory(PartitionEventProcessor processor, int maxTimers) {
+    if (topology.commutative()) {
+      return runUnsorted(processor, maxTimers);
+    }
+    int fired = 0;
+    boolean more = true;
     while (more) {
-      long[] frontiers = new long[graph.steps.size()];
-      long[] lowest = new long[graph.steps.size()];
-      for (int step = 0; step < frontiers.length; step++) {
-        for (RepartitionedEvent event : batch.drainInMemory(graph.steps.get(step).name())) {
-          batch.repartitionRouter.owner(event.key()).arrivals.get(step).addInMemory(event);
-        }
-        frontiers[step] =
-            Arrays.stream(graph.senders[step])
-                .mapToLong(it -> lowest[it])
-                .min()
-                .orElse(Arrival.UNLIMITED);
-        lowest[step] = frontiers[step];
-        for (ActiveTask task : processor.partitions()) {
-          lowest[step] = Math.min(lowest[step], task.arrivals.get(step).nextStamp());
-        }
-      }
+      sortInMemory(processor.commitBatch());
+      long[] frontiers = inMemoryFrontiers(processor.partitions());
       List<ReadyEvent> ready = new ArrayList<>();
       processor.partitions().forEach(task -> select(task, frontiers, Integer.MAX_VALUE, ready));
       process(processor, ready);
-      more = !ready.isEmpty();
+      int limit = waitingStep(processor.partitions()) < 0 ? maxTimers : MAX_AWAITED_TIMERS;
+      int timers = fireTimers(processor, task -> frontiers, limit - fired);
+      fired += timers;
+      more = !ready.isEmpty() || timers > 0;
     }
+    int waiting = waitingStep(processor.partitions());
+    if (waiting >= 0) {
+      // The events need a place in a queue, where they can wait for the remaining timers.
+      throw new CommitBatch.RerunException(graph.steps.get(waiting).name());
+    }
+    return fired;
+  }
+
+  private int runUnsorted(PartitionEventProcessor processor, int maxTimers) {
+    int fired = 0;
+    int nextTimers = 0;
+    for (CompiledTopology.Step step : topology.steps()) {
+      if (step instanceof CompiledTopology.Repartition repartition) {
+        processor.run(repartition);
+      } else {
+        long[] frontiers = inMemoryFrontiers(processor.partitions());
+        fired +=
+            fireTimers(
+                processor, graph.timers.get(nextTimers++), task -> frontiers, maxTimers - fired);
+      }
+    }
+    return fired;
+  }
+
+  private void sortInMemory(CommitBatch batch) {
+    for (int step = 0; step < graph.steps.size(); step++) {
+      for (RepartitionedEvent event : batch.drainInMemory(graph.steps.get(step).name())) {
+        batch.repartitionRouter.owner(event.key()).arrivals.get(step).addInMemory(event);
+      }
+    }
+  }
+
+  /** Returns a step for which an event waits, or -1 if there is none. */
+  private int waitingStep(List<ActiveTask> partitions) {
+    for (ActiveTask task : partitions) {
+      for (int step = 0; step < graph.steps.size(); step++) {
+        if (!task.arrivals.get(step).isEmpty()) {
+          return step;
+        }
+      }
+    }
+    return -1;
+  }
+
+  private long[] inMemoryFrontiers(List<ActiveTask> partitions) {
+    long[] frontiers = new long[graph.steps.size()];
+    long[] lowest = new long[graph.steps.size()];
+    for (int step = 0; step < frontiers.length; step++) {
+      frontiers[step] = ArrivalPosition.UNLIMITED;
+      for (int sender : graph.senders[step]) {
+        frontiers[step] = Math.min(frontiers[step], lowest[sender]);
+      }
+      long next = ArrivalPosition.UNLIMITED;
+      for (ActiveTask task : partitions) {
+        frontiers[step] = Math.min(frontiers[step], nextTimer(task, graph.sendingTimers(step)));
+        next = Math.min(next, task.arrivals.get(step).nextStamp());
+      }
+      lowest[step] = Math.min(frontiers[step], next);
+    }
+    return frontiers;
+  }
+
+  /** Returns the lowest stamp of the given timers of a partition whose results are outstanding. */
+  private long nextTimer(ActiveTask task, List<StepGraph.Timers> all) {
+    long lowest = ArrivalPosition.UNLIMITED;
+    for (StepGraph.Timers timers : all) {
+      if (timers.hasResults()) {
+        long dueMs = task.storePartition(timers.step().store()).timerCache.firstDueMs();
+        lowest = Math.min(lowest, timeline.stampOfTimer(timers.watermark(), dueMs));
+      }
+    }
+    return lowest;
+  }
+
+  /** Returns the lowest stamp of the timers whose results are outstanding. */
+  long nextTimer(List<ActiveTask> partitions) {
+    long lowest = ArrivalPosition.UNLIMITED;
+    for (ActiveTask task : partitions) {
+      lowest = Math.min(lowest, nextTimer(task, graph.timers));
+    }
+    return lowest;
+  }
+
+  private int fireTimers(
+      PartitionEventProcessor processor, Function<ActiveTask, long[]> frontiers, int maxTimers) {
+    int fired = 0;
+    for (StepGraph.Timers timers : graph.timers) {
+      fired += fireTimers(processor, timers, frontiers, maxTimers - fired);
+    }
+    return fired;
+  }
+
+  /** Advances a store's watermark to the events that have been processed, and fires its timers. */
+  private int fireTimers(
+      PartitionEventProcessor processor,
+      StepGraph.Timers timers,
+      Function<ActiveTask, long[]> frontiersOfTask,
+      int maxTimers) {
+    for (ActiveTask task : processor.partitions()) {
+      if (!task.isParked()) {
+        long[] frontiers = frontiersOfTask.apply(task);
+        long stamp = timeline.end();
+        for (int step : timers.users()) {
+          long progress = Math.min(frontiers[step], task.arrivals.get(step).nextStamp());
+          // The events of a later step go after the timers with the same stamp.
+          stamp = progress >= stamp ? stamp : progress + (step < timers.stepsBefore() ? 0 : 1);
+        }
+        task.advance(timers, timeline.at(stamp));
+      }
+    }
+    return processor.timers().run(timers, graph.groupOf(timers), maxTimers);
   }
 
   private void select(ActiveTask task, long[] frontiers, int maxEvents, List<ReadyEvent> ready) {
@@ -97,7 +224,7 @@ final class PartitionMerger {
   /** Among events with equal stamps, those of the earlier step go first. */
   private boolean isReady(ActiveTask task, int step, long[] frontiers) {
     long stamp = task.arrivals.get(step).nextStamp();
-    if (stamp == Arrival.NONE) {
+    if (stamp == ArrivalPosition.NONE) {
       return true;
     }
     boolean ready = stamp < frontiers[step];
@@ -109,32 +236,28 @@ final class PartitionMerger {
   }
 
   private void process(PartitionEventProcessor processor, List<ReadyEvent> ready) {
+    TimerProcessor timers = processor.timers();
     for (ReadyEvent it : ready) {
       StateKey key = it.entry().event.key();
       processor.request(it.task(), graph.steps.get(it.step()).stores(), key);
-      if (it.entry().event.arrival().watermarks() != null) {
-        graph
-            .timersBefore(it.step())
-            .forEach(timers -> processor.timers().request(it.task(), timers, key));
-      }
+      timers.request(it.task(), graph.timersOf(it.step()), key);
     }
     processor.load();
     for (ReadyEvent it : ready) {
       ArrivalQueue queue = it.task().arrivals.get(it.step());
       RepartitionedEvent event = it.entry().event;
+      List<StepGraph.Timers> own = graph.timersOf(it.step());
       // The results of an overdue event must not overtake those of the events before it.
-      Arrival arrival =
-          new Arrival(
+      ArrivalPosition arrival =
+          new ArrivalPosition(
               Math.max(event.arrival().stamp(), queue.lastStamp()),
-              Arrival.ofStep(it.step(), it.task().name().number()),
-              event.arrival().watermarks());
-      graph
-          .timersBefore(it.step())
-          .forEach(
-              timers -> processor.timers().fireBefore(it.task(), timers, event.key(), arrival));
-      if (processor.process(
-          graph.steps.get(it.step()), it.task(), event, arrival, it.entry().isInMemory())) {
+              ArrivalPosition.ofStep(it.step(), it.task().name().number()));
+      timers.fireBeforeEvent(it.task(), own, event.key(), arrival.stamp(), it.step());
+      if (processor.commitBatch().hasRoom()
+          && processor.process(
+              graph.steps.get(it.step()), it.task(), event, arrival, it.entry().isInMemory())) {
         queue.taken(it.entry());
+        timers.fireOverdue(it.task(), own, event.key(), arrival.stamp());
       } else {
         queue.putBack(it.entry());
       }
@@ -150,16 +273,19 @@ final class PartitionMerger {
   private long fetchedFrontier(ActiveTask task, int index) {
     CompiledTopology.Repartition step = graph.steps.get(index);
     List<String> missing = new ArrayList<>(graph.joinedTopics(index));
-    long frontier = Arrival.UNLIMITED;
+    long frontier = ArrivalPosition.UNLIMITED;
     for (InputQueue queue : task.inputsOf(step.name())) {
       UpstreamWatermarks response = queue.fetchedResponse();
       if (response == null) {
-        return Arrival.NONE;
+        return ArrivalPosition.NONE;
       }
       frontier = Math.min(frontier, response.frontier(step));
       missing.removeIf(response::hasTopic);
     }
-    return missing.isEmpty() && frontier != Arrival.UNLIMITED ? frontier : Arrival.NONE;
+    if (!missing.isEmpty() || frontier == ArrivalPosition.UNLIMITED) {
+      return ArrivalPosition.NONE;
+    }
+    return graph.timers.isEmpty() ? frontier : Math.min(frontier, timeline.end());
   }
 
   /** Returns the stamp before which a partition has processed all events of a step. */
@@ -169,148 +295,32 @@ final class PartitionMerger {
     return Math.min(fetchedFrontier(task, step), queue.nextStamp());
   }
 
-  /** Returns the place in the arrival order of the results of timers that fire between events. */
-  Arrival arrivalOf(ActiveTask task, CompiledTopology.TimerStep timers, boolean inMemory) {
-    int[] inputs = graph.stepsOf(timers.name()).toArray();
-    long progress =
-        inMemory
-            ? Arrival.NONE
-            : Arrays.stream(inputs).mapToLong(it -> progress(task, it)).min().orElseThrow();
-    long last =
-        Arrays.stream(inputs)
-            .mapToLong(it -> task.arrivals.get(it).lastStamp())
-            .max()
-            .orElseThrow();
-    return new Arrival(
-        Math.max(last, Math.max(progress, Arrival.NONE + 2) - 1),
-        Arrival.ofStep(Arrays.stream(inputs).max().orElseThrow(), task.name().number()),
-        null);
-  }
-
   /**
    * Returns the frontiers that other tasks wait for. {@link TaskRow#SOURCE} stands for all steps.
+   *
+   * @param withFired whether to add the time up to which the timers of each sender have fired
    */
-  Map<String, Long> frontiersOf(ActiveTask task) {
+  Map<String, Long> frontiersOf(ActiveTask task, boolean withFired) {
     long[] progress = new long[graph.steps.size()];
     Arrays.setAll(progress, step -> progress(task, step));
     Map<String, Long> frontiers = new HashMap<>();
     frontiers.put(
-        Arrival.frontierName(TaskRow.SOURCE), Arrays.stream(progress).min().orElse(Arrival.NONE));
+        ArrivalPosition.frontierName(TaskRow.SOURCE),
+        Math.min(
+            Arrays.stream(progress).min().orElse(ArrivalPosition.NONE),
+            nextTimer(task, graph.timers)));
     for (String name : senderNames) {
-      frontiers.put(
-          Arrival.frontierName(name),
-          graph.stepsOf(name).mapToLong(it -> progress[it]).min().orElseThrow());
-    }
-    return frontiers;
-  }
-
-  /** The dependencies between the repartition steps of an ordered topology, by index. Immutable. */
-  private static final class StepGraph {
-    final List<CompiledTopology.Repartition> steps;
-
-    /** For each step, the steps that change state that it uses, or use state that it changes. */
-    final int[][] conflicts;
-
-    /** For each step, the steps that send to it. */
-    final int[][] senders;
-
-    private final CompiledTopology topology;
-    private final Map<String, Integer> indexes = new HashMap<>();
-    private final Map<String, CompiledTopology.TimerStep> timers = new HashMap<>();
-    private final List<List<CompiledTopology.TimerStep>> timersBefore = new ArrayList<>();
-    private final List<List<String>> joinedTopics = new ArrayList<>();
-
-    StepGraph(CompiledTopology topology) {
-      this.topology = topology;
-      this.steps = topology.repartitions();
-      steps.forEach(it -> indexes.put(it.name(), indexes.size()));
-      topology.timerSteps().forEach(it -> timers.put(it.name(), it));
-      conflicts = new int[steps.size()][];
-      senders = new int[steps.size()][];
-      for (CompiledTopology.Repartition step : steps) {
-        int index = indexOf(step.name());
-        conflicts[index] =
-            IntStream.range(0, steps.size())
-                .filter(it -> it != index && conflict(step, steps.get(it)))
-                .toArray();
-        senders[index] =
-            step.upstream().stream()
-                .filter(it -> it.topic().isEmpty())
-                .flatMapToInt(it -> stepsOf(it.watermark()))
-                .toArray();
-        timersBefore.add(
-            topology.timerSteps().stream().filter(it -> firesBefore(it, step)).toList());
-        joinedTopics.add(
-            step.tables().stream()
-                .map(it -> steps.get(indexOf(it)).table())
-                .filter(it -> !it.isEmpty())
-                .toList());
+      List<StepGraph.Timers> timers = graph.timersNamed(name);
+      long frontier =
+          Math.min(
+              graph.stepsOf(name).mapToLong(it -> progress[it]).min().orElseThrow(),
+              nextTimer(task, timers));
+      frontiers.put(ArrivalPosition.frontierName(name), frontier);
+      if (withFired && !timers.isEmpty()) {
+        frontiers.put(
+            UpstreamWatermarks.firedName(name), timeline.at(frontier)[timers.get(0).watermark()]);
       }
     }
-
-    int indexOf(String step) {
-      return requireNonNull(indexes.get(step));
-    }
-
-    /** Returns the step of that name, or the inputs of the store of that name. */
-    IntStream stepsOf(String name) {
-      CompiledTopology.TimerStep timer = timers.get(name);
-      return timer == null
-          ? IntStream.of(indexOf(name))
-          : timer.inputs().stream().mapToInt(this::indexOf);
-    }
-
-    /** Returns the stores whose due timers fire for a key before the key's next event in a step. */
-    List<CompiledTopology.TimerStep> timersBefore(int step) {
-      return timersBefore.get(step);
-    }
-
-    /** Returns the topics of the tables with which a step joins. */
-    List<String> joinedTopics(int step) {
-      return joinedTopics.get(step);
-    }
-
-    /** Returns the names of the steps and stores that send to another step. */
-    List<String> senderNames() {
-      return topology.repartitions().stream()
-          .flatMap(it -> it.upstream().stream())
-          .filter(it -> it.topic().isEmpty())
-          .map(CompiledTopology.Upstream::watermark)
-          .distinct()
-          .toList();
-    }
-
-    private boolean conflict(CompiledTopology.Repartition one, CompiledTopology.Repartition other) {
-      return one.stores().stream()
-          .anyMatch(store ->
-              other.stores().contains(store)
-                  && !(onlyReads(one, store) && onlyReads(other, store)));
-    }
-
-    private boolean onlyReads(CompiledTopology.Repartition step, StateStore store) {
-      return step.tables().stream().anyMatch(it -> steps.get(indexOf(it)).stores().contains(store));
-    }
-
-    /**
-     * A timer can fire ahead of its store's watermark only if the step waits for all inputs of the
-     * store, and no input gets results of other timers, which may still be on their way.
-     */
-    private boolean firesBefore(
-        CompiledTopology.TimerStep timer, CompiledTopology.Repartition step) {
-      boolean shared =
-          step.stores().contains(timer.store())
-              || !Collections.disjoint(step.stores(), timer.otherStores());
-      return shared
-          && timer.inputs().stream()
-              .allMatch(input ->
-                  !followsTimers(input)
-                      && (input.equals(step.name()) || conflict(step, steps.get(indexOf(input)))));
-    }
-
-    private boolean followsTimers(String name) {
-      return timers.containsKey(name)
-          || steps.get(indexOf(name)).upstream().stream()
-              .anyMatch(it -> it.topic().isEmpty() && followsTimers(it.watermark()));
-    }
+    return frontiers;
   }
 }

@@ -17,8 +17,9 @@ public final class ProcessingContext {
   private final CommitBatch commitBatch;
   private final ActiveTask task;
   private final RepartitionedEvent.Origin origin;
-  private final Arrival arrival;
+  private final ArrivalPosition arrival;
   private @Nullable StateKey key;
+  private @Nullable WatermarkTimeline timeline;
 
   /** The most recently accessed state. */
   private @Nullable KeyState state;
@@ -32,15 +33,20 @@ public final class ProcessingContext {
   /** The event time that this event contributes to its source's watermark, if any. */
   private long sourceTimeMs = ActiveTask.NO_TIME;
 
-  private boolean late;
-  private boolean dropped;
+  private Lateness lateness = Lateness.ON_TIME;
+
+  private enum Lateness {
+    ON_TIME,
+    REDIRECTED,
+    DROPPED
+  }
 
   ProcessingContext(
       CommitBatch commitBatch,
       ActiveTask task,
       RepartitionedEvent.Origin origin,
       long timeMs,
-      Arrival arrival,
+      ArrivalPosition arrival,
       String step) {
     this.commitBatch = commitBatch;
     this.task = task;
@@ -50,7 +56,8 @@ public final class ProcessingContext {
     this.step = step;
   }
 
-  ProcessingContext withKey(StateKey eventKey) {
+  ProcessingContext withKey(StateKey eventKey, WatermarkTimeline watermarks) {
+    timeline = watermarks;
     key = eventKey;
     return this;
   }
@@ -115,7 +122,7 @@ public final class ProcessingContext {
 
   /** Returns the time at which the message that caused the event was stored. */
   public long arrivedMs() {
-    return message != null ? message.storedMs() : Arrival.toMs(arrival.stamp());
+    return message != null ? message.storedMs() : ArrivalPosition.toMs(arrival.stamp());
   }
 
   /** Returns the number of the task's queue or partition. */
@@ -142,21 +149,18 @@ public final class ProcessingContext {
   }
 
   /**
-   * Returns the store's watermark. Anything due by that time counts as closed, even if its timer
-   * has not fired yet. The value is very low if no watermark has been set.
+   * Returns the store's watermark at the event's arrival. Anything due by that time counts as
+   * closed, even if its timer has not fired yet. The value is very low if no watermark has been
+   * set.
    */
   public long watermark(StateStore store) {
-    long reachedMs = commitBatch.repartitionRouter.reached(task, store);
-    long[] atArrival = arrival.watermarks();
-    return atArrival == null
-        ? reachedMs
-        : Math.max(reachedMs, atArrival[commitBatch.repartitionRouter.watermarkOf(store)]);
+    int index = commitBatch.watermarkOf(store.name());
+    return task.closedMs(index, requireNonNull(timeline).at(arrival.stamp())[index]);
   }
 
   /** Counts the event as late. {@code drops} is false if the event goes to a topic instead. */
   public void late(boolean drops) {
-    late = true;
-    dropped |= drops;
+    lateness = drops || lateness == Lateness.DROPPED ? Lateness.DROPPED : Lateness.REDIRECTED;
   }
 
   /** Sends a result. */
@@ -238,11 +242,14 @@ public final class ProcessingContext {
       // An event with a future timestamp must not close the windows of all other events.
       long arrivedMs = Math.min(arrivedMs(), commitBatch.nowMs);
       task.advance(0, Math.min(sourceTimeMs, arrivedMs));
+      if (task.current.history != null) {
+        task.current.history.add(arrival.stamp(), task.current.watermarks[0]);
+      }
       task.current.activeMs =
           Math.max(Math.min(task.current.activeMs, commitBatch.nowMs), arrivedMs);
     }
-    task.current.late += late ? 1 : 0;
-    if (dropped) {
+    task.current.late += lateness == Lateness.ON_TIME ? 0 : 1;
+    if (lateness == Lateness.DROPPED) {
       task.current.dropped = new ActiveTask.DroppedEvent(timeMs, commitBatch.nowMs, origin);
     }
   }

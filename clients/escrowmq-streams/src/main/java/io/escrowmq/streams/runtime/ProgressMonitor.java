@@ -137,10 +137,8 @@ final class ProgressMonitor {
     long idleAfterMs = runnerContext.settings().idleAfter().toMillis();
     return fastest.flatMap(ahead ->
         home.sources().stream()
-            .filter(this::hasAwaitedWatermark)
-            .filter(it ->
-                ahead.watermarkMs() - it.watermarkMs() > MIN_LAG_MS
-                    && !home.isIdle(it, home.timeOf(it.frontier())))
+            .filter(it -> hasAwaitedWatermark(it) && limitsWatermark(it, all))
+            .filter(it -> ahead.watermarkMs() - heldAtMs(it) > MIN_LAG_MS && !home.isIdle(it))
             // A queue that is only read more slowly is behind in its arrival time too.
             .filter(it -> it.drained() || ahead.activeMs() - it.activeMs() < idleAfterMs)
             .min(Comparator.comparingLong(SourceProgress::watermarkMs))
@@ -153,6 +151,27 @@ final class ProgressMonitor {
                         Instant.ofEpochMilli(it.watermarkMs()),
                         ahead.name(),
                         Instant.ofEpochMilli(ahead.watermarkMs()))));
+  }
+
+  /** Returns the watermark that a queue holds. The watermark may have passed an idle queue. */
+  private long heldAtMs(SourceProgress source) {
+    Map<String, Long> reachedMs = source.history().get().checkpoint().watermarksMs();
+    return Math.max(
+        source.watermarkMs(),
+        runnerContext.compiledTopology().repartitions().stream()
+            .filter(it -> it.timed() && it.readsTopic(source.name().topic()))
+            .mapToLong(it -> reachedMs.getOrDefault(it.name(), ActiveTask.NO_TIME))
+            .min()
+            .orElse(ActiveTask.NO_TIME));
+  }
+
+  /** With a watermark per topic, only the queue with the newest event time counts. */
+  private boolean limitsWatermark(SourceProgress source, Collection<UpstreamWatermarks> all) {
+    return !runnerContext.settings().time().perTopic()
+        || all.stream()
+            .flatMap(it -> it.sources().stream())
+            .filter(it -> it.name().topic().equals(source.name().topic()))
+            .allMatch(it -> it.watermarkMs() <= source.watermarkMs());
   }
 
   private boolean hasAwaitedWatermark(SourceProgress source) {

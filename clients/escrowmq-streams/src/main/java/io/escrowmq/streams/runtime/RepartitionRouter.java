@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +30,6 @@ final class RepartitionRouter {
   private final Map<String, CompiledTopology.Repartition> steps = new HashMap<>();
   private final Map<String, boolean[]> direct = new HashMap<>();
   private final Map<String, Long> queueOnlyUntil = new HashMap<>();
-  private final Map<StateStore, StoreWatermark> awaited = new HashMap<>();
   private final @Nullable ActiveTask[] partitions;
   private long round;
   private long pauseAllowedFrom;
@@ -45,12 +43,6 @@ final class RepartitionRouter {
     for (CompiledTopology.Repartition step : compiledTopology.repartitions()) {
       steps.put(step.name(), step);
       direct.put(step.name(), new boolean[partitionCount]);
-    }
-    for (CompiledTopology.Step step : compiledTopology.steps()) {
-      if (step instanceof CompiledTopology.TimerStep timerStep) {
-        awaited.put(
-            timerStep.store(), new StoreWatermark(timerStep, compiledTopology.watermarks()));
-      }
     }
   }
 
@@ -67,29 +59,6 @@ final class RepartitionRouter {
       throw new IllegalArgumentException("the topology has no step " + name);
     }
     return step;
-  }
-
-  /** Returns the time up to which the timers of a store are due. */
-  long reached(ActiveTask task, StateStore store) {
-    return requireNonNull(awaited.get(store)).reached(task);
-  }
-
-  int watermarkOf(StateStore store) {
-    return requireNonNull(awaited.get(store)).index();
-  }
-
-  /** Whether a running partition has timers that are due. */
-  boolean hasDueTimers() {
-    for (StateStore store : awaited.keySet()) {
-      for (ActiveTask task : partitions) {
-        if (task != null
-            && !task.isParked()
-            && task.storePartition(store).timerCache.firstDueMs() <= reached(task, store)) {
-          return true;
-        }
-      }
-    }
-    return false;
   }
 
   ActiveTask owner(StateKey key) {
@@ -165,41 +134,5 @@ final class RepartitionRouter {
 
   private boolean hasCaughtUp(InputQueue queue) {
     return queue.hasCaughtUp() && (!ordered || queue.isDrained());
-  }
-
-  /** Computes the time up to which the timers of a store are due. Immutable. */
-  private static final class StoreWatermark {
-    private final int[] inputs;
-    private final int own;
-    private final long shiftMs;
-
-    /** Creates the calculator. {@code watermarks} has the names of a task's watermarks. */
-    StoreWatermark(CompiledTopology.TimerStep step, List<String> watermarks) {
-      this.inputs = step.inputs().stream().mapToInt(watermarks::indexOf).toArray();
-      this.own = watermarks.indexOf(step.name());
-      this.shiftMs = step.shiftMs();
-    }
-
-    /** Returns the index of the store's own watermark. */
-    int index() {
-      return own;
-    }
-
-    /** Returns the lowest watermark of the store's inputs, less the store's shift. */
-    long reached(ActiveTask task) {
-      long time = Long.MAX_VALUE;
-      for (int input : inputs) {
-        time = Math.min(time, task.current.watermarks[input]);
-      }
-      if (time == ActiveTask.NO_TIME) {
-        return time;
-      }
-      // A longer grace period must not reopen windows. The previous owner has fired all timers up
-      // to
-      // the store's own watermark, and possibly some of the next millisecond.
-      long firedMs = task.initialWatermarks[own];
-      return Math.max(
-          time - shiftMs < firedMs ? firedMs + 1 : time - shiftMs, task.current.watermarks[own]);
-    }
   }
 }

@@ -22,7 +22,7 @@ record RepartitionedEvent(
     @Nullable Object value,
     byte @Nullable [] bytes,
     long timeMs,
-    Arrival arrival,
+    ArrivalPosition arrival,
     Origin origin) {
   /** Begins a body that has a stamp. Other bodies begin with the length of the key. */
   private static final int STAMPED = -1;
@@ -75,10 +75,10 @@ record RepartitionedEvent(
   static RepartitionedEvent of(ReadEvents.Event event, long defaultStamp) {
     ByteReader in = new ByteReader(event.body());
     int length = in.between(STAMPED, Integer.MAX_VALUE);
-    Arrival arrival =
+    ArrivalPosition arrival =
         length == STAMPED
-            ? new Arrival(in.number(), in.number(), null)
-            : new Arrival(defaultStamp, 0, null);
+            ? new ArrivalPosition(in.number(), in.number())
+            : new ArrivalPosition(defaultStamp, 0);
     StateKey key = new StateKey(length == STAMPED ? in.bytes() : in.raw(length));
     Origin origin = new Origin(new TaskName(in.text(), in.count()), in.text(), in.number());
     return new RepartitionedEvent(key, null, in.rest(), event.bornMs(), arrival, origin);

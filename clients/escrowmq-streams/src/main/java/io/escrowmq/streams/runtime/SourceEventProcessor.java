@@ -18,7 +18,7 @@ record SourceEventProcessor(
    * Processes the next message of a queue. Returns false if the task was parked, or if the message
    * has more results than one commit holds and must be processed again for the rest.
    */
-  boolean run(InputQueue inputQueue, Arrival arrival) {
+  boolean run(InputQueue inputQueue, ArrivalPosition arrival) {
     ActiveTask task = inputQueue.source.activeTask();
     ReadEvents.Event event = requireNonNull(inputQueue.peek(0));
     RepartitionedEvent.Origin origin =
@@ -34,7 +34,10 @@ record SourceEventProcessor(
   }
 
   private boolean take(
-      ActiveTask task, ReadEvents.Event event, RepartitionedEvent.Origin origin, Arrival arrival) {
+      ActiveTask task,
+      ReadEvents.Event event,
+      RepartitionedEvent.Origin origin,
+      ArrivalPosition arrival) {
     String topic = task.name().topic();
     // Cap the arrival time, because a message may have been stored while the clock was ahead.
     long arrivedMs = Math.min(event.storedMs(), commitBatch.nowMs);

@@ -3,7 +3,6 @@ package io.escrowmq.streams.runtime;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Feeds the messages of a task runner's input queues to their steps in arrival order. Not
@@ -12,12 +11,10 @@ import org.jspecify.annotations.Nullable;
 final class SourceMerger {
   private final HandOverWindow window = new HandOverWindow();
   private final TaskRunner.RunnerContext runnerContext;
-  private final ArrivalWatermarks arrivalWatermarks;
   private final boolean ordered;
-  private final boolean timed;
   private List<InputQueue> sources = List.of();
   private long[] senders = {};
-  private long lastStamp = Arrival.NONE;
+  private long lastStamp = ArrivalPosition.NONE;
 
   /** The number of events that the current round may still take. */
   private int left;
@@ -25,10 +22,7 @@ final class SourceMerger {
   SourceMerger(TaskRunner.RunnerContext runnerContext) {
     CompiledTopology topology = runnerContext.compiledTopology();
     this.runnerContext = runnerContext;
-    this.arrivalWatermarks =
-        new ArrivalWatermarks(topology, runnerContext.settings().time().followsClock());
     this.ordered = topology.ordered();
-    this.timed = topology.isTimed();
   }
 
   void assign(List<InputQueue> queues) {
@@ -38,7 +32,8 @@ final class SourceMerger {
         queues.stream()
             .map(it -> it.source.activeTask().name())
             .mapToLong(it ->
-                Arrival.ofQueue(inputs.indexOf(it.topic()), runnerContext.home(), it.number()))
+                ArrivalPosition.ofQueue(
+                    inputs.indexOf(it.topic()), runnerContext.home(), it.number()))
             .toArray();
     window.clear();
   }
@@ -49,25 +44,30 @@ final class SourceMerger {
 
   /** Whether the merge waits for messages that have not been fetched. */
   boolean isStarved() {
-    return sources.stream()
-        .anyMatch(it -> it.isStarved() && isAwaited(it) && !it.source.activeTask().isParked());
+    return ordered
+        && sources.stream().anyMatch(it -> it.isStarved() && !it.source.activeTask().isParked());
   }
 
   /**
    * Takes about {@code maxEvents} events, and returns their number.
    *
    * @param paused whether the repartition queues should drain
+   * @param limit a further limit on the stamps
    */
-  int run(SourceEventProcessor processor, UpstreamWatermarks home, int maxEvents, boolean paused) {
+  int run(
+      SourceEventProcessor processor,
+      UpstreamWatermarks home,
+      int maxEvents,
+      boolean paused,
+      long limit) {
     CommitBatch batch = processor.commitBatch();
-    long maxStamp = maxStamp(batch, home, paused);
-    boolean exact = timed && runnerContext.brokers().size() == 1 && home.ownsAll();
+    long maxStamp = Math.min(limit, maxStamp(batch, home, paused));
     long bytesBefore = batch.outputBuffer.bytes();
     left = maxEvents;
     boolean more = true;
     long stamp = nextStamp();
-    while (more && left > 0 && stamp != Arrival.UNLIMITED && stamp <= maxStamp) {
-      more = take(processor, stamp, exact ? arrivalWatermarks.at(stamp, sources, home) : null);
+    while (more && left > 0 && stamp != ArrivalPosition.UNLIMITED && stamp <= maxStamp) {
+      more = take(processor, stamp);
       stamp = nextStamp();
     }
     if (ordered) {
@@ -87,18 +87,13 @@ final class SourceMerger {
 
   private long maxStamp(CommitBatch batch, UpstreamWatermarks home, boolean paused) {
     if (!ordered) {
-      return paused ? Arrival.NONE : Arrival.UNLIMITED;
+      return paused ? ArrivalPosition.NONE : ArrivalPosition.UNLIMITED;
     }
     if (batch.repartitionRouter.isAllDirect()) {
       return home.brokerFrontier() - 1;
     }
     // The repartition queues drain only when all events of the last stamp are in them.
-    return Math.min(window.maxStamp(), paused ? lastStamp : Arrival.UNLIMITED);
-  }
-
-  /** Whether the other queues wait for this queue, even if it cannot proceed. */
-  private boolean isAwaited(InputQueue queue) {
-    return ordered || (timed && !queue.source.activeTask().isParked() && !queue.bounds.gap);
+    return Math.min(window.maxStamp(), paused ? lastStamp : ArrivalPosition.UNLIMITED);
   }
 
   private static boolean canProceed(InputQueue queue) {
@@ -106,10 +101,10 @@ final class SourceMerger {
   }
 
   private long nextStamp() {
-    long lowest = Arrival.UNLIMITED;
+    long lowest = ArrivalPosition.UNLIMITED;
     for (int i = 0; i < sources.size(); i++) {
       InputQueue queue = sources.get(i);
-      if (canProceed(queue) || (isAwaited(queue) && !queue.isDrained())) {
+      if (canProceed(queue) || (ordered && !queue.isDrained())) {
         lowest = Math.min(lowest, queue.frontier());
       }
     }
@@ -117,26 +112,25 @@ final class SourceMerger {
   }
 
   /** Takes the events of one stamp. Returns false if the round must end. */
-  private boolean take(SourceEventProcessor processor, long stamp, long @Nullable [] watermarks) {
+  private boolean take(SourceEventProcessor processor, long stamp) {
     for (int i = 0; i < sources.size(); i++) {
       InputQueue queue = sources.get(i);
       if (queue.isDrained() || queue.frontier() > stamp) {
         continue;
       }
-      if (watermarks != null && canProceed(queue)) {
-        arrivalWatermarks.catchUp(queue.source.activeTask(), watermarks);
-      }
-      if (!take(processor, queue, new Arrival(stamp, senders[i], watermarks))) {
+      if (!take(processor, queue, new ArrivalPosition(stamp, senders[i]))) {
         return false;
       }
     }
     return true;
   }
 
-  private boolean take(SourceEventProcessor processor, InputQueue queue, Arrival arrival) {
+  private boolean take(SourceEventProcessor processor, InputQueue queue, ArrivalPosition arrival) {
     // Events in memory are sorted within a round, so the round includes all events of its last
     // stamp.
-    boolean whole = processor.repartitionRouter().isAllDirect() && ordered;
+    boolean whole =
+        processor.repartitionRouter().isAllDirect()
+            && !runnerContext.compiledTopology().commutative();
     while (canProceed(queue) && queue.frontier() <= arrival.stamp()) {
       if (left <= 0 && !whole) {
         return false;
@@ -147,7 +141,7 @@ final class SourceMerger {
         return false; // The event continues in the next round.
       }
     }
-    return !isAwaited(queue) || queue.isDrained() || queue.frontier() > arrival.stamp();
+    return !ordered || queue.isDrained() || queue.frontier() > arrival.stamp();
   }
 
   /**
@@ -162,7 +156,7 @@ final class SourceMerger {
     private final Deque<Round> rounds = new ArrayDeque<>();
 
     private long bytes;
-    private long processedBefore = Arrival.NONE;
+    private long processedBefore = ArrivalPosition.NONE;
 
     private record Round(long batch, long lastStamp, long bytes) {}
 
@@ -181,12 +175,16 @@ final class SourceMerger {
       }
     }
 
+    long processedBefore() {
+      return processedBefore;
+    }
+
     /**
      * Returns the highest stamp that the sources may take. The events that the partitions wait for
      * always pass.
      */
     long maxStamp() {
-      return bytes < MAX_BYTES ? Arrival.UNLIMITED : processedBefore;
+      return bytes < MAX_BYTES ? ArrivalPosition.UNLIMITED : processedBefore;
     }
 
     void undo(long batch) {

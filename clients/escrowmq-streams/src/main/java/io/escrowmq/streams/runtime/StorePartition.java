@@ -17,6 +17,9 @@ final class StorePartition {
   final ActiveTask task;
   final TimerCache timerCache;
 
+  /** The time up to which timers may fire, because all earlier events have been processed. */
+  long dueUntilMs = ActiveTask.NO_TIME;
+
   /** In insertion order, oldest first. */
   private final Map<StateKey, KeyState> keys = new LinkedHashMap<>();
 
@@ -34,6 +37,10 @@ final class StorePartition {
 
   int partition() {
     return task.name().number();
+  }
+
+  boolean hasDueTimers() {
+    return dueUntilMs != ActiveTask.NO_TIME && timerCache.firstDueMs() <= dueUntilMs;
   }
 
   long sizeBytes() {

@@ -274,15 +274,9 @@ final class TaskRunner {
       }
     }
     if (runnerContext.compiledTopology().ordered()) {
-      commitBatchBuilder.processedBefore(
-          fetchers.values().stream()
-              .map(EventFetcher::newest)
-              .mapToLong(it ->
-                  it == null
-                      ? Arrival.NONE
-                      : it.lowestOfPartitions(Arrival.frontierName(TaskRow.SOURCE), false))
-              .min()
-              .orElseThrow());
+      Map<String, UpstreamWatermarks> responses = newestResponses();
+      commitBatchBuilder.onResponses(
+          responses.size() < fetchers.size() ? List.of() : List.copyOf(responses.values()));
     }
   }
 
@@ -322,7 +316,7 @@ final class TaskRunner {
       throw new StreamRejectedException(
           "broker "
               + runnerContext.home()
-              + " is too old for a topology that needs the arrival order or the properties of messages",
+              + " is too old for a topology that needs the arrival order, a watermark or the properties of messages",
           "Upgrade the server, and then restart this instance.");
     }
   }

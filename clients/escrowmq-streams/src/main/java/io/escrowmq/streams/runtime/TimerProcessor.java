@@ -2,114 +2,149 @@ package io.escrowmq.streams.runtime;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 
 /** Fires, within a batch, the partitions' due timers. Not thread-safe. */
 record TimerProcessor(
     TaskRunner.RunnerContext runnerContext,
     CommitBatch commitBatch,
-    RepartitionRouter repartitionRouter,
+    WatermarkTimeline timeline,
     PoisonPillHandler poisonPillHandler,
     StateCache stateCache,
     List<ActiveTask> partitions) {
 
-  void request(ActiveTask task, CompiledTopology.TimerStep step, StateKey key) {
-    stateCache.request(task.storePartition(step.store()), key);
-    step.otherStores().forEach(it -> stateCache.request(task.storePartition(it), key));
-  }
-
-  /** Fires the timers of a key that were due when its next event arrived, if that is known. */
-  void fireBefore(ActiveTask task, CompiledTopology.TimerStep step, StateKey key, Arrival arrival) {
-    long[] watermarks = arrival.watermarks();
-    if (watermarks != null) {
-      StorePartition part = task.storePartition(step.store());
-      KeyState state = part.state(key);
-      long untilMs = watermarks[repartitionRouter.watermarkOf(step.store())];
-      while (!task.isParked() && state.dueMs <= untilMs) {
-        fire(
-            step,
-            part,
-            new TimerCache.Timer(state.dueMs, key),
-            new Arrival(arrival.stamp(), arrival.sender(), null));
-      }
+  /** Requests the state that the timers of a key access. */
+  void request(ActiveTask task, List<StepGraph.Timers> group, StateKey key) {
+    for (int i = 0; i < group.size(); i++) {
+      CompiledTopology.TimerStep step = group.get(i).step();
+      stateCache.request(task.storePartition(step.store()), key);
+      step.otherStores().forEach(it -> stateCache.request(task.storePartition(it), key));
     }
   }
 
-  /**
-   * Fires at most {@code maxTimers} timers, and returns the number fired.
-   *
-   * @param arrivals returns the place of a partition's results in the arrival order
-   */
-  int run(CompiledTopology.TimerStep step, int maxTimers, Function<ActiveTask, Arrival> arrivals) {
+  /** Fires the timers of a key that go before its event in a step. */
+  void fireBeforeEvent(
+      ActiveTask task, List<StepGraph.Timers> group, StateKey key, long stamp, int step) {
+    fireKey(
+        task, group, key, it -> step < it.stepsBefore() ? stamp : stamp + 1, ArrivalPosition.NONE);
+  }
 
+  /** Fires the timers that an event has set for a time that the watermark had already reached. */
+  void fireOverdue(ActiveTask task, List<StepGraph.Timers> group, StateKey key, long stamp) {
+    fireKey(task, group, key, it -> stamp, stamp);
+  }
+
+  /**
+   * Fires timers of a key in the order of their stamps, while the batch has room.
+   *
+   * @param dueAt returns the stamp at which the timers of a store must be due
+   * @param minStamp the lowest stamp for the results
+   */
+  private void fireKey(
+      ActiveTask task,
+      List<StepGraph.Timers> group,
+      StateKey key,
+      ToLongFunction<StepGraph.Timers> dueAt,
+      long minStamp) {
+    while (!group.isEmpty() && !task.isParked() && commitBatch.hasRoom()) {
+      StepGraph.Timers first = null;
+      long firstStamp = ArrivalPosition.UNLIMITED;
+      for (StepGraph.Timers timers : group) {
+        long dueMs = dueMs(task, timers, key);
+        long stamp =
+            dueMs <= timeline.at(dueAt.applyAsLong(timers))[timers.watermark()]
+                ? timeline.stampOfTimer(timers.watermark(), dueMs)
+                : ArrivalPosition.UNLIMITED;
+        if (stamp < firstStamp) {
+          first = timers;
+          firstStamp = stamp;
+        }
+      }
+      if (first == null) {
+        return;
+      }
+      TimerCache.Timer timer = new TimerCache.Timer(dueMs(task, first, key), key);
+      fire(task, first, timer, Math.max(firstStamp, minStamp));
+    }
+  }
+
+  private static long dueMs(ActiveTask task, StepGraph.Timers timers, StateKey key) {
+    return task.storePartition(timers.step().store()).state(key).dueMs;
+  }
+
+  /**
+   * Fires at most {@code maxTimers} due timers of a store, and returns the number fired.
+   *
+   * @param group these timers, and those that share state with them
+   */
+  int run(StepGraph.Timers timers, List<StepGraph.Timers> group, int maxTimers) {
     int requested = 0;
     for (ActiveTask task : partitions) {
-      StorePartition part = task.storePartition(step.store());
-      long untilMs = repartitionRouter.reached(task, step.store());
+      StorePartition part = task.storePartition(timers.step().store());
       for (TimerCache.Timer timer : part.timerCache.earliest()) {
-        if (task.isParked() || timer.dueMs() > untilMs || requested++ >= maxTimers) {
+        if (task.isParked() || timer.dueMs() > part.dueUntilMs || requested++ >= maxTimers) {
           break;
         }
-        request(task, step, timer.key());
+        request(task, group, timer.key());
       }
     }
     stateCache.load(!commitBatch.single);
     int taken = 0;
     for (ActiveTask task : partitions) {
-      taken +=
-          fire(
-              step,
-              task.storePartition(step.store()),
-              repartitionRouter.reached(task, step.store()),
-              maxTimers - taken,
-              arrivals);
-    }
-    return taken;
-  }
-
-  private int fire(
-      CompiledTopology.TimerStep step,
-      StorePartition part,
-      long untilMs,
-      int maxTimers,
-      Function<ActiveTask, Arrival> arrivals) {
-    int taken = 0;
-    Arrival arrival = null;
-    while (taken < maxTimers && !part.task.isParked() && !part.timerCache.earliest().isEmpty()) {
-      TimerCache.Timer timer = part.timerCache.earliest().first();
-      if (timer.dueMs() > untilMs || needsLoad(step, part, timer.key())) {
-        break;
+      while (taken < maxTimers && fireNext(task, timers, group)) {
+        taken++;
       }
-      arrival = arrival == null ? arrivals.apply(part.task) : arrival;
-      fire(step, part, timer, arrival);
-      taken++;
-    }
-    long firstDueMs = part.timerCache.firstDueMs();
-    if (firstDueMs != Long.MIN_VALUE) {
-      part.task.advance(commitBatch.watermarkOf(step.name()), Math.min(untilMs, firstDueMs - 1));
     }
     return taken;
   }
 
-  private static boolean needsLoad(
-      CompiledTopology.TimerStep step, StorePartition part, StateKey key) {
-    return part.needsLoad(key)
-        || step.otherStores().stream().anyMatch(it -> part.task.storePartition(it).needsLoad(key));
+  private boolean fireNext(ActiveTask task, StepGraph.Timers timers, List<StepGraph.Timers> group) {
+    StorePartition part = task.storePartition(timers.step().store());
+    if (task.isParked() || part.timerCache.earliest().isEmpty() || !commitBatch.hasRoom()) {
+      return false;
+    }
+    TimerCache.Timer timer = part.timerCache.earliest().first();
+    if (timer.dueMs() > part.dueUntilMs || needsLoad(task, group, timer.key())) {
+      return false;
+    }
+    long stamp = timeline.stampOfTimer(timers.watermark(), timer.dueMs());
+    if (group.size() == 1) {
+      fire(task, timers, timer, stamp);
+    } else {
+      fireKey(
+          task,
+          group,
+          timer.key(),
+          it -> it.index() <= timers.index() ? stamp + 1 : stamp,
+          ArrivalPosition.NONE);
+    }
+    return true;
   }
 
-  private void fire(
-      CompiledTopology.TimerStep step,
-      StorePartition part,
-      TimerCache.Timer timer,
-      Arrival arrival) {
-    ActiveTask task = part.task;
+  private static boolean needsLoad(ActiveTask task, List<StepGraph.Timers> group, StateKey key) {
+    boolean missing = false;
+    for (int i = 0; i < group.size(); i++) {
+      CompiledTopology.TimerStep step = group.get(i).step();
+      missing |= task.storePartition(step.store()).needsLoad(key);
+      for (StateStore other : step.otherStores()) {
+        missing |= task.storePartition(other).needsLoad(key);
+      }
+    }
+    return missing;
+  }
+
+  private void fire(ActiveTask task, StepGraph.Timers timers, TimerCache.Timer timer, long stamp) {
+    CompiledTopology.TimerStep step = timers.step();
+    ArrivalPosition arrival =
+        new ArrivalPosition(stamp, ArrivalPosition.ofTimers(timers.index(), timer.key()));
+    task.advance(timers.watermark(), timer.dueMs());
     RepartitionedEvent.Origin origin =
         new RepartitionedEvent.Origin(task.name(), runnerContext.home(), timer.dueMs());
     Supplier<ProcessingContext> fresh =
         () ->
             new ProcessingContext(commitBatch, task, origin, timer.dueMs(), arrival, step.name())
-                .withKey(timer.key());
+                .withKey(timer.key(), timeline);
     CommitBatch.Failure failure =
         commitBatch.attempt(
             fresh,

@@ -1,5 +1,7 @@
 package io.escrowmq.streams.runtime;
 
+import static java.util.Objects.requireNonNull;
+
 import io.escrowmq.stream.coordinator.ReadEvents;
 import io.escrowmq.stream.coordinator.TaskName;
 import io.escrowmq.stream.coordinator.TaskRow;
@@ -9,6 +11,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.LongStream;
 
 /**
  * The watermarks and frontiers from one fetch response of a broker, which show how far the broker's
@@ -48,26 +52,25 @@ final class UpstreamWatermarks {
       if (task.name().isPartition()) {
         partitions.add(task);
       } else {
-        sources.add(progressOf(task, runnerContext.compiledTopology().ordered()));
+        sources.add(progressOf(task));
       }
     }
   }
 
-  private SourceProgress progressOf(ReadEvents.Standing task, boolean ordered) {
+  private SourceProgress progressOf(ReadEvents.Standing task) {
     TaskRow.Progress progress = task.progress();
     boolean drained = progress.position(TaskRow.SOURCE) >= task.end();
     long frontier =
-        progress.watermarks().getOrDefault(Arrival.frontierName(TaskRow.SOURCE), Arrival.NONE);
-    if (!ordered && progress.watermarks().containsKey(TaskRow.SOURCE)) {
-      // An instance of an earlier release may own the task, and reports no frontier.
-      frontier = Math.max(frontier, Arrival.stampOf(progress.activeMs()));
-    }
+        progress
+            .watermarks()
+            .getOrDefault(ArrivalPosition.frontierName(TaskRow.SOURCE), ArrivalPosition.NONE);
     return new SourceProgress(
         task.name(),
         progress.watermarks().getOrDefault(TaskRow.SOURCE, ActiveTask.NO_TIME),
         progress.activeMs(),
         drained ? brokerFrontier() : frontier,
-        drained);
+        drained,
+        () -> WatermarkHistory.of(progress));
   }
 
   long nowMs() {
@@ -81,7 +84,7 @@ final class UpstreamWatermarks {
 
   /** Returns the stamp before which the response's end offsets include all messages. */
   long brokerFrontier() {
-    return Arrival.stampOf(answer.frontierMs());
+    return ArrivalPosition.stampOf(answer.frontierMs());
   }
 
   List<SourceProgress> sources() {
@@ -90,10 +93,6 @@ final class UpstreamWatermarks {
 
   Collection<ReadEvents.Writer> writers() {
     return writers.values();
-  }
-
-  boolean isOwn(TaskName task) {
-    return own.contains(task);
   }
 
   /** Whether the task runner owns all tasks of the broker. */
@@ -107,50 +106,78 @@ final class UpstreamWatermarks {
 
   /** Returns the arrival time that a stamp stands for. No watermark exceeds it. */
   long timeOf(long stamp) {
-    return Math.min(Arrival.toMs(stamp), trustedNowMs);
+    return Math.min(ArrivalPosition.toMs(stamp), trustedNowMs);
   }
 
-  /** Returns the watermark to which a source limits its topic at the given arrival time. */
-  long limitOf(SourceProgress source, long arrivalMs) {
-    ReadEvents.Writer writer = writers.get(source.name().topic());
-    long limitMs =
-        isIdle(source, arrivalMs) ? arrivalMs : Math.min(arrivalMs, source.watermarkMs());
-    return writer == null ? limitMs : Math.min(limitMs, writer.watermarkMs());
+  /** Returns the watermark of the applications that write a topic, or {@link Long#MAX_VALUE}. */
+  long writerWatermarkMs(String topic) {
+    ReadEvents.Writer writer = writers.isEmpty() ? null : writers.get(topic);
+    return writer == null ? Long.MAX_VALUE : writer.watermarkMs();
+  }
+
+  /** Whether the source's queue is idle at the source's frontier. */
+  boolean isIdle(SourceProgress source) {
+    long arrivalMs = timeOf(source.frontier());
+    return arrivalMs
+        >= idleFromMs(source.name().topic(), source.activeMs(), source.drained(), arrivalMs);
   }
 
   /**
-   * Whether the source's queue had received no event for {@code idleAfter} at the given arrival
-   * time.
+   * Returns the arrival time from which a queue is idle, or {@link Long#MAX_VALUE} for never.
+   *
+   * @param activeMs the arrival time at which a pause in the queue's events begins
+   * @param drained whether no event follows the pause
+   * @param untilMs the arrival time up to which the pause is known to last
    */
-  boolean isIdle(SourceProgress source, long arrivalMs) {
+  long idleFromMs(String topic, long activeMs, boolean drained, long untilMs) {
     // A pause before further results of another application may have been an outage of that
     // application.
-    if (arrivalMs == ActiveTask.NO_TIME
-        || (!source.drained() && writers.containsKey(source.name().topic()))) {
-      return false;
+    if (!drained && !writers.isEmpty() && writers.containsKey(topic)) {
+      return Long.MAX_VALUE;
     }
     long servingSinceMs = answer.servingSinceMs();
     // A time that is in the future by both clocks was recorded while one of them was wrong.
-    boolean future = source.activeMs() > Math.max(answer.nowMs(), settings.latestMs());
-    long sinceMs = future ? servingSinceMs : source.activeMs();
+    boolean future = activeMs > answer.nowMs() && activeMs > settings.latestMs();
+    long sinceMs = future ? servingSinceMs : activeMs;
     // No client could send before the broker served.
-    sinceMs = servingSinceMs <= arrivalMs ? Math.max(sinceMs, servingSinceMs) : sinceMs;
-    return arrivalMs - sinceMs >= settings.idleAfter().toMillis();
+    sinceMs = servingSinceMs <= untilMs ? Math.max(sinceMs, servingSinceMs) : sinceMs;
+    return sinceMs + settings.idleAfter().toMillis();
+  }
+
+  /** Returns the name under which a partition reports how far the timers of a store have fired. */
+  static String firedName(String store) {
+    return "(fired)" + store;
   }
 
   /**
-   * Returns the lowest value of a watermark among the partitions, or {@link Long#MAX_VALUE} if
-   * there are none.
+   * Returns the lowest frontier of a step or store among the partitions, or {@link
+   * ArrivalPosition#UNLIMITED} if there are none.
    */
-  long lowestOfPartitions(String watermark, boolean onlyOthers) {
-    long lowest = Long.MAX_VALUE;
-    for (ReadEvents.Standing task : partitions) {
-      if (!onlyOthers || !own.contains(task.name())) {
-        lowest =
-            Math.min(lowest, task.progress().watermarks().getOrDefault(watermark, Long.MIN_VALUE));
-      }
-    }
-    return lowest;
+  long lowestFrontier(String step) {
+    return ofPartitions(ArrivalPosition.frontierName(step), ArrivalPosition.NONE)
+        .min()
+        .orElse(ArrivalPosition.UNLIMITED);
+  }
+
+  long highestFrontier(String step) {
+    return ofPartitions(ArrivalPosition.frontierName(step), ArrivalPosition.NONE)
+        .max()
+        .orElse(ArrivalPosition.NONE);
+  }
+
+  /**
+   * Returns the time up to which all partitions have fired the timers of a store, or {@link
+   * Long#MAX_VALUE} if that time follows from their frontiers.
+   */
+  long firedMs(String store) {
+    return ofPartitions(firedName(store), writers.isEmpty() ? Long.MAX_VALUE : ActiveTask.NO_TIME)
+        .min()
+        .orElse(Long.MAX_VALUE);
+  }
+
+  private LongStream ofPartitions(String name, long absent) {
+    return partitions.stream()
+        .mapToLong(it -> it.progress().watermarks().getOrDefault(name, absent));
   }
 
   /** Returns the stamp before which the broker's tasks have sent all their events to a step. */
@@ -160,13 +187,13 @@ final class UpstreamWatermarks {
         name -> {
           // Every source counts, because a resent dead letter can enter at any step.
           long lowest =
-              sources.stream().mapToLong(SourceProgress::frontier).min().orElse(Arrival.UNLIMITED);
+              sources.stream()
+                  .mapToLong(SourceProgress::frontier)
+                  .min()
+                  .orElse(ArrivalPosition.UNLIMITED);
           for (CompiledTopology.Upstream upstream : step.upstream()) {
             if (upstream.topic().isEmpty()) {
-              lowest =
-                  Math.min(
-                      lowest,
-                      lowestOfPartitions(Arrival.frontierName(upstream.watermark()), false));
+              lowest = Math.min(lowest, lowestFrontier(upstream.watermark()));
             }
           }
           return lowest;
@@ -179,9 +206,15 @@ final class UpstreamWatermarks {
    * @param activeMs the arrival time of its last event
    * @param frontier a lower bound on the stamps of the events that it has not processed
    * @param drained whether it has processed its whole queue
+   * @param history only for a topic whose watermark a step waits for
    */
   record SourceProgress(
-      TaskName name, long watermarkMs, long activeMs, long frontier, boolean drained) {
+      TaskName name,
+      long watermarkMs,
+      long activeMs,
+      long frontier,
+      boolean drained,
+      Supplier<WatermarkHistory> history) {
     /** Returns the uncommitted progress of one of the task runner's own tasks. */
     static SourceProgress of(InputQueue queue) {
       ActiveTask task = queue.source.activeTask();
@@ -190,7 +223,8 @@ final class UpstreamWatermarks {
           task.current.watermarks[0],
           task.current.activeMs,
           queue.frontier(),
-          queue.isDrained());
+          queue.isDrained(),
+          () -> requireNonNull(task.current.history));
     }
   }
 }

@@ -1,18 +1,14 @@
 package io.escrowmq.streams.runtime;
 
 import io.escrowmq.stream.coordinator.ReadEvents;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The place of an event in the arrival order.
  *
  * @param stamp the store time of the message that caused the event, in units of 2^-18 ms
- * @param sender orders events with equal stamps: input queues first, then steps and partitions
- * @param watermarks the watermarks at that stamp, indexed like those of a task; null unless one
- *     task runner reads all inputs and passes the event in memory
+ * @param sender orders events with equal stamps: input queues first, then steps, then timers
  */
-@SuppressWarnings("ArrayRecordComponent")
-record Arrival(long stamp, long sender, long @Nullable [] watermarks) {
+record ArrivalPosition(long stamp, long sender) {
   /** Lower than every stamp. As a frontier, it means that nothing is known. */
   static final long NONE = Long.MIN_VALUE;
 
@@ -45,6 +41,14 @@ record Arrival(long stamp, long sender, long @Nullable [] watermarks) {
   /** Returns the sender number of a step in a partition. */
   static long ofStep(int step, int partition) {
     return (1L << 51) | ((long) step << 8) | partition;
+  }
+
+  /**
+   * Returns the sender number of a key's timers in a store. The number includes the key, because
+   * the order in which the timers of different keys fire depends on the size of batches.
+   */
+  static long ofTimers(int timers, StateKey key) {
+    return (1L << 52) | ((long) timers << 32) | Integer.toUnsignedLong(key.hashCode());
   }
 
   /**

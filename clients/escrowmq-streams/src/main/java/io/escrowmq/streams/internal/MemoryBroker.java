@@ -1,4 +1,4 @@
-package io.escrowmq.streams.runtime;
+package io.escrowmq.streams.internal;
 
 import static java.util.Objects.requireNonNull;
 

@@ -1,4 +1,4 @@
-package io.escrowmq.streams.runtime;
+package io.escrowmq.streams.internal;
 
 import io.escrowmq.codec.ByteReader;
 import io.escrowmq.light.Wire;

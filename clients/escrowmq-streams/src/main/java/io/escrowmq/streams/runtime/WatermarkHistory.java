@@ -1,0 +1,162 @@
+package io.escrowmq.streams.runtime;
+
+import io.escrowmq.codec.ByteReader;
+import io.escrowmq.codec.ByteWriter;
+import io.escrowmq.stream.coordinator.TaskRow;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.Map;
+
+/**
+ * The watermark of an input queue after each stamp at which the queue had events. The task's row
+ * stores the points that some partition may not have passed, so that every task runner computes the
+ * same {@link WatermarkTimeline}. Not thread-safe.
+ */
+final class WatermarkHistory {
+  /** Begins the name of the row's watermark that holds the history, in Base64. */
+  private static final String NAME_PREFIX = "(history)";
+
+  private static final int VERSION = 1;
+
+  private Checkpoint checkpoint = Checkpoint.NONE;
+
+  /** The watermark and the time of the last arrival before the first point, if there was one. */
+  private long baseWatermarkMs = ActiveTask.NO_TIME;
+
+  private long baseActiveMs;
+  private long[] stamps = {};
+  private long[] watermarksMs = {};
+  private int size;
+
+  /**
+   * The result of all points before a stamp, on all queues. All partitions have processed the
+   * events and timers before that stamp.
+   *
+   * @param firstArrivalMs the arrival time of the first event, or {@link ActiveTask#NO_TIME}
+   * @param watermarksMs the watermarks at the stamp, by step
+   */
+  record Checkpoint(long stamp, long firstArrivalMs, Map<String, Long> watermarksMs) {
+    static final Checkpoint NONE =
+        new Checkpoint(ArrivalPosition.NONE, ActiveTask.NO_TIME, Map.of());
+  }
+
+  private WatermarkHistory() {}
+
+  /** Reads the history from the progress of a task that reads a topic. */
+  static WatermarkHistory of(TaskRow.Progress progress) {
+    WatermarkHistory history = new WatermarkHistory();
+    for (String name : progress.watermarks().keySet()) {
+      if (name.startsWith(NAME_PREFIX)) {
+        history.read(
+            new ByteReader(Base64.getUrlDecoder().decode(name.substring(NAME_PREFIX.length()))));
+      }
+    }
+    // The first release stored only the newest watermark.
+    long newestMs = progress.watermarks().getOrDefault(TaskRow.SOURCE, ActiveTask.NO_TIME);
+    if (newestMs > history.watermarkBeforeMs(history.size)) {
+      history.add(ArrivalPosition.stampOf(progress.activeMs()), newestMs);
+    }
+    return history;
+  }
+
+  private void read(ByteReader in) {
+    checkpoint = new Checkpoint(in.version(VERSION).number(), in.number(), in.numbers());
+    baseWatermarkMs = in.number();
+    baseActiveMs = in.number();
+    long stamp = 0;
+    long watermarkMs = 0;
+    while (in.hasMore()) {
+      stamp += in.number();
+      watermarkMs += in.number();
+      add(stamp, watermarkMs);
+    }
+  }
+
+  /** Replaces the history among the watermarks of a row. */
+  void save(Map<String, Long> watermarks) {
+    ByteWriter out = new ByteWriter(128 + 6 * size).number(VERSION).number(checkpoint.stamp());
+    out.number(checkpoint.firstArrivalMs()).numbers(checkpoint.watermarksMs());
+    out.number(baseWatermarkMs).number(baseActiveMs);
+    for (int i = 0; i < size; i++) {
+      out.number(stamps[i] - (i == 0 ? 0 : stamps[i - 1]));
+      out.number(watermarksMs[i] - (i == 0 ? 0 : watermarksMs[i - 1]));
+    }
+    watermarks.keySet().removeIf(it -> it.startsWith(NAME_PREFIX));
+    watermarks.put(
+        NAME_PREFIX + Base64.getUrlEncoder().withoutPadding().encodeToString(out.toArray()),
+        (long) size);
+  }
+
+  /** Returns the number of points in a stored row. */
+  static long storedSize(TaskRow.Progress progress) {
+    return progress.watermarks().entrySet().stream()
+        .filter(it -> it.getKey().startsWith(NAME_PREFIX))
+        .mapToLong(Map.Entry::getValue)
+        .sum();
+  }
+
+  WatermarkHistory copy() {
+    WatermarkHistory copy = new WatermarkHistory();
+    copy.checkpoint = checkpoint;
+    copy.baseWatermarkMs = baseWatermarkMs;
+    copy.baseActiveMs = baseActiveMs;
+    copy.stamps = Arrays.copyOf(stamps, size);
+    copy.watermarksMs = Arrays.copyOf(watermarksMs, size);
+    copy.size = size;
+    return copy;
+  }
+
+  /** Records the queue's watermark after an event. */
+  void add(long stamp, long watermarkMs) {
+    if (size == 0 || stamp > stamps[size - 1]) {
+      if (size == stamps.length) {
+        stamps = Arrays.copyOf(stamps, 2 * size + 8);
+        watermarksMs = Arrays.copyOf(watermarksMs, stamps.length);
+      }
+      stamps[size++] = stamp;
+    }
+    watermarksMs[size - 1] = watermarkMs;
+  }
+
+  /** Replaces the points before a checkpoint with the checkpoint. */
+  void trim(Checkpoint next) {
+    if (next.stamp() < checkpoint.stamp()) {
+      return;
+    }
+    checkpoint = next;
+    int removed = countBefore(next.stamp());
+    baseWatermarkMs = watermarkBeforeMs(removed);
+    baseActiveMs = activeBeforeMs(removed);
+    size -= removed;
+    System.arraycopy(stamps, removed, stamps, 0, size);
+    System.arraycopy(watermarksMs, removed, watermarksMs, 0, size);
+  }
+
+  Checkpoint checkpoint() {
+    return checkpoint;
+  }
+
+  int size() {
+    return size;
+  }
+
+  /** Returns the number of points before a stamp. */
+  int countBefore(long stamp) {
+    int found = Arrays.binarySearch(stamps, 0, size, stamp);
+    return found >= 0 ? found : -found - 1;
+  }
+
+  /** Returns the stamp of a point, or {@link ArrivalPosition#UNLIMITED} after the last point. */
+  long stamp(int point) {
+    return point < size ? stamps[point] : ArrivalPosition.UNLIMITED;
+  }
+
+  long watermarkBeforeMs(int point) {
+    return point == 0 ? baseWatermarkMs : watermarksMs[point - 1];
+  }
+
+  /** Returns the arrival time of the last event before a point. */
+  long activeBeforeMs(int point) {
+    return point == 0 ? baseActiveMs : ArrivalPosition.toMs(stamps[point - 1]);
+  }
+}

@@ -1,0 +1,352 @@
+package io.escrowmq.streams.runtime;
+
+import io.escrowmq.streams.runtime.UpstreamWatermarks.SourceProgress;
+import io.escrowmq.streams.runtime.WatermarkHistory.Checkpoint;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Extends a task runner's {@link WatermarkTimeline} from the histories of all input queues, and
+ * trims the histories of the runner's own queues. Not thread-safe.
+ */
+final class WatermarkTracker {
+  /**
+   * Sources wait for the partitions while one history, or all histories together, have this many
+   * points. A round adds at most {@link BatchSizer#MAX_EVENTS}, so a history fits into its row.
+   */
+  private static final int MAX_POINTS_OF_QUEUE = 1_024;
+
+  private static final int MAX_POINTS = 32_768;
+
+  /** Every fetch response has the rows, so a row with more obsolete points is written again. */
+  private static final int MAX_OBSOLETE_POINTS = 32;
+
+  /** The limit of a queue that is idle. Only the arrival time then limits the watermark. */
+  private static final long IDLE = Long.MAX_VALUE - 1;
+
+  final WatermarkTimeline timeline;
+
+  private final CompiledTopology topology;
+  private final InstanceSettings.Time time;
+  private final List<CompiledTopology.Repartition> timedSteps;
+  private final FiredWatermarks fired;
+
+  /** The newest response of each broker; empty until all brokers have responded. */
+  private List<UpstreamWatermarks> responses = List.of();
+
+  private boolean responsesApplied;
+
+  /**
+   * There is no watermark before the first event, so the application's start time has no effect.
+   */
+  private long firstArrivalMs = ActiveTask.NO_TIME;
+
+  /** A position in the history of an input queue. */
+  private static final class Cursor {
+    private final SourceProgress source;
+    private final UpstreamWatermarks response;
+    private final WatermarkHistory history;
+    private int point;
+
+    private Cursor(SourceProgress source, UpstreamWatermarks response) {
+      this.source = source;
+      this.response = response;
+      this.history = source.history().get();
+    }
+
+    private long watermarkMs() {
+      return history.watermarkBeforeMs(point);
+    }
+
+    /** The row's time is lower for a message that was stored while the clock was ahead. */
+    private long activeMs() {
+      return Math.min(history.activeBeforeMs(point), source.activeMs());
+    }
+  }
+
+  /**
+   * Queues with a common watermark: a single queue, or all queues of a topic.
+   *
+   * @param steps the indexes of the watermarks that wait for the queues
+   */
+  @SuppressWarnings("ArrayRecordComponent")
+  private record QueueGroup(List<Cursor> queues, int[] steps) {}
+
+  WatermarkTracker(CompiledTopology topology, InstanceSettings.Time time) {
+    this.topology = topology;
+    this.time = time;
+    this.timeline = new WatermarkTimeline(topology);
+    this.timedSteps =
+        topology.repartitions().stream().filter(CompiledTopology.Repartition::timed).toList();
+    this.fired = new FiredWatermarks(topology);
+  }
+
+  /** Called when the task runner's tasks have changed, or a batch was rolled back. */
+  void clear() {
+    timeline.restart(Checkpoint.NONE);
+    fired.clear();
+    firstArrivalMs = ActiveTask.NO_TIME;
+    responsesApplied = false;
+  }
+
+  void onResponses(List<UpstreamWatermarks> newest) {
+    responsesApplied &= newest.equals(responses);
+    responses = newest;
+  }
+
+  /** Whether the timeline may differ from that of another task runner. */
+  boolean dependsOnTiming() {
+    return responses.stream()
+        .anyMatch(it -> !it.writers().isEmpty() || it.nowMs() != it.trustedNowMs());
+  }
+
+  /** Extends the timeline from the uncommitted progress of a task runner that reads all inputs. */
+  void extendFromOwn(List<InputQueue> sources, UpstreamWatermarks home) {
+    if (!timedSteps.isEmpty()) {
+      fired.clear();
+      extend(Map.of(home, sources.stream().map(SourceProgress::of).toList()));
+    }
+  }
+
+  /** Extends the timeline from the committed progress that the brokers have reported. */
+  void extendFromResponses() {
+    if (!timedSteps.isEmpty() && !responsesApplied && !responses.isEmpty()) {
+      responsesApplied = true;
+      Map<UpstreamWatermarks, List<SourceProgress>> sources = new HashMap<>();
+      responses.forEach(it -> sources.put(it, it.sources()));
+      fired.update(responses, timeline.end());
+      extend(sources);
+    }
+  }
+
+  private void extend(Map<UpstreamWatermarks, List<SourceProgress>> sources) {
+    List<Cursor> cursors = new ArrayList<>();
+    long frontier = ArrivalPosition.UNLIMITED;
+    for (Map.Entry<UpstreamWatermarks, List<SourceProgress>> broker : sources.entrySet()) {
+      for (SourceProgress source : broker.getValue()) {
+        frontier = Math.min(frontier, source.frontier());
+        if (topology.awaitsTopic(source.name().topic())) {
+          cursors.add(new Cursor(source, broker.getKey()));
+        }
+      }
+    }
+    Checkpoint newest =
+        cursors.stream()
+            .map(it -> it.history.checkpoint())
+            .max(Comparator.comparingLong(Checkpoint::stamp))
+            .orElse(Checkpoint.NONE);
+    if (newest.stamp() > timeline.end()) {
+      timeline.restart(newest);
+      firstArrivalMs = newest.firstArrivalMs();
+    }
+    if (frontier >= timeline.end() && frontier != ArrivalPosition.UNLIMITED) {
+      long maxArrivalMs =
+          sources.keySet().stream().mapToLong(UpstreamWatermarks::trustedNowMs).max().orElseThrow();
+      extendTo(frontier, cursors, maxArrivalMs);
+    }
+  }
+
+  private void extendTo(long frontier, List<Cursor> cursors, long maxArrivalMs) {
+    List<QueueGroup> groups = groupsOf(cursors);
+    long first = timeline.end();
+    cursors.forEach(it -> it.point = it.history.countBefore(timeline.end()));
+    while (first <= frontier) {
+      long last = frontier;
+      for (Cursor cursor : cursors) {
+        last = Math.min(last, cursor.history.stamp(cursor.point));
+      }
+      findFirstArrival(cursors);
+      while (first <= last) {
+        appendSegment(groups, first, last, maxArrivalMs);
+        first = timeline.end() + 1;
+      }
+      for (Cursor cursor : cursors) {
+        cursor.point += cursor.history.stamp(cursor.point) == last ? 1 : 0;
+      }
+    }
+  }
+
+  private void findFirstArrival(List<Cursor> cursors) {
+    if (firstArrivalMs == ActiveTask.NO_TIME) {
+      firstArrivalMs =
+          cursors.stream()
+              .filter(it -> it.watermarkMs() != ActiveTask.NO_TIME)
+              .mapToLong(Cursor::activeMs)
+              .min()
+              .orElse(ActiveTask.NO_TIME);
+    }
+  }
+
+  private List<QueueGroup> groupsOf(List<Cursor> cursors) {
+    Map<Object, QueueGroup> groups = new HashMap<>();
+    for (Cursor cursor : cursors) {
+      String topic = cursor.source.name().topic();
+      groups
+          .computeIfAbsent(
+              time.perTopic() ? topic : cursor,
+              it -> new QueueGroup(new ArrayList<>(), stepsReading(topic)))
+          .queues()
+          .add(cursor);
+    }
+    return List.copyOf(groups.values());
+  }
+
+  private int[] stepsReading(String topic) {
+    return timedSteps.stream()
+        .filter(it -> it.readsTopic(topic))
+        .mapToInt(it -> topology.watermarks().indexOf(it.name()))
+        .toArray();
+  }
+
+  /**
+   * Appends stamps without events up to {@code last}, or up to the stamp at which a queue idles.
+   */
+  private void appendSegment(List<QueueGroup> groups, long first, long last, long maxArrivalMs) {
+    long firstMs = Math.min(ArrivalPosition.toMs(first), maxArrivalMs);
+    long lastMs = Math.min(ArrivalPosition.toMs(last), maxArrivalMs);
+    long[] limitsMs = fired.limitsMs();
+    long nextIdleMs = Long.MAX_VALUE;
+    long maxMs = time.followsClock() ? IDLE : newestEventMs(groups);
+    for (QueueGroup group : groups) {
+      long watermarkMs = ActiveTask.NO_TIME;
+      long idleFromMs = Long.MIN_VALUE;
+      long limitMs = maxMs;
+      for (Cursor queue : group.queues()) {
+        watermarkMs = Math.max(watermarkMs, queue.watermarkMs());
+        idleFromMs = Math.max(idleFromMs, idleFromMs(queue, lastMs));
+        limitMs = Math.min(limitMs, queue.response.writerWatermarkMs(queue.source.name().topic()));
+      }
+      if (idleFromMs > firstMs) {
+        limitMs = Math.min(limitMs, watermarkMs);
+        nextIdleMs = Math.min(nextIdleMs, idleFromMs);
+      }
+      for (int step : group.steps()) {
+        limitsMs[step] = Math.min(limitsMs[step], limitMs);
+      }
+    }
+    long end = nextIdleMs <= lastMs ? ArrivalPosition.stampOf(nextIdleMs) - 1 : last;
+    timeline.append(first, end, limitsMs, maxArrivalMs);
+  }
+
+  private static long newestEventMs(List<QueueGroup> groups) {
+    long newestMs = ActiveTask.NO_TIME;
+    for (QueueGroup group : groups) {
+      for (Cursor queue : group.queues()) {
+        newestMs = Math.max(newestMs, queue.watermarkMs());
+      }
+    }
+    return newestMs;
+  }
+
+  private long idleFromMs(Cursor queue, long untilMs) {
+    boolean drained = queue.source.drained() && queue.point == queue.history.size();
+    return firstArrivalMs == ActiveTask.NO_TIME
+        ? Long.MAX_VALUE
+        : queue.response.idleFromMs(
+            queue.source.name().topic(),
+            queue.watermarkMs() == ActiveTask.NO_TIME ? firstArrivalMs : queue.activeMs(),
+            drained,
+            untilMs);
+  }
+
+  /**
+   * Discards the points that no partition needs. Returns whether the sources must wait because the
+   * histories are too long.
+   */
+  boolean trim(List<InputQueue> sources, long processedBefore, CommitBatch batch) {
+    if (timedSteps.isEmpty()) {
+      return false;
+    }
+    Checkpoint checkpoint = timeline.trim(processedBefore, firstArrivalMs);
+    int points = 0;
+    boolean full = false;
+    for (InputQueue queue : sources) {
+      ActiveTask task = queue.source.activeTask();
+      WatermarkHistory history = task.current.history;
+      if (history != null) {
+        history.trim(checkpoint);
+        points += history.size();
+        full |= history.size() >= MAX_POINTS_OF_QUEUE;
+        if (history.size() == 0
+            && task.storedPoints() > MAX_OBSOLETE_POINTS
+            && batch.fill() < 0.4) {
+          batch.changed(task);
+        }
+      }
+    }
+    return full || points >= MAX_POINTS;
+  }
+
+  /**
+   * Limits the steps that receive the results of timers to the timers that other task runners have
+   * fired. This has an effect only where the timelines of task runners differ; a result would
+   * otherwise be late because its sender's watermark was held back.
+   */
+  private static final class FiredWatermarks {
+    private final CompiledTopology topology;
+    private long[] appliedMs = {};
+    private long[] nextMs = {};
+
+    /** The stamp from which {@link #nextMs} is valid: earlier results may still be in a queue. */
+    private long nextFrom;
+
+    private FiredWatermarks(CompiledTopology topology) {
+      this.topology = topology;
+    }
+
+    private void clear() {
+      appliedMs = new long[0];
+    }
+
+    private long[] limitsMs() {
+      return appliedMs.length == 0 ? filled(Long.MAX_VALUE) : appliedMs.clone();
+    }
+
+    private long[] filled(long value) {
+      long[] limitsMs = new long[topology.watermarks().size()];
+      Arrays.fill(limitsMs, value);
+      return limitsMs;
+    }
+
+    private void update(List<UpstreamWatermarks> responses, long timelineEnd) {
+      if (appliedMs.length > 0 && timelineEnd < nextFrom) {
+        return;
+      }
+      long[] limitsMs = filled(Long.MAX_VALUE);
+      nextFrom = ArrivalPosition.NONE;
+      for (CompiledTopology.Repartition step : topology.repartitions()) {
+        for (CompiledTopology.Upstream upstream : step.upstream()) {
+          if (step.timed() && topology.hasTimerResults(upstream.watermark())) {
+            limit(limitsMs, topology.watermarks().indexOf(step.name()), upstream, responses);
+          }
+        }
+      }
+      appliedMs =
+          appliedMs.length > 0
+              ? nextMs
+              : Arrays.stream(limitsMs)
+                  .map(it -> it == Long.MAX_VALUE ? it : ActiveTask.NO_TIME)
+                  .toArray();
+      nextMs = limitsMs;
+    }
+
+    private void limit(
+        long[] limitsMs,
+        int step,
+        CompiledTopology.Upstream upstream,
+        List<UpstreamWatermarks> responses) {
+      for (UpstreamWatermarks response : responses) {
+        long firedMs = response.firedMs(upstream.watermark());
+        if (firedMs != Long.MAX_VALUE) {
+          limitsMs[step] =
+              Math.min(limitsMs[step], WatermarkTimeline.before(firedMs, upstream.delayMs()));
+          nextFrom = Math.max(nextFrom, response.highestFrontier(upstream.watermark()));
+        }
+      }
+    }
+  }
+}
