@@ -1,6 +1,5 @@
 package io.escrowmq.benchmarks.harness;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,12 +25,12 @@ public final class ServerFlags {
 
   /**
    * Returns the broker flags plus the class cache next to the server's jar, if present, which
-   * {@code ./mq server} also uses. Intended for measurements right after startup.
+   * {@code ./mq server} also uses.
    */
   public static List<String> withClassCache(Path jar) {
     List<String> flags = broker();
     Path cache = Path.of(jar.toString().replaceFirst("[.]jar$", ".aot"));
-    if (Files.exists(cache)) {
+    if (cache.toFile().length() > 0) {
       flags.add("-XX:AOTCache=" + cache);
     }
     return flags;

@@ -47,7 +47,7 @@ final class BacklogPart {
   /** Fails before any part runs if the disk cannot hold the backlog and the measured turns. */
   static void requireDiskSpace(Path directory, SpeedOptions options) throws IOException {
     long backlogBytes = Math.max(options.bytes("backlog-mb"), options.bytes("cold-mb"));
-    long neededBytes = backlogBytes + backlogBytes / 10 + 6 * options.bytes("retention-mb");
+    long neededBytes = backlogBytes + backlogBytes / 10 + 7 * options.bytes("retention-mb");
     long freeBytes = Files.getFileStore(directory).getUsableSpace();
     if (freeBytes < neededBytes) {
       throw new IOException(
@@ -91,7 +91,7 @@ final class BacklogPart {
     long restBytes = run.options().bytes("backlog-mb") - cold.bytes();
     Optional<Backlog> rest =
         restBytes > 0 ? Optional.of(grow(full, cold.bytes(), restBytes, rate)) : Optional.empty();
-    Side empty = run.sides().unlimited("empty store");
+    Side empty = run.sides().unlimited("no backlog");
     compare(List.of(full, empty), rate);
     run.sides().stop(empty);
     readCold(full, cold, rate);

@@ -25,6 +25,7 @@ final class OpenLoopLoad {
   private static final long MAX_LAG_NANOS = TimeUnit.SECONDS.toNanos(3);
 
   private static final int MAX_IN_FLIGHT_MESSAGES = 1 << 18;
+  private static final int MAX_BURST_MESSAGES = 64;
   private static final long RETRY_INTERVAL_NANOS = TimeUnit.MICROSECONDS.toNanos(500);
 
   private final MessageSender sender;
@@ -56,27 +57,33 @@ final class OpenLoopLoad {
       throws ExecutionException, TimeoutException {
     double intervalNanos = 1e9 / rate;
     long startNanos = nanoClock.getAsLong();
-    long nowNanos = startNanos;
-    while (sent < maxMessages) {
-      long dueNanos = startNanos + (long) (sent * intervalNanos);
-      if (dueNanos - nowNanos <= 0 && trySend(dueNanos)) {
-        sent++;
-        continue;
-      }
-      boolean refused = dueNanos - nowNanos <= 0;
-      nowNanos = nanoClock.getAsLong();
-      if (finished.getAsBoolean() || nowNanos - dueNanos > MAX_LAG_NANOS) {
+    while (sent < maxMessages && !finished.getAsBoolean()) {
+      long nowNanos = nanoClock.getAsLong();
+      long aheadNanos = startNanos + (long) (sent * intervalNanos) - nowNanos;
+      if (aheadNanos > 0) {
+        pause(aheadNanos);
+      } else if (-aheadNanos > MAX_LAG_NANOS) {
         break;
-      }
-      if (refused || dueNanos - nowNanos > 0) {
-        pause(refused ? RETRY_INTERVAL_NANOS : dueNanos - nowNanos);
-        nowNanos = nanoClock.getAsLong();
+      } else {
+        long due = 1 + (long) (-aheadNanos / intervalNanos);
+        sendBurst(startNanos, intervalNanos, Math.min(maxMessages, sent + Math.min(due, MAX_BURST_MESSAGES)));
       }
     }
     awaitAcknowledgements();
     Histogram result = new Histogram(3);
     result.add(latencies);
     return result;
+  }
+
+  /** Sends the messages up to the given count, or pauses if the client has no capacity. */
+  private void sendBurst(long startNanos, double intervalNanos, long untilCount) throws ExecutionException {
+    while (sent < untilCount) {
+      if (!trySend(startNanos + (long) (sent * intervalNanos))) {
+        pause(RETRY_INTERVAL_NANOS);
+        return;
+      }
+      sent++;
+    }
   }
 
   private boolean trySend(long dueNanos) {

@@ -22,7 +22,7 @@ final class ReadBack implements MeasuredBroker.ReadListener {
   private long messages;
   private long bodyBytes;
   private long firstNanos;
-  private long lastNanos = System.nanoTime();
+  private volatile long lastNanos = System.nanoTime();
   private @Nullable Throwable failure;
 
   ReadBack(TopicSpec topic, long acknowledged) {
@@ -50,7 +50,7 @@ final class ReadBack implements MeasuredBroker.ReadListener {
   }
 
   /** Returns whether all messages have arrived, or the consumer has failed or stalled. */
-  synchronized boolean hasEnded() {
+  boolean hasEnded() {
     return ended.getCount() == 0 || System.nanoTime() - lastNanos > MAX_PAUSE.toNanos();
   }
 

@@ -40,6 +40,7 @@ final class RemotingBroker implements MeasuredBroker {
   private static final String TEMPLATE_TOPIC = TopicValidator.AUTO_CREATE_TOPIC_KEY_TOPIC;
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
   private static final int READ_BATCH_SIZE = 1_024;
+  private static final int READ_THREADS = 2;
   private static final int ADMIN_THREADS = 16;
 
   private final Servers servers;
@@ -226,7 +227,7 @@ final class RemotingBroker implements MeasuredBroker {
   @Override
   public AutoCloseable read(TopicSpec topic, ReadListener listener) {
     return consumer.listen(
-        Listening.to(topic.name(), topic.name() + "-reader").byQueue().concurrency(1),
+        Listening.to(topic.name(), topic.name() + "-reader").byQueue().concurrency(READ_THREADS),
         READ_BATCH_SIZE,
         messages -> {
           long bodyBytes = 0;

@@ -31,6 +31,7 @@ final class SideRegistry implements AutoCloseable {
   private final Path home;
   private final Map<String, MeasuredBroker> running = new LinkedHashMap<>();
   private final Thread interruptionHook = new Thread(this::cleanUpAfterSignal);
+  private int started;
   private boolean deleteLogs;
 
   /** Starts a product in a new folder. */
@@ -69,16 +70,11 @@ final class SideRegistry implements AutoCloseable {
         name, escrowMq(name, BenchmarkSetup.serverJar(), ONE_SERVER, settings), true, 0);
   }
 
-  /** Returns a server that runs as {@code ./mq server} does, with MQTT and the class cache. */
+  /** Returns a server with the default settings, which include an MQTT listener. */
   Side defaultServer() throws Exception {
     String name = "EscrowMQ, defaults";
-    Path jar = BenchmarkSetup.serverJar();
-    List<String> flags = ServerFlags.withClassCache(jar);
-    List<List<String>> settings = withOverrides(ONE_SERVER, List.of("mqtt.port=0"));
-    Starter starter =
-        folder ->
-            RemotingBroker.escrowMq(jar, folder, flags, options.words("server-flags"), settings);
-    return new Side(name, broker(name, starter), true, 0);
+    List<String> settings = List.of("mqtt.port=0");
+    return new Side(name, escrowMq(name, BenchmarkSetup.serverJar(), ONE_SERVER, settings), true, 0);
   }
 
   Side cluster() throws Exception {
@@ -151,7 +147,7 @@ final class SideRegistry implements AutoCloseable {
             RemotingBroker.escrowMq(
                 jar,
                 folder,
-                ServerFlags.broker(),
+                ServerFlags.withClassCache(jar),
                 options.words("server-flags"),
                 withOverrides(members, settings)));
   }
@@ -177,12 +173,16 @@ final class SideRegistry implements AutoCloseable {
   private MeasuredBroker broker(String name, Starter starter) throws Exception {
     MeasuredBroker broker = running.get(name);
     if (broker == null) {
-      broker = starter.start(Files.createDirectories(home.resolve(name.replaceAll("\\W+", "-"))));
+      broker = starter.start(Files.createDirectories(folderOf(name)));
       running.put(name, broker);
       setup.print("%n%s: process %s%n", name, broker.processes().getFirst().pid());
       broker.settings().forEach(line -> setup.print("  %s%n", line));
     }
     return broker;
+  }
+
+  private Path folderOf(String name) {
+    return home.resolve(++started + "-" + name.replaceAll("\\W+", "-"));
   }
 
   /** Stops the server of a side and deletes its messages. */

@@ -2,9 +2,12 @@ package io.escrowmq.benchmarks.speed;
 
 import io.escrowmq.benchmarks.harness.BenchmarkSetup;
 import io.escrowmq.benchmarks.harness.KafkaModule;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 
 /** Runs the chosen parts of {@code ./mq bench speed}, which share their servers and warm-up. */
 public final class SpeedBenchmark {
@@ -24,21 +27,21 @@ public final class SpeedBenchmark {
             cluster          three replicating servers beside one: the light client and raw single sends
             topics           rate and latency in a store with --topics topics, beside a store without them
             backlog          latency while --cold-mb are written and then read from the disk, beside Kafka;
-                             rate and latency with --backlog-mb in the store, beside an empty store
+                             rate and latency with --backlog-mb unread, beside a new store
         --side NAMES         escrowmq, and any of kafka (synced) and kafka-written (not synced; only in send); default: all
         --rocketmq DIR       single, batches: the jars of Apache RocketMQ
         --baseline-jar JAR   send, tail, curve, single, batches: another build of mq-server.jar as a further side
         --mosquitto FILE     light: the Mosquitto program as a further side
         --turns N            turns of each side in a measurement (default 3)
         --seconds N          length of a turn at the top rate (default 2); --latency-seconds: at a fixed rate (default 4)
-        --warm-seconds N     warm-up of each server process for each kind of load (default 10)
+        --warm-seconds N     warm-up of each server process for each kind of load (default 10; longer while the JIT compiler is busy)
         --sizes N,M          send: body sizes in bytes (default 100,1024,8192); --size: of most other parts (default 1024)
         --top-rate N         tail, curve, topics, backlog: messages per second that count as 100 % (default: EscrowMQ's, measured)
         --loads N,M          curve: percentages of the top rate (default 5,25,50,75)
         --light-rate N       light: messages per second (default 2000)
         --in-flight N        single, cluster: unanswered raw sends (default 1024)
         --retention-mb N     size of EscrowMQ's log, whose segments are recycled (default 2048); a turn ends after 40 % of it
-        --cold-mb N          backlog: default 10240; --backlog-mb: default 20480; --topics: default 10000
+        --cold-mb N          backlog: default 10240; --backlog-mb: default 16384; --topics: default 10000
         --plots DIR          where the PNG files are written (default: plots in --dir)
         --server-flags 'A B' additional JVM flags of the EscrowMQ servers, such as a profiler agent; --set 'K=V K=V': their settings
         --kafka-set 'K=V'    settings of Kafka's producer; --kafka-broker-set: of its broker; --kafka-partitions N: of every topic
@@ -70,17 +73,36 @@ public final class SpeedBenchmark {
     try (SideRegistry sides = new SideRegistry(setup, options)) {
       TurnRunner runner = new TurnRunner(options, setup.directory());
       SpeedRun run = new SpeedRun(setup, options, sides, runner);
+      List<String> failed = new ArrayList<>();
       for (String part : options.parts()) {
-        long startNanos = System.nanoTime();
-        runPart(part, run);
-        setup.print(
-            "%n%s took %d s; %,d messages read back so far%n",
-            part,
-            Duration.ofNanos(System.nanoTime() - startNanos).toSeconds(),
-            runner.verifiedMessages());
+        if (!tryPart(part, run)) {
+          failed.add(part);
+        }
+      }
+      if (!failed.isEmpty()) {
+        throw new IllegalStateException("these parts failed: " + String.join(", ", failed));
       }
       sides.deleteLogsOnClose();
     }
+  }
+
+  /** After a failure, the remaining parts run on new servers. Returns whether the part passed. */
+  private boolean tryPart(String part, SpeedRun run) throws IOException {
+    long startNanos = System.nanoTime();
+    try {
+      runPart(part, run);
+    } catch (Exception e) {
+      setup.print("%n%s failed: ", part);
+      e.printStackTrace(setup.out());
+      run.sides().stopAllExcept(List.of());
+      return false;
+    }
+    setup.print(
+        "%n%s took %d s; %,d messages read back so far%n",
+        part,
+        Duration.ofNanos(System.nanoTime() - startNanos).toSeconds(),
+        run.runner().verifiedMessages());
+    return true;
   }
 
   private static void runPart(String part, SpeedRun run) throws Exception {

@@ -53,7 +53,7 @@ record SpeedOptions(Map<String, String> values) {
           Map.entry("in-flight", new NumberOption(1, 1_024)),
           Map.entry("retention-mb", new NumberOption(64, 2_048)),
           Map.entry("cold-mb", new NumberOption(1, 10_240)),
-          Map.entry("backlog-mb", new NumberOption(1, 20_480)),
+          Map.entry("backlog-mb", new NumberOption(1, 16_384)),
           Map.entry("topics", new NumberOption(1, 10_000)),
           Map.entry("kafka-partitions", new NumberOption(1, 1)));
 

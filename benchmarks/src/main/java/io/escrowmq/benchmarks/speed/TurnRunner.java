@@ -25,6 +25,7 @@ final class TurnRunner {
 
   private static final Duration WARM_UP_TURN = Duration.ofSeconds(1);
   private static final Duration NO_TIME_LIMIT = Duration.ofDays(1);
+  private static final double MAX_WARM_COMPILER_SHARE = 0.1;
   private static final int FILLER_BODY_BYTES = 8_192;
 
   /** The unmeasured start of a turn at a fixed rate, in which clients allocate their buffers. */
@@ -72,14 +73,21 @@ final class TurnRunner {
   void warmUp(List<Side> sides, List<Workload> workloads) throws Exception {
     for (Side side : sides) {
       if (warmUps.add(new WarmUp(side.broker(), workloads.getFirst().kind().name()))) {
-        Duration length =
-            options.seconds("warm-seconds").multipliedBy(side.broker().processes().size());
-        long deadline = System.nanoTime() + length.toNanos();
-        for (int i = 0; System.nanoTime() - deadline < 0; i++) {
-          var _ = turn(side, workloads.get(i % workloads.size()), WARM_UP_TURN);
-        }
+        runUntilCompiled(side, workloads);
       }
       fillLog(side);
+    }
+  }
+
+  /** Extends the warm-up by up to {@code --warm-seconds} while the JIT compilers are still busy. */
+  private void runUntilCompiled(Side side, List<Workload> workloads) throws Exception {
+    long warmNanos = options.seconds("warm-seconds").toNanos();
+    long minNanos = warmNanos * side.broker().processes().size();
+    long startNanos = System.nanoTime();
+    boolean compiling = true;
+    for (int i = 0; System.nanoTime() - startNanos < minNanos + (compiling ? warmNanos : 0); i++) {
+      ResourceUsage usage = turn(side, workloads.get(i % workloads.size()), WARM_UP_TURN).sent().usage();
+      compiling = usage.compilerNanos() > usage.serverNanos() * MAX_WARM_COMPILER_SHARE;
     }
   }
 

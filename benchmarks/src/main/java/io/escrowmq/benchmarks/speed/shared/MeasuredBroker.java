@@ -42,7 +42,7 @@ public interface MeasuredBroker extends AutoCloseable {
 
   MessageSender sender(TopicSpec topic);
 
-  /** Reads a topic from the beginning, on one thread, until the returned handle is closed. */
+  /** Reads a topic from the beginning, with one consumer, until the returned handle is closed. */
   AutoCloseable read(TopicSpec topic, ReadListener listener);
 
   /** Returns the sum of the end offsets of the topic's queues. */
