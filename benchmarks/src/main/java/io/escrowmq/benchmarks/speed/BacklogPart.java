@@ -64,38 +64,44 @@ final class BacklogPart {
     Side crowded =
         run.sides().recycling(format("with %,d topics", topics), BenchmarkSetup.serverJar());
     ((RemotingBroker) crowded.broker()).createUsedTopics(topics);
-    compare(List.of(crowded, run.sides().escrowMq()), rate);
+    var _ = compare(List.of(crowded, run.sides().escrowMq()), rate);
     run.sides().stop(crowded);
   }
 
-  private void compare(List<Side> sides, double rate) throws Exception {
+  private List<LatencyResult> compare(List<Side> sides, double rate) throws Exception {
     var _ = run.compareRates(sides, Workload.pipelined(bodyBytes));
-    var _ = run.compareLatencies(sides, bodyBytes, rate, run.options().number("turns"));
+    return run.compareLatencies(sides, bodyBytes, rate, run.options().number("turns"));
   }
 
   /** Only one product has a backlog at a time, which halves the disk space needed. */
   void backlog() throws Exception {
     double rate = run.topRate() / 4;
+    long coldBytes = run.options().bytes("cold-mb");
     Optional<Side> kafka = run.sides().kafka(true);
     run.sides().stopAllExcept(kafka.stream().toList());
-    Side full = run.sides().unlimited("EscrowMQ, backlog");
+    Side full = run.sides().unlimited("EscrowMQ");
     plot.reserveColour(full.name());
     List<Side> sides = new ArrayList<>(List.of(full));
     if (kafka.isPresent()) {
       sides.add(kafka.get());
       runner.warmUp(List.of(kafka.get()), List.of(Workload.pipelined(bodyBytes)));
-      readCold(kafka.get(), growColdBacklog(kafka.get(), rate), rate);
+      printHeader(kafka.get(), rate);
+      measureLatency(kafka.get(), 0, rate);
+      readCold(kafka.get(), grow(kafka.get(), 0, coldBytes, rate), rate);
       run.sides().stop(kafka.get());
     }
-    Backlog cold = growColdBacklog(full, rate);
+    // Filling the backlog is this side's warm-up for the top rate.
+    runner.markWarm(full, Workload.Kind.PIPELINED);
+    printHeader(full, rate);
+    Backlog cold = grow(full, 0, coldBytes, rate);
     long restBytes = run.options().bytes("backlog-mb") - cold.bytes();
     Optional<Backlog> rest =
         restBytes > 0 ? Optional.of(grow(full, cold.bytes(), restBytes, rate)) : Optional.empty();
     Side empty = run.sides().unlimited("no backlog");
-    compare(List.of(full, empty), rate);
+    plot.add(full.name(), 0, compare(List.of(full, empty), rate).getLast());
     run.sides().stop(empty);
     readCold(full, cold, rate);
-    String title = format("latency in ms at %,.0f/s during a cold read", rate);
+    String title = format("latency in ms at %,.0f/s, cold read", rate);
     run.print(ResultTable.ofLatencies(title, sides, coldLatencies.reversed()));
     title = format("the cold read of %,d MB", cold.bytes() >> 20);
     run.print(ResultTable.ofReading(title, bodyBytes, sides, coldReads.reversed()));
@@ -105,17 +111,12 @@ final class BacklogPart {
     }
   }
 
-  /** Measures the latency without a backlog, and while the backlog for the cold read grows. */
-  private Backlog growColdBacklog(Side side, double rate) throws Exception {
-    runner.warmUpPaced(List.of(side), bodyBytes, rate);
-    // Filling the backlog is this side's warm-up for the top rate.
-    runner.markWarm(side, Workload.Kind.PIPELINED);
+  private void printHeader(Side side, double rate) {
     ResultTable table = ResultTable.latencies(format("%s: ms at %,.0f/s", side.name(), rate));
     run.setup().print("%n%s", table.header());
-    measureLatency(side, 0, rate);
-    return grow(side, 0, run.options().bytes("cold-mb"), rate);
   }
 
+  /** Fills a new topic in steps, and measures the latency after each step. */
   private Backlog grow(Side side, long existingBytes, long bytes, double rate) throws Exception {
     TopicSpec topic = runner.createTopic(side, bodyBytes, TopicSpec.Goal.THROUGHPUT);
     long messages = 0;
@@ -127,6 +128,7 @@ final class BacklogPart {
   }
 
   private void measureLatency(Side side, long backlogBytes, double rate) throws Exception {
+    runner.warmUpPaced(List.of(side), bodyBytes, rate);
     LatencyResult result = runner.alternatePaced(List.of(side), bodyBytes, rate, 1).getFirst();
     plot.add(side.name(), backlogBytes / 1e9, result);
     ResultTable table = ResultTable.latencies("");

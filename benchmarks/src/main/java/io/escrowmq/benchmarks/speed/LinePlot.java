@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.DoubleSummaryStatistics;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -82,22 +83,30 @@ final class LinePlot {
 
   /** Writes a PNG file and returns its path. May be called once. */
   Path save(Path directory, String fileName) throws IOException {
-    lines.forEach((line, points) -> {
-      Color colour = COLOURS.get(sides.indexOf(line.side()) % COLOURS.size());
-      XYSeries series =
-          chart.addSeries(
-              line.label(),
-              points.stream().map(Point::x).toList(),
-              points.stream().map(Point::y).toList());
-      series.setLineColor(colour);
-      series.setMarkerColor(colour);
-      series.setLineStyle(line.dashed() ? SeriesLines.DASH_DASH : SeriesLines.SOLID);
-      series.setMarker(line.dashed() ? SeriesMarkers.DIAMOND : SeriesMarkers.CIRCLE);
-    });
+    lines.keySet().stream()
+        .sorted(Comparator.comparingInt(line -> sides.indexOf(line.side())))
+        .forEach(this::draw);
     spanWholeDecades();
     return Files.write(
         Files.createDirectories(directory).resolve(fileName),
         BitmapEncoder.getBitmapBytes(chart, BitmapEncoder.BitmapFormat.PNG));
+  }
+
+  private void draw(Line line) {
+    List<Point> points =
+        lines.getOrDefault(line, List.of()).stream()
+            .sorted(Comparator.comparingDouble(Point::x))
+            .toList();
+    XYSeries series =
+        chart.addSeries(
+            line.label(),
+            points.stream().map(Point::x).toList(),
+            points.stream().map(Point::y).toList());
+    Color colour = COLOURS.get(sides.indexOf(line.side()) % COLOURS.size());
+    series.setLineColor(colour);
+    series.setMarkerColor(colour);
+    series.setLineStyle(line.dashed() ? SeriesLines.DASH_DASH : SeriesLines.SOLID);
+    series.setMarker(line.dashed() ? SeriesMarkers.DIAMOND : SeriesMarkers.CIRCLE);
   }
 
   /** A logarithmic axis has labels only at powers of ten, so the axis needs at least two. */

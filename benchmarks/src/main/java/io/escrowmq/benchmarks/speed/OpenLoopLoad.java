@@ -66,7 +66,10 @@ final class OpenLoopLoad {
         break;
       } else {
         long due = 1 + (long) (-aheadNanos / intervalNanos);
-        sendBurst(startNanos, intervalNanos, Math.min(maxMessages, sent + Math.min(due, MAX_BURST_MESSAGES)));
+        sendBurst(
+            startNanos,
+            intervalNanos,
+            Math.min(maxMessages, sent + Math.min(due, MAX_BURST_MESSAGES)));
       }
     }
     awaitAcknowledgements();
@@ -76,7 +79,8 @@ final class OpenLoopLoad {
   }
 
   /** Sends the messages up to the given count, or pauses if the client has no capacity. */
-  private void sendBurst(long startNanos, double intervalNanos, long untilCount) throws ExecutionException {
+  private void sendBurst(long startNanos, double intervalNanos, long untilCount)
+      throws ExecutionException {
     while (sent < untilCount) {
       if (!trySend(startNanos + (long) (sent * intervalNanos))) {
         pause(RETRY_INTERVAL_NANOS);

@@ -54,9 +54,8 @@ final class SideRegistry implements AutoCloseable {
 
   /** Returns another server with the settings of {@link #escrowMq}. */
   Side recycling(String name, Path jar) throws Exception {
-    long retentionBytes = options.bytes("retention-mb");
     MeasuredBroker broker = escrowMq(name, jar, ONE_SERVER, retention("commitlog"));
-    return new Side(name, broker, true, retentionBytes + 2 * segmentBytes());
+    return new Side(name, broker, true, steadyAfterBytes());
   }
 
   /** Returns a server that deletes no messages. */
@@ -74,7 +73,8 @@ final class SideRegistry implements AutoCloseable {
   Side defaultServer() throws Exception {
     String name = "EscrowMQ, defaults";
     List<String> settings = List.of("mqtt.port=0");
-    return new Side(name, escrowMq(name, BenchmarkSetup.serverJar(), ONE_SERVER, settings), true, 0);
+    return new Side(
+        name, escrowMq(name, BenchmarkSetup.serverJar(), ONE_SERVER, settings), true, 0);
   }
 
   Side cluster() throws Exception {
@@ -86,6 +86,7 @@ final class SideRegistry implements AutoCloseable {
         0);
   }
 
+  /** Returns the server of {@code --baseline-jar}, without the user's flags and settings. */
   Optional<Side> baseline() throws Exception {
     Optional<Path> jar = options.path("baseline-jar");
     if (jar.isEmpty()) {
@@ -96,7 +97,7 @@ final class SideRegistry implements AutoCloseable {
     Starter starter =
         folder ->
             RemotingBroker.escrowMq(jar.get(), folder, ServerFlags.broker(), List.of(), settings);
-    return Optional.of(new Side(name, broker(name, starter), true, 0));
+    return Optional.of(new Side(name, broker(name, starter), true, steadyAfterBytes()));
   }
 
   Optional<Side> rocketMq() throws Exception {
@@ -124,6 +125,10 @@ final class SideRegistry implements AutoCloseable {
                     .start(folder, flags, options.allWords()));
     String name = broker.name() + (synced ? ", synced" : ", not synced");
     return Optional.of(new Side(name, broker, synced, 0));
+  }
+
+  private long steadyAfterBytes() {
+    return options.bytes("retention-mb") + 2 * segmentBytes();
   }
 
   private long segmentBytes() {

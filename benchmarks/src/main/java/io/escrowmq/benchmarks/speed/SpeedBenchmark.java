@@ -30,7 +30,7 @@ public final class SpeedBenchmark {
                              rate and latency with --backlog-mb unread, beside a new store
         --side NAMES         escrowmq, and any of kafka (synced) and kafka-written (not synced; only in send); default: all
         --rocketmq DIR       single, batches: the jars of Apache RocketMQ
-        --baseline-jar JAR   send, tail, curve, single, batches: another build of mq-server.jar as a further side
+        --baseline-jar JAR   send, tail, curve, single, batches: an mq-server.jar as a further side, without --set and --server-flags
         --mosquitto FILE     light: the Mosquitto program as a further side
         --turns N            turns of each side in a measurement (default 3)
         --seconds N          length of a turn at the top rate (default 2); --latency-seconds: at a fixed rate (default 4)

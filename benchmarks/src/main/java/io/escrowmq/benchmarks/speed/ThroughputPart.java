@@ -4,15 +4,15 @@ import io.escrowmq.benchmarks.engines.DiskBaseline;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import org.springframework.util.unit.DataSize;
 
 /**
  * The parts that compare top rates: {@code send}, {@code single}, {@code batches}, {@code cluster}.
  */
 record ThroughputPart(SpeedRun run) {
 
-  /** The commitlog's default for the bytes written before one sync. */
-  private static final int GROUP_BYTES = 1 << 20;
-
+  private static final String GROUP_BYTES_SETTING = "storage.commitlog.group-bytes=";
+  private static final String DEFAULT_GROUP_BYTES = "1MB";
   private static final int SMALL_BODY_BYTES = 100;
 
   void sendAndRead() throws Exception {
@@ -47,17 +47,31 @@ record ThroughputPart(SpeedRun run) {
 
   private void compareWithDisk(List<Workload> workloads, List<Double> megabytesPerSecond)
       throws IOException {
+    int groupBytes = groupBytes();
     double disk =
         new DiskBaseline(run.setup().directory())
-            .measure(GROUP_BYTES, true, run.options().seconds("seconds"))
+            .measure(groupBytes, true, run.options().seconds("seconds"))
             .megabytesPerSecond();
-    run.setup().print("%nbare disk, overwriting and syncing 1 MiB at a time: %.0f MB/s%n", disk);
+    run.setup()
+        .print(
+            "%nbare disk, overwriting and syncing %,d KiB at a time: %.0f MB/s%n",
+            groupBytes >> 10, disk);
     for (int i = 0; i < workloads.size(); i++) {
       run.setup()
           .print(
               "  ratio of EscrowMQ's bodies of %d B: %.2f%n",
               workloads.get(i).bodyBytes(), megabytesPerSecond.get(i) / disk);
     }
+  }
+
+  /** Returns the number of bytes that the server writes before one sync, at most. */
+  private int groupBytes() {
+    String size =
+        run.options().words("set").stream()
+            .filter(setting -> setting.contains(GROUP_BYTES_SETTING))
+            .map(setting -> setting.substring(setting.indexOf('=') + 1))
+            .reduce(DEFAULT_GROUP_BYTES, (_, later) -> later);
+    return Math.toIntExact(DataSize.parse(size).toBytes());
   }
 
   void singleSends() throws Exception {

@@ -86,7 +86,8 @@ final class TurnRunner {
     long startNanos = System.nanoTime();
     boolean compiling = true;
     for (int i = 0; System.nanoTime() - startNanos < minNanos + (compiling ? warmNanos : 0); i++) {
-      ResourceUsage usage = turn(side, workloads.get(i % workloads.size()), WARM_UP_TURN).sent().usage();
+      ResourceUsage usage =
+          turn(side, workloads.get(i % workloads.size()), WARM_UP_TURN).sent().usage();
       compiling = usage.compilerNanos() > usage.serverNanos() * MAX_WARM_COMPILER_SHARE;
     }
   }

@@ -19,7 +19,8 @@ class OpenLoopLoadTest {
   private int sends;
 
   private OpenLoopLoad load(Predicate<Consumer<Throwable>> send) {
-    return new OpenLoopLoad(FakeSender.ofCallbacks(send), () -> nowNanos, nanos -> nowNanos += nanos);
+    return new OpenLoopLoad(
+        FakeSender.ofCallbacks(send), () -> nowNanos, nanos -> nowNanos += nanos);
   }
 
   private static boolean acknowledge(Consumer<Throwable> completion) {

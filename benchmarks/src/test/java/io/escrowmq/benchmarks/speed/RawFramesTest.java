@@ -46,6 +46,9 @@ class RawFramesTest {
       messages.addAll(MessageDecoder.decodeMessages(ByteBuffer.wrap(command.getBody())));
     }
 
-    assertThat(messages).hasSize(20).extracting(MessageClientIDSetter::getUniqID).doesNotHaveDuplicates();
+    assertThat(messages)
+        .hasSize(20)
+        .extracting(MessageClientIDSetter::getUniqID)
+        .doesNotHaveDuplicates();
   }
 }
