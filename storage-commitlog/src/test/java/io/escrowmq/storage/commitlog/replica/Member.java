@@ -30,6 +30,7 @@ final class Member implements AutoCloseable {
       Executors.newSingleThreadExecutor(Thread.ofPlatform().name("state-machine").factory());
   private long appliedIndex;
   private volatile boolean connected = true;
+  private volatile boolean recordBatches = true;
   private final Queue<Fault> faults = new ConcurrentLinkedQueue<>();
 
   /** What becomes of a proposal. */
@@ -61,6 +62,11 @@ final class Member implements AutoCloseable {
 
   ReplicaStore store() {
     return store;
+  }
+
+  /** Sets whether all members are known to read record batches. */
+  void allowRecordBatches(boolean allowed) {
+    recordBatches = allowed;
   }
 
   /** What happens to the next proposals. */
@@ -181,7 +187,7 @@ final class Member implements AutoCloseable {
 
     @Override
     public boolean allowsRecordBatches() {
-      return true;
+      return recordBatches;
     }
 
     @Override

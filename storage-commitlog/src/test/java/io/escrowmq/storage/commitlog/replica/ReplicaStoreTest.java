@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.Capability;
 import io.escrowmq.spi.storage.Disk;
 import io.escrowmq.spi.storage.HoldId;
+import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.Storage;
@@ -14,6 +16,7 @@ import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.StorageHealth;
 import io.escrowmq.spi.storage.StorageSettings;
 import io.escrowmq.spi.storage.WriteBatch;
+import io.escrowmq.spi.storage.batch.RecordBatchBuilder;
 import io.escrowmq.spi.storage.testkit.FaultyDisk;
 import io.escrowmq.spi.storage.testkit.SampleMessages;
 import io.escrowmq.storage.commitlog.CommitLogEngine;
@@ -60,6 +63,31 @@ class ReplicaStoreTest {
         group.reopen(1);
         group.compare();
       }
+    }
+  }
+
+  @Test
+  void recordBatchesAreRefusedUntilEveryMemberReadsThem() {
+    Message message = SampleMessages.sized(Work.ORDERS, 100);
+    RecordBatchBuilder entries = RecordBatchBuilder.withOwnIds(message.bornTimeMs());
+    for (int i = 0; i < 3; i++) {
+      assertThat(entries.add(0, message.bornTimeMs(), "", message.body())).isTrue();
+    }
+    Mutation batch =
+        new Mutation.Append(
+            Work.ORDERS, message.toBuilder().body(entries.build()).buildRecordBatch());
+    try (Group group = new Group(directory, 2)) {
+      group.leader().allowRecordBatches(false);
+      Storage storage = group.storage();
+      assertThat(storage.capabilities()).doesNotContain(Capability.RECORD_BATCHES);
+      assertThatThrownBy(() -> Work.write(storage, batch)).hasMessageContaining("RECORD_BATCHES");
+
+      group.leader().allowRecordBatches(true);
+      Work.write(storage, batch);
+      group.compare();
+      assertThat(group.member(1).store().reads().log().bounds(Work.ORDERS).max()).isEqualTo(3);
+      group.elect(1);
+      assertThat(storage.capabilities()).contains(Capability.RECORD_BATCHES);
     }
   }
 

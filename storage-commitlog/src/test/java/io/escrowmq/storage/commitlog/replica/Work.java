@@ -8,6 +8,7 @@ import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.WriteReceipt;
+import io.escrowmq.spi.storage.testkit.RecordBatchPacker;
 import io.escrowmq.spi.storage.testkit.SampleMessages;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,7 +38,7 @@ final class Work {
   void write(Storage storage, int batches) {
     List<CompletableFuture<WriteReceipt>> receipts = new ArrayList<>();
     for (int i = 0; i < batches; i++) {
-      receipts.add(storage.write(next()).toCompletableFuture());
+      receipts.add(RecordBatchPacker.write(storage, next()).toCompletableFuture());
     }
     receipts.forEach(Work::await);
   }
@@ -46,7 +47,10 @@ final class Work {
   CompletableFuture<Void> attempt(Storage storage, int batches) {
     CompletableFuture<?>[] answers = new CompletableFuture<?>[batches];
     for (int i = 0; i < batches; i++) {
-      answers[i] = storage.write(next()).toCompletableFuture().handle((receipt, failure) -> true);
+      answers[i] =
+          RecordBatchPacker.write(storage, next())
+              .toCompletableFuture()
+              .handle((receipt, failure) -> true);
     }
     return CompletableFuture.allOf(answers).orTimeout(1, TimeUnit.MINUTES);
   }

@@ -11,6 +11,7 @@ import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.TableRow;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.WriteReceipt;
+import io.escrowmq.spi.storage.testkit.RecordBatchPacker;
 import io.escrowmq.spi.storage.testkit.SampleMessages;
 import java.io.PrintStream;
 import java.util.List;
@@ -91,16 +92,20 @@ final class KillLoad implements Runnable {
     }
   }
 
+  /** Sends a single message or, half of the time, a record batch. */
   private void send(Storage storage) {
-    int queue = random.nextInt(QUEUES.size());
-    String text = seed + "-" + count;
-    Mutation.Append append =
-        new Mutation.Append(
-            QUEUES.get(queue),
-            SampleMessages.message(
-                QUEUES.get(queue), text + " " + "x".repeat(random.nextInt(PADDING))));
-    Outcome done = write(storage, append).outcome(0);
-    out.println("m " + queue + " " + done.queueOffset() + " " + text);
+    int number = random.nextInt(QUEUES.size());
+    QueueId queue = QUEUES.get(number);
+    String name = seed + "-" + count + "-";
+    Mutation[] appends = new Mutation[random.nextBoolean() ? 1 : 2 + random.nextInt(6)];
+    for (int i = 0; i < appends.length; i++) {
+      String text = name + i + " " + "x".repeat(random.nextInt(PADDING / appends.length));
+      appends[i] = new Mutation.Append(queue, SampleMessages.message(queue, text));
+    }
+    WriteReceipt receipt = write(storage, appends);
+    for (int i = 0; i < appends.length; i++) {
+      out.println("m " + number + " " + receipt.outcome(i).queueOffset() + " " + name + i);
+    }
   }
 
   private void hold(Storage storage) {
@@ -154,8 +159,7 @@ final class KillLoad implements Runnable {
   }
 
   static WriteReceipt write(Storage storage, Mutation... mutations) {
-    return storage
-        .write(WriteBatch.of(mutations))
+    return RecordBatchPacker.write(storage, WriteBatch.of(mutations))
         .toCompletableFuture()
         .orTimeout(60, TimeUnit.SECONDS)
         .join();
