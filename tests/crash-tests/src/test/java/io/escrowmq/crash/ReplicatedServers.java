@@ -135,13 +135,17 @@ final class ReplicatedServers implements AutoCloseable {
     return Integer.parseInt(found.group(1));
   }
 
-  /** Creates the topics of {@link MixedLoad} on all brokers. */
+  /** Creates the topics of {@link MixedLoad} on all brokers, waiting for a shard that is moving. */
   void createTopics() {
     for (String topic : List.of(MixedLoad.PLAIN, MixedLoad.DELAYED, MixedLoad.TRANSACTIONAL)) {
-      assertThat(
-              server(0)
-                  .request("POST", "/api/v1/topics", "{\"name\":\"" + topic + "\",\"queues\":2}"))
-          .contains("\"name\":\"" + topic + "\"");
+      String name = "\"name\":\"" + topic + "\"";
+      String response =
+          Awaitility.await("all brokers to create " + topic)
+              .atMost(PATIENCE)
+              .until(
+                  () -> server(0).request("POST", "/api/v1/topics", "{" + name + ",\"queues\":2}"),
+                  it -> !it.contains("\"status\":503"));
+      assertThat(response).contains(name);
     }
   }
 
