@@ -8,9 +8,12 @@
 #   MQ_COMMAND               how the user invokes this command, used in the commands that the server suggests; may be set by the caller
 
 JAVA_FLAGS="--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+UseCompactObjectHeaders"
-SERVER_FLAGS=$JAVA_FLAGS
-# Uses huge pages where available, which saves a tenth of the CPU time per transactional message. The flag exists only on Linux.
-[ "$(uname)" != Linux ] || SERVER_FLAGS="$SERVER_FLAGS -XX:+UseTransparentHugePages"
+# Objects that survive two collections are long-lived here, and copying them again would only lengthen the pauses.
+# A server without a collection for a minute runs one, which returns unused heap to the operating system.
+SERVER_FLAGS="$JAVA_FLAGS -XX:MaxTenuringThreshold=1 -XX:G1PeriodicGCInterval=60000"
+# Only on Linux: huge pages save a tenth of the CPU time per transactional message, and trimming returns the native memory that the
+# JIT compiler and RocksDB have freed.
+[ "$(uname)" != Linux ] || SERVER_FLAGS="$SERVER_FLAGS -XX:+UseTransparentHugePages -XX:TrimNativeHeapInterval=5000"
 
 die() { echo "mq: $*" >&2; exit 1; }
 

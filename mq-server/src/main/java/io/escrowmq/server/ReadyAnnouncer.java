@@ -82,6 +82,7 @@ record ReadyAnnouncer(
       cluster.announceAdminAddress(addresses.advertisedHttp());
     }
     sendWarmUpRequests(node);
+    StartupHeapShrinker.shrink();
     write(listening);
     String where =
         listening.entrySet().stream()

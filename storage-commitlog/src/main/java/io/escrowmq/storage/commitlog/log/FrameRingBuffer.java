@@ -53,7 +53,7 @@ public final class FrameRingBuffer<T> {
     }
     this.capacity = capacityBytes;
     this.padding = padding;
-    this.memory = arena.allocate(capacityBytes, 4096).asByteBuffer();
+    this.memory = RingMemory.allocate(capacityBytes, arena).asByteBuffer();
     this.slots = new AtomicReferenceArray<>(capacityBytes / FrameLayout.ALIGNMENT);
   }
 

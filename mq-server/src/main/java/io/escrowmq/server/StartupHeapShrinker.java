@@ -1,0 +1,49 @@
+package io.escrowmq.server;
+
+import com.sun.management.HotSpotDiagnosticMXBean;
+import java.lang.management.ManagementFactory;
+
+/**
+ * Returns the heap that the start has filled with garbage to the operating system. An idle server
+ * would otherwise keep that memory, about 80 MB. The heap grows again under load.
+ */
+final class StartupHeapShrinker {
+
+  private static final String MIN_FREE = "MinHeapFreeRatio";
+  private static final String MAX_FREE = "MaxHeapFreeRatio";
+
+  /** A larger heap holds recovered state, whose full collection would take too long. */
+  private static final long MAX_USED_BYTES = 128L << 20;
+
+  private StartupHeapShrinker() {}
+
+  /** Runs one full collection, if the collector is G1 and the heap's size is not fixed. */
+  static void shrink() {
+    HotSpotDiagnosticMXBean vm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
+    Runtime runtime = Runtime.getRuntime();
+    if (!Boolean.parseBoolean(value(vm, "UseG1GC"))
+        || Long.parseLong(value(vm, "MinHeapSize")) >= runtime.totalMemory()
+        || runtime.totalMemory() - runtime.freeMemory() > MAX_USED_BYTES) {
+      return;
+    }
+    shrink(vm);
+  }
+
+  /** The ratios are low only for this collection; under load, a tight heap means more pauses. */
+  static synchronized void shrink(HotSpotDiagnosticMXBean vm) {
+    String minFree = value(vm, MIN_FREE);
+    String maxFree = value(vm, MAX_FREE);
+    vm.setVMOption(MIN_FREE, "0");
+    vm.setVMOption(MAX_FREE, "20");
+    try {
+      System.gc();
+    } finally {
+      vm.setVMOption(MAX_FREE, maxFree);
+      vm.setVMOption(MIN_FREE, minFree);
+    }
+  }
+
+  private static String value(HotSpotDiagnosticMXBean vm, String option) {
+    return vm.getVMOption(option).getValue();
+  }
+}
