@@ -2,6 +2,7 @@ package io.escrowmq.protocol.remoting;
 
 import io.escrowmq.protocol.remoting.request.RequestFields;
 import io.escrowmq.protocol.remoting.wire.JsonWriter;
+import io.escrowmq.protocol.remoting.wire.ObjectKeyedJsonReader;
 import io.escrowmq.protocol.remoting.wire.RequestCodes;
 import io.escrowmq.protocol.remoting.wire.ResponseCodes;
 import io.escrowmq.spi.protocol.BrokerServices;

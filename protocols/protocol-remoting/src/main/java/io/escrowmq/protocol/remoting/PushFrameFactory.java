@@ -2,6 +2,7 @@ package io.escrowmq.protocol.remoting;
 
 import io.escrowmq.protocol.remoting.wire.HeaderEncoding;
 import io.escrowmq.protocol.remoting.wire.JsonWriter;
+import io.escrowmq.protocol.remoting.wire.OffsetMessageId;
 import io.escrowmq.protocol.remoting.wire.RemotingCommand;
 import io.escrowmq.protocol.remoting.wire.RequestCodes;
 import io.escrowmq.spi.protocol.BrokerIdentity;

@@ -1,5 +1,6 @@
 package io.escrowmq.protocol.remoting;
 
+import io.escrowmq.protocol.remoting.wire.OffsetMessageId;
 import io.escrowmq.spi.protocol.BrokerIdentity;
 import io.escrowmq.spi.protocol.SendReceipt;
 import java.util.AbstractMap;

@@ -1,4 +1,4 @@
-package io.escrowmq.protocol.remoting;
+package io.escrowmq.protocol.remoting.wire;
 
 import io.escrowmq.protocol.remoting.wire.JsonWriter.RawJson;
 
@@ -6,7 +6,7 @@ import io.escrowmq.protocol.remoting.wire.JsonWriter.RawJson;
  * Reads remoting bodies that resemble JSON but use objects as keys, which JSON parsers reject:
  * {@code {"table":{{"queueId":0,...}:5}}}.
  */
-final class ObjectKeyedJsonReader {
+public final class ObjectKeyedJsonReader {
   private static final RawJson EMPTY = new RawJson("{}");
 
   private ObjectKeyedJsonReader() {}
@@ -15,7 +15,7 @@ final class ObjectKeyedJsonReader {
    * Returns the raw text of an object-valued member of the root, with balanced braces and quotes.
    * Returns an empty object if the member is missing or the text is truncated.
    */
-  static RawJson member(String text, String name) {
+  public static RawJson member(String text, String name) {
     int at = text.indexOf("\"" + name + "\"");
     int from = at < 0 ? -1 : text.indexOf('{', at);
     if (from < 0) {

@@ -1,4 +1,4 @@
-package io.escrowmq.protocol.remoting;
+package io.escrowmq.protocol.remoting.wire;
 
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -8,12 +8,12 @@ import java.util.HexFormat;
  * Builds the offset message id of the Apache RocketMQ remoting protocol: the advertised host and
  * port and the store position, in upper-case hex. Clients parse the position back out of the id.
  */
-final class OffsetMessageId {
+public final class OffsetMessageId {
   private static final HexFormat HEX = HexFormat.of().withUpperCase();
 
   private OffsetMessageId() {}
 
-  static String of(InetSocketAddress host, long position) {
+  public static String of(InetSocketAddress host, long position) {
     byte[] address = host.getAddress().getAddress();
     ByteBuffer id = ByteBuffer.allocate(address.length + Integer.BYTES + Long.BYTES);
     id.put(address).putInt(host.getPort()).putLong(position);
