@@ -24,7 +24,7 @@ import java.util.function.Consumer;
 /** The EscrowMQ side of the comparison: a server and the light client. */
 final class EscrowContender implements Contender {
   private static final String LIBRARIES =
-      "escrowmq-(stream|light)|jackson-(core|databind|annotations)|slf4j-api|logback-";
+      "escrowmq-(stream|light|codec)|jackson-(core|databind|annotations)|slf4j-api|logback-";
   static final int READ_BATCH_SIZE = 1_024;
 
   private final Conditions conditions;
