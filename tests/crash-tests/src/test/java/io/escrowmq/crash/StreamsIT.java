@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
@@ -119,6 +120,33 @@ final class StreamsIT {
         .isInstanceOf(StreamsException.class)
         .hasMessageContainingAll(
             "has stored state for 'count by by-page'", "Give the step a new name");
+  }
+
+  @Test
+  void theResultsOfOneCommitKeepTheirOrderAndHaveIdsWhetherOrNotTheyFitARecordBatch() {
+    List<StreamMessage<String>> expected =
+        IntStream.range(0, 700)
+            .mapToObj(it ->
+                StreamMessage.of(it + (it % 300 == 7 ? "x".repeat(70_000) : ""))
+                    .withOrderingKey("key")
+                    .withProperty("part", "" + it / 10))
+            .toList();
+    Topology topology = Topology.of("splitting");
+    topology.stream("wholes", TEXT).flatMap(_ -> expected, Format.message(TEXT)).to("parts");
+    client.send(Outgoing.to("wholes", "one"));
+    List<Received> parts = new CopyOnWriteArrayList<>();
+    try (Streams _ = Streams.over(client).start(topology);
+        Subscription _ =
+            client.listen(Listening.to("parts", "part-audit").byQueue().ordered(), parts::add)) {
+      eventually(() -> assertThat(parts).hasSameSizeAs(expected));
+    }
+    assertThat(parts).extracting(Received::id).doesNotHaveDuplicates();
+    assertThat(parts)
+        .extracting(it ->
+            StreamMessage.of(it.text())
+                .withOrderingKey(it.orderingKey().orElseThrow())
+                .withProperty("part", it.property("part").orElseThrow()))
+        .isEqualTo(expected);
   }
 
   private static Table<Window<String>, Long> readingsByTag(Topology topology, Duration grace) {

@@ -60,6 +60,11 @@ public final class IdGenerator {
     return baseDigits.concat(UPPER_HEX.toHexDigits(counter.getAndIncrement()));
   }
 
+  /** Returns the first of 256 unique keys that differ only in their last two digits. */
+  public String firstKeyOfBatch() {
+    return baseDigits.concat(UPPER_HEX.toHexDigits((counter.getAndAdd(2 * 256) + 255) & ~255L));
+  }
+
   /**
    * Returns the hold id of a delayed message, derived from the fields of its recall handle.
    *

@@ -1,92 +1,218 @@
 package io.escrowmq.broker.streams;
 
-import io.escrowmq.broker.sending.MessageAdmission;
+import static java.util.Objects.requireNonNull;
+
+import io.escrowmq.broker.sending.AdmittedMessage;
 import io.escrowmq.broker.sending.SendOrigin;
 import io.escrowmq.spi.protocol.SendRequest;
 import io.escrowmq.spi.protocol.SendRequestBuilder;
 import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.messages.PropertyNames;
+import io.escrowmq.spi.storage.Capability;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageBuilder;
 import io.escrowmq.spi.storage.MessageProperties;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.batch.RecordBatchBuilder;
 import io.escrowmq.stream.coordinator.ApplicationRow;
 import io.escrowmq.stream.coordinator.Commit;
 import io.escrowmq.stream.coordinator.StreamRejectedException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/** Encodes the output messages of one commit. Not thread-safe. */
+/**
+ * Encodes the output messages of one commit. The messages of each queue keep their order, and
+ * become record batches if the engine supports them. Not thread-safe.
+ */
 final class CommitOutputEncoder {
   private static final Set<String> SETTABLE_PROPERTIES =
       Set.of("TAGS", "KEYS", PropertyNames.DEVICE);
 
+  private static final String KEY_PREFIX = PropertyNames.ORDERING_KEY + MessageProperties.NAME_END;
+
+  /** Leaves room for the properties that the broker adds. */
+  private static final int MAX_BATCHED_PROPERTIES_LENGTH = 4_096;
+
   private final StreamEngine.Dependencies dependencies;
   private final ApplicationRow application;
   private final InetSocketAddress from;
-  private final MessageBuilder builder;
   private final Map<String, Target> topics = new HashMap<>();
-  private final Map<String, String> handOverTopics = new HashMap<>();
+  private final Map<String, Target> steps = new HashMap<>();
+  private final List<Mutation> appends = new ArrayList<>();
+  private boolean batching;
 
-  /** An output topic, and the number and size of the messages for it. */
+  /** A topic that the commit writes, and the number and size of the messages for it. */
   private static final class Target {
-    private final TopicConfig topic;
+    private final String name;
 
+    /** Null for the queues of a repartition step. */
+    private final @Nullable TopicConfig topic;
+
+    private final @Nullable OpenBatch[] open;
+    private boolean batching;
     private long messages;
     private long bytes;
 
-    private Target(TopicConfig topic) {
+    private Target(String name, @Nullable TopicConfig topic, int queues) {
+      this.name = name;
       this.topic = topic;
+      this.open = new OpenBatch[queues];
     }
   }
+
+  /** A record batch that is being filled, and its first message. */
+  private record OpenBatch(RecordBatchBuilder builder, Commit.Output first) {}
 
   CommitOutputEncoder(
       StreamEngine.Dependencies dependencies, ApplicationRow application, InetSocketAddress from) {
     this.dependencies = dependencies;
     this.application = application;
     this.from = from;
-    this.builder =
-        new MessageBuilder().bornHost(from).storeHost(dependencies.encoder().storeHost());
   }
 
-  Mutation append(Commit.Output output) {
-    if (!output.handedOver()) {
-      return result(output);
+  /** Returns the appends that store the messages. */
+  List<Mutation> encode(List<Commit.Output> outputs) {
+    batching =
+        outputs.size() > 1
+            && dependencies
+                .readContext()
+                .storage()
+                .capabilities()
+                .contains(Capability.RECORD_BATCHES);
+    outputs.forEach(this::add);
+    for (Target target :
+        Stream.concat(topics.values().stream(), steps.values().stream()).toList()) {
+      for (int queue = 0; queue < target.open.length; queue++) {
+        close(target, queue);
+      }
     }
-    // Repartitioned events are never looked up by id, so they have no unique key.
-    String topic = handOverTopics.computeIfAbsent(output.name(), application::handOverTopic);
-    QueueId queue = new QueueId(topic, output.queue());
-    return new Mutation.Append(
-        queue, builder.queue(queue).bornTimeMs(output.timeMs()).body(output.body()).build());
+    return appends;
   }
 
-  private Mutation result(Commit.Output output) {
-    String key = output.key();
-    String given = checkedProperties(output.properties());
-    String own =
-        key.isEmpty()
-            ? given
-            : MessageProperties.append(
-                given, PropertyNames.ORDERING_KEY, StreamDeadLetters.checked(key));
-    SendRequest request =
-        new SendRequestBuilder(output.name())
-            .sender("", "", from, output.timeMs())
-            .contents(own, ByteBuffer.wrap(output.body()))
-            .build();
-    MessageAdmission admission = dependencies.admission();
-    Target target =
-        topics.computeIfAbsent(
-            output.name(), _ -> new Target(admission.awaitTopic(request, SendOrigin.STREAM)));
-    QueueId queue =
-        new QueueId(output.name(), Math.abs(output.queue() % target.topic.writeQueues()));
-    Message message = admission.admit(request, target.topic, queue, SendOrigin.STREAM).encode();
+  private void add(Commit.Output output) {
+    Map<String, Target> targets = output.handedOver() ? steps : topics;
+    Target target = targets.get(output.name());
+    if (target == null) {
+      target = targetOf(output);
+      targets.put(output.name(), target);
+    }
+    int queue = Math.abs(output.queue() % target.open.length);
+    String given = target.topic == null ? "" : checkedProperties(output.properties());
+    String own = target.topic == null ? "" : withKey(given, output.key());
     target.messages++;
-    target.bytes += message.size();
-    return new Mutation.Append(queue, message);
+    if (!canBatch(target, output, given) || !addToBatch(target, queue, output, own)) {
+      close(target, queue);
+      append(target, single(target, new QueueId(target.name, queue), output, own));
+    }
+  }
+
+  /** Applies the rules that depend only on the topic, which the entries of a batch then skip. */
+  private Target targetOf(Commit.Output first) {
+    if (first.handedOver()) {
+      Target target =
+          new Target(
+              application.handOverTopic(first.name()), null, application.layout().partitions());
+      target.batching = batching;
+      return target;
+    }
+    SendRequest request = request(first, "");
+    TopicConfig topic = dependencies.admission().awaitTopic(request, SendOrigin.STREAM);
+    Target target = new Target(first.name(), topic, Math.max(1, topic.writeQueues()));
+    target.batching = batching && !dependencies.topicManager().isSagaTopic(topic.name());
+    if (target.batching) {
+      AdmittedMessage _ =
+          dependencies
+              .admission()
+              .admit(request, topic, new QueueId(topic.name(), 0), SendOrigin.STREAM);
+    }
+    return target;
+  }
+
+  private static String withKey(String properties, String key) {
+    return key.isEmpty()
+        ? properties
+        : properties + KEY_PREFIX + StreamDeadLetters.checked(key) + MessageProperties.VALUE_END;
+  }
+
+  private boolean canBatch(Target target, Commit.Output output, String given) {
+    return target.batching
+        && output.body().length <= dependencies.settings().limits().maxMessageBytes()
+        && given.length() <= MAX_BATCHED_PROPERTIES_LENGTH
+        && (given.isEmpty()
+            || dependencies.admission().admitsUnchanged(given, true, requireNonNull(target.topic)));
+  }
+
+  /** Returns false if the message is too large for a batch. */
+  private boolean addToBatch(Target target, int queue, Commit.Output output, String properties) {
+    ByteBuffer body = ByteBuffer.wrap(output.body());
+    OpenBatch open = target.open[queue];
+    if (open != null && open.builder().add(0, output.timeMs(), properties, body)) {
+      return true;
+    }
+    close(target, queue);
+    // Repartitioned events are never looked up by id, so they have no unique key.
+    RecordBatchBuilder builder =
+        target.topic == null
+            ? RecordBatchBuilder.withOwnIds(output.timeMs())
+            : RecordBatchBuilder.withSequentialIds(
+                output.timeMs(), dependencies.ids().firstKeyOfBatch());
+    boolean fits = builder.add(0, output.timeMs(), properties, body);
+    target.open[queue] = fits ? new OpenBatch(builder, output) : null;
+    return fits;
+  }
+
+  private void close(Target target, int number) {
+    OpenBatch open = target.open[number];
+    if (open != null) {
+      target.open[number] = null;
+      QueueId queue = new QueueId(target.name, number);
+      ByteBuffer payload = open.builder().build();
+      append(
+          target,
+          target.topic == null
+              ? handOver(queue, open.first()).body(payload).buildRecordBatch()
+              : dependencies
+                  .admission()
+                  .envelope(request(open.first(), ""), queue, payload)
+                  .envelope());
+    }
+  }
+
+  private Message single(Target target, QueueId queue, Commit.Output output, String properties) {
+    return target.topic == null
+        ? handOver(queue, output).body(output.body()).build()
+        : dependencies
+            .admission()
+            .admit(request(output, properties), target.topic, queue, SendOrigin.STREAM)
+            .encode();
+  }
+
+  private MessageBuilder handOver(QueueId queue, Commit.Output output) {
+    return new MessageBuilder()
+        .bornHost(from)
+        .storeHost(dependencies.encoder().storeHost())
+        .queue(queue)
+        .bornTimeMs(output.timeMs());
+  }
+
+  private SendRequest request(Commit.Output output, String properties) {
+    return new SendRequestBuilder(output.name())
+        .sender("", "", from, output.timeMs())
+        .contents(properties, ByteBuffer.wrap(output.body()))
+        .build();
+  }
+
+  private void append(Target target, Message record) {
+    target.bytes += record.size();
+    appends.add(new Mutation.Append(record.queueId(), record));
   }
 
   /** Rejects reserved properties, such as a delay, which a result would not honor. */

@@ -123,7 +123,7 @@ record StreamCommitter(StreamEngine.Dependencies dependencies) {
     dependencies.settings().streams().check(application.name(), application.size(), growth);
     CommitOutputEncoder commitOutputEncoder =
         new CommitOutputEncoder(dependencies, application.row(), from);
-    commit.outputs().forEach(output -> batch.add(commitOutputEncoder.append(output)));
+    batch.addAll(commitOutputEncoder.encode(commit.outputs()));
     commit
         .letters()
         .forEach(deadLetter ->

@@ -1,12 +1,5 @@
 package io.escrowmq.broker.streams;
 
-import io.escrowmq.broker.messages.PropertyScan;
-import io.escrowmq.spi.protocol.messages.MessageOrigin;
-import io.escrowmq.spi.protocol.messages.PropertyNames;
-import io.escrowmq.spi.storage.Message;
-import io.escrowmq.spi.storage.MessageBatch;
-import io.escrowmq.spi.storage.MessageFormat;
-import io.escrowmq.spi.storage.MessageProperties;
 import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.ReadLimits;
@@ -42,18 +35,6 @@ record StreamEventReader(
     ApplicationRegistry applicationRegistry,
     FetchWaiters fetchWaiters,
     StoreFrontier storeFrontier) {
-  /** The size of a typical event in a response, excluding its body. */
-  private static final int EVENT_BYTES = 32;
-
-  /**
-   * The number of messages per read, small enough that they are still in the CPU cache when they
-   * are encoded.
-   */
-  private static final int READ_BATCH_SIZE = 1_024;
-
-  /** The properties of a message that was stored sooner after it was sent are not examined. */
-  private static final long MIN_HOLD_MS = 500;
-
   private static final int MAX_CURSORS =
       StreamLimits.SOURCE_TASKS + Plan.MAX_ELEMENTS * Layout.PARTITIONS;
 
@@ -221,80 +202,14 @@ record StreamEventReader(
       QueueId queue,
       ReadLimits limits,
       boolean withProperties) {
-    List<PackedEvents> parts = new ArrayList<>();
-    int count = 0;
-    int storedBytes = 0;
-    boolean more = true;
-    while (more && count < limits.maxMessages() && storedBytes < limits.maxBytes()) {
-      ReadLimits some =
-          new ReadLimits(
-              Math.min(READ_BATCH_SIZE, limits.maxMessages() - count),
-              limits.maxBytes() - storedBytes);
-      try (MessageBatch batch =
-          dependencies.readContext().log().read(queue, cursor.from() + count, some)) {
-        int bytes = batch.messages().stream().mapToInt(Message::size).sum();
-        if (count > 0 && bytes > some.maxBytes()) {
-          break; // a read always returns its first message, regardless of size
-        }
-        parts.add(
-            pack(
-                batch.messages(),
-                cursor.handedOver(),
-                MessageOrigin.isRetry(queue.topic()),
-                withProperties));
-        count += batch.messages().size();
-        storedBytes += bytes;
-        more = batch.messages().size() == some.maxMessages();
-      }
-    }
+    EventPacker packer = new EventPacker(queue, cursor, limits, withProperties);
+    PackedEvents events = packer.read(dependencies.readContext().log());
     if (!cursor.handedOver()) {
       dependencies
           .readContext()
-          .recordDelivery(application.name(), queue.topic(), count, storedBytes);
+          .recordDelivery(application.name(), queue.topic(), events.count(), packer.storedBytes());
     }
-    return PackedEvents.join(parts);
-  }
-
-  private static PackedEvents pack(
-      List<Message> messages, boolean handedOver, boolean retries, boolean withProperties) {
-    int bodyBytes = messages.stream().mapToInt(Message::bodyLength).sum();
-    PackedEvents.Packer packer =
-        new PackedEvents.Packer(messages.size(), bodyBytes + EVENT_BYTES * messages.size());
-    for (Message message : messages) {
-      byte[] body = new byte[message.bodyLength()];
-      message.body().get(body);
-      String key = handedOver ? "" : message.property(PropertyNames.ORDERING_KEY).orElse("");
-      String route = retries ? StreamDeadLetters.routeOf(message) : "";
-      packer.add(
-          new ReadEvents.Event(
-              handedOver ? message.bornTimeMs() : sendTimeMs(message),
-              message.storeTimeMs(),
-              message.systemFlag(),
-              key,
-              route,
-              body,
-              0,
-              withProperties ? message.propertiesText() : ""));
-    }
-    return packer.pack();
-  }
-
-  /**
-   * Returns the default event time. A delayed or transactional message counts from its delivery,
-   * because it would otherwise be late.
-   */
-  private static long sendTimeMs(Message message) {
-    if (message.storeTimeMs() - message.bornTimeMs() < MIN_HOLD_MS) {
-      return message.bornTimeMs();
-    }
-    PropertyScan scan = new PropertyScan(message.propertiesText());
-    boolean held =
-        scan.hasDelay()
-            || (message.systemFlag() & MessageFormat.FLAG_TRANSACTION_MASK) != 0
-            || message.property(MessageProperties.REAL_TOPIC).isPresent();
-    return held && !MessageOrigin.isRetry(message.topic())
-        ? message.storeTimeMs()
-        : message.bornTimeMs();
+    return events;
   }
 
   private List<ReadEvents.Standing> taskProgress(ApplicationState application) {

@@ -1,0 +1,195 @@
+package io.escrowmq.broker.streams;
+
+import io.escrowmq.broker.messages.PropertyScan;
+import io.escrowmq.spi.protocol.messages.MessageOrigin;
+import io.escrowmq.spi.protocol.messages.PropertyNames;
+import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.MessageBatch;
+import io.escrowmq.spi.storage.MessageFormat;
+import io.escrowmq.spi.storage.MessageLog;
+import io.escrowmq.spi.storage.MessageProperties;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.ReadLimits;
+import io.escrowmq.spi.storage.batch.EntryCursor;
+import io.escrowmq.spi.storage.batch.RecordBatch;
+import io.escrowmq.stream.coordinator.PackedEvents;
+import io.escrowmq.stream.coordinator.ReadEvents;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Reads the messages of one cursor and encodes them as events. The entries of a record batch are
+ * encoded without building a message for each. An instance serves one cursor of one request.
+ */
+final class EventPacker {
+  /** The size of a typical event in a response, excluding its body. */
+  private static final int EVENT_BYTES = 32;
+
+  /**
+   * The number of messages per read, small enough that they are still in the CPU cache when they
+   * are encoded.
+   */
+  private static final int READ_BATCH_SIZE = 1_024;
+
+  /** The properties of a message that was stored sooner after it was sent are not examined. */
+  private static final long MIN_HOLD_MS = 500;
+
+  private final QueueId queue;
+  private final ReadEvents.Cursor cursor;
+  private final ReadLimits limits;
+  private final boolean withProperties;
+  private final boolean retries;
+  private final List<PackedEvents> parts = new ArrayList<>();
+  private int count;
+  private int storedBytes;
+
+  EventPacker(QueueId queue, ReadEvents.Cursor cursor, ReadLimits limits, boolean withProperties) {
+    this.queue = queue;
+    this.cursor = cursor;
+    this.limits = limits;
+    this.withProperties = withProperties;
+    this.retries = MessageOrigin.isRetry(queue.topic());
+  }
+
+  /** Returns the events from the cursor on. The first record is read regardless of its size. */
+  PackedEvents read(MessageLog log) {
+    long end = log.bounds(queue).max();
+    boolean more = true;
+    while (more && hasRoom() && cursor.from() + count < end) {
+      ReadLimits some =
+          new ReadLimits(
+              Math.min(READ_BATCH_SIZE, limits.maxMessages() - count),
+              limits.maxBytes() - storedBytes);
+      try (MessageBatch batch = log.readRecordBatches(queue, cursor.from() + count, some)) {
+        more = !batch.messages().isEmpty() && add(batch.messages());
+      }
+    }
+    return events();
+  }
+
+  PackedEvents events() {
+    return PackedEvents.join(parts);
+  }
+
+  /** Returns the stored size of the events that were read, without compression. */
+  int storedBytes() {
+    return storedBytes;
+  }
+
+  private boolean hasRoom() {
+    return count < limits.maxMessages() && storedBytes < limits.maxBytes();
+  }
+
+  /** Adds the next records of the queue. Returns false if a record did not fit. */
+  boolean add(List<Message> records) {
+    List<Message> singles = new ArrayList<>();
+    boolean fits = true;
+    for (int i = 0; fits && i < records.size(); i++) {
+      Message record = records.get(i);
+      fits = count == 0 || (hasRoom() && record.size() <= limits.maxBytes() - storedBytes);
+      if (fits && record.isRecordBatch()) {
+        pack(singles);
+        singles.clear();
+        add(RecordBatch.verified(record));
+      } else if (fits) {
+        singles.add(record);
+        count++;
+        storedBytes += record.size();
+      }
+    }
+    pack(singles);
+    return fits;
+  }
+
+  private void add(RecordBatch batch) {
+    Message envelope = batch.envelope();
+    int from = Math.toIntExact(cursor.from() + count - envelope.queueOffset());
+    int to = Math.min(batch.count(), from + limits.maxMessages() - count);
+    if (withProperties || retries) {
+      List<Message> messages = batch.unpack(from, to, limits.maxBytes() - storedBytes);
+      pack(messages);
+      count += messages.size();
+      // The rest of the batch did not fit if the list is shorter.
+      storedBytes +=
+          messages.size() < to - from
+              ? limits.maxBytes() - storedBytes
+              : messages.stream().mapToInt(Message::size).sum();
+    } else {
+      PackedEvents events = pack(batch, from, to);
+      parts.add(events);
+      count += events.count();
+      storedBytes += events.sizeBytes();
+    }
+  }
+
+  private static PackedEvents pack(RecordBatch batch, int from, int to) {
+    Message envelope = batch.envelope();
+    long storedMs = envelope.storeTimeMs();
+    int systemFlag = envelope.systemFlag();
+    ByteBuffer bodies = batch.bodies();
+    PackedEvents.Packer packer =
+        new PackedEvents.Packer(to - from, bodies.remaining() + EVENT_BYTES * (to - from));
+    String key = "";
+    boolean forwarded = false;
+    int bodyAt = 0;
+    for (EntryCursor entry = batch.entries(); entry.next() && entry.index() < to; ) {
+      if (entry.index() == from || (entry.index() > from && !entry.repeatsProperties())) {
+        String properties = entry.propertiesText();
+        key = MessageProperties.find(properties, PropertyNames.ORDERING_KEY).orElse("");
+        forwarded = MessageProperties.find(properties, MessageProperties.REAL_TOPIC).isPresent();
+      }
+      if (entry.index() >= from) {
+        byte[] body = new byte[entry.bodyLength()];
+        bodies.get(bodyAt, body);
+        long bornMs = entry.bornTimeMs();
+        long timeMs = forwarded && storedMs - bornMs >= MIN_HOLD_MS ? storedMs : bornMs;
+        packer.add(new ReadEvents.Event(timeMs, storedMs, systemFlag, key, "", body));
+      }
+      bodyAt += entry.bodyLength();
+    }
+    return packer.pack();
+  }
+
+  private void pack(List<Message> messages) {
+    if (messages.isEmpty()) {
+      return;
+    }
+    int bodyBytes = messages.stream().mapToInt(Message::bodyLength).sum();
+    PackedEvents.Packer packer =
+        new PackedEvents.Packer(messages.size(), bodyBytes + EVENT_BYTES * messages.size());
+    for (Message message : messages) {
+      byte[] body = new byte[message.bodyLength()];
+      message.body().get(body);
+      packer.add(
+          new ReadEvents.Event(
+              cursor.handedOver() ? message.bornTimeMs() : sendTimeMs(message),
+              message.storeTimeMs(),
+              message.systemFlag(),
+              cursor.handedOver() ? "" : message.property(PropertyNames.ORDERING_KEY).orElse(""),
+              retries ? StreamDeadLetters.routeOf(message) : "",
+              body,
+              0,
+              withProperties ? message.propertiesText() : ""));
+    }
+    parts.add(packer.pack());
+  }
+
+  /**
+   * Returns the default event time. A delayed or transactional message counts from its delivery,
+   * because it would otherwise be late.
+   */
+  private static long sendTimeMs(Message message) {
+    if (message.storeTimeMs() - message.bornTimeMs() < MIN_HOLD_MS) {
+      return message.bornTimeMs();
+    }
+    PropertyScan scan = new PropertyScan(message.propertiesText());
+    boolean held =
+        scan.hasDelay()
+            || (message.systemFlag() & MessageFormat.FLAG_TRANSACTION_MASK) != 0
+            || message.property(MessageProperties.REAL_TOPIC).isPresent();
+    return held && !MessageOrigin.isRetry(message.topic())
+        ? message.storeTimeMs()
+        : message.bornTimeMs();
+  }
+}
