@@ -92,8 +92,9 @@ final class RecordBatchSendTest {
   void anEntryEqualsTheSameMessageSentAloneAndARetryIsNotStoredAgain() {
     String own = property("KEYS", "k") + property("TAGS", "paid");
     SendRequest request = request(payload(3, _ -> own), payload(2, _ -> ""));
-    SendReceipt receipt = join(broker.sending().sendRecordBatches(request, false));
-    assertThat(join(broker.sending().sendRecordBatches(request, true))).isEqualTo(receipt);
+    SendReceipt receipt = join(broker.sending().repeatable().sendRecordBatches(request, false));
+    assertThat(join(broker.sending().repeatable().sendRecordBatches(request, true)))
+        .isEqualTo(receipt);
     Message entry = stored().getFirst();
     join(
         broker
@@ -107,7 +108,10 @@ final class RecordBatchSendTest {
     assertThat(SampleMessages.unstamped(stored().getLast()))
         .isEqualTo(SampleMessages.unstamped(entry));
     assertThat(
-            join(broker.sending().sendRecordBatches(request(payload(2, _ -> "")), true))
+            join(broker
+                    .sending()
+                    .repeatable()
+                    .sendRecordBatches(request(payload(2, _ -> "")), true))
                 .queueOffset())
         .isEqualTo(6);
   }
@@ -138,7 +142,11 @@ final class RecordBatchSendTest {
   @Test
   void anEntryCannotForgeTheSenderOrTheBrokersProperties() {
     String forged = property("mq-user", "admin") + property("CLUSTER", "other");
-    join(broker.sending().sendRecordBatches(request(payload(2, i -> i == 1 ? forged : "")), false));
+    join(
+        broker
+            .sending()
+            .repeatable()
+            .sendRecordBatches(request(payload(2, i -> i == 1 ? forged : "")), false));
     assertThat(stored())
         .hasSize(2)
         .noneMatch(
@@ -167,6 +175,7 @@ final class RecordBatchSendTest {
     join(
         broker
             .sending()
+            .repeatable()
             .sendRecordBatches(
                 request(payload(100, i -> property("TAGS", i % 10 == 0 ? "a" : "b"))), false));
     try (PullAnswer batched = join(broker.consuming().pullRecordBatches(pull(5, "*")));
@@ -182,7 +191,7 @@ final class RecordBatchSendTest {
   }
 
   private void assertRejected(SendRequest request) {
-    assertThatThrownBy(() -> join(broker.sending().sendRecordBatches(request, false)))
+    assertThatThrownBy(() -> join(broker.sending().repeatable().sendRecordBatches(request, false)))
         .cause()
         .isInstanceOfSatisfying(
             BrokerException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.MESSAGE_ILLEGAL));

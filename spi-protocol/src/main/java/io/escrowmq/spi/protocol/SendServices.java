@@ -50,23 +50,6 @@ public interface SendServices {
   /** Stores several messages for one queue atomically. */
   CompletionStage<SendReceipt> sendBatch(BatchSendRequest request);
 
-  /**
-   * Stores the messages that a producer has gathered for one queue, atomically and at consecutive
-   * offsets. Retries are deduplicated as in {@link RepeatableSends}, by the first message.
-   *
-   * @param request the fields that all messages share. The properties are empty, and the body has 1
-   *     to 16 payloads of {@link io.escrowmq.spi.storage.batch.RecordBatch record batches}
-   * @param repeated true if an earlier attempt may have arrived or may still arrive
-   * @return the receipt of the first message
-   */
-  default CompletionStage<SendReceipt> sendRecordBatches(SendRequest request, boolean repeated) {
-    return CompletableFuture.failedFuture(
-        new BrokerException(
-            ErrorCode.ILLEGAL_OPERATION,
-            "this listener does not support record batches; nothing was stored",
-            "Send the messages one by one."));
-  }
-
   /** Schedules a retry of a consumed message, or moves the message to the dead letters. */
   CompletionStage<Void> sendBack(SendBackRequest request);
 

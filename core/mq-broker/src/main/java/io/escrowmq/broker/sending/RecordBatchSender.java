@@ -47,7 +47,7 @@ final class RecordBatchSender {
     this.maxMessageBytes = maxMessageBytes;
   }
 
-  /** See {@link io.escrowmq.spi.protocol.SendServices#sendRecordBatches}. */
+  /** See {@link io.escrowmq.spi.protocol.RepeatableSends#sendRecordBatches}. */
   CompletionStage<SendReceipt> sendRecordBatches(SendRequest request, boolean repeated) {
     checkTopic(request.topic());
     if (!request.propertiesText().isEmpty()) {

@@ -132,7 +132,17 @@ public final class SendService implements SendServices {
 
   @Override
   public RepeatableSends repeatable() {
-    return this::sendRepeatable;
+    return new RepeatableSends() {
+      @Override
+      public CompletionStage<SendReceipt> send(SendRequest request, boolean repeated) {
+        return sendRepeatable(request, repeated);
+      }
+
+      @Override
+      public CompletionStage<SendReceipt> sendRecordBatches(SendRequest request, boolean repeated) {
+        return BrokerExceptions.translateStage(() -> batches.sendRecordBatches(request, repeated));
+      }
+    };
   }
 
   private CompletionStage<SendReceipt> sendRepeatable(SendRequest request, boolean repeated) {
@@ -159,11 +169,6 @@ public final class SendService implements SendServices {
   @Override
   public CompletionStage<SendReceipt> sendBatch(BatchSendRequest request) {
     return BrokerExceptions.translateStage(() -> batches.sendBatch(request));
-  }
-
-  @Override
-  public CompletionStage<SendReceipt> sendRecordBatches(SendRequest request, boolean repeated) {
-    return BrokerExceptions.translateStage(() -> batches.sendRecordBatches(request, repeated));
   }
 
   @Override

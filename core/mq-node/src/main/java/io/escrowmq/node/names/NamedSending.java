@@ -54,12 +54,25 @@ final class NamedSending implements SendServices {
 
   @Override
   public RepeatableSends repeatable() {
-    return (request, repeated) ->
-        broker
+    return new RepeatableSends() {
+      @Override
+      public CompletionStage<SendReceipt> send(SendRequest request, boolean repeated) {
+        return broker
             .sending()
             .repeatable()
             .send(toInternal(request), repeated)
-            .thenApply(this::toExternal);
+            .thenApply(NamedSending.this::toExternal);
+      }
+
+      @Override
+      public CompletionStage<SendReceipt> sendRecordBatches(SendRequest request, boolean repeated) {
+        return broker
+            .sending()
+            .repeatable()
+            .sendRecordBatches(toInternal(request), repeated)
+            .thenApply(NamedSending.this::toExternal);
+      }
+    };
   }
 
   @Override
@@ -67,14 +80,6 @@ final class NamedSending implements SendServices {
     return broker
         .sending()
         .sendBatch(new BatchSendRequest(toInternal(request.envelope()), request.entries()))
-        .thenApply(this::toExternal);
-  }
-
-  @Override
-  public CompletionStage<SendReceipt> sendRecordBatches(SendRequest request, boolean repeated) {
-    return broker
-        .sending()
-        .sendRecordBatches(toInternal(request), repeated)
         .thenApply(this::toExternal);
   }
 

@@ -50,6 +50,7 @@ final class SendRequestHandler {
           respond(
               services
                   .sending()
+                  .repeatable()
                   .sendRecordBatches(
                       request(send, send.properties(), send.body(), from),
                       send.attempt() == Send.Attempt.LATER),

@@ -85,7 +85,19 @@ record CheckedSending(BrokerServices broker, PermissionChecker permissionChecker
   /** As with {@link #sendOnce}, a role alone is not sufficient. */
   @Override
   public RepeatableSends repeatable() {
-    return this::sendRepeatable;
+    return new RepeatableSends() {
+      @Override
+      public CompletionStage<SendReceipt> send(SendRequest request, boolean repeated) {
+        return sendRepeatable(request, repeated);
+      }
+
+      @Override
+      public CompletionStage<SendReceipt> sendRecordBatches(SendRequest request, boolean repeated) {
+        return PermissionChecker.checkThenCall(
+            () -> permissionChecker.requireTopic(request.topic(), PermissionChecker.PUB),
+            () -> broker.sending().repeatable().sendRecordBatches(request, repeated));
+      }
+    };
   }
 
   private CompletionStage<SendReceipt> sendRepeatable(SendRequest request, boolean repeated) {
@@ -193,13 +205,6 @@ record CheckedSending(BrokerServices broker, PermissionChecker permissionChecker
     return PermissionChecker.checkThenCall(
         () -> permissionChecker.requireTopic(request.envelope().topic(), PermissionChecker.PUB),
         () -> broker.sending().sendBatch(request));
-  }
-
-  @Override
-  public CompletionStage<SendReceipt> sendRecordBatches(SendRequest request, boolean repeated) {
-    return PermissionChecker.checkThenCall(
-        () -> permissionChecker.requireTopic(request.topic(), PermissionChecker.PUB),
-        () -> broker.sending().sendRecordBatches(request, repeated));
   }
 
   @Override

@@ -1,6 +1,5 @@
 package io.escrowmq.spi.storage.testkit.contract;
 
-import io.escrowmq.spi.storage.testkit.batch.RecordBatchContract;
 import org.junit.jupiter.api.Nested;
 
 /**

@@ -1,4 +1,4 @@
-package io.escrowmq.spi.storage.testkit.batch;
+package io.escrowmq.spi.storage.testkit.contract;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -20,7 +20,6 @@ import io.escrowmq.spi.storage.batch.RecordBatch;
 import io.escrowmq.spi.storage.batch.RecordBatchBuilder;
 import io.escrowmq.spi.storage.testkit.ManualTimeSource;
 import io.escrowmq.spi.storage.testkit.SampleMessages;
-import io.escrowmq.spi.storage.testkit.contract.StorageContract;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
