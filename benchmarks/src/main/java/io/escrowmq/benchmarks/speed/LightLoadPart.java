@@ -26,7 +26,7 @@ record LightLoadPart(SpeedRun run) {
 
   void idleMemory() throws Exception {
     List<Side> sides = sides();
-    Duration wait = run.options().seconds("warm-seconds");
+    Duration wait = run.options().seconds("idle-seconds");
     TimeUnit.SECONDS.sleep(wait.toSeconds());
     ResultTable table =
         new ResultTable(

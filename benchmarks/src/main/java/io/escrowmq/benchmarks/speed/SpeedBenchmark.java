@@ -38,6 +38,7 @@ public final class SpeedBenchmark {
         --sizes N,M          send: body sizes in bytes (default 100,1024,8192); --size: of most other parts (default 1024)
         --top-rate N         tail, curve, topics, backlog: messages per second that count as 100 % (default: EscrowMQ's, measured)
         --loads N,M          curve: percentages of the top rate (default 5,25,50,75)
+        --idle-seconds N     idle: the wait before the memory is read (default 10; the server shrinks its heap after a minute)
         --light-rate N       light: messages per second (default 2000)
         --in-flight N        single, cluster: unanswered raw sends (default 1024)
         --retention-mb N     size of EscrowMQ's log, whose segments are recycled (default 2048); a turn ends after 40 % of it

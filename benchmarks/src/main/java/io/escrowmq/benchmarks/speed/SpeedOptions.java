@@ -46,6 +46,7 @@ record SpeedOptions(Map<String, String> values) {
           Map.entry("seconds", new NumberOption(1, 2)),
           Map.entry("latency-seconds", new NumberOption(1, 4)),
           Map.entry("warm-seconds", new NumberOption(0, 10)),
+          Map.entry("idle-seconds", new NumberOption(0, 10)),
           Map.entry("turns", new NumberOption(1, 3)),
           Map.entry("size", new NumberOption(1, 1_024)),
           Map.entry("top-rate", new NumberOption(0, 0)),
