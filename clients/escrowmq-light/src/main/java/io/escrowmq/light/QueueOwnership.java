@@ -183,7 +183,8 @@ final class QueueOwnership {
     }
   }
 
-  CompletableFuture<InboundFrame> pull(QueueOffsetTracker queueOffsetTracker, int count) {
+  CompletableFuture<InboundFrame> pull(
+      QueueOffsetTracker queueOffsetTracker, int count, boolean recordBatches) {
     OutboundRequest request =
         consumerGroupSpec
             .pull(
@@ -193,7 +194,7 @@ final class QueueOwnership {
                 isBroadcast()
                     ? ConsumerGroupSpec.NO_OFFSET
                     : queueOffsetTracker.committableOffset())
-            .with("recordBatches", true);
+            .with("recordBatches", recordBatches);
     return clientContext.sendLongPoll(
         readOnlyOperation(
             request, ProtocolCodes.NOTHING_PULLED, () -> !queueOffsetTracker.isClosed()));

@@ -136,8 +136,12 @@ final class QueueReader {
           Math.max(
               Math.max(MIN_PULL_BATCH_SIZE, listenerPool.batchSize()),
               Math.min(share, listenerPool.demand()));
+      // After a failure, which may be a damaged batch, the broker must unpack and verify the data.
+      boolean recordBatches = lastFailure == null;
       then(
-          queueOwnership.pull(queueOffsetTracker, count).thenApply(this::handleResponse),
+          queueOwnership
+              .pull(queueOffsetTracker, count, recordBatches)
+              .thenApply(this::handleResponse),
           pauseMs -> scheduleNext(pauseMs),
           this::next);
     }

@@ -8,6 +8,7 @@ import io.escrowmq.light.internal.PrefetchLimiter;
 import io.escrowmq.light.internal.ProtocolCodes;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.BitSet;
@@ -78,6 +79,36 @@ final class ReceivingTest {
 
   private static JsonElement entryOf(ScriptedServer.Asked acknowledgement) {
     return acknowledgement.frame().jsonElement().get("acks").items().get(0);
+  }
+
+  @Test
+  void aDamagedRecordBatchIsPulledAgainUnpacked() throws Exception {
+    client.listen(ORDERS.broadcast(), message -> begun.add(message.text()));
+    ScriptedServer.Asked first = nextPullOfQueueZero();
+    byte[] damaged = Envelopes.around(ByteBuffer.allocate(40), 5, 0);
+    damaged[100] ^= 1;
+    first.answer(ProtocolCodes.SUCCESS, damaged, "nextBeginOffset", "6");
+    ScriptedServer.Asked second = nextPullOfQueueZero();
+    second.answer(ProtocolCodes.SUCCESS, ScriptedServer.message(5, "a"), "nextBeginOffset", "6");
+
+    assertThat(first.field("recordBatches")).isEqualTo("true");
+    assertThat(second.frame().fields())
+        .containsEntry("recordBatches", "false")
+        .containsEntry("queueOffset", "5");
+    assertThat(begun.take()).isEqualTo("a");
+    assertThat(nextPullOfQueueZero().field("recordBatches")).isEqualTo("true");
+  }
+
+  /** Answers the requests for a broadcast's start offsets on the way. */
+  private ScriptedServer.Asked nextPullOfQueueZero() throws InterruptedException {
+    while (true) {
+      ScriptedServer.Asked request = server.next();
+      if (request.frame().code() != ProtocolCodes.PULL) {
+        request.answer(ProtocolCodes.SUCCESS, "offset", "5");
+      } else if (request.field("queueId").equals("0")) {
+        return request;
+      }
+    }
   }
 
   @Test
