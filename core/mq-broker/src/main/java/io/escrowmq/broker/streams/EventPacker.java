@@ -131,24 +131,30 @@ final class EventPacker {
     PackedEvents.Packer packer =
         new PackedEvents.Packer(to - from, bodies.remaining() + EVENT_BYTES * (to - from));
     String key = "";
-    boolean forwarded = false;
+    String properties = "";
     int bodyAt = 0;
     for (EntryCursor entry = batch.entries(); entry.next() && entry.index() < to; ) {
       if (entry.index() == from || (entry.index() > from && !entry.repeatsProperties())) {
-        String properties = entry.propertiesText();
+        properties = entry.propertiesText();
         key = MessageProperties.find(properties, PropertyNames.ORDERING_KEY).orElse("");
-        forwarded = MessageProperties.find(properties, MessageProperties.REAL_TOPIC).isPresent();
       }
       if (entry.index() >= from) {
         byte[] body = new byte[entry.bodyLength()];
         bodies.get(bodyAt, body);
-        long bornMs = entry.bornTimeMs();
-        long timeMs = forwarded && storedMs - bornMs >= MIN_HOLD_MS ? storedMs : bornMs;
+        long timeMs = sendTimeMs(entry.bornTimeMs(), storedMs, properties);
         packer.add(new ReadEvents.Event(timeMs, storedMs, systemFlag, key, "", body));
       }
       bodyAt += entry.bodyLength();
     }
     return packer.pack();
+  }
+
+  /** An entry is never delayed or transactional, but may be a forwarded copy of such a message. */
+  private static long sendTimeMs(long bornMs, long storedMs, String properties) {
+    boolean held =
+        storedMs - bornMs >= MIN_HOLD_MS
+            && MessageProperties.find(properties, MessageProperties.REAL_TOPIC).isPresent();
+    return held ? storedMs : bornMs;
   }
 
   private void pack(List<Message> messages) {

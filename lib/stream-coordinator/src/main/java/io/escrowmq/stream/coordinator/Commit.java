@@ -135,7 +135,11 @@ public record Commit(
   }
 
   public byte[] bytes() {
-    return new ByteWriter(256 * tasks.size() + 64 * changes())
+    int expectedBytes = 1_024 * tasks.size() + 64 * (changes() - outputs.size());
+    for (Output output : outputs) {
+      expectedBytes += 24 + output.name().length() + output.key().length() + output.body().length;
+    }
+    return new ByteWriter(expectedBytes)
         .text(application)
         .text(id)
         .list(
