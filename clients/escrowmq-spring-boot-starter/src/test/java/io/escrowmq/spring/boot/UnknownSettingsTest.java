@@ -33,6 +33,7 @@ class UnknownSettingsTest {
             .withProperty("escrowmq.client.servers", "127.0.0.1:1")
             .withProperty("escrowmq.client.createTables", "never")
             .withProperty("escrowmq.client.ssl.bundle", "mq")
+            .withProperty("escrowmq.client.send.compress-batches", "true")
             .withProperty("escrowmq.client.commit.patience", "1s")
             .withProperty("escrowmq.client.commit.timeout", "1s")
             .withProperty("escrowmq.client.listener.not-retried[0]", "java.io.IOException");
