@@ -3,6 +3,7 @@ package io.escrowmq.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.escrowmq.spi.protocol.ErrorCode;
+import io.escrowmq.spi.protocol.RepeatableSends;
 import io.escrowmq.spi.protocol.SendReceipt;
 import io.escrowmq.spi.protocol.SendRequest;
 import io.escrowmq.spi.protocol.messages.IdempotencyKey;
@@ -57,6 +58,22 @@ final class RepeatedSendTest {
     assertThat(fixture.broker.statistics())
         .containsEntry("sent-messages-total", 0L)
         .containsEntry("repeated-messages-total", 1L);
+  }
+
+  @Test
+  void aRetryIsRecognisedWhicheverWayTheProducersClockIsWrong() {
+    for (long skewDays : new long[] {-30, 30}) {
+      SendRequest plain = paid().key("U" + skewDays).build();
+      long bornMs = fixture.time.nowMs() + Duration.ofDays(skewDays).toMillis();
+      SendRequest skewed =
+          plain.toBuilder()
+              .sender(plain.producerGroup(), plain.clientId(), plain.bornHost(), bornMs)
+              .build();
+      RepeatableSends sends = fixture.broker.sending().repeatable();
+      SendReceipt first = BrokerFixture.get(sends.send(skewed, false));
+      fixture.time.advance(Duration.ofMinutes(skewDays < 0 ? 600 : 59));
+      assertThat(BrokerFixture.get(sends.send(skewed, true))).isEqualTo(first);
+    }
   }
 
   @Test

@@ -24,6 +24,13 @@ final class QueueScan {
 
   private static final int MAX_ATTEMPTS = 3;
 
+  /**
+   * A read returns the messages found so far once the store has loaded this much cold data since
+   * the read began. Each message of a sparse queue costs a disk read, so the whole read could
+   * outlast the client's timeout.
+   */
+  private static final long MAX_COLD_BYTES = 8L << 20;
+
   private final QueuesView queuesView;
   private final RecordReader records;
   private final WriteAdmissionControl admission;
@@ -67,6 +74,7 @@ final class QueueScan {
 
   private List<Message> read(BatchStep batches) {
     boolean more = true;
+    long coldLimit = records.coldReads().loadedBytes() + MAX_COLD_BYTES;
     while (more && next < end) {
       List<IndexEntry> entries = queuesView.entries(queue, next, end);
       if (entries.isEmpty()) {
@@ -82,6 +90,7 @@ final class QueueScan {
                 : addSingles(entries.subList(at, at + singles));
         at += Math.max(1, singles);
       }
+      more &= records.coldReads().loadedBytes() < coldLimit;
     }
     return messages;
   }

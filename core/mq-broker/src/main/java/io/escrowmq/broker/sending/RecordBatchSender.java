@@ -95,6 +95,7 @@ final class RecordBatchSender {
         new SendDeduplicator.Write(
             shared.topic(),
             id,
+            first.envelope().bornTimeMs(),
             isCopy,
             () -> BrokerExceptions.translateStage(() -> route(shared, batches, id)));
     return dependencies

@@ -21,6 +21,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -48,6 +49,12 @@ public final class SendDeduplicator {
   /** The maximum length of a unique key. The keys of official clients have 32 or 56 characters. */
   private static final int MAX_UNIQUE_KEY_LENGTH = 64;
 
+  /**
+   * The search for an earlier attempt starts this long before the message's born time, or before
+   * the current time if that is earlier. The cost of a search grows with its time range.
+   */
+  private static final long MAX_CLOCK_SKEW_MS = TimeUnit.HOURS.toMillis(1);
+
   private final Storage storage;
   private final BrokerRuntime brokerRuntime;
   private final IdGenerator idGenerator;
@@ -69,6 +76,7 @@ public final class SendDeduplicator {
   record Write(
       String topic,
       String uniqueKey,
+      long bornTimeMs,
       Predicate<Message> isCopy,
       Supplier<CompletionStage<SendReceipt>> store) {}
 
@@ -104,7 +112,9 @@ public final class SendDeduplicator {
     Predicate<Message> isCopy =
         it -> it.bornTimeMs() == owned.bornTimeMs() && it.body().equals(owned.body());
     return later(
-        new Write(owned.topic(), uniqueKey, isCopy, () -> store.apply(owned)), earlier, end);
+        new Write(owned.topic(), uniqueKey, owned.bornTimeMs(), isCopy, () -> store.apply(owned)),
+        earlier,
+        end);
   }
 
   /** Handles one send attempt whose bytes stay valid after the call. */
@@ -172,7 +182,10 @@ public final class SendDeduplicator {
             write.topic(),
             MessageIndex.Field.UNIQUE_ID,
             write.uniqueKey(),
-            0,
+            Math.max(
+                0,
+                Math.clamp(write.bornTimeMs(), 0, Math.max(0, brokerRuntime.time().nowMs()))
+                    - MAX_CLOCK_SKEW_MS),
             Long.MAX_VALUE,
             MAX_COMPARED,
             Optional.empty());

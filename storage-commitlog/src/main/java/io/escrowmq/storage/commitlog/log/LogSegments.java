@@ -34,6 +34,10 @@ public final class LogSegments implements AutoCloseable {
   private final SegmentAccess access;
   private final SegmentFactory factory;
   private final SpareFiles spares;
+
+  /** The file of a removed segment, until the file has lost its name. */
+  private volatile @Nullable Path unregistered;
+
   private final AtomicLong recycled = new AtomicLong();
   private volatile long storeId;
 
@@ -254,19 +258,36 @@ public final class LogSegments implements AutoCloseable {
 
   /** Deletes a segment; reads in progress finish first. */
   public void delete(LogSegment segment) throws IOException {
-    byBase.remove(segment.base());
-    segment.detach();
-    Files.deleteIfExists(segment.path());
-    disk.forceDirectory(directory);
+    unregister(segment);
+    deleteUnregistered();
   }
 
   /** Removes an expired segment, and keeps its file for recycling if that is possible. */
   public void expire(LogSegment segment, long steadyMs) throws IOException {
+    unregister(segment);
+    if (spares.add(segment, steadyMs)) {
+      unregistered = null;
+    }
+    deleteUnregistered();
+  }
+
+  /**
+   * Removes a segment from the log. A file that an earlier failure left behind is deleted first,
+   * because a gap between the files would make the log unreadable.
+   */
+  private void unregister(LogSegment segment) throws IOException {
+    deleteUnregistered();
     byBase.remove(segment.base());
+    unregistered = segment.path();
     segment.detach();
-    if (!spares.add(segment, steadyMs)) {
-      Files.deleteIfExists(segment.path());
+  }
+
+  private void deleteUnregistered() throws IOException {
+    Path file = unregistered;
+    if (file != null) {
+      Files.deleteIfExists(file);
       disk.forceDirectory(directory);
+      unregistered = null;
     }
   }
 

@@ -1,6 +1,7 @@
 package io.escrowmq.storage.commitlog.log;
 
 import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.MessageFormat;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.batch.RecordBatch;
@@ -88,7 +89,7 @@ public record RecordReader(LogSegments segments, ColdReadLoader coldReads) {
             position,
             type ->
                 (type.isAppend() && type != RecordType.RECORD_BATCH) || type == RecordType.RELEASE);
-    if (length < 0) {
+    if (length < 0 || !isPlausible(position, length)) {
       return Optional.empty();
     }
     byte[] record = new byte[length];
@@ -100,6 +101,18 @@ public record RecordReader(LogSegments segments, ColdReadLoader coldReads) {
       return Optional.empty();
     }
     return found(view, length);
+  }
+
+  /**
+   * Returns whether the record has the length of a release, or a message that names this position.
+   * Arbitrary bytes can announce a length of many megabytes, which must not be read.
+   */
+  private boolean isPlausible(long position, int length) {
+    int positionAt = RecordType.APPEND.fixedBytes() + MessageFormat.POSITION;
+    byte[] start = new byte[positionAt + Long.BYTES];
+    return length == RecordType.RELEASE.fixedBytes()
+        || (read(position, start, start.length)
+            && ByteBuffer.wrap(start).getLong(positionAt) == position);
   }
 
   /**

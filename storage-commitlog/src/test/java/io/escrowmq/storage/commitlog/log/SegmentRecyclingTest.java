@@ -192,6 +192,17 @@ class SegmentRecyclingTest {
   }
 
   @Test
+  void aFailedExpiryLeavesNoGapBetweenTheFiles() throws IOException {
+    segments.add(segments.create(NEW_BASE, CAPACITY, 0, _ -> Pace.URGENT));
+    ((FaultyDisk) disk).fail(FaultyDisk.Call.WRITE, 1, FaultyDisk.Repeat.ONCE);
+    assertThatThrownBy(() -> segments.expire(segments.first(), 0)).isInstanceOf(IOException.class);
+    segments.expire(segments.first(), 0);
+
+    reopen(LogKind.SINGLE);
+    assertThat(segments.first().base()).isEqualTo(NEW_BASE);
+  }
+
+  @Test
   void aFileWithAnotherLinkIsNotRecycled() throws IOException {
     Files.createLink(root.resolve("backup"), segments.first().path());
     segments.expire(segments.first(), 0);
