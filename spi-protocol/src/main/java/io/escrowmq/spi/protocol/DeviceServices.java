@@ -112,5 +112,21 @@ public interface DeviceServices {
 
     /** Begins to write the messages that wait. */
     default void flush() {}
+
+    /** Like {@link #publish}, but the message does not wait. */
+    default CompletionStage<Boolean> publishNow(Caller caller, DeviceSend send) {
+      CompletionStage<Boolean> stored = publish(caller, send);
+      flush();
+      return stored;
+    }
+
+    /**
+     * Returns a view of this buffer for one connection, which publishes one message at a time. Once
+     * the broker refuses a waiting message of the view for a temporary reason, the view refuses all
+     * later messages, so that none overtakes the refused one. The connection must then close.
+     */
+    default WriteBuffer forConnection() {
+      return this;
+    }
   }
 }

@@ -3,6 +3,8 @@ package io.escrowmq.broker.devices;
 import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.broker.sending.AdmittedMessage;
 import io.escrowmq.broker.sending.SendService;
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.WriteBatch;
 import java.util.ArrayList;
@@ -19,6 +21,7 @@ final class DeviceMessageBatcher {
 
   private final SendService.Dependencies dependencies;
   private final List<AdmittedMessage.MessageWrite> waiting = new ArrayList<>();
+  private final List<Sender> waitingSenders = new ArrayList<>();
 
   /** The result for the waiting messages; null once their write has been submitted. */
   private volatile @Nullable CompletableFuture<Boolean> result;
@@ -27,24 +30,48 @@ final class DeviceMessageBatcher {
     this.dependencies = dependencies;
   }
 
+  /**
+   * The source of a sequence of messages. A refusal is recorded here before any later write is
+   * submitted, whereas the refused message's stage may fail later and on another thread.
+   */
+  static final class Sender {
+    private volatile @Nullable BrokerException refusal;
+
+    private void checkNotRefused() {
+      BrokerException earlier = refusal;
+      if (earlier != null) {
+        throw earlier;
+      }
+    }
+  }
+
   static boolean accepts(AdmittedMessage.MessageWrite write) {
     return write.mutation() instanceof Mutation.Append
         && write.message().size() <= MAX_MESSAGE_BYTES;
   }
 
-  CompletionStage<Boolean> add(AdmittedMessage.MessageWrite write) {
+  /** Throws if an earlier message of the sender was refused. */
+  CompletionStage<Boolean> add(Sender sender, AdmittedMessage.MessageWrite write) {
     CompletableFuture<Boolean> stored;
     boolean full;
     synchronized (this) {
+      sender.checkNotRefused();
       stored = Objects.requireNonNullElseGet(result, CompletableFuture::new);
       result = stored;
       waiting.add(write);
+      waitingSenders.add(sender);
       full = waiting.size() >= MAX_MESSAGES;
     }
     if (full) {
       flush();
     }
     return stored;
+  }
+
+  /** Prepares a direct write: flushes, and throws if a message of the sender was refused. */
+  void flushFor(Sender sender) {
+    flush();
+    sender.checkNotRefused();
   }
 
   /**
@@ -55,7 +82,7 @@ final class DeviceMessageBatcher {
       return;
     }
     CompletableFuture<Boolean> stored;
-    CompletionStage<Boolean> written;
+    CompletableFuture<Boolean> written;
     synchronized (this) {
       stored = result;
       if (stored == null) {
@@ -63,7 +90,11 @@ final class DeviceMessageBatcher {
       }
       List<AdmittedMessage.MessageWrite> writes = List.copyOf(waiting);
       waiting.clear();
-      written = dependencies.admissionControl().serve(() -> write(writes));
+      written = dependencies.admissionControl().serve(() -> write(writes)).toCompletableFuture();
+      if (written.isCompletedExceptionally()) {
+        recordRefusal(BrokerExceptions.of(written.exceptionNow()));
+      }
+      waitingSenders.clear();
       result = null;
     }
     // The senders' callbacks must not run under the lock.
@@ -75,6 +106,15 @@ final class DeviceMessageBatcher {
             stored.completeExceptionally(BrokerExceptions.of(failure));
           }
         });
+  }
+
+  private void recordRefusal(BrokerException refusal) {
+    // A message that can never be stored is not resent, so later messages may follow.
+    if (refusal.code().kind() != ErrorCode.Kind.USER) {
+      for (Sender sender : waitingSenders) {
+        sender.refusal = refusal;
+      }
+    }
   }
 
   private CompletionStage<Boolean> write(List<AdmittedMessage.MessageWrite> writes) {

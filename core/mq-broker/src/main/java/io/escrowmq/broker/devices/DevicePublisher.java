@@ -53,13 +53,48 @@ final class DevicePublisher implements DeviceServices.WriteBuffer {
 
   @Override
   public CompletionStage<Boolean> publish(Caller caller, DeviceSend send) {
+    return publish(new DeviceMessageBatcher.Sender(), caller, send);
+  }
+
+  private CompletionStage<Boolean> publish(
+      DeviceMessageBatcher.Sender sender, Caller caller, DeviceSend send) {
     // A message whose topic is still to be created could reach the buffer after the caller's flush.
     boolean mayWait =
         !send.retain()
             && send.rows().isEmpty()
             && dependencies.topics().find(send.request().topic()) != null;
-    return BrokerExceptions.translateStage(
-        () -> mayWait ? buffer(caller, send) : publishNow(caller, send));
+    return mayWait
+        ? BrokerExceptions.translateStage(() -> buffer(sender, caller, send))
+        : publishNow(sender, caller, send);
+  }
+
+  private CompletionStage<Boolean> publishNow(
+      DeviceMessageBatcher.Sender sender, Caller caller, DeviceSend send) {
+    return BrokerExceptions.translateStage(() -> {
+      batcher.flushFor(sender);
+      return publishDirectly(caller, send);
+    });
+  }
+
+  @Override
+  public DeviceServices.WriteBuffer forConnection() {
+    DeviceMessageBatcher.Sender sender = new DeviceMessageBatcher.Sender();
+    return new DeviceServices.WriteBuffer() {
+      @Override
+      public CompletionStage<Boolean> publish(Caller caller, DeviceSend send) {
+        return DevicePublisher.this.publish(sender, caller, send);
+      }
+
+      @Override
+      public CompletionStage<Boolean> publishNow(Caller caller, DeviceSend send) {
+        return DevicePublisher.this.publishNow(sender, caller, send);
+      }
+
+      @Override
+      public void flush() {
+        batcher.flush();
+      }
+    };
   }
 
   @Override
@@ -67,7 +102,8 @@ final class DevicePublisher implements DeviceServices.WriteBuffer {
     batcher.flush();
   }
 
-  private CompletionStage<Boolean> buffer(Caller caller, DeviceSend send) {
+  private CompletionStage<Boolean> buffer(
+      DeviceMessageBatcher.Sender sender, Caller caller, DeviceSend send) {
     String path = authorize(caller, send.request());
     return dependencies
         .admission()
@@ -76,13 +112,15 @@ final class DevicePublisher implements DeviceServices.WriteBuffer {
             SendOrigin.DEVICE,
             (request, topic) -> {
               AdmittedMessage.MessageWrite write = admit(request, path, topic).toWrite();
-              return DeviceMessageBatcher.accepts(write)
-                  ? batcher.add(write)
-                  : write(write, List.of(), send);
+              if (DeviceMessageBatcher.accepts(write)) {
+                return batcher.add(sender, write);
+              }
+              batcher.flushFor(sender);
+              return write(write, List.of(), send);
             });
   }
 
-  CompletionStage<Boolean> publishNow(Caller caller, DeviceSend send) {
+  CompletionStage<Boolean> publishDirectly(Caller caller, DeviceSend send) {
     DeviceTables.check(send.rows());
     String path = authorize(caller, send.request());
     if (send.retain() && !retained.isLoaded()) {
@@ -93,7 +131,7 @@ final class DevicePublisher implements DeviceServices.WriteBuffer {
               send.rows(),
               send.mayExpire());
       return BrokerExceptions.unwrapped(
-          retained.loadAsync().thenCompose(_ -> publishNow(caller, owned)));
+          retained.loadAsync().thenCompose(_ -> publishDirectly(caller, owned)));
     }
     return dependencies
         .admission()

@@ -123,7 +123,7 @@ public final class DeviceSupport {
 
     @Override
     public CompletionStage<Boolean> publish(Caller caller, DeviceSend send) {
-      return BrokerExceptions.translateStage(() -> sending.publishNow(caller, send));
+      return BrokerExceptions.translateStage(() -> sending.publishDirectly(caller, send));
     }
 
     @Override

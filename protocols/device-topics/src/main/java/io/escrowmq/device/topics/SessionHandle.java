@@ -3,6 +3,7 @@ package io.escrowmq.device.topics;
 import io.escrowmq.device.topics.messages.DeviceMessage;
 import io.escrowmq.device.topics.rows.DeviceTable;
 import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.DeviceServices;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Mutation;
 import java.util.BitSet;
@@ -14,6 +15,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A connection's handle on its session, valid until the connection closes or another connection
@@ -41,6 +43,9 @@ public final class SessionHandle {
    * is not persistent.
    */
   private final BitSet received = new BitSet(0);
+
+  /** Null until a message is buffered; all later messages pass through it to keep their order. */
+  private DeviceServices.@Nullable WriteBuffer writeBuffer;
 
   private boolean fenced;
 
@@ -92,8 +97,17 @@ public final class SessionHandle {
       }
       received.set(packetId);
     }
-    return sessionEventLoop.sessionContext.publish(
-        session.identity.clientIdentity(), session.identity.publisherId(), message, rows);
+    SessionContext context = sessionEventLoop.sessionContext;
+    DeviceServices.WriteBuffer buffer = writeBuffer;
+    return context.publish(
+        session.identity.clientIdentity(),
+        session.identity.publisherId(),
+        message,
+        rows,
+        (caller, send) ->
+            buffer == null
+                ? context.services().publish(caller, send)
+                : buffer.publishNow(caller, send));
   }
 
   /**
@@ -102,6 +116,9 @@ public final class SessionHandle {
    */
   public synchronized CompletionStage<Boolean> publishBuffered(DeviceMessage message) {
     SessionContext context = sessionEventLoop.sessionContext;
+    if (writeBuffer == null) {
+      writeBuffer = context.services().writeBuffer().forConnection();
+    }
     return fenced
         ? sessionLost()
         : context.publish(
@@ -109,7 +126,7 @@ public final class SessionHandle {
             session.identity.publisherId(),
             message,
             List.of(),
-            context.services().writeBuffer());
+            writeBuffer);
   }
 
   /**

@@ -39,9 +39,13 @@ import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.ReadLimits;
 import io.escrowmq.spi.storage.Registration;
 import io.escrowmq.spi.storage.StorageContext;
+import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.StorageSettings;
 import io.escrowmq.spi.storage.TableRow;
 import io.escrowmq.spi.storage.TimeSource;
+import io.escrowmq.spi.storage.WriteBatch;
+import io.escrowmq.spi.storage.WriteReceipt;
+import io.escrowmq.spi.storage.testkit.ForwardingStorage;
 import io.escrowmq.spi.storage.testkit.InMemoryStorage;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -54,6 +58,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
@@ -67,6 +72,9 @@ final class MqttFixture implements AutoCloseable {
 
   /** Makes every write of the protocol fail with this, while it is there. */
   volatile @Nullable BrokerException trouble;
+
+  /** The store refuses the next write of messages with this exception. */
+  final AtomicReference<@Nullable StorageException> nextRefusal = new AtomicReference<>();
 
   private final Map<String, String> options =
       new HashMap<>(Map.of("port", "0", "event-loops", "1"));
@@ -96,7 +104,7 @@ final class MqttFixture implements AutoCloseable {
     this.storage =
         InMemoryStorage.openInline(
             StorageSettings.defaults(Path.of("unused")), new StorageContext(time, Disk.real()));
-    this.broker = MessageBroker.start(settings, storage, time);
+    this.broker = MessageBroker.start(settings, new RefusingStorage(), time);
     this.cluster = cluster;
     options.putAll(more);
     start();
@@ -277,6 +285,19 @@ final class MqttFixture implements AutoCloseable {
     storage.close();
   }
 
+  private final class RefusingStorage extends ForwardingStorage {
+    RefusingStorage() {
+      super(storage);
+    }
+
+    @Override
+    public CompletionStage<WriteReceipt> write(WriteBatch batch) {
+      boolean appends = batch.mutations().stream().anyMatch(Mutation.Append.class::isInstance);
+      StorageException refusal = appends ? nextRefusal.getAndSet(null) : null;
+      return refusal == null ? super.write(batch) : CompletableFuture.failedFuture(refusal);
+    }
+  }
+
   /** The broker as one run of the protocol sees it. */
   private final class Life implements DeviceServices, DeviceRows {
 
@@ -312,15 +333,29 @@ final class MqttFixture implements AutoCloseable {
 
     @Override
     public WriteBuffer writeBuffer() {
+      return whileAlive(real.writeBuffer());
+    }
+
+    private WriteBuffer whileAlive(WriteBuffer buffer) {
       return new WriteBuffer() {
         @Override
         public CompletionStage<Boolean> publish(Caller caller, DeviceSend send) {
-          return whileAlive(() -> real.writeBuffer().publish(caller, send));
+          return whileAlive(() -> buffer.publish(caller, send));
+        }
+
+        @Override
+        public CompletionStage<Boolean> publishNow(Caller caller, DeviceSend send) {
+          return whileAlive(() -> buffer.publishNow(caller, send));
+        }
+
+        @Override
+        public WriteBuffer forConnection() {
+          return whileAlive(buffer.forConnection());
         }
 
         @Override
         public void flush() {
-          real.writeBuffer().flush();
+          buffer.flush();
         }
       };
     }

@@ -5,10 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.escrowmq.dev.mqtt.MqttTestClient;
+import io.escrowmq.dev.mqtt.ServerPacket;
 import io.escrowmq.spi.protocol.DeviceSend;
+import io.escrowmq.spi.protocol.DeviceServices;
 import io.escrowmq.spi.protocol.ProtocolSettings;
 import io.escrowmq.spi.protocol.messages.PlainMessage;
 import io.escrowmq.spi.protocol.security.Caller;
+import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.testkit.ManualTimeSource;
 import java.time.Duration;
 import java.util.List;
@@ -16,6 +19,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Which messages wait for a shared write, and what happens to them. */
 final class PublishLingerTest {
@@ -108,6 +113,56 @@ final class PublishLingerTest {
 
       assertThat(sent.subList(32, 34)).allMatch(CompletableFuture::isCompletedExceptionally);
     }
+  }
+
+  /** The second message is retained, has QoS 2, or is too large to wait. */
+  @ParameterizedTest
+  @CsvSource({"3, 1", "4, 1", "2, 20000"})
+  void aDirectMessageDoesNotOvertakeARefusedOneOfItsConnection(int flags, int bytes)
+      throws Exception {
+    try (MqttFixture own = MqttFixture.with(Map.of("publish-linger", "100ms"))) {
+      List<MqttTestClient> fleet = Stream.generate(own::device).limit(40).toList();
+      own.later(Duration.ofSeconds(1));
+      fleet.forEach(it -> it.publish("fleet", "makes the listener busy"));
+      own.later(Duration.ofSeconds(1));
+      MqttTestClient device = fleet.getFirst();
+
+      own.nextRefusal.set(new StorageException.Overloaded("ring full", LINGER));
+      device.send(
+          device.message(2, 101, "fleet", "1"),
+          device.message(flags, 102, "fleet", "2".repeat(bytes)));
+      ServerPacket _ = device.expect(ServerPacket.DISCONNECT);
+      own.device().publish("fleet", "resent");
+
+      assertThat(stored(own).skip(40).map(String::length)).containsExactly("resent".length());
+    }
+  }
+
+  @Test
+  void aRefusedFlushStopsOnlyTheConnectionsWhoseMessagesItContained() throws Exception {
+    try (MqttFixture own = MqttFixture.plain()) {
+      buffer(own, "creates the topic", false).join();
+      DeviceServices.WriteBuffer shared = own.broker.devices().writeBuffer();
+      DeviceServices.WriteBuffer refused = shared.forConnection();
+      DeviceServices.WriteBuffer other = shared.forConnection();
+
+      own.nextRefusal.set(new StorageException.Full("no space left on the device"));
+      assertThat(publishAndFlush(own, refused, "1")).isCompletedExceptionally();
+      assertThat(publishAndFlush(own, refused, "2")).isCompletedExceptionally();
+      assertThat(refused.publishNow(Caller.NOBODY, send(own, "3", false)))
+          .isCompletedExceptionally();
+      assertThat(publishAndFlush(own, other, "other").join()).isTrue();
+
+      assertThat(stored(own)).containsExactly("creates the topic", "other");
+    }
+  }
+
+  private static CompletableFuture<Boolean> publishAndFlush(
+      MqttFixture own, DeviceServices.WriteBuffer connection, String text) {
+    CompletableFuture<Boolean> stored =
+        connection.publish(Caller.NOBODY, send(own, text, false)).toCompletableFuture();
+    own.broker.devices().writeBuffer().flush();
+    return stored;
   }
 
   @Test
