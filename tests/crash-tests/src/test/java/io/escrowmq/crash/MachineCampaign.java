@@ -26,7 +26,7 @@ final class MachineCampaign {
   private static final int LEAST_FAULT_MS = Integer.getInteger("escrowmq.fault-least-ms", 3_000);
   private static final int MOST_FAULT_MS = Integer.getInteger("escrowmq.fault-most-ms", 12_000);
   private static final int SEND_PAUSE_MS = 150;
-  private static final int BURST_PAUSE_MS = 500;
+  private static final int BURST_PAUSE_MS = 2_000;
 
   private final Limits limits;
   private final Path directory;

@@ -26,7 +26,7 @@ final class ReplicaFaultsIT {
 
   private static final int ROUNDS = Integer.getInteger("escrowmq.rounds", 20);
   private static final long SINGLE_PAUSE_MS = 100;
-  private static final long BURST_PAUSE_MS = 50;
+  private static final long BURST_PAUSE_MS = 100;
 
   @TempDir Path directory;
 
