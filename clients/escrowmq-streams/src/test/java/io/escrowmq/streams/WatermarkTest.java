@@ -2,13 +2,23 @@ package io.escrowmq.streams;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.escrowmq.stream.coordinator.Commit;
+import io.escrowmq.stream.coordinator.Layout;
+import io.escrowmq.stream.coordinator.Open;
+import io.escrowmq.stream.coordinator.Plan;
 import io.escrowmq.stream.coordinator.ReadEvents;
+import io.escrowmq.stream.coordinator.StateSize;
 import io.escrowmq.stream.coordinator.StreamRequests;
+import io.escrowmq.stream.coordinator.Take;
+import io.escrowmq.stream.coordinator.TaskName;
 import io.escrowmq.stream.coordinator.TaskRow;
+import io.escrowmq.streams.internal.MemoryBroker;
 import io.escrowmq.streams.runtime.StreamsInstance;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
@@ -88,6 +98,54 @@ final class WatermarkTest {
     lab.settle();
     assertThat(lab.texts("out").stream().sorted().toList()).isNotEmpty().isEqualTo(live);
     assertThat(late()).isEqualTo(lateLive);
+  }
+
+  @Test
+  void aBusyQueueWithARowOfTheFirstReleaseHoldsTheWatermarkBack() {
+    count(windows());
+    long quietMs = lab.nowMs;
+    send(0, "a", quietMs - 300_000);
+    lab.nowMs += 60_000;
+    long behindMs = lab.nowMs - 300_000;
+    send(1, "b", behindMs);
+    commitAsFirstRelease(List.of(oldSource(0, quietMs), oldSource(1, lab.nowMs)));
+
+    lab.nowMs += 1_000;
+    lab.start(topology, OnPoison.STOP);
+    lab.settle();
+    send(1, "b", behindMs + 1_000);
+    pass(1_000);
+    send(1, "b", behindMs + 20_000);
+    pass(1_000);
+    assertThat(late()).isZero();
+    assertThat(lab.texts("out")).containsExactly("b760=1");
+  }
+
+  private void commitAsFirstRelease(List<Commit.Task> tasks) {
+    Plan plan = ((TopologyGraph) topology).compile(OnPoison.STOP).plan();
+    Layout layout = new Layout("0123abcd", List.of("broker-0"), 4, true);
+    MemoryBroker broker = lab.broker(0);
+    broker.open(new Open("time", Optional.of(new Open.Definition(layout, plan))));
+    broker.take(
+        new Take("time", layout.id(), plan.version(), "old", Take.Wish.SHARE, 10_000, List.of()));
+    assertThat(broker.commit(new Commit("time", layout.id(), tasks, List.of(), List.of())))
+        .isCompletedWithValue(Commit.Verdict.APPLIED);
+    broker.disconnect("old");
+  }
+
+  /** Returns a row without a history, after one event that was five minutes old on arrival. */
+  private static Commit.Task oldSource(int queue, long activeMs) {
+    return new Commit.Task(
+        new TaskRow(
+            new TaskName("in", queue),
+            1,
+            1,
+            new TaskRow.Progress(Map.of("", 1L), Map.of("", activeMs - 300_000), activeMs),
+            new TaskRow.Counts(1, 0, 0),
+            StateSize.NONE,
+            Optional.empty(),
+            ""),
+        List.of());
   }
 
   @Test

@@ -54,6 +54,10 @@ final class WatermarkHistory {
     // The first release stored only the newest watermark.
     long newestMs = progress.watermarks().getOrDefault(TaskRow.SOURCE, ActiveTask.NO_TIME);
     if (newestMs > history.watermarkBeforeMs(history.size)) {
+      if (history.watermarkBeforeMs(history.size) == ActiveTask.NO_TIME) {
+        // The earlier events are unknown, so the queue must not count as idle before the last one.
+        history.baseActiveMs = progress.activeMs();
+      }
       history.add(ArrivalPosition.stampOf(progress.activeMs()), newestMs);
     }
     return history;

@@ -100,14 +100,30 @@ final class WatermarkTimeline {
    * after it; the watermarks at the end can only rise.
    */
   void append(long first, long last, long[] limitsMs, long maxArrivalMs) {
-    Segment segment = new Segment(first, at(end), limitsMs, maxArrivalMs);
-    if (segments.get(segments.size() - 1).start() == first) {
+    Segment previous = segments.get(segments.size() - 1);
+    // Nothing is trimmed while a partition is parked, so time alone must not add segments.
+    Segment segment =
+        canExtend(previous, limitsMs, maxArrivalMs)
+            ? new Segment(previous.start(), previous.floorsMs(), limitsMs, maxArrivalMs)
+            : new Segment(first, at(end), limitsMs, maxArrivalMs);
+    if (previous.start() == segment.start()) {
       segments.remove(segments.size() - 1);
     }
     segments.add(segment);
     end = last;
     cachedStamp = last;
     cached = evaluate(segment, last);
+  }
+
+  /** Whether the last segment has the same watermarks up to the end with these limits. */
+  private boolean canExtend(Segment last, long[] limitsMs, long maxArrivalMs) {
+    long endMs = ArrivalPosition.toMs(end);
+    return Arrays.equals(last.limitsMs(), limitsMs)
+        && Math.min(endMs, last.maxArrivalMs()) == Math.min(endMs, maxArrivalMs);
+  }
+
+  int segmentCount() {
+    return segments.size();
   }
 
   /**

@@ -248,7 +248,9 @@ final class WatermarkTracker {
         ? Long.MAX_VALUE
         : queue.response.idleFromMs(
             queue.source.name().topic(),
-            queue.watermarkMs() == ActiveTask.NO_TIME ? firstArrivalMs : queue.activeMs(),
+            queue.watermarkMs() == ActiveTask.NO_TIME
+                ? Math.max(firstArrivalMs, queue.activeMs())
+                : queue.activeMs(),
             drained,
             untilMs);
   }
