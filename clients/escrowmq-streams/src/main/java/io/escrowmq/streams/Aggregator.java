@@ -4,7 +4,10 @@ import static java.util.Objects.requireNonNull;
 
 import io.escrowmq.codec.ByteReader;
 import io.escrowmq.codec.ByteWriter;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -31,6 +34,9 @@ record Aggregator<V, R>(
     Function<byte[], R> result,
     Format<R> format) {
 
+  private static final VarHandle LONG =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
+
   /** Adds an event to the accumulator, which is null for the first event. */
   interface Adder<V> {
     byte[] add(byte @Nullable [] accumulator, V value, long timeMs);
@@ -52,20 +58,25 @@ record Aggregator<V, R>(
   }
 
   static <V> Aggregator<V, Long> sum(String kind, ToLongFunction<V> number) {
-    return merging(
+    return new Aggregator<>(
         kind,
-        value -> bytes(number.applyAsLong(value)),
-        (one, other) -> bytes(Math.addExact(number(one), number(other))),
+        (accumulator, value, timeMs) ->
+            bytes(
+                Math.addExact(
+                    accumulator == null ? 0 : number(accumulator), number.applyAsLong(value))),
+        parts -> bytes(parts.stream().mapToLong(Aggregator::number).reduce(0, Math::addExact)),
         Aggregator::number,
         StandardFormats.LONGS);
   }
 
   private static byte[] bytes(long number) {
-    return ByteBuffer.allocate(Long.BYTES).putLong(number).array();
+    byte[] bytes = new byte[Long.BYTES];
+    LONG.set(bytes, 0, number);
+    return bytes;
   }
 
   private static long number(byte[] bytes) {
-    return ByteBuffer.wrap(bytes).getLong();
+    return (long) LONG.get(bytes, 0);
   }
 
   static <V> Aggregator<V, Double> average(ToDoubleFunction<V> number) {

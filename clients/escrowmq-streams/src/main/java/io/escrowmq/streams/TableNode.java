@@ -226,7 +226,7 @@ final class TableNode<K, V> implements Table<K, V> {
     eventTimeSource();
     graph.node("to " + graph.output(topic), node);
     listeners.add((window, value, context) -> {
-      byte[] body = encoded(value).orElse(new byte[0]);
+      byte[] body = value == null ? new byte[0] : values.encode(value);
       MessageParts message =
           value != null && StandardFormats.isMessage(values) ? MessageParts.of(body) : null;
       if (value != null && (message == null ? body : message.body()).length == 0) {

@@ -137,6 +137,9 @@ public final class ProcessingContext {
 
   /** Returns the current key's state in a store. */
   public KeyState state(StateStore store) {
+    if (state != null && step.equals(store.name())) {
+      return state;
+    }
     step = store.name();
     state = task.storePartition(store).state(key());
     key = state.key; // The state's own key object may already have its text cached.

@@ -49,11 +49,19 @@ public final class StateKey implements Comparable<StateKey> {
     String known = text;
     if (known == null) {
       String decoded = new String(bytes, UTF_8);
-      boolean fit = decoded.chars().noneMatch(it -> Character.isISOControl(it) || it == '\uFFFD');
-      known = fit ? decoded : "";
+      known = fitsProperty(decoded) ? decoded : "";
       text = known;
     }
     return known;
+  }
+
+  private static boolean fitsProperty(String decoded) {
+    for (int i = 0; i < decoded.length(); i++) {
+      if (Character.isISOControl(decoded.charAt(i)) || decoded.charAt(i) == '\uFFFD') {
+        return false;
+      }
+    }
+    return true;
   }
 
   /**

@@ -40,7 +40,8 @@ public final class StateStore {
    * Creates a store with slots.
    *
    * @param due returns the watermark at which a key's next action is due. Timers are stored by this
-   *     time, so the function must never change for a store
+   *     time, so the function must never change for a store. The result may depend on which slots
+   *     exist, but not on their values
    */
   public static StateStore ofSlots(String name, ToLongFunction<KeyState> due) {
     return new StateStore(name, due);

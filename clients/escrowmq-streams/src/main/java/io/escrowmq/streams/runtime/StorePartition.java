@@ -84,7 +84,8 @@ final class StorePartition {
     sizeBytes -= state.sizeBytes();
     byte[] before = state.set(slot, value);
     sizeBytes += state.sizeBytes();
-    long dueMs = store.due(state);
+    // The due time depends only on which slots exist.
+    long dueMs = (before == null) == (value == null) ? state.dueMs : store.due(state);
     if (dueMs != state.dueMs) {
       timerCache.move(state.key, state.dueMs, dueMs);
       state.dueMs = dueMs;
