@@ -48,7 +48,12 @@ final class LeaderStorage extends AssembledStorage {
   private static final long CLOSE_TIMEOUT_SECONDS = 10;
 
   private static final Set<Capability> WITHOUT_RECORD_BATCHES =
-      Set.of(Capability.PUSH_NOTIFICATIONS, Capability.REPLICATION, Capability.LARGE_BATCHES);
+      Set.of(Capability.PUSH_NOTIFICATIONS, Capability.REPLICATION);
+
+  /**
+   * Large batches also wait for all members, because a stream instance keeps its limit when the
+   * leader changes.
+   */
   private static final Set<Capability> WITH_RECORD_BATCHES =
       Set.of(
           Capability.PUSH_NOTIFICATIONS,
