@@ -113,8 +113,11 @@ final class BulkListenerJob implements Runnable {
     wasSeenRunning = true;
   }
 
-  /** Passes the messages that have not started to ordinary jobs. */
-  void splitRest() {
+  /**
+   * Passes the messages that have not started to ordinary jobs. Synchronized, so that the listener
+   * thread cannot take a later job while the timer thread is still submitting these jobs.
+   */
+  synchronized void splitRest() {
     int from = next.getAndSet(SPLIT);
     if (from != SPLIT) {
       listenerPool.takeOver(fetchedBatch, source.inFlight(from, end, false), end - start);

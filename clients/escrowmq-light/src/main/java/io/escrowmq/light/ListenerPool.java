@@ -11,13 +11,16 @@ import io.escrowmq.light.internal.PropertyCodec;
 import io.escrowmq.light.internal.ProtocolCodes;
 import io.escrowmq.light.internal.StoredMessage;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.BlockingDeque;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.LinkedBlockingDeque;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -102,7 +105,8 @@ final class ListenerPool {
             listening.threads(),
             0,
             TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(), // bounded by the prefetch limit
+            // Bounded by the prefetch limit. For the deque, see takeOver.
+            listening.threads() == 1 ? new LinkedBlockingDeque<>() : new LinkedBlockingQueue<>(),
             task -> {
               Thread worker = new ListenerThread(task, listening.consumerGroupSpec().name());
               worker.setContextClassLoader(application);
@@ -160,7 +164,7 @@ final class ListenerPool {
           .values()
           .forEach(queue -> submit(new ListenerJob(this, fetchedBatch, queue, batchSize())));
     } else {
-      submitEach(fetchedBatch, messages);
+      forEachCall(fetchedBatch, messages, this::submit);
     }
   }
 
@@ -195,24 +199,30 @@ final class ListenerPool {
     return fetchedBatch;
   }
 
-  /** Submits one job for each listener call. */
-  private void submitEach(FetchedBatch fetchedBatch, List<InFlightMessage> messages) {
+  /** Creates one job for each listener call. */
+  private void forEachCall(
+      FetchedBatch fetchedBatch, List<InFlightMessage> messages, Consumer<ListenerJob> action) {
     int batch = batchSize();
     for (int from = 0; from < messages.size(); from += batch) {
       List<InFlightMessage> slice = messages.subList(from, Math.min(messages.size(), from + batch));
-      submit(new ListenerJob(this, fetchedBatch, slice, batch));
+      action.accept(new ListenerJob(this, fetchedBatch, slice, batch));
     }
   }
 
   private void submit(ListenerJob job) {
+    threads.execute(queuedTask(job));
+  }
+
+  /** Counts the job as prefetched until the returned task has run. */
+  private Runnable queuedTask(ListenerJob job) {
     int count = job.remaining();
     prefetchLimiter.onQueued(count);
-    threads.execute(() -> {
+    return () -> {
       job.run();
       prefetchLimiter.onDequeued(count);
       backOffIfUnfinished(job);
       onCapacity.run();
-    });
+    };
   }
 
   private void backOffIfUnfinished(ListenerJob job) {
@@ -234,10 +244,23 @@ final class ListenerPool {
 
   /**
    * Submits ordinary jobs for the messages that a bulk job has not started. The whole bulk job
-   * stops counting as prefetched, because one blocked call must not stop the fetching.
+   * stops counting as prefetched, because one blocked call must not stop the fetching. A single
+   * thread gets these jobs first, which keeps a queue in offset order.
    */
   void takeOver(FetchedBatch fetchedBatch, List<InFlightMessage> messages, int bulkSize) {
-    submitEach(fetchedBatch, messages);
+    if (threads.getQueue() instanceof BlockingDeque<Runnable> deque) {
+      List<Runnable> tasks = new ArrayList<>();
+      forEachCall(fetchedBatch, messages, job -> tasks.add(queuedTask(job)));
+      Collections.reverse(tasks);
+      for (Runnable task : tasks) {
+        deque.addFirst(task);
+        if (threads.isShutdown() && deque.remove(task)) {
+          task.run();
+        }
+      }
+    } else {
+      forEachCall(fetchedBatch, messages, this::submit);
+    }
     prefetchLimiter.onBulkChanged(-bulkSize);
   }
 

@@ -19,8 +19,8 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.IntConsumer;
 import java.util.function.IntFunction;
+import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -234,17 +234,23 @@ final class MessageDispatcher {
     }
   }
 
-  /** Releases the capacity of sends, and completes each future on the thread that it requires. */
-  private void finish(List<PendingSend> sends, IntConsumer completion) {
+  /**
+   * Releases the capacity of sends, and completes each future on the thread that it requires.
+   *
+   * @param completion must not refer to the sends, whose memory is not limited after the release
+   */
+  private void finish(List<PendingSend> sends, ObjIntConsumer<CompletableFuture<Sent>> completion) {
+    List<CompletableFuture<Sent>> futures = new ArrayList<>(sends.size());
     int units = 0;
     int async = 0;
     for (PendingSend send : sends) {
+      futures.add(send.outcome());
       units += unitsOf(send.message());
       async += send.isAsync() ? 1 : 0;
     }
     capacity.release(units);
     if (async == sends.size()) {
-      callbacks.execute(async, completion);
+      callbacks.execute(async, i -> completion.accept(futures.get(i), i));
       return;
     }
     int[] asyncIndexes = new int[async];
@@ -252,22 +258,23 @@ final class MessageDispatcher {
       if (sends.get(i).isAsync()) {
         asyncIndexes[found++] = i;
       } else {
-        completion.accept(i);
+        completion.accept(futures.get(i), i);
       }
     }
     if (async > 0) {
-      callbacks.execute(async, i -> completion.accept(asyncIndexes[i]));
+      callbacks.execute(
+          async, i -> completion.accept(futures.get(asyncIndexes[i]), asyncIndexes[i]));
     }
   }
 
   private void fail(List<PendingSend> sends, IntFunction<ClientException> failures) {
-    List<ClientException> each = new ArrayList<>(sends.size());
+    List<RuntimeException> each = new ArrayList<>(sends.size());
     for (PendingSend send : sends) {
       ClientException failure = withEarlierDoubt(send, failures.apply(each.size()));
-      each.add(failure);
+      each.add(send.exceptionFor(failure));
       transport.emit(events -> events.sendFailed(send.message().topic(), failure.kind()));
     }
-    finish(sends, index -> sends.get(index).fail(each.get(index)));
+    finish(sends, (future, index) -> future.completeExceptionally(each.get(index)));
   }
 
   private static ClientException withEarlierDoubt(PendingSend send, ClientException failure) {
@@ -441,7 +448,7 @@ final class MessageDispatcher {
           transport.emit(events -> events.sent(first.topic(), nowNanos - send.sinceNanos()));
         }
       }
-      finish(sends, index -> sends.get(index).outcome().complete(results.apply(index)));
+      finish(sends, (future, index) -> future.complete(results.apply(index)));
       dispatchReady(accumulator, null);
     }
 

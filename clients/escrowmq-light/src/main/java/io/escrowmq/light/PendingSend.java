@@ -57,7 +57,8 @@ final class PendingSend extends QueuedSend {
     brokerInDoubt = broker;
   }
 
-  void fail(ClientException failure) {
-    outcome.completeExceptionally(async ? failure : new CompletionException(failure));
+  /** Returns the exception with which the future reports a failure. */
+  RuntimeException exceptionFor(ClientException failure) {
+    return async ? failure : new CompletionException(failure);
   }
 }

@@ -141,7 +141,7 @@ final class QueueReader {
       then(
           queueOwnership
               .pull(queueOffsetTracker, count, recordBatches)
-              .thenApply(this::handleResponse),
+              .thenApply(response -> handleResponse(response, count)),
           pauseMs -> scheduleNext(pauseMs),
           this::next);
     }
@@ -159,7 +159,7 @@ final class QueueReader {
    * Passes the pulled messages to the listener pool and returns the delay before the next pull, in
    * milliseconds.
    */
-  private long handleResponse(InboundFrame response) {
+  private long handleResponse(InboundFrame response, int requested) {
     long end = response.number("nextBeginOffset");
     if (response.code() == ProtocolCodes.OFFSET_MOVED && end < queueOffsetTracker.next()) {
       log.warn(
@@ -174,7 +174,8 @@ final class QueueReader {
         listenerPool.listening().consumerGroupSpec().filterFor(queue().topic());
     PulledMessages pulled =
         response.code() == ProtocolCodes.SUCCESS
-            ? PulledMessages.decode(response.body(), queueOffsetTracker.next(), end)
+            ? PulledMessages.decode(
+                response.body(), queueOffsetTracker.next(), end, requested, readerCount.getAsInt())
             : new PulledMessages(new ArrayList<>(), end, 0);
     List<MessageView> messages = pulled.messages();
     if (!subscriptionFilter.isAll()) {

@@ -3,6 +3,7 @@ package io.escrowmq.light;
 import io.escrowmq.light.internal.InboundFrame;
 import io.escrowmq.light.internal.OutboundRequest;
 import io.escrowmq.light.internal.ProtocolCodes;
+import io.escrowmq.light.internal.QueuedSend;
 import io.escrowmq.light.internal.RecordBatchEncoder;
 import java.util.List;
 import java.util.Objects;
@@ -136,7 +137,7 @@ final class SendOperation implements RetryingRequest.Operation {
 
   /**
    * Returns the result for each message, by its index. A message with an idempotency key gets the
-   * id of the first message stored with that key.
+   * id of the first message stored with that key. The function holds no reference to the messages.
    */
   IntFunction<Sent> results(InboundFrame response) {
     String storedId = isBatch ? "" : response.field("transactionId");
@@ -144,9 +145,10 @@ final class SendOperation implements RetryingRequest.Operation {
     String brokerName = Objects.requireNonNull(broker).name();
     int queue = (int) response.number("queueId");
     long offset = response.number("queueOffset");
+    IntFunction<String> ids = QueuedSend.idsOf(sends);
     return index ->
         new Sent(
-            storedId.isEmpty() ? sends.get(index).id() : storedId,
+            storedId.isEmpty() ? ids.apply(index) : storedId,
             topic,
             brokerName,
             queue,

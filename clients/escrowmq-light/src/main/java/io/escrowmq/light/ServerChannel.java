@@ -2,6 +2,7 @@ package io.escrowmq.light;
 
 import io.escrowmq.light.internal.InboundFrame;
 import io.escrowmq.light.internal.OutboundRequest;
+import io.escrowmq.light.internal.ProtocolCodes;
 import io.escrowmq.light.internal.RequestAttempt;
 import io.escrowmq.light.internal.ServerEndpoint;
 import java.io.IOException;
@@ -188,7 +189,7 @@ final class ServerChannel implements ClientTcpConnection.ConnectionListener {
         new RequestAttempt.ResponseHandler() {
           @Override
           public void onResponse(InboundFrame response) {
-            target.setAcceptsRecordBatches(response.field("recordBatches").equals("true"));
+            target.setAcceptsRecordBatches(acceptsRecordBatches(response));
             if (!target.equals(established)) {
               connected(target);
             }
@@ -200,6 +201,19 @@ final class ServerChannel implements ClientTcpConnection.ConnectionListener {
           }
         });
     target.flushLater();
+  }
+
+  /**
+   * An error response says nothing about record batches, so the last answer stays valid. Otherwise
+   * a batch in doubt would be repeated as single messages while the server may still store the
+   * batch.
+   */
+  private boolean acceptsRecordBatches(InboundFrame response) {
+    if (response.code() == ProtocolCodes.SUCCESS) {
+      return response.field("recordBatches").equals("true");
+    }
+    ClientTcpConnection last = established;
+    return last != null && last.acceptsRecordBatches();
   }
 
   private void connected(ClientTcpConnection target) {

@@ -8,6 +8,7 @@ import io.escrowmq.light.ScriptedServer.Asked;
 import io.escrowmq.light.internal.MessageView;
 import io.escrowmq.light.internal.ProtocolCodes;
 import java.io.IOException;
+import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -15,6 +16,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -115,6 +117,49 @@ final class BatchSendingTest {
     assertThat(second.frame().body()).isEqualTo(first.frame().body());
     assertThat(second.field("bornTimestamp")).isEqualTo(first.field("bornTimestamp"));
     assertThat(all.get(1).join().offset()).isEqualTo(8);
+  }
+
+  @Test
+  void aFailedHeartbeatDoesNotSplitABatchInDoubt() throws Exception {
+    List<CompletableFuture<Sent>> all = gather("a", "b");
+    Asked first = nextBatch();
+    server.failHeartbeats();
+    hangUp(first);
+    nextBatch().stored(7);
+
+    assertThat(all.get(1).join().offset()).isEqualTo(8);
+  }
+
+  @Test
+  void aSlowCallbackDoesNotKeepAStoredMessageInMemory() throws Exception {
+    checkMessageIsReleased(ProtocolCodes.SUCCESS);
+  }
+
+  @Test
+  void aSlowCallbackDoesNotKeepARefusedMessageInMemory() throws Exception {
+    checkMessageIsReleased(ProtocolCodes.MESSAGE_ILLEGAL);
+  }
+
+  private void checkMessageIsReleased(int responseCode) throws InterruptedException {
+    CompletableFuture<Boolean> mayReturn = new CompletableFuture<>();
+    WeakReference<Outgoing> message = sendWithBlockedCallback(mayReturn);
+    nextSingle().answer(responseCode, "queueId", "0", "queueOffset", "0");
+    try {
+      Awaitility.await()
+          .until(() -> {
+            System.gc();
+            return message.get() == null;
+          });
+    } finally {
+      mayReturn.complete(true);
+    }
+  }
+
+  private WeakReference<Outgoing> sendWithBlockedCallback(CompletableFuture<Boolean> mayReturn) {
+    Outgoing message = Outgoing.to("orders", "large");
+    CompletableFuture<Boolean> unused =
+        client.sendAsync(message).handle((sent, failure) -> mayReturn.join());
+    return new WeakReference<>(message);
   }
 
   @Test

@@ -40,6 +40,7 @@ final class Envelopes {
   }
 
   static List<MessageView> messagesOf(ByteBuffer payloads, long bornMs) {
-    return PulledMessages.decode(of(payloads, bornMs), 0, Long.MAX_VALUE).messages();
+    return PulledMessages.decode(of(payloads, bornMs), 0, Long.MAX_VALUE, Integer.MAX_VALUE, 1)
+        .messages();
   }
 }

@@ -37,7 +37,8 @@ final class ParsersFuzzTest {
     ByteBuffer response = ByteBuffer.wrap(Envelopes.around(ByteBuffer.wrap(payload), 0, 0));
     List<MessageView> messages;
     try {
-      messages = PulledMessages.decode(response, 0, Long.MAX_VALUE).messages();
+      messages =
+          PulledMessages.decode(response, 0, Long.MAX_VALUE, Integer.MAX_VALUE, 1).messages();
     } catch (IllegalArgumentException refused) {
       log.debug("no record batch", refused);
       return;

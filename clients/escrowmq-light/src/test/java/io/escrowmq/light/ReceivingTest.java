@@ -16,6 +16,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -97,6 +98,36 @@ final class ReceivingTest {
         .containsEntry("queueOffset", "5");
     assertThat(begun.take()).isEqualTo("a");
     assertThat(nextPullOfQueueZero().field("recordBatches")).isEqualTo("true");
+  }
+
+  @Test
+  void oneThreadKeepsTheOffsetOrderWhenABulkJobIsSplit() throws Exception {
+    client.listen(
+        ORDERS.broadcast(),
+        message -> {
+          begun.add(message.text());
+          if (message.text().equals("6")) {
+            mayEnd.acquire();
+            throw new IllegalStateException("splits the bulk job");
+          }
+        });
+    answerWithOffsets(nextPullOfQueueZero(), 5, 6); // shows that the listener is fast
+    answerWithOffsets(nextPullOfQueueZero(), 6, 26);
+    answerWithOffsets(nextPullOfQueueZero(), 26, 46);
+    nextPullOfQueueZero();
+    mayEnd.release();
+
+    Awaitility.await().until(() -> begun.size() == 41);
+    assertThat(begun)
+        .containsExactlyElementsOf(IntStream.range(5, 46).mapToObj(Integer::toString).toList());
+  }
+
+  private static void answerWithOffsets(ScriptedServer.Asked pull, int from, int to) {
+    ByteArrayOutputStream all = new ByteArrayOutputStream();
+    for (int offset = from; offset < to; offset++) {
+      all.writeBytes(ScriptedServer.message(offset, "" + offset));
+    }
+    pull.answer(ProtocolCodes.SUCCESS, all.toByteArray(), "nextBeginOffset", "" + to);
   }
 
   /** Answers the requests for a broadcast's start offsets on the way. */

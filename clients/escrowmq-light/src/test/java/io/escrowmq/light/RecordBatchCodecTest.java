@@ -68,7 +68,7 @@ final class RecordBatchCodecTest {
   void anEntryBecomesAMessageWithItsOwnOffsetPositionAndId() throws IOException {
     ByteBuffer response = ByteBuffer.wrap(Envelopes.around(golden(), 70, 1_000));
 
-    List<MessageView> messages = PulledMessages.decode(response, 71, 72).messages();
+    List<MessageView> messages = PulledMessages.decode(response, 71, 72, 32, 1).messages();
 
     assertThat(messages).hasSize(1);
     StoredMessage stored = messages.get(0).stored();
@@ -88,7 +88,7 @@ final class RecordBatchCodecTest {
     byte[] response = Envelopes.around(golden(), 70, 1_000);
     response[88 + 50] ^= 1;
 
-    assertThatThrownBy(() -> PulledMessages.decode(ByteBuffer.wrap(response), 0, 100))
+    assertThatThrownBy(() -> PulledMessages.decode(ByteBuffer.wrap(response), 0, 100, 32, 1))
         .hasMessageContainingAll("offset 70", "topic t", "checksum");
   }
 
@@ -99,10 +99,36 @@ final class RecordBatchCodecTest {
     ByteBuffer response =
         Envelopes.of(ByteBuffer.wrap(RecordBatchEncoder.encode(sends, ids, true)), 0);
 
-    PulledMessages pulled = PulledMessages.decode(response, 0, 200);
+    PulledMessages pulled = PulledMessages.decode(response, 0, 200, 200, 1);
 
     assertThat(response.remaining()).isLessThan(200_000);
     assertThat(pulled.endOffset()).isLessThan(200).isEqualTo(pulled.messages().size());
+  }
+
+  private ByteBuffer response(int count, int bodyBytes, boolean compress) {
+    List<Sample> sends =
+        Stream.generate(() -> new Sample(new byte[bodyBytes], "", 0)).limit(count).toList();
+    return Envelopes.of(ByteBuffer.wrap(RecordBatchEncoder.encode(sends, ids, compress)), 0);
+  }
+
+  @Test
+  void theReadersOfASubscriptionShareTheDecompressionLimit() {
+    PulledMessages compressed = PulledMessages.decode(response(100, 60_000, true), 0, 100, 256, 64);
+    PulledMessages plain = PulledMessages.decode(response(100, 60_000, false), 0, 100, 256, 64);
+
+    assertThat(compressed.sizeBytes()).isBetween(512 << 10, 576 << 10);
+    assertThat(compressed.endOffset()).isEqualTo(compressed.messages().size());
+    assertThat(plain.messages()).as("already in memory").hasSize(100);
+  }
+
+  @Test
+  void onlyASmallPullIsCutAtTheRequestedCount() {
+    PulledMessages small = PulledMessages.decode(response(256, 1, false), 10, 256, 32, 1);
+    PulledMessages large = PulledMessages.decode(response(512, 1, false), 10, 512, 256, 1);
+
+    assertThat(small.messages()).hasSize(32);
+    assertThat(small.endOffset()).isEqualTo(42);
+    assertThat(large.messages()).hasSize(502);
   }
 
   private Sample sample(int maxBodyBytes) {

@@ -41,6 +41,7 @@ final class ScriptedServer implements AutoCloseable {
   private volatile boolean silent;
   private volatile String mixedModeTopics = "";
   private volatile boolean recordBatches;
+  private volatile boolean failsHeartbeats;
 
   /** A request, and the connection that it came on. */
   record Asked(InboundFrame frame, Socket from) {
@@ -103,6 +104,11 @@ final class ScriptedServer implements AutoCloseable {
   /** Sets whether heartbeat responses announce record batches, as those of older servers do not. */
   void acceptsRecordBatches(boolean accepts) {
     recordBatches = accepts;
+  }
+
+  /** Answers further heartbeats with an error. */
+  void failHeartbeats() {
+    failsHeartbeats = true;
   }
 
   /** As a paused process: it takes connections, and says nothing. */
@@ -172,6 +178,8 @@ final class ScriptedServer implements AutoCloseable {
       asked.add(request);
     } else if (silent) {
       ignored.release();
+    } else if (failsHeartbeats && code == ProtocolCodes.HEARTBEAT) {
+      request.answer(ProtocolCodes.SYSTEM_ERROR);
     } else {
       request.answer(
           ProtocolCodes.SUCCESS,

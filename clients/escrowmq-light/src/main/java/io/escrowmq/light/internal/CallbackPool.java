@@ -4,6 +4,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -15,7 +16,8 @@ import java.util.function.IntConsumer;
  * Completes the futures returned to the application, whose callbacks may block. The futures of one
  * response share one task, because handing each future to a thread costs more than sending its
  * message. Further threads join a task that is slow, so that a blocked callback does not hold up
- * the others. Thread-safe.
+ * the others: first the pool's threads and then, while the task is stuck, temporary threads.
+ * Thread-safe.
  */
 public final class CallbackPool {
 
@@ -23,7 +25,10 @@ public final class CallbackPool {
   public static final long CHECK_INTERVAL_MS = 10;
 
   private static final int THREADS = 4;
+  private static final int MAX_TEMPORARY_THREADS = 16;
 
+  private final ThreadFactory threadFactory;
+  private final Semaphore temporaryThreads = new Semaphore(MAX_TEMPORARY_THREADS);
   private final ThreadPoolExecutor threads;
   private final Executor delayed;
   private final AtomicInteger backlog = new AtomicInteger();
@@ -36,6 +41,7 @@ public final class CallbackPool {
    * @param delayed runs a task after {@link #CHECK_INTERVAL_MS}, or never if the client is closed
    */
   public CallbackPool(ThreadFactory threadFactory, Executor delayed) {
+    this.threadFactory = threadFactory;
     this.delayed = delayed;
     this.threads =
         new ThreadPoolExecutor(
@@ -78,11 +84,16 @@ public final class CallbackPool {
 
   private void check() {
     checkScheduled.set(false);
+    running.removeIf(task -> task.next.get() >= task.count); // nothing is left to share
     for (SharedTask task : running) {
-      if (task.wasChecked) {
+      int next = task.next.get();
+      if (task.nextAtLastCheck >= 0 && !task.isShared) {
+        task.isShared = true;
         share(task);
+      } else if (next == task.nextAtLastCheck) {
+        runOnTemporaryThread(task);
       }
-      task.wasChecked = true;
+      task.nextAtLastCheck = next;
     }
     if (!running.isEmpty()) {
       scheduleCheck();
@@ -90,24 +101,42 @@ public final class CallbackPool {
   }
 
   private void share(SharedTask task) {
-    if (running.remove(task)) {
-      // Not execute(), which runs the task on the timer thread if the pool has been shut down.
-      for (int i = 1; i < THREADS; i++) {
-        threads.getQueue().add(task);
-        threads.prestartCoreThread();
-      }
+    // Not execute(), which runs the task on the timer thread if the pool has been shut down.
+    for (int i = 1; i < THREADS; i++) {
+      threads.getQueue().add(task);
+      threads.prestartCoreThread();
+    }
+  }
+
+  /** All threads of the pool may be in callbacks that wait for later futures of their tasks. */
+  private void runOnTemporaryThread(SharedTask task) {
+    if (temporaryThreads.tryAcquire()) {
+      Runnable work =
+          () -> {
+            try {
+              task.run();
+            } finally {
+              temporaryThreads.release();
+            }
+          };
+      threadFactory.newThread(work).start();
     }
   }
 
   /** Lets the threads end after the submitted tasks. Later tasks run on the calling thread. */
   public void shutdown() {
-    running.forEach(this::share);
+    running.forEach(this::runOnTemporaryThread); // the checks end when the client is closed
     threads.shutdown();
   }
 
   /** Waits for the submitted tasks after {@link #shutdown}. */
   public void awaitTermination(long timeoutNanos) throws InterruptedException {
+    long deadlineNanos = ClientClock.SYSTEM.nanos() + timeoutNanos;
     threads.awaitTermination(timeoutNanos, TimeUnit.NANOSECONDS);
+    long leftNanos = deadlineNanos - ClientClock.SYSTEM.nanos();
+    if (temporaryThreads.tryAcquire(MAX_TEMPORARY_THREADS, leftNanos, TimeUnit.NANOSECONDS)) {
+      temporaryThreads.release(MAX_TEMPORARY_THREADS);
+    }
   }
 
   /** Completions that any number of threads work off together. */
@@ -116,8 +145,11 @@ public final class CallbackPool {
     private final IntConsumer completion;
     private final AtomicInteger next = new AtomicInteger();
 
+    /** Negative before the first check. Used only by the timer thread. */
+    private int nextAtLastCheck = -1;
+
     /** Used only by the timer thread. */
-    private boolean wasChecked;
+    private boolean isShared;
 
     SharedTask(int count, IntConsumer completion) {
       this.count = count;

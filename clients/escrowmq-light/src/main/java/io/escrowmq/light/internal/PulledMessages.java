@@ -16,17 +16,29 @@ public record PulledMessages(List<MessageView> messages, long endOffset, int siz
   /** The rest of a response that decompresses to more than this size is pulled again. */
   private static final int MAX_DECOMPRESSED_BYTES = 8 << 20;
 
+  /** The same limit for all readers of a subscription together, which may all pull at once. */
+  private static final int MAX_SUBSCRIPTION_DECOMPRESSED_BYTES = 32 << 20;
+
   /**
    * Decodes a response body. A record batch is delivered whole, so entries outside the requested
-   * range are skipped.
+   * range are skipped. Entries beyond the prefetch limits are left to the next pull.
    *
    * @param from the offset that the pull asked for
    * @param to the response's {@code nextBeginOffset}
+   * @param requested the number of messages that the pull asked for
+   * @param readers the number of the subscription's queue readers
    * @throws IllegalArgumentException if the body is damaged
    */
-  public static PulledMessages decode(ByteBuffer body, long from, long to) {
+  public static PulledMessages decode(
+      ByteBuffer body, long from, long to, int requested, int readers) {
+    // A large pull keeps its last batch whole, because a cut batch is transferred twice.
+    int maxMessages = requested < RecordBatchFormat.MAX_ENTRIES ? requested : Integer.MAX_VALUE;
+    int maxInflatedBytes =
+        Math.min(
+            MAX_DECOMPRESSED_BYTES, MAX_SUBSCRIPTION_DECOMPRESSED_BYTES / Math.max(1, readers));
     List<MessageView> messages = new ArrayList<>();
     int batchBytes = 0;
+    int inflatedBytes = 0;
     long end = to;
     for (StoredMessage record : StoredMessage.allOf(body)) {
       if (!record.isRecordBatch()) {
@@ -36,7 +48,13 @@ public record PulledMessages(List<MessageView> messages, long endOffset, int siz
       RecordBatchDecoder batch = new RecordBatchDecoder(record);
       batch.addEntries(from, to, messages);
       batchBytes += batch.sizeBytes();
-      if (batchBytes >= MAX_DECOMPRESSED_BYTES) {
+      inflatedBytes += batch.inflatedBytes();
+      if (messages.size() > maxMessages) {
+        end = messages.get(maxMessages).offset();
+        messages.subList(maxMessages, messages.size()).clear();
+        break;
+      }
+      if (inflatedBytes >= maxInflatedBytes) {
         end = Math.min(to, batch.endOffset());
         break;
       }

@@ -2,6 +2,8 @@ package io.escrowmq.light.internal;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.util.List;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -76,7 +78,23 @@ public class QueuedSend {
 
   /** Returns the message id, or an empty string before the first request is built. */
   public final String id() {
-    return idIndex < 0 ? id : MessageIdGenerator.idOf(id, idIndex);
+    return idOf(id, idIndex);
+  }
+
+  /** Returns the message ids by index. The function holds no reference to the sends. */
+  public static IntFunction<String> idsOf(List<? extends QueuedSend> sends) {
+    String[] stems = new String[sends.size()];
+    int[] indexes = new int[stems.length];
+    for (int i = 0; i < stems.length; i++) {
+      QueuedSend send = sends.get(i);
+      stems[i] = send.id;
+      indexes[i] = send.idIndex;
+    }
+    return i -> idOf(stems[i], indexes[i]);
+  }
+
+  private static String idOf(String stem, int index) {
+    return index < 0 ? stem : MessageIdGenerator.idOf(stem, index);
   }
 
   /** Sets the id of a message that has not been in a record batch. */

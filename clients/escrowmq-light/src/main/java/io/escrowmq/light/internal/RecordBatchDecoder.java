@@ -102,6 +102,13 @@ final class RecordBatchDecoder {
     return envelope.offset() + count;
   }
 
+  /** Returns the memory that decompression has allocated. */
+  int inflatedBytes() {
+    return (payload.get(ATTRIBUTES_AT) & ~RecordBatchFormat.SEQUENTIAL_IDS) == 0
+        ? 0
+        : bodies.limit();
+  }
+
   /** Returns the size after decompression. */
   int sizeBytes() {
     return HEADER_BYTES + tableBytes + bodies.limit();

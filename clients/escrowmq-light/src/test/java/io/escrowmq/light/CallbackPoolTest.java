@@ -1,0 +1,53 @@
+package io.escrowmq.light;
+
+import io.escrowmq.light.internal.CallbackPool;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Phaser;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Blocked callbacks do not hold up the other futures of their responses. */
+@Timeout(60)
+final class CallbackPoolTest {
+
+  private static final int POOL_THREADS = 4;
+
+  private final Queue<Runnable> checks = new ConcurrentLinkedQueue<>();
+  private final CallbackPool pool =
+      new CallbackPool(ClientTransport.daemonThreadFactory("callback"), checks::add);
+
+  @Test
+  void everyThreadMayWaitForALaterFutureOfItsTask() {
+    Phaser allBlocked = new Phaser(POOL_THREADS + 1);
+    CountDownLatch returned = new CountDownLatch(POOL_THREADS);
+    for (int task = 0; task < POOL_THREADS; task++) {
+      CompletableFuture<Boolean> later = new CompletableFuture<>();
+      pool.execute(
+          2,
+          index -> {
+            if (index == 0) {
+              allBlocked.arrive();
+              later.join();
+              returned.countDown();
+            } else {
+              later.complete(true);
+            }
+          });
+    }
+    allBlocked.arriveAndAwaitAdvance();
+
+    Awaitility.await()
+        .until(() -> {
+          Runnable check = checks.poll();
+          if (check != null) {
+            check.run();
+          }
+          return returned.getCount() == 0;
+        });
+    pool.shutdown();
+  }
+}
