@@ -44,6 +44,15 @@ final class ApiClient {
     return new ApiClient(trusting, server.replace("http://", "https://"), authorization);
   }
 
+  /** Returns a client with its own connection pool, which {@link #disconnect} closes. */
+  ApiClient withOwnConnections() {
+    return new ApiClient(HttpClient.newHttpClient(), server, authorization);
+  }
+
+  void disconnect() {
+    http.shutdownNow();
+  }
+
   ApiClient as(String user, String secret) {
     String pair = Base64.getEncoder().encodeToString((user + ":" + secret).getBytes(UTF_8));
     return new ApiClient(http, server, "Basic " + pair);

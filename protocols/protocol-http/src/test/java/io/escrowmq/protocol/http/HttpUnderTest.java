@@ -35,8 +35,14 @@ record HttpUnderTest() implements ProtocolUnderTest {
     return HttpServer.ROLE;
   }
 
+  /**
+   * A shared pool could hand out a connection that a killed server or an interrupted receiver has
+   * just closed, and the JDK's client does not repeat a POST.
+   */
   private ApiClient client(ServerUnderTest server, Login login) {
-    return ApiClient.of(server.address(role())).as(login.user(), login.secret());
+    return ApiClient.of(server.address(role()))
+        .withOwnConnections()
+        .as(login.user(), login.secret());
   }
 
   @Override
@@ -88,7 +94,9 @@ record HttpUnderTest() implements ProtocolUnderTest {
     }
 
     @Override
-    public void close() {}
+    public void close() {
+      client.disconnect();
+    }
   }
 
   @Override
@@ -98,7 +106,10 @@ record HttpUnderTest() implements ProtocolUnderTest {
     Receiver receiver = new Receiver(client(server, login), wish, inbox);
     JsonNode first = receiver.receive(0);
     Thread thread = Thread.ofVirtual().name("http-receiver").start(() -> receiver.run(first));
-    return thread::interrupt;
+    return () -> {
+      thread.interrupt();
+      receiver.client().disconnect();
+    };
   }
 
   private record Receiver(ApiClient client, Wish wish, Consumer<PlainMessage> inbox) {
