@@ -29,6 +29,9 @@ public final class Outgoing {
   /** Servers accept this many bytes of properties, including the properties that they add. */
   private static final int MAX_PROPERTY_CHARACTERS = Short.MAX_VALUE;
 
+  /** Saves checking the same topic for every message. Races are harmless: a String is immutable. */
+  private static String lastValidTopic = "-";
+
   private final String topic;
   private final byte[] body;
   private final String properties;
@@ -75,12 +78,19 @@ public final class Outgoing {
               + " bytes is too large for any server; store the data elsewhere and send a"
               + " reference to it");
     }
-    return new Outgoing(PropertyCodec.checked("the topic", topic), body, "", null, null, false);
+    return new Outgoing(checkedTopic(topic), body, "", null, null, false);
   }
 
   /** Creates a message with a UTF-8 text body. */
   public static Outgoing to(String topic, String body) {
     return to(topic, body.getBytes(UTF_8));
+  }
+
+  private static String checkedTopic(String topic) {
+    if (!topic.equals(lastValidTopic)) {
+      lastValidTopic = PropertyCodec.checked("the topic", topic);
+    }
+    return topic;
   }
 
   /** Sets the tag by which listeners filter; see {@link Listening#tags}. */

@@ -4,6 +4,7 @@ import static io.escrowmq.light.internal.RecordBatchFormat.HEADER_BYTES;
 import static io.escrowmq.light.internal.RecordBatchFormat.MAX_ENTRIES;
 
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.zip.Deflater;
@@ -60,6 +61,35 @@ public final class RecordBatchEncoder {
     }
   }
 
+  /**
+   * The division of a request's messages into payloads.
+   *
+   * @param ends the index after the last message of each payload
+   * @param sizeBytes the exact size of all payloads before compression
+   */
+  private record PayloadPlan(List<Integer> ends, int sizeBytes) {
+
+    static PayloadPlan of(List<? extends QueuedSend> sends, long baseMs) {
+      List<Integer> ends = new ArrayList<>();
+      int sizeBytes = 0;
+      int from = 0;
+      int payloadBytes = 0;
+      for (int i = 0; i < sends.size(); i++) {
+        QueuedSend send = sends.get(i);
+        int bytes = maxEntryBytes(send);
+        if (i > from && (i - from == MAX_ENTRIES || payloadBytes + bytes > MAX_CONTENT_BYTES)) {
+          ends.add(i);
+          from = i;
+          payloadBytes = 0;
+        }
+        payloadBytes += bytes;
+        sizeBytes += entryBytes(send, baseMs);
+      }
+      ends.add(sends.size());
+      return new PayloadPlan(ends, sizeBytes + ends.size() * HEADER_BYTES);
+    }
+  }
+
   private RecordBatchEncoder(int sizeBytes, long baseMs, MessageIdGenerator ids) {
     this.out = new byte[sizeBytes];
     this.baseMs = baseMs;
@@ -79,20 +109,15 @@ public final class RecordBatchEncoder {
   public static byte[] encode(
       List<? extends QueuedSend> sends, MessageIdGenerator ids, boolean compress) {
     long baseMs = sends.get(0).bornMs();
-    int sizeBytes = 0;
-    for (int from = 0, to; from < sends.size(); from = to) {
-      to = endOfPayload(sends, from);
-      sizeBytes += HEADER_BYTES;
-      for (int i = from; i < to; i++) {
-        sizeBytes += entryBytes(sends.get(i), baseMs);
-      }
-    }
+    PayloadPlan plan = PayloadPlan.of(sends, baseMs);
+    int sizeBytes = plan.sizeBytes();
     RecordBatchEncoder encoder = new RecordBatchEncoder(sizeBytes, baseMs, ids);
     Deflater deflater = compress ? new Deflater(Deflater.BEST_SPEED) : null;
     try {
-      for (int from = 0, to; from < sends.size(); from = to) {
-        to = endOfPayload(sends, from);
+      int from = 0;
+      for (int to : plan.ends()) {
         encoder.putPayload(sends, from, to, deflater);
+        from = to;
       }
     } finally {
       if (deflater != null) {
@@ -100,18 +125,6 @@ public final class RecordBatchEncoder {
       }
     }
     return encoder.at == sizeBytes ? encoder.out : Arrays.copyOf(encoder.out, encoder.at);
-  }
-
-  private static int endOfPayload(List<? extends QueuedSend> sends, int from) {
-    int limit = Math.min(sends.size(), from + MAX_ENTRIES);
-    int bytes = maxEntryBytes(sends.get(from));
-    for (int i = from + 1; i < limit; i++) {
-      bytes += maxEntryBytes(sends.get(i));
-      if (bytes > MAX_CONTENT_BYTES) {
-        return i;
-      }
-    }
-    return limit;
   }
 
   private static int entryBytes(QueuedSend send, long baseMs) {

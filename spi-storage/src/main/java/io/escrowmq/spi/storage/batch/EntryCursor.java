@@ -122,6 +122,10 @@ public final class EntryCursor {
   }
 
   private long varlong() {
+    return at < table.length && table[at] >= 0 ? table[at++] : multiByteVarlong();
+  }
+
+  private long multiByteVarlong() {
     long value = 0;
     for (int shift = 0; shift <= MAX_VARLONG_SHIFT && at < table.length; shift += 7) {
       byte next = table[at++];
