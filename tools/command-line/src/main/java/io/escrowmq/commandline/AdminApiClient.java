@@ -3,6 +3,7 @@ package io.escrowmq.commandline;
 import io.escrowmq.commandline.machine.LocalServer;
 import io.escrowmq.commandline.machine.PinningTrustManager;
 import io.escrowmq.commandline.text.ConsoleTable;
+import io.escrowmq.commandline.text.TerminalText;
 import io.escrowmq.spi.storage.TimeSource;
 import java.io.IOException;
 import java.io.InputStream;
@@ -82,8 +83,19 @@ final class AdminApiClient {
   @Spec(Target.MIXEE)
   CommandSpec command;
 
+  /** Returns standard output, which escapes control characters. */
   PrintWriter out() {
-    return command.commandLine().getOut();
+    return TerminalText.escaping(command.commandLine().getOut());
+  }
+
+  /** Returns standard error, which escapes control characters. */
+  PrintWriter err() {
+    return TerminalText.escaping(command.commandLine().getErr());
+  }
+
+  /** Returns the output for an export, which is escaped only on a terminal. */
+  PrintWriter exportOut() {
+    return CopyProgress.isTerminal() ? out() : command.commandLine().getOut();
   }
 
   JsonNode get(String path) {
@@ -162,7 +174,7 @@ final class AdminApiClient {
   }
 
   private void warnOmitted(String reason) {
-    command.commandLine().getErr().println("mq: the result is incomplete: " + reason);
+    err().println("mq: the result is incomplete: " + reason);
   }
 
   /** Consumes a complete response body. */
@@ -309,7 +321,7 @@ final class AdminApiClient {
     try {
       return LocalServer.in(data);
     } catch (IOException e) {
-      command.commandLine().getErr().println("mq: " + e.getMessage());
+      err().println("mq: " + e.getMessage());
       return Optional.empty();
     }
   }

@@ -76,7 +76,7 @@ final class BackupCommand implements Callable<Integer> {
       String progress = progress(backup);
       boolean worthwhile = pause == MAX_POLL_INTERVAL_NANOS && backup.has("step");
       if (worthwhile && !adminApiClient.json && !progress.equals(shown)) {
-        adminApiClient.command.commandLine().getErr().println(progress);
+        adminApiClient.err().println(progress);
         shown = progress;
       }
     }

@@ -2,6 +2,7 @@ package io.escrowmq.commandline;
 
 import io.escrowmq.commandline.text.ConsoleTable;
 import io.escrowmq.commandline.text.RestFields;
+import io.escrowmq.commandline.text.TerminalText;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -194,7 +195,7 @@ final class BulkDecision {
         .valueStream()
         .limit(MAX_REJECTIONS_SHOWN)
         .forEach(it -> {
-          String detail = it.path("detail").asString().replaceAll("\\p{Cntrl}", " ");
+          String detail = TerminalText.singleLine(it.path("detail").asString());
           out.println("  " + it.path("handle").asString() + "  " + detail);
         });
     if (refused.size() > MAX_REJECTIONS_SHOWN) {

@@ -1,5 +1,6 @@
 package io.escrowmq.commandline;
 
+import io.escrowmq.commandline.text.TerminalText;
 import io.escrowmq.node.NodeStartException;
 import io.escrowmq.node.StorageCopyException;
 import io.escrowmq.node.backup.BackupException;
@@ -32,9 +33,9 @@ final class FailurePrinter {
             .flatMap(cause -> withRemedy(cause).stream())
             .findFirst()
             .orElseGet(() -> unexpected(chain.getLast()));
-    err.println("mq: " + explained.getMessage());
+    err.println("mq: " + TerminalText.escape(String.valueOf(explained.getMessage())));
     if (!explained.hint().isEmpty()) {
-      err.println("    " + explained.hint());
+      err.println("    " + TerminalText.escape(explained.hint()));
     }
     if (Boolean.getBoolean(TRACE_PROPERTY)) {
       failure.printStackTrace(err);

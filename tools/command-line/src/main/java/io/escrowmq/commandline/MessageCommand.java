@@ -2,6 +2,7 @@ package io.escrowmq.commandline;
 
 import io.escrowmq.commandline.text.ConsoleTable;
 import io.escrowmq.commandline.text.RestFields;
+import io.escrowmq.commandline.text.TerminalText;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -158,7 +159,7 @@ final class MessageCommand extends ParentCommand {
         .path("text")
         .asString("")
         .lines()
-        .forEach(line -> out.println("    " + line.replaceAll("\\p{Cntrl}", " ")));
+        .forEach(line -> out.println("    " + TerminalText.singleLine(line)));
     if (preview.path("cut").asBoolean()) {
       out.println("    ...");
     }

@@ -32,7 +32,9 @@ final class OutputOption {
       throws IOException {
     if (file == null) {
       return adminApiClient.download(
-          path, query, body -> new InputStreamReader(body, UTF_8).transferTo(adminApiClient.out()));
+          path,
+          query,
+          body -> new InputStreamReader(body, UTF_8).transferTo(adminApiClient.exportOut()));
     }
     Path part = file.resolveSibling(file.getFileName() + ".part");
     HttpHeaders headers;

@@ -2,6 +2,7 @@ package io.escrowmq.commandline;
 
 import io.escrowmq.commandline.text.ConsoleTable;
 import io.escrowmq.commandline.text.RestFields;
+import io.escrowmq.commandline.text.TerminalText;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.List;
@@ -110,10 +111,7 @@ final class StreamsCommand extends ParentCommand {
 
   /** Prints lines with control characters replaced, because clients supply these texts. */
   private static void printLines(PrintWriter out, JsonNode text, int skipped) {
-    text.asString()
-        .lines()
-        .skip(skipped)
-        .forEach(it -> out.println(it.replaceAll("\\p{Cntrl}", " ")));
+    text.asString().lines().skip(skipped).forEach(it -> out.println(TerminalText.singleLine(it)));
   }
 
   private static ConsoleTable facts(JsonNode answer) {
@@ -276,9 +274,7 @@ final class StreamsCommand extends ParentCommand {
   private static int reportSilentBrokers(AdminApiClient adminApiClient, JsonNode answer) {
     for (JsonNode it : answer.path("silent")) {
       adminApiClient
-          .command
-          .commandLine()
-          .getErr()
+          .err()
           .println(
               "mq: broker %s is left out: %s"
                   .formatted(it.path("broker").asString(), it.path("detail").asString()));

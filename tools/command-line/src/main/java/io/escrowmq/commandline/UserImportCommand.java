@@ -149,7 +149,7 @@ final class UserImportCommand implements Callable<Integer> {
   }
 
   private PrintWriter err() {
-    return adminApiClient.command.commandLine().getErr();
+    return adminApiClient.err();
   }
 
   private final class RestUserApi implements MosquittoImporter.UserApi {

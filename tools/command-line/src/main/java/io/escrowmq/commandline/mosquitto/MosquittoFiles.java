@@ -176,6 +176,6 @@ public final class MosquittoFiles {
   }
 
   private void problem(String description) {
-    problems.add(location + ": " + description.replaceAll("\\p{Cntrl}", "?"));
+    problems.add(location + ": " + description.replaceAll("\\p{Cc}", "?"));
   }
 }

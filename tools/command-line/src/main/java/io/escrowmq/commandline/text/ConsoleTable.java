@@ -14,14 +14,14 @@ public final class ConsoleTable {
   private final List<List<String>> rows = new ArrayList<>();
 
   public ConsoleTable(String... header) {
-    rows.add(List.of(header));
+    rows.add(Arrays.stream(header).map(TerminalText::singleLine).toList());
   }
 
   public ConsoleTable row(Object... cells) {
     List<String> row = new ArrayList<>();
     for (Object cell : cells) {
       // Replace control characters, because clients supply keys and reasons.
-      row.add(String.valueOf(cell).replaceAll("\\p{Cntrl}", " "));
+      row.add(TerminalText.singleLine(String.valueOf(cell)));
     }
     rows.add(row);
     return this;

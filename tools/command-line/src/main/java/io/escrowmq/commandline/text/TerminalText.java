@@ -1,0 +1,54 @@
+package io.escrowmq.commandline.text;
+
+import java.io.PrintWriter;
+import java.util.HexFormat;
+import java.util.regex.Pattern;
+
+/**
+ * Keeps the control characters in users' text from a terminal, which would execute them. These are
+ * the C0 controls, DEL, and the C1 controls, which {@code \p{Cntrl}} does not match. Stateless.
+ */
+public final class TerminalText {
+
+  private static final Pattern CONTROL = Pattern.compile("\\p{Cc}");
+  private static final Pattern CONTROL_EXCEPT_LAYOUT =
+      Pattern.compile("(?!\\r\\n)[\\p{Cc}&&[^\\n\\t]]");
+
+  private TerminalText() {}
+
+  /** Replaces each control character, including line breaks, with a space. */
+  public static String singleLine(String text) {
+    return CONTROL.matcher(text).replaceAll(" ");
+  }
+
+  /**
+   * Replaces control characters, except line breaks and tabs, with JSON's Unicode escapes. A JSON
+   * document therefore keeps its value.
+   */
+  public static String escape(String text) {
+    return CONTROL_EXCEPT_LAYOUT
+        .matcher(text)
+        .replaceAll(found -> "\\\\u" + HexFormat.of().toHexDigits(found.group().charAt(0)));
+  }
+
+  /** Returns a writer that applies {@link #escape} to all text. */
+  public static PrintWriter escaping(PrintWriter out) {
+    return new PrintWriter(out, true) {
+      @Override
+      public void write(String text, int offset, int length) {
+        String escaped = escape(text.substring(offset, offset + length));
+        super.write(escaped, 0, escaped.length());
+      }
+
+      @Override
+      public void write(char[] text, int offset, int length) {
+        write(new String(text, offset, length));
+      }
+
+      @Override
+      public void write(int character) {
+        write(String.valueOf((char) character));
+      }
+    };
+  }
+}
