@@ -83,7 +83,7 @@ final class SideRegistry implements AutoCloseable {
         name,
         escrowMq(name, BenchmarkSetup.serverJar(), MemberSettings.of(1), retention("raft")),
         true,
-        0);
+        steadyAfterBytes());
   }
 
   /** Returns the server of {@code --baseline-jar}, without the user's flags and settings. */

@@ -79,13 +79,12 @@ final class TurnRunner {
     }
   }
 
-  /** Extends the warm-up by up to {@code --warm-seconds} while the JIT compilers are still busy. */
+  /** Warms up for {@code --warm-seconds} per process, and up to twice as long while the JIT compilers are still busy. */
   private void runUntilCompiled(Side side, List<Workload> workloads) throws Exception {
-    long warmNanos = options.seconds("warm-seconds").toNanos();
-    long minNanos = warmNanos * side.broker().processes().size();
+    long minNanos = options.seconds("warm-seconds").toNanos() * side.broker().processes().size();
     long startNanos = System.nanoTime();
     boolean compiling = true;
-    for (int i = 0; System.nanoTime() - startNanos < minNanos + (compiling ? warmNanos : 0); i++) {
+    for (int i = 0; System.nanoTime() - startNanos < minNanos + (compiling ? minNanos : 0); i++) {
       ResourceUsage usage =
           turn(side, workloads.get(i % workloads.size()), WARM_UP_TURN).sent().usage();
       compiling = usage.compilerNanos() > usage.serverNanos() * MAX_WARM_COMPILER_SHARE;
