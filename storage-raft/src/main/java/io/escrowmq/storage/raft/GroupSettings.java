@@ -38,6 +38,11 @@ record GroupSettings(
     return witness.isPresent();
   }
 
+  /** Whether the Raft log is written past the page cache, as the commitlog is. */
+  boolean usesDirectIo() {
+    return "true".equals(store.options().getOrDefault("direct-io", "").strip());
+  }
+
   List<Endpoint> members() {
     return list.current().members();
   }

@@ -5,6 +5,8 @@ import com.alipay.sofa.jraft.StateMachine;
 import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
+import io.escrowmq.spi.storage.Disk;
+import io.escrowmq.storage.raft.entries.DirectIoDisk;
 import io.escrowmq.storage.raft.library.MemberOptions;
 import io.escrowmq.storage.raft.library.MemberServiceFactory;
 import io.escrowmq.storage.raft.library.SyncLatencyTracker;
@@ -49,7 +51,8 @@ final class RaftNodeLifecycle {
     options.setSnapshotIntervalSecs(0); // ShardMember schedules snapshots
     options.setCatchupMargin(CATCH_UP_MARGIN);
     options.setRpcInstallSnapshotTimeout(SNAPSHOT_TIMEOUT_MS);
-    options.setServiceFactory(new MemberServiceFactory(syncs));
+    Disk logDisk = settings.usesDirectIo() ? new DirectIoDisk() : Disk.real();
+    options.setServiceFactory(new MemberServiceFactory(logDisk, syncs));
     RaftOptions raft = options.getRaftOptions();
     raft.setMaxReplicatorInflightMsgs(MAX_INFLIGHT);
     raft.setSync(true);

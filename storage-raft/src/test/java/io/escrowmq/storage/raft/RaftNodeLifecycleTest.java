@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.option.NodeOptions;
+import io.escrowmq.spi.storage.Disk;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.storage.raft.library.JvmSignalGuard;
 import io.escrowmq.storage.raft.library.MemberServiceFactory;
@@ -40,7 +41,7 @@ final class RaftNodeLifecycleTest {
     public NodeOptions getOptions() {
       NodeOptions options = new NodeOptions();
       options.setServiceFactory(
-          new MemberServiceFactory(new SyncLatencyTracker(TimeSource.system())));
+          new MemberServiceFactory(Disk.real(), new SyncLatencyTracker(TimeSource.system())));
       return options;
     }
   }

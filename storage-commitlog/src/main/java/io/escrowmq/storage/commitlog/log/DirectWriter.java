@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * block is written again with the next frames, as the kernel does with a page. A direct write is
  * not durable before the segment is synced. One thread at a time.
  */
-final class DirectWriter implements AutoCloseable {
+public final class DirectWriter implements AutoCloseable {
 
   /** Opens a file for direct I/O. */
   @FunctionalInterface
@@ -40,7 +40,8 @@ final class DirectWriter implements AutoCloseable {
     this.opener = opener;
   }
 
-  static FileChannel openDirect(Path file) throws IOException {
+  /** Opens an existing file for direct reads and writes. */
+  public static FileChannel openDirect(Path file) throws IOException {
     return FileChannel.open(
         file, StandardOpenOption.READ, StandardOpenOption.WRITE, directOption());
   }

@@ -4,22 +4,45 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
-/** Entries that are written to a file together and synced once. */
+/**
+ * Entries that are written to a file together and synced once. Every write consists of whole blocks
+ * in aligned memory, with zeros behind the last entry. Direct I/O requires that, and the page cache
+ * then never reads a block of a reused file only to overwrite a part of the block.
+ */
 final class EntryBatch {
+
+  private static final int BLOCK_BYTES = DirectIoDisk.BLOCK_BYTES;
 
   /** Holds a full log chunk, which is somewhat larger than 1 MiB. */
   private static final int BUFFER_BYTES = 1280 * 1024;
 
+  private static final byte[] ZEROS = new byte[BLOCK_BYTES];
+
   private final List<EntryRecordHeader> heads = new ArrayList<>();
-  private ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER_BYTES);
+  private final ByteBuffer buffer =
+      ByteBuffer.allocateDirect(BUFFER_BYTES + BLOCK_BYTES).alignedSlice(BLOCK_BYTES);
+
+  /** The file position of the buffer's first byte, which is the start of a block. */
   private long position;
 
+  /** The file whose last, incomplete block is at the start of the buffer. */
+  private @Nullable EntryFile bufferedFile;
+
   /** Clears the batch and positions it at the end of the file. */
-  void begin(EntryFile file) {
+  void begin(EntryFile file) throws IOException {
     heads.clear();
-    buffer.clear();
-    position = file.end();
+    if (file.equals(bufferedFile) && file.end() == end()) {
+      return;
+    }
+    position = file.end() & -BLOCK_BYTES;
+    file.file().readWhole(buffer.clear().limit((int) (file.end() - position)), position);
+    if (buffer.hasRemaining()) {
+      throw new IOException(file.path() + " ends inside its last entry");
+    }
+    buffer.limit(buffer.capacity());
+    bufferedFile = file;
   }
 
   /** Returns the entries' record headers, in order. */
@@ -33,20 +56,25 @@ final class EntryBatch {
   }
 
   void add(EntryFile file, EntryRecordHeader head, EntryData data) throws IOException {
-    long needed = head.recordBytes();
-    if (needed > buffer.remaining()) {
+    long end = end() + head.recordBytes();
+    if (buffer.remaining() < EntryRecordHeader.BYTES) {
       write(file);
-      if (needed > buffer.capacity()) {
-        buffer = ByteBuffer.allocateDirect(Math.toIntExact(needed));
-      }
     }
-    long end = buffer.position() + needed;
     head.encode(file.header().number(), buffer);
-    buffer.put(data.bytes()).put(data.suffix().duplicate());
-    while (buffer.position() < end) {
-      buffer.put((byte) 0);
-    }
+    put(file, ByteBuffer.wrap(data.bytes()));
+    put(file, data.suffix().duplicate());
+    buffer.put(ZEROS, 0, (int) (end - end()));
     heads.add(head);
+  }
+
+  private void put(EntryFile file, ByteBuffer source) throws IOException {
+    while (source.remaining() > buffer.remaining()) {
+      int length = buffer.remaining();
+      buffer.put(source.slice(source.position(), length));
+      source.position(source.position() + length);
+      write(file);
+    }
+    buffer.put(source);
   }
 
   /** Writes the entries and makes them durable. */
@@ -55,10 +83,13 @@ final class EntryBatch {
     file.force();
   }
 
+  /** Writes the buffer, and keeps an incomplete last block, which the next write repeats. */
   private void write(EntryFile file) throws IOException {
-    long end = end();
+    int length = buffer.position();
+    int complete = length & -BLOCK_BYTES;
+    buffer.put(ZEROS, 0, -length & (BLOCK_BYTES - 1));
     file.write(buffer.flip(), position);
-    buffer.clear();
-    position = end;
+    buffer.limit(length).position(complete).compact();
+    position += complete;
   }
 }

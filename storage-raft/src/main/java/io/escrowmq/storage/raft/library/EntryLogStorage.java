@@ -34,6 +34,7 @@ public final class EntryLogStorage implements LogStorage {
   private static final long FILE_BYTES = 64 << 20;
   private static final int CACHED_ENTRIES = 4;
 
+  private final Disk disk;
   private final Path directory;
   private final SyncLatencyTracker syncs;
 
@@ -47,8 +48,14 @@ public final class EntryLogStorage implements LogStorage {
 
   private record Opened(EntryLog entries, LogEntryCodecFactory codec) {}
 
-  /** Opened by {@link #init}. */
+  /** Creates a log that is written through the page cache. */
   public EntryLogStorage(Path directory, SyncLatencyTracker syncs) {
+    this(Disk.real(), directory, syncs);
+  }
+
+  /** Opened by {@link #init}. */
+  EntryLogStorage(Disk disk, Path directory, SyncLatencyTracker syncs) {
+    this.disk = disk;
     this.directory = directory;
     this.syncs = syncs;
   }
@@ -58,7 +65,7 @@ public final class EntryLogStorage implements LogStorage {
     LogEntryCodecFactory codec = options.getLogEntryCodecFactory();
     try {
       LegacyLogMigration.replace(directory, options);
-      opened = new Opened(open(directory), codec);
+      opened = new Opened(EntryLog.open(disk, directory, FILE_BYTES), codec);
     } catch (IOException e) {
       log.error("the Raft log cannot be opened", e);
       return false;

@@ -1,11 +1,13 @@
 package io.escrowmq.storage.raft.library;
 
 import com.alipay.remoting.ExtendedNettyChannelHandler;
+import com.alipay.remoting.codec.AbstractBatchDecoder;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.WriteBufferWaterMark;
+import io.netty.handler.codec.ByteToMessageDecoder;
 import java.util.List;
 import java.util.Optional;
 
@@ -20,7 +22,7 @@ public final class MemberChannelHandlers implements ExtendedNettyChannelHandler 
   private static final WriteBufferWaterMark WRITE_BUFFER =
       new WriteBufferWaterMark(32 << 20, 64 << 20);
 
-  /** Netty reads at most 64 KiB by default, and the transport copies each part to join them. */
+  /** Netty reads at most 64 KiB by default, which takes many system calls for a chunk. */
   private static final int MAX_READ_BYTES = 2 << 20;
 
   private static final int MIN_READ_BYTES = 2048;
@@ -49,6 +51,11 @@ public final class MemberChannelHandlers implements ExtendedNettyChannelHandler 
           .setWriteBufferWaterMark(WRITE_BUFFER)
           .setRecvByteBufAllocator(
               new AdaptiveRecvByteBufAllocator(MIN_READ_BYTES, MIN_READ_BYTES, MAX_READ_BYTES));
+      AbstractBatchDecoder decoder = channel.pipeline().get(AbstractBatchDecoder.class);
+      if (decoder != null) {
+        // The default copies the parts of a request into a buffer that grows in steps.
+        decoder.setCumulator(ByteToMessageDecoder.COMPOSITE_CUMULATOR::cumulate);
+      }
     }
   }
 }

@@ -5,6 +5,7 @@ import com.alipay.sofa.jraft.core.DefaultJRaftServiceFactory;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.storage.LogStorage;
 import com.alipay.sofa.jraft.storage.RaftMetaStorage;
+import io.escrowmq.spi.storage.Disk;
 import java.nio.file.Path;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -15,16 +16,18 @@ import java.util.concurrent.ConcurrentLinkedQueue;
  */
 public final class MemberServiceFactory extends DefaultJRaftServiceFactory {
 
+  private final Disk logDisk;
   private final SyncLatencyTracker syncs;
   private final Queue<Lifecycle<?>> files = new ConcurrentLinkedQueue<>();
 
-  public MemberServiceFactory(SyncLatencyTracker syncs) {
+  public MemberServiceFactory(Disk logDisk, SyncLatencyTracker syncs) {
+    this.logDisk = logDisk;
     this.syncs = syncs;
   }
 
   @Override
   public LogStorage createLogStorage(String directory, RaftOptions options) {
-    return keep(new EntryLogStorage(Path.of(directory), syncs));
+    return keep(new EntryLogStorage(logDisk, Path.of(directory), syncs));
   }
 
   @Override

@@ -1,8 +1,10 @@
 package io.escrowmq.storage.raft.entries;
 
+import static io.escrowmq.storage.raft.entries.DirectIoDisk.BLOCK_BYTES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.escrowmq.spi.storage.Disk;
 import io.escrowmq.spi.storage.testkit.FaultyDisk;
 import io.escrowmq.spi.storage.testkit.FaultyDisk.Call;
 import io.escrowmq.spi.storage.testkit.FaultyDisk.Repeat;
@@ -207,7 +209,32 @@ final class EntryLogTest {
     }
     assertThat(files()).hasSize(7).hasSameElementsAs(afterCheckpoints.get(1));
     for (Path file : files()) {
-      assertThat(file).hasSize(FileHeader.PAGE_BYTES + 2 * EntryRecordHeader.recordBytes(200_000));
+      long end = FileHeader.PAGE_BYTES + 2 * EntryRecordHeader.recordBytes(200_000);
+      assertThat(file).hasSize(Math.ceilDiv(end, BLOCK_BYTES) * BLOCK_BYTES);
+    }
+  }
+
+  /** The sizes cross the ends of blocks, of the write buffer and of files. */
+  @Test
+  void directAndCachedWritesContinueEachOther() throws IOException {
+    Random random = new Random(Seeds.seed("EntryLogTest"));
+    List<byte[]> written = new ArrayList<>();
+    for (Disk disk : List.of(new DirectIoDisk(), Disk.real(), new DirectIoDisk())) {
+      try (EntryLog log = EntryLog.open(disk, folder, 4 << 20)) {
+        for (int size : new int[] {0, 4_016, 1, 1_310_640, 3_000_000, random.nextInt(9_000)}) {
+          byte[] bytes = new byte[size];
+          random.nextBytes(bytes);
+          log.append(List.of(new EntryData(bytes, false), new EntryData(new byte[] {7}, false)));
+          written.addAll(List.of(bytes, new byte[] {7}));
+          assertThat(log.read(log.last() - 1)).isEqualTo(bytes);
+        }
+      }
+    }
+    try (EntryLog log = EntryLog.open(Disk.real(), folder, 4 << 20)) {
+      assertThat(log.last()).isEqualTo(written.size());
+      for (int i = 0; i < written.size(); i++) {
+        assertThat(log.read(i + 1)).isEqualTo(written.get(i));
+      }
     }
   }
 
