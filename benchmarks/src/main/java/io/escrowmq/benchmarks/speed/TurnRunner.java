@@ -79,7 +79,10 @@ final class TurnRunner {
     }
   }
 
-  /** Warms up for {@code --warm-seconds} per process, and up to twice as long while the JIT compilers are still busy. */
+  /**
+   * Warms up for {@code --warm-seconds} per process, and up to twice as long while the JIT
+   * compilers are still busy.
+   */
   private void runUntilCompiled(Side side, List<Workload> workloads) throws Exception {
     long minNanos = options.seconds("warm-seconds").toNanos() * side.broker().processes().size();
     long startNanos = System.nanoTime();
