@@ -12,6 +12,11 @@ public interface SendServices {
    */
   CompletionStage<SendReceipt> send(SendRequest request);
 
+  /** Returns a new pipeline, whose sends may share one write. Cheap to create. */
+  default SendPipeline pipeline() {
+    return this::send;
+  }
+
   /**
    * Stores a message sent manually by an operator, together with an audit log record. The author is
    * {@link io.escrowmq.spi.protocol.audit.Author#current}.
@@ -168,5 +173,28 @@ public interface SendServices {
      * compared. Nothing was stored.
      */
     record Deleted() implements SentOnce {}
+  }
+
+  /**
+   * Sends that one thread makes in quick succession, such as the requests of one socket read. The
+   * broker may collect the messages and store them with one write. Each message is validated on its
+   * own and gets its own receipt, and the messages are stored in the order of the calls.
+   * Non-blocking; confined to one thread.
+   */
+  @FunctionalInterface
+  interface SendPipeline {
+
+    /**
+     * Like {@link SendServices#send}, but the message may wait for {@link #flush}. The request's
+     * body is not used after this call.
+     */
+    CompletionStage<SendReceipt> send(SendRequest request);
+
+    /**
+     * Passes the collected messages to the store. The caller must flush before its thread waits,
+     * and before any other call that has to follow these sends. Failures complete the stages of the
+     * sends.
+     */
+    default void flush() {}
   }
 }

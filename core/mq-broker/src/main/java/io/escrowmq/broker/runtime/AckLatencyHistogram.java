@@ -36,6 +36,11 @@ public final class AckLatencyHistogram extends DurationHistogram {
 
   /** Records that the message has been stored. */
   public void acknowledged(long arrived) {
-    add(TimeUnit.NANOSECONDS.toMicros(time.nanos() - arrived));
+    acknowledged(arrived, 1);
+  }
+
+  /** Records that several messages with one arrival time have been stored. */
+  public void acknowledged(long arrived, int messages) {
+    add(TimeUnit.NANOSECONDS.toMicros(time.nanos() - arrived), messages);
   }
 }

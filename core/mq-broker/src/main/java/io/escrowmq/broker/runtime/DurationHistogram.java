@@ -26,9 +26,13 @@ public class DurationHistogram {
   }
 
   public void add(long duration) {
+    add(duration, 1);
+  }
+
+  void add(long duration, int times) {
     int found = Arrays.binarySearch(upperBounds, duration);
-    counts[found < 0 ? -found - 1 : found].increment();
-    sum.add(duration);
+    counts[found < 0 ? -found - 1 : found].add(times);
+    sum.add(duration * times);
   }
 
   /** Adds one value per bucket. Like all statistics, these can be summed across shards. */

@@ -317,7 +317,7 @@ final class RecordBatchSender {
             });
   }
 
-  private boolean supportsRecordBatches() {
+  boolean supportsRecordBatches() {
     return dependencies
         .messageWriter()
         .storage()

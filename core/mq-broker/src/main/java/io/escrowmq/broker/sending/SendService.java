@@ -89,6 +89,45 @@ public final class SendService implements SendServices {
     return BrokerExceptions.translateStage(() -> send(request, Optional.empty()));
   }
 
+  /**
+   * Messages share a write only in an engine that stores record batches. Such an engine treats
+   * messages as bytes; a database may reject one row, which would fail the other messages too.
+   */
+  @Override
+  public SendPipeline pipeline() {
+    if (!batches.supportsRecordBatches()) {
+      return this::send;
+    }
+    AppendGroup group = new AppendGroup(dependencies.messageWriter(), dependencies.counters());
+    return new SendPipeline() {
+      @Override
+      public CompletionStage<SendReceipt> send(SendRequest request) {
+        return BrokerExceptions.translateStage(() -> sendInGroup(request, group));
+      }
+
+      @Override
+      public void flush() {
+        group.flush();
+      }
+    };
+  }
+
+  /** Adds a plain message to the group. Any other message is written after the group. */
+  private CompletionStage<SendReceipt> sendInGroup(SendRequest request, AppendGroup group) {
+    dependencies.admissionControl().checkOpen();
+    TopicConfig topic = dependencies.topics().find(request.topic());
+    if (topic == null || TopicNames.isRetry(topic.name())) {
+      group.flush();
+      return send(request);
+    }
+    AdmittedMessage admitted = admission.admit(request, topic, SendOrigin.CLIENT);
+    if (admitted.scan().isTransactional() || admitted.isDelayed()) {
+      group.flush();
+      return store(admitted, Optional.empty());
+    }
+    return group.add(admitted.queue(), admitted.encode(), admitted.uniqueKey());
+  }
+
   @Override
   public CompletionStage<SendReceipt> sendByHand(SendRequest request) {
     return BrokerExceptions.translateStage(() -> {
@@ -213,15 +252,21 @@ public final class SendService implements SendServices {
 
   private CompletionStage<SendReceipt> route(
       SendRequest request, TopicConfig topic, Optional<Mutation> record) {
-    boolean retry = TopicNames.isRetry(topic.name());
     QueueId queue = admission.queueFor(request, topic);
-    if (retry && request.reconsumeTimes() >= maxReconsumeTimes(request)) {
+    if (TopicNames.isRetry(topic.name())
+        && request.reconsumeTimes() >= maxReconsumeTimes(request)) {
       admission.checkSize(request);
       return dependencies.redelivery().deadLetter(request);
     }
-    AdmittedMessage admitted = admission.admit(request, topic, queue, SendOrigin.CLIENT);
-    if (admitted.scan().isTransactional() && !retry && !TopicNames.isDeadLetter(topic.name())) {
-      int sizeBytes = request.body().remaining();
+    return store(admission.admit(request, topic, queue, SendOrigin.CLIENT), record);
+  }
+
+  private CompletionStage<SendReceipt> store(AdmittedMessage admitted, Optional<Mutation> record) {
+    QueueId queue = admitted.queue();
+    if (admitted.scan().isTransactional()
+        && !TopicNames.isRetry(queue.topic())
+        && !TopicNames.isDeadLetter(queue.topic())) {
+      int sizeBytes = admitted.request().body().remaining();
       return dependencies
           .transactions()
           .prepare(admitted)

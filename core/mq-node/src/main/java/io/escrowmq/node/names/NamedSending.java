@@ -36,6 +36,22 @@ final class NamedSending implements SendServices {
   }
 
   @Override
+  public SendPipeline pipeline() {
+    SendPipeline internal = broker.sending().pipeline();
+    return new SendPipeline() {
+      @Override
+      public CompletionStage<SendReceipt> send(SendRequest request) {
+        return internal.send(toInternal(request)).thenApply(NamedSending.this::toExternal);
+      }
+
+      @Override
+      public void flush() {
+        internal.flush();
+      }
+    };
+  }
+
+  @Override
   public CompletionStage<SendReceipt> sendByHand(SendRequest request) {
     return broker.sending().sendByHand(toInternal(request)).thenApply(this::toExternal);
   }

@@ -17,6 +17,7 @@ final class ConnectionInFlightLimiter {
   private final AtomicInteger requests = new AtomicInteger();
   private final AtomicLong bodyBytes = new AtomicLong();
   private final AtomicInteger pulls = new AtomicInteger();
+  private volatile boolean paused;
 
   ConnectionInFlightLimiter(RemotingSettings.Limits limits) {
     this.limits = limits;
@@ -38,6 +39,15 @@ final class ConnectionInFlightLimiter {
   /** Whether a limit is reached, so that reading should pause. */
   boolean isFull() {
     return requests.get() >= limits.inFlight() || bodyBytes.get() >= limits.inFlightBytes();
+  }
+
+  /** Whether the connection has stopped reading. */
+  boolean isPaused() {
+    return paused;
+  }
+
+  void setPaused(boolean paused) {
+    this.paused = paused;
   }
 
   void pullBegan() {

@@ -1,6 +1,9 @@
 package io.escrowmq.protocol.remoting;
 
 import java.util.Queue;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -34,5 +37,20 @@ final class ConnectionSerialExecutor {
         task.run();
       }
     } while (pending.decrementAndGet() > 0);
+  }
+
+  /** Runs a request's task on an executor, and returns the result of the task. */
+  static <T> CompletionStage<T> call(Executor executor, Callable<T> task) {
+    CompletableFuture<T> response = new CompletableFuture<>();
+    executor.execute(() -> {
+      try {
+        response.complete(task.call());
+      } catch (Throwable e) {
+        // Whatever a handler throws, the request must get a response and later tasks must still
+        // run.
+        response.completeExceptionally(e);
+      }
+    });
+    return response;
   }
 }

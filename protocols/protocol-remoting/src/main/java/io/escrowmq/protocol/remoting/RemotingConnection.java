@@ -1,5 +1,6 @@
 package io.escrowmq.protocol.remoting;
 
+import io.escrowmq.protocol.net.ConnectionSendPipeline;
 import io.escrowmq.protocol.net.LingeringClose;
 import io.escrowmq.protocol.net.PeerFaultLog;
 import io.escrowmq.protocol.net.TrafficMetric;
@@ -52,13 +53,13 @@ final class RemotingConnection extends SimpleChannelInboundHandler<RemotingFrame
   private final InetSocketAddress remoteAddress;
   private final RemotingServerContext node;
   private final RemotingWriteQueue writeQueue;
+  private final ConnectionSendPipeline sendPipeline;
   private final ConnectionSerialExecutor ordered;
   private final RemotingAuthenticator authenticator;
   private final PendingClientCalls pendingCalls = new PendingClientCalls();
   private final ConnectionInFlightLimiter inFlight;
   private final ConnectionMemberships memberships = new ConnectionMemberships();
   private volatile ClientProfile peer;
-  private volatile boolean paused;
   private boolean closing;
 
   RemotingConnection(Channel channel, RemotingServerContext node) {
@@ -67,6 +68,7 @@ final class RemotingConnection extends SimpleChannelInboundHandler<RemotingFrame
     this.remoteAddress = (InetSocketAddress) channel.remoteAddress();
     this.node = node;
     this.writeQueue = new RemotingWriteQueue(channel, this::updateReading);
+    this.sendPipeline = new ConnectionSendPipeline(channel.eventLoop());
     this.ordered = new ConnectionSerialExecutor(node.blocking());
     this.inFlight = new ConnectionInFlightLimiter(node.settings().limits());
     this.authenticator = new RemotingAuthenticator(node, remoteAddress);
@@ -198,25 +200,17 @@ final class RemotingConnection extends SimpleChannelInboundHandler<RemotingFrame
 
   /** Runs a blocking task after all earlier ordered tasks of this connection. */
   <T> CompletionStage<T> runOrdered(Callable<T> task) {
-    CompletableFuture<T> response = new CompletableFuture<>();
-    ordered.run(() -> complete(response, task));
-    return response;
+    return ConnectionSerialExecutor.call(ordered::run, task);
   }
 
   /** Runs a blocking task immediately, concurrently with other tasks. */
   <T> CompletionStage<T> runConcurrently(Callable<T> task) {
-    CompletableFuture<T> response = new CompletableFuture<>();
-    node.blocking().execute(() -> complete(response, task));
-    return response;
+    return ConnectionSerialExecutor.call(node.blocking(), task);
   }
 
-  private static <T> void complete(CompletableFuture<T> response, Callable<T> task) {
-    try {
-      response.complete(task.call());
-    } catch (Throwable e) {
-      // Whatever a handler throws, the request must get a response and later tasks must still run.
-      response.completeExceptionally(e);
-    }
+  /** Returns the pipeline for single sends. Only for use on the event loop. */
+  ConnectionSendPipeline sendPipeline() {
+    return sendPipeline;
   }
 
   @Override
@@ -242,6 +236,8 @@ final class RemotingConnection extends SimpleChannelInboundHandler<RemotingFrame
       markAuthenticated();
       RemotingRequest request = node.parser().parse(command, body);
       accept(command, request, frame.body().readableBytes());
+      // A pipelining client can send again while the rest of this read is handled.
+      boolean _ = writeQueue.drainPeriodically();
     } catch (ProtocolException e) {
       rejectMalformed(command, e);
     } finally {
@@ -387,7 +383,7 @@ final class RemotingConnection extends SimpleChannelInboundHandler<RemotingFrame
       return;
     }
     inFlight.requestEnded(bodyBytes);
-    if (paused) {
+    if (inFlight.isPaused()) {
       writeQueue.scheduleDrain();
     }
     node.traffic().requests().ended();
@@ -431,13 +427,13 @@ final class RemotingConnection extends SimpleChannelInboundHandler<RemotingFrame
       return;
     }
     boolean read = !inFlight.isFull() && channel.isWritable();
-    if (read == paused) {
-      paused = !read;
-      if (paused) {
+    if (read == inFlight.isPaused()) {
+      inFlight.setPaused(!read);
+      if (!read) {
         node.traffic().count(TrafficMetric.READING_PAUSES_TOTAL);
       }
       channel.config().setAutoRead(read);
-      if (paused && !inFlight.isFull()) {
+      if (!read && !inFlight.isFull()) {
         // A request may have completed between the check and setting the flag, so check again.
         writeQueue.scheduleDrain();
       }
@@ -446,6 +442,7 @@ final class RemotingConnection extends SimpleChannelInboundHandler<RemotingFrame
 
   @Override
   public void channelReadComplete(ChannelHandlerContext context) {
+    sendPipeline.flush();
     writeQueue.drain();
     context.fireChannelReadComplete();
   }

@@ -51,6 +51,9 @@ final class RequestDispatcher {
   }
 
   CompletionStage<RemotingResponse> handle(RemotingRequest request, RemotingConnection from) {
+    if (!(request instanceof RemotingRequest.Send)) {
+      from.sendPipeline().flush();
+    }
     return switch (request) {
       case RemotingRequest.Send send -> sends.send(send, from);
       case RemotingRequest.FollowUp(RequestFields fields) -> sends.handleFollowUp(fields, from);

@@ -19,6 +19,7 @@ import io.escrowmq.spi.protocol.TransactionServices.Decision;
 import io.escrowmq.spi.protocol.TransactionServices.EndRequest;
 import io.escrowmq.spi.protocol.TransactionServices.Ended;
 import io.escrowmq.spi.protocol.messages.IdempotencyKey;
+import io.escrowmq.spi.protocol.messages.PropertyNames;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -35,7 +36,19 @@ final class SendRequestHandler {
     this.services = services;
   }
 
+  /** Returns whether the send may share a write with the sends around it. */
+  private static boolean isPipelined(Send send) {
+    return send.kind() == Send.Kind.SINGLE
+        && send.attempt() == Send.Attempt.UNTOLD
+        && !send.properties().contains(PropertyNames.IDEMPOTENCY_KEY);
+  }
+
   CompletionStage<RemotingResponse> send(Send send, RemotingConnection from) {
+    if (isPipelined(send)) {
+      SendRequest request = request(send, send.properties(), send.body(), from);
+      return from.sendPipeline().send(services, request).thenApply(this::receipt);
+    }
+    from.sendPipeline().flush();
     if (send.attempt() != Send.Attempt.UNTOLD
         && (send.kind() == Send.Kind.BATCH || send.kind() == Send.Kind.REPLY)) {
       throw new ProtocolException(

@@ -6,11 +6,9 @@ import io.escrowmq.spi.protocol.SendReceipt;
 import java.util.AbstractMap;
 import java.util.Collections;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
-import java.util.stream.Collectors;
 
 /**
  * The header fields of the response to a send, as a view of the receipt. The texts are built when
@@ -29,7 +27,7 @@ final class SendResponseFields extends AbstractMap<String, String> {
   /** The encoders call only this method and {@link #isEmpty}; all others build a map. */
   @Override
   public void forEach(BiConsumer<? super String, ? super String> action) {
-    action.accept("msgId", messageIds());
+    action.accept("msgId", OffsetMessageId.joined(broker.address(), receipt.positions()));
     action.accept("queueId", Integer.toString(receipt.queue()));
     action.accept("queueOffset", Long.toString(receipt.queueOffset()));
     action.accept("transactionId", receipt.uniqueKey());
@@ -51,15 +49,5 @@ final class SendResponseFields extends AbstractMap<String, String> {
     Map<String, String> fields = new LinkedHashMap<>();
     forEach(fields::put);
     return Collections.unmodifiableMap(fields).entrySet();
-  }
-
-  private String messageIds() {
-    List<Long> positions = receipt.positions();
-    if (positions.size() == 1) {
-      return OffsetMessageId.of(broker.address(), positions.getFirst());
-    }
-    return positions.stream()
-        .map(position -> OffsetMessageId.of(broker.address(), position))
-        .collect(Collectors.joining(","));
   }
 }

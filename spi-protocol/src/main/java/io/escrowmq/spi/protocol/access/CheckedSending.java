@@ -34,14 +34,37 @@ record CheckedSending(BrokerServices broker, PermissionChecker permissionChecker
 
   @Override
   public CompletionStage<SendReceipt> send(SendRequest request) {
+    return send(request, broker.sending()::send);
+  }
+
+  @Override
+  public SendPipeline pipeline() {
+    SendPipeline unchecked = broker.sending().pipeline();
+    return new SendPipeline() {
+      @Override
+      public CompletionStage<SendReceipt> send(SendRequest request) {
+        return CheckedSending.this.send(request, unchecked);
+      }
+
+      @Override
+      public void flush() {
+        unchecked.flush();
+      }
+    };
+  }
+
+  private CompletionStage<SendReceipt> send(SendRequest request, SendPipeline unchecked) {
     Resource target = Resource.topic(request.topic());
     if (!isHalf(request)
         && permissionChecker.allowsByRole(Role.OPERATE, new Need(target, PermissionChecker.PUB))) {
-      return permissionChecker.user().superUser()
-          ? broker.sending().send(request)
-          : sendByHand(request);
+      if (permissionChecker.user().superUser()) {
+        return unchecked.send(request);
+      }
+      unchecked.flush();
+      return sendByHand(request);
     }
     if (target.type() == ResourceType.GROUP) {
+      unchecked.flush();
       return PermissionChecker.checkThenCall(
           () -> permissionChecker.require(target, PermissionChecker.SUB),
           () -> sendToRetry(request, target));
@@ -51,7 +74,7 @@ record CheckedSending(BrokerServices broker, PermissionChecker permissionChecker
           requirePub(request);
           requireProducer(request);
         },
-        () -> broker.sending().send(request));
+        () -> unchecked.send(request));
   }
 
   @Override

@@ -27,6 +27,7 @@ final class EveryCallTest {
           // Load balancers do not log in.
           "Operations.isReady",
           // Says whether there is something to hide, and nothing about it.
+          "SendPipeline.flush",
           "TransactionServices.hasOwnCheck",
           "Users.secretsReadable",
           // The protocol's own word, whoever the client was.

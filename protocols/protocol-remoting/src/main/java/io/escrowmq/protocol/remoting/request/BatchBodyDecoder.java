@@ -64,26 +64,31 @@ public final class BatchBodyDecoder {
     if (size < FIXED_BYTES || size > available) {
       throw invalidBatch(before, "its size is " + size + " with " + available + " bytes left");
     }
-    ByteBuffer record = in.slice(start, size);
     in.position(start + size);
-    int flag = record.getInt(12);
-    int bodyBytes = record.getInt(16);
+    int flag = in.getInt(start + 12);
+    int bodyBytes = in.getInt(start + 16);
     if (bodyBytes < 0 || bodyBytes > size - FIXED_BYTES) {
       throw invalidBatch(before, "its body length is " + bodyBytes + " in a record of " + size);
     }
     int propertiesAt = 20 + bodyBytes;
-    int propertiesBytes = record.getShort(propertiesAt);
+    int propertiesBytes = in.getShort(start + propertiesAt);
     if (propertiesBytes < 0 || propertiesAt + 2 + propertiesBytes != size) {
       throw invalidBatch(
           before, "its properties length is " + propertiesBytes + " in a record of " + size);
     }
-    ByteBuffer properties = record.slice(propertiesAt + 2, propertiesBytes);
-    return new Entry(flag, record.slice(20, bodyBytes), text(properties, before));
+    byte[] properties = new byte[propertiesBytes];
+    in.get(start + propertiesAt + 2, properties);
+    return new Entry(flag, in.slice(start + 20, bodyBytes), text(properties, before));
   }
 
-  private static String text(ByteBuffer utf8, List<Entry> before) {
+  private static String text(byte[] utf8, List<Entry> before) {
+    String text = new String(utf8, StandardCharsets.UTF_8);
+    // The replacement character stands for invalid bytes, unless the sender wrote that character.
+    if (text.indexOf('\uFFFD') < 0) {
+      return text;
+    }
     try {
-      return StandardCharsets.UTF_8.newDecoder().decode(utf8).toString();
+      return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(utf8)).toString();
     } catch (CharacterCodingException e) {
       throw new ProtocolException(
           Fault.BAD_BODY,

@@ -1,5 +1,11 @@
 package io.escrowmq.protocol.remoting.wire;
 
+import static io.escrowmq.protocol.remoting.wire.BinaryHeaderEncoder.FLAG_AT;
+import static io.escrowmq.protocol.remoting.wire.BinaryHeaderEncoder.LANGUAGE_AT;
+import static io.escrowmq.protocol.remoting.wire.BinaryHeaderEncoder.OPAQUE_AT;
+import static io.escrowmq.protocol.remoting.wire.BinaryHeaderEncoder.REMARK_AT;
+import static io.escrowmq.protocol.remoting.wire.BinaryHeaderEncoder.VERSION_AT;
+
 import io.escrowmq.protocol.remoting.wire.ProtocolException.Fault;
 import io.netty.buffer.ByteBuf;
 import java.nio.ByteBuffer;
@@ -13,11 +19,6 @@ import java.util.Map;
  */
 final class BinaryHeaderDecoder {
   private static final int FIXED_BYTES = 2 + 1 + 2 + 4 + 4 + 4 + 4;
-  private static final int LANGUAGE_AT = 2;
-  private static final int VERSION_AT = 3;
-  private static final int OPAQUE_AT = 5;
-  private static final int FLAG_AT = 9;
-  private static final int REMARK_AT = 13;
 
   /** The header, followed by the padding that {@link HeaderStringTable} needs. */
   private final byte[] bytes;
@@ -73,8 +74,14 @@ final class BinaryHeaderDecoder {
       if (fields.size() == maxFields) {
         throw invalidHeader("the header has more than " + maxFields + " fields");
       }
-      String name = text(readNameLength(), "a field name");
-      fields.set(name, text(readInt(), "a field value"));
+      int nameLength = readNameLength();
+      if (nameLength == 1 && position < limit && HeaderFields.isLetter(bytes[position])) {
+        byte letter = bytes[position++];
+        fields.setLetter(letter, text(readInt(), "a field value"));
+      } else {
+        String name = text(nameLength, "a field name");
+        fields.set(name, text(readInt(), "a field value"));
+      }
     }
     return fields;
   }
@@ -96,11 +103,11 @@ final class BinaryHeaderDecoder {
   }
 
   private int unsignedShortAt(int at) {
-    return (bytes[at] & 0xFF) << Byte.SIZE | (bytes[at + 1] & 0xFF);
+    return Short.toUnsignedInt(BigEndian.getShort(bytes, at));
   }
 
   private int intAt(int at) {
-    return unsignedShortAt(at) << Short.SIZE | unsignedShortAt(at + Short.BYTES);
+    return BigEndian.getInt(bytes, at);
   }
 
   private void checkLength(int length, String what) {

@@ -17,10 +17,17 @@ import org.jspecify.annotations.Nullable;
  * write to a Netty buffer checks its bounds and its reference count.
  */
 final class BinaryHeaderEncoder {
+  static final int LANGUAGE_AT = 2;
+  static final int VERSION_AT = 3;
+  static final int OPAQUE_AT = 5;
+  static final int FLAG_AT = 9;
+  static final int REMARK_AT = 13;
+
   private static final int INITIAL_BYTES = 256;
+  private static final byte[] ABSENT = {};
 
   private byte[] bytes = new byte[INITIAL_BYTES];
-  private int size;
+  private int size = REMARK_AT;
 
   private BinaryHeaderEncoder() {}
 
@@ -31,56 +38,33 @@ final class BinaryHeaderEncoder {
   }
 
   private void write(RemotingCommand command) {
-    number(command.code(), Short.BYTES);
-    number(command.language().code(), Byte.BYTES);
-    number(command.version(), Short.BYTES);
-    number(command.opaque(), Integer.BYTES);
-    number(command.flag(), Integer.BYTES);
-    text(command.remark(), Integer.BYTES);
+    BigEndian.putShort(bytes, 0, command.code());
+    bytes[LANGUAGE_AT] = (byte) command.language().code();
+    BigEndian.putShort(bytes, VERSION_AT, command.version());
+    BigEndian.putInt(bytes, OPAQUE_AT, command.opaque());
+    BigEndian.putInt(bytes, FLAG_AT, command.flag());
+    value(utf8(command.remark()));
     int lengthAt = reserve(Integer.BYTES);
     command.extFields().forEach(this::field);
-    setNumber(lengthAt, size - lengthAt - Integer.BYTES, Integer.BYTES);
+    BigEndian.putInt(bytes, lengthAt, size - lengthAt - Integer.BYTES);
   }
 
   private void field(String name, @Nullable String value) {
-    text(name, Short.BYTES);
-    text(value, Integer.BYTES);
+    byte[] nameBytes = utf8(name);
+    int at = reserve(Short.BYTES + nameBytes.length);
+    BigEndian.putShort(bytes, at, nameBytes.length);
+    System.arraycopy(nameBytes, 0, bytes, at + Short.BYTES, nameBytes.length);
+    value(utf8(value));
   }
 
-  private void text(@Nullable String text, int lengthBytes) {
-    int lengthAt = reserve(lengthBytes);
-    if (text != null && !appendAscii(text)) {
-      byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
-      int at = reserve(utf8.length);
-      System.arraycopy(utf8, 0, bytes, at, utf8.length);
-    }
-    setNumber(lengthAt, size - lengthAt - lengthBytes, lengthBytes);
+  private void value(byte[] value) {
+    int at = reserve(Integer.BYTES + value.length);
+    BigEndian.putInt(bytes, at, value.length);
+    System.arraycopy(value, 0, bytes, at + Integer.BYTES, value.length);
   }
 
-  /** Appends the text and returns true, or appends nothing if the text is not ASCII. */
-  private boolean appendAscii(String text) {
-    int at = reserve(text.length());
-    byte[] to = bytes;
-    int allBits = 0;
-    for (int i = 0; i < text.length(); i++) {
-      char c = text.charAt(i);
-      allBits |= c;
-      to[at + i] = (byte) c;
-    }
-    if (allBits >= 0x80) {
-      size = at;
-    }
-    return allBits < 0x80;
-  }
-
-  private void number(int number, int length) {
-    setNumber(reserve(length), number, length);
-  }
-
-  private void setNumber(int at, int number, int length) {
-    for (int i = 0; i < length; i++) {
-      bytes[at + i] = (byte) (number >>> (length - 1 - i) * Byte.SIZE);
-    }
+  private static byte[] utf8(@Nullable String text) {
+    return text == null ? ABSENT : text.getBytes(StandardCharsets.UTF_8);
   }
 
   /** Appends space, and returns its index. May replace the array. */

@@ -28,20 +28,29 @@ final class HeaderFields extends AbstractMap<String, String> {
 
   /** Sets a field. If a name is repeated, the last value wins. */
   void set(String name, String value) {
-    int letter = letterIndex(name);
-    String previous;
-    if (letter >= 0) {
-      previous = byLetter[letter];
-      byLetter[letter] = value;
-    } else {
-      if (byName == null) {
-        byName = HashMap.newHashMap(EXPECTED_NAMED_FIELDS);
-      }
-      previous = byName.put(name, value);
+    if (letterIndex(name) >= 0) {
+      setLetter(name.charAt(0), value);
+      return;
     }
-    if (previous == null) {
+    if (byName == null) {
+      byName = HashMap.newHashMap(EXPECTED_NAMED_FIELDS);
+    }
+    if (byName.put(name, value) == null) {
       size++;
     }
+  }
+
+  /** Returns whether the character is the name of a field that is kept in the array. */
+  static boolean isLetter(int character) {
+    return character >= 'a' && character <= 'n';
+  }
+
+  /** Like {@link #set}, for a name for which {@link #isLetter} holds. */
+  void setLetter(int character, String value) {
+    if (byLetter[character - 'a'] == null) {
+      size++;
+    }
+    byLetter[character - 'a'] = value;
   }
 
   @Override

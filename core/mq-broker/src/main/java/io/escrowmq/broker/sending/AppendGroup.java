@@ -1,0 +1,133 @@
+package io.escrowmq.broker.sending;
+
+import io.escrowmq.broker.runtime.BrokerCounters;
+import io.escrowmq.broker.runtime.BrokerExceptions;
+import io.escrowmq.broker.runtime.MessageWriter;
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.SendReceipt;
+import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.Outcome;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.WriteBatch;
+import io.escrowmq.spi.storage.WriteReceipt;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Collects admitted messages and appends them with one write, so that they share the hand-over to
+ * the engine's thread. Each message passes admission control on its own. Confined to one thread;
+ * the sends complete on an engine thread.
+ */
+final class AppendGroup {
+
+  /** Larger groups save no more time, but keep the engine waiting for their first message. */
+  static final int MAX_MESSAGES = 64;
+
+  static final int MAX_BYTES = 64 << 10;
+
+  private final MessageWriter writer;
+  private final BrokerCounters counters;
+  private List<Mutation> appends = new ArrayList<>();
+  private List<PendingSend> sends = new ArrayList<>();
+  private long bytes;
+  private long arrivedNanos;
+
+  private record PendingSend(
+      QueueId queue, int bytes, String uniqueKey, CompletableFuture<SendReceipt> receipt) {}
+
+  AppendGroup(MessageWriter writer, BrokerCounters counters) {
+    this.writer = writer;
+    this.counters = counters;
+  }
+
+  /**
+   * Adds a message, and writes the group if the group is full.
+   *
+   * @throws BrokerException if too many bytes are in flight
+   */
+  CompletionStage<SendReceipt> add(QueueId queue, Message message, String uniqueKey) {
+    int size = message.size();
+    if (bytes + size > MAX_BYTES) {
+      flush();
+    }
+    writer.admissionControl().acquire(size);
+    if (sends.isEmpty()) {
+      arrivedNanos = writer.ackLatency().arrived();
+    }
+    CompletableFuture<SendReceipt> receipt = new CompletableFuture<>();
+    appends.add(new Mutation.Append(queue, message));
+    sends.add(new PendingSend(queue, size, uniqueKey, receipt));
+    bytes += size;
+    if (sends.size() == MAX_MESSAGES || bytes >= MAX_BYTES) {
+      flush();
+    }
+    return receipt;
+  }
+
+  /** Writes the collected messages. If the write fails, all their sends fail. */
+  void flush() {
+    if (sends.isEmpty()) {
+      return;
+    }
+    WriteBatch batch = new WriteBatch(appends, Optional.empty());
+    List<PendingSend> written = sends;
+    long writtenBytes = bytes;
+    long arrived = arrivedNanos;
+    appends = new ArrayList<>(written.size());
+    sends = new ArrayList<>(written.size());
+    bytes = 0;
+    write(batch)
+        .whenComplete((receipt, failure) -> {
+          writer.admissionControl().release(writtenBytes);
+          if (failure == null) {
+            writer.ackLatency().acknowledged(arrived, written.size());
+            complete(written, receipt);
+          } else {
+            BrokerException refusal = BrokerExceptions.of(failure);
+            written.forEach(send -> send.receipt().completeExceptionally(refusal));
+          }
+        });
+  }
+
+  private CompletionStage<WriteReceipt> write(WriteBatch batch) {
+    try {
+      return writer.storage().write(batch);
+    } catch (RuntimeException | Error e) {
+      // The senders of the earlier messages are not on the stack, but must get a response too.
+      return CompletableFuture.failedFuture(e);
+    }
+  }
+
+  private void complete(List<PendingSend> written, WriteReceipt receipt) {
+    count(written);
+    for (int i = 0; i < written.size(); i++) {
+      PendingSend send = written.get(i);
+      Outcome outcome = receipt.outcome(i);
+      send.receipt()
+          .complete(
+              new SendReceipt(
+                  send.queue().queue(),
+                  outcome.queueOffset(),
+                  List.of(outcome.position()),
+                  send.uniqueKey(),
+                  Optional.empty()));
+    }
+  }
+
+  /** Updates the counters once for each run of messages to one topic. */
+  private void count(List<PendingSend> written) {
+    for (int next = 0; next < written.size(); ) {
+      String topic = written.get(next).queue().topic();
+      int first = next;
+      long runBytes = 0;
+      while (next < written.size() && written.get(next).queue().topic().equals(topic)) {
+        runBytes += written.get(next++).bytes();
+      }
+      counters.sent(topic, next - first, runBytes);
+    }
+  }
+}
