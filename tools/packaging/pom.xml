@@ -12,7 +12,7 @@
 
   <artifactId>packaging</artifactId>
   <name>EscrowMQ :: packaging</name>
-  <description>Builds the distribution: archive, Debian package and container image. This module itself is never installed.</description>
+  <description>Builds the distribution: archive, Debian package, container image and Helm chart. This module itself is never installed.</description>
 
   <properties>
     <!-- This module's libraries are never shipped: the image builders have dependencies that are not allowed in the server. -->
@@ -90,6 +90,17 @@
         </property>
       </activation>
       <dependencies>
+        <dependency>
+          <groupId>org.yaml</groupId>
+          <artifactId>snakeyaml</artifactId>
+          <version>${snakeyaml.version}</version>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.escrowmq</groupId>
+          <artifactId>dev-postgres</artifactId>
+          <scope>test</scope>
+        </dependency>
         <!-- Only for the build order: the packages are made from what these three leave in their target folders. -->
         <dependency>
           <groupId>io.escrowmq</groupId>

@@ -89,6 +89,8 @@ public final class Packages implements Callable<Integer> {
       }
       ContainerImage.write(installationLayout, base, system, scratch, written.getLast());
     }
+    written.add(dist.resolve(name + "-chart.tgz"));
+    HelmChart.write(sources, written.getLast());
     written.add(dist.resolve(name + "-" + BillOfMaterials.FILE));
     Files.copy(installationLayout.folder().resolve(BillOfMaterials.FILE), written.getLast());
     Files.write(dist.resolve("SHA256SUMS"), sums(written));

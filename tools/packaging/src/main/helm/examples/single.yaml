@@ -1,0 +1,10 @@
+# One server with a volume.
+mode: single
+image:
+  repository: registry.example/escrowmq
+auth:
+  existingSecret: escrowmq-admin
+tls:
+  existingSecret: escrowmq-tls
+persistence:
+  size: 50Gi

@@ -1,0 +1,131 @@
+{{- define "escrowmq.name" -}}
+{{ contains "escrowmq" .Release.Name | ternary .Release.Name (printf "%s-escrowmq" .Release.Name) }}
+{{- end }}
+
+{{- define "escrowmq.selector" -}}
+app.kubernetes.io/name: escrowmq
+app.kubernetes.io/instance: {{ .Release.Name | quote }}
+{{- end }}
+
+{{- define "escrowmq.labels" -}}
+{{ include "escrowmq.selector" . }}
+app.kubernetes.io/version: {{ .Chart.AppVersion | replace "+" "_" | quote }}
+app.kubernetes.io/managed-by: {{ .Release.Service }}
+{{- end }}
+
+{{- define "escrowmq.replicas" -}}
+{{ .Values.replicas | default (eq .Values.mode "single" | ternary 1 3) | int }}
+{{- end }}
+
+{{- define "escrowmq.shards" -}}
+{{ eq .Values.mode "single" | ternary 0 (.Values.shards | default 3) | int }}
+{{- end }}
+
+{{/* The values that a rolling update cannot change. */}}
+{{- define "escrowmq.layout" -}}
+mode={{ .Values.mode }}
+{{- if eq .Values.mode "replicated" }} replicas={{ include "escrowmq.replicas" . }} shards={{ include "escrowmq.shards" . }}{{ end }}
+{{- end }}
+
+{{/* The domain of the pods' names inside the cluster. */}}
+{{- define "escrowmq.podDomain" -}}
+{{ include "escrowmq.name" . }}-headless.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
+{{- end }}
+
+{{/* The domain of the pods' names that clients are told. */}}
+{{- define "escrowmq.advertisedDomain" -}}
+{{ .Values.externalAccess.domain | default (include "escrowmq.podDomain" .) }}
+{{- end }}
+
+{{/*
+Every port of a pod, as a YAML list below "ports". "from" is the kind of peer that connects. "shared" marks the ports at which
+any server gives the same answer, so that one Service can balance them.
+*/}}
+{{- define "escrowmq.ports" -}}
+{{- $ports := .Values.ports }}
+{{- $shards := include "escrowmq.shards" . | int }}
+ports:
+  - {name: admin, port: {{ $ports.admin }}, from: operators, shared: true}
+  - {name: name-server, port: {{ $ports.nameServer }}, from: clients, shared: true}
+  - {name: grpc, port: {{ $ports.grpc }}, from: clients, shared: true}
+  - {name: mqtt, port: {{ $ports.mqtt }}, from: clients, shared: true}
+{{- if not $shards }}
+  - {name: broker, port: {{ $ports.broker }}, from: clients, shared: true}
+  - {name: messages, port: {{ $ports.http }}, from: clients, shared: true}
+{{- else }}
+  - {name: messages, port: {{ $ports.http }}, from: clients}
+  - {name: mqtt-relay, port: {{ add1 $ports.mqtt }}, from: servers}
+{{- end }}
+{{- range until $shards }}
+  - {name: broker-{{ . }}, port: {{ add $ports.broker . }}, from: clients}
+  - {name: grpc-{{ . }}, port: {{ add $ports.grpc 1 . }}, from: clients}
+  - {name: messages-{{ . }}, port: {{ add $ports.http 1 . }}, from: clients}
+{{- end }}
+{{- if eq .Values.mode "replicated" }}
+  - {name: replication, port: {{ $ports.replication }}, from: members}
+{{- end }}
+{{- end }}
+
+{{/* A port of a Service. appProtocol keeps service meshes from guessing the protocol by the name. */}}
+{{- define "escrowmq.servicePort" -}}
+- {name: {{ .name }}, port: {{ .port }}, targetPort: {{ .name }}, appProtocol: tcp}
+{{- end }}
+
+{{/* The server's settings that follow from the values. */}}
+{{- define "escrowmq.settings" -}}
+{{- $values := .Values }}
+escrowmq.bind-address: 0.0.0.0
+escrowmq.allow-insecure-bind: {{ $values.allowInsecure }}
+escrowmq.shutdown-grace: {{ int $values.shutdown.graceSeconds }}s
+escrowmq.cluster.shards: {{ include "escrowmq.shards" . }}
+server.port: {{ $values.ports.admin }}
+escrowmq.remoting.name-server-port: {{ $values.ports.nameServer }}
+escrowmq.remoting.port: {{ $values.ports.broker }}
+escrowmq.remoting.vip-port: false
+escrowmq.grpc.port: {{ $values.ports.grpc }}
+escrowmq.http.port: {{ $values.ports.http }}
+escrowmq.mqtt.port: {{ $values.ports.mqtt }}
+escrowmq.security.enabled: {{ not (empty $values.auth.existingSecret) }}
+{{- if $values.auth.existingSecret }}
+escrowmq.security.admin-user: {{ quote $values.auth.adminUser }}
+escrowmq.security.admin-secret-file: /etc/escrowmq/auth/{{ $values.auth.secretKey }}
+{{- end }}
+{{- if $values.tls.existingSecret }}
+escrowmq.remoting.tls: enforced
+escrowmq.remoting.tls-certificate: /etc/escrowmq/tls/tls.crt
+escrowmq.remoting.tls-key: /etc/escrowmq/tls/tls.key
+server.ssl.certificate: /etc/escrowmq/tls/tls.crt
+server.ssl.certificate-private-key: /etc/escrowmq/tls/tls.key
+{{- if and $values.tls.caKey (ne $values.mode "single") }}
+server.ssl.trust-certificate: /etc/escrowmq/tls/{{ $values.tls.caKey }}
+{{- end }}
+{{- end }}
+{{- if eq $values.mode "replicated" }}
+{{- $members := list }}
+{{- range until (include "escrowmq.replicas" . | int) }}
+{{- $members = printf "%s-%d.%s:%d" (include "escrowmq.name" $) . (include "escrowmq.podDomain" $) (int $values.ports.replication) | append $members }}
+{{- end }}
+escrowmq.storage.type: raft
+escrowmq.storage.raft.members: {{ join "," $members | quote }}
+escrowmq.storage.raft.tls-certificate: /etc/escrowmq/replication/tls.crt
+escrowmq.storage.raft.tls-key: /etc/escrowmq/replication/tls.key
+escrowmq.storage.raft.tls-authority: /etc/escrowmq/replication/ca.crt
+{{- else if eq $values.mode "database" }}
+escrowmq.storage.type: jdbc
+escrowmq.storage.jdbc.url: {{ quote $values.database.url }}
+{{- with $values.database.username }}
+escrowmq.storage.jdbc.username: {{ quote . }}
+{{- end }}
+{{- if $values.database.existingSecret }}
+escrowmq.storage.jdbc.password-file: /etc/escrowmq/database/{{ $values.database.passwordKey }}
+{{- end }}
+{{- end }}
+{{- end }}
+
+{{/* The server's settings file. toJson writes large numbers without an exponent. */}}
+{{- define "escrowmq.settingsFile" -}}
+{{ include "escrowmq.settings" . | trim }}
+{{- range $name, $value := .Values.settings }}
+{{ toJson $name }}: {{ toJson $value }}
+{{- end }}
+{{- end }}

@@ -1,0 +1,151 @@
+# docs/operating/kubernetes.md explains the chart. Its folder examples has complete values for each mode.
+
+# single: one server with a volume. replicated: 3 or 5 servers with a volume each. database: servers without volumes.
+mode: single
+# Number of servers. Default: 1 in the mode single, else 3.
+replicas: null
+# Number of brokers that the servers divide among themselves; not in the mode single. Can grow, but not shrink. Default: 3.
+shards: null
+
+image:
+  # Required: where you pushed the image of ./mq package, for example registry.example/escrowmq.
+  repository: ""
+  # Default: the chart's version.
+  tag: ""
+  # Instead of a tag: sha256:...
+  digest: ""
+  pullPolicy: IfNotPresent
+  # Names of Secrets.
+  pullSecrets: []
+
+auth:
+  # Secret with the administrator's secret: at least 8 characters, without a line break.
+  existingSecret: ""
+  secretKey: admin-secret
+  adminUser: admin
+
+tls:
+  # Secret with tls.crt and tls.key (PKCS#8), for every port of clients and operators.
+  existingSecret: ""
+  # Its key with the issuer's certificate, by which servers trust each other. Empty if Java trusts the issuer.
+  caKey: ca.crt
+
+# Accepts a missing auth.existingSecret or tls.existingSecret, for a trial.
+allowInsecure: false
+
+# Only in the mode replicated.
+replication:
+  # Secret with tls.crt, tls.key (PKCS#8) and ca.crt, of an authority that signs nothing else.
+  existingSecret: ""
+
+# Only in the mode database.
+database:
+  # For example jdbc:postgresql://db:5432/bank?currentSchema=mq
+  url: ""
+  username: ""
+  # Secret with the password.
+  existingSecret: ""
+  passwordKey: password
+
+# The volume of each server; not in the mode database.
+persistence:
+  # Default: 20Gi.
+  size: ""
+  # Default: the cluster's default class.
+  storageClass: ""
+
+# Further settings of docs/operating/settings.md, by their full names: escrowmq.storage.retention.max-age: 7d
+settings: {}
+
+resources:
+  requests:
+    cpu: "1"
+    memory: 2Gi
+  limits:
+    # Required, in Mi or Gi. The heap takes 40 %.
+    memory: 2Gi
+# Another heap size, such as 768m or 2g; at most half of the memory limit.
+heap: ""
+# Further options of the JVM. The command line client in the pod gets them too, so an agent that opens a port makes the drain fail.
+javaOptions: []
+
+# With shards, broker, grpc and http are the first ports of a range, and mqtt also uses the next port.
+ports:
+  admin: 8080
+  nameServer: 9876
+  broker: 10911
+  grpc: 8081
+  http: 8182
+  mqtt: 1883
+  replication: 9870
+
+clusterDomain: cluster.local
+
+# For clients outside the cluster: a load balancer for each server. All clients are then told the name POD.DOMAIN.
+externalAccess:
+  enabled: false
+  domain: ""
+  # Of each Service, for example to ask for an internal load balancer.
+  annotations: {}
+  loadBalancerClass: ""
+  loadBalancerSourceRanges: []
+
+# Time that a start may take, including the recovery of the store.
+startupSeconds: 600
+shutdown:
+  # Time for finishing accepted requests.
+  graceSeconds: 20
+  # With several servers: a pod hands over its shards before it stops, and waits up to 5 minutes for a healthy cluster.
+  drain: true
+# With several servers: pause of a rolling update after each pod, in which the pod gets its shards back.
+minReadySeconds: 60
+# RollingUpdate, or OnDelete to restart each pod yourself.
+updateStrategy: RollingUpdate
+
+# With several servers: evictions take one pod at a time.
+podDisruptionBudget:
+  enabled: true
+# required: never two servers on one node. preferred: only if no other node is free. none: use affinity instead.
+podAntiAffinity: required
+affinity: {}
+# Default: spread over zones where possible.
+topologySpreadConstraints: []
+nodeSelector: {}
+tolerations: []
+priorityClassName: ""
+podLabels: {}
+podAnnotations: {}
+# Default: a ServiceAccount of the release, without rights.
+serviceAccountName: ""
+# On OpenShift, set runAsUser, runAsGroup and fsGroup to null.
+podSecurityContext:
+  runAsUser: 10001
+  runAsGroup: 10001
+  fsGroup: 10001
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile:
+    type: RuntimeDefault
+extraEnv: []
+extraVolumes: []
+extraVolumeMounts: []
+
+# Limits incoming connections. Both lists contain NetworkPolicy peers (podSelector, namespaceSelector, ipBlock).
+networkPolicy:
+  enabled: false
+  # May use the ports of the messaging protocols.
+  clients: []
+  # May use ports.admin: console, REST API and metrics.
+  operators: []
+
+# For the Prometheus Operator.
+metrics:
+  serviceMonitor:
+    enabled: false
+    # With auth: Secret with username and password of a user with the role LOOK.
+    existingSecret: ""
+    interval: 30s
+    labels: {}
+  # The alerts of docs/operating/alerts.md, limited to this release.
+  prometheusRule:
+    enabled: false
+    labels: {}

@@ -1,0 +1,364 @@
+package io.escrowmq.packaging;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.escrowmq.dev.postgres.DevPostgres;
+import java.io.File;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.KeyStore;
+import java.security.cert.CertificateFactory;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import javax.net.ssl.SNIHostName;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.TrustManagerFactory;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.yaml.snakeyaml.Yaml;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ArrayNode;
+
+/** The packaged Helm chart: its objects, its refusals, and servers with its settings. */
+final class HelmChartIT {
+
+  private static final JsonMapper JSON = new JsonMapper();
+  private static final String DOMAIN = "escrowmq-headless.bank.svc.cluster.local";
+  private static final String SERVICE = "escrowmq.bank.svc";
+  private static final Duration TIMEOUT = Duration.ofMinutes(3);
+  private static final List<String> PORTS =
+      List.of("admin", "nameServer", "broker", "grpc", "http", "mqtt", "replication");
+  private static final int PORT_RANGE = 5;
+  private static final int PORTS_PER_POD = PORTS.size() * PORT_RANGE;
+  private static final String EVERYTHING =
+      "externalAccess.enabled=true,externalAccess.domain=mq.example,heap=1g,networkPolicy.enabled=true,"
+          + "networkPolicy.clients[0].ipBlock.cidr=10.0.0.0/8,networkPolicy.operators[0].podSelector.matchLabels.a=b,"
+          + "metrics.serviceMonitor.enabled=true,metrics.serviceMonitor.existingSecret=look,"
+          + "metrics.prometheusRule.enabled=true,image.pullSecrets[0]=pull,nodeSelector.disk=ssd";
+
+  private final List<ChartPod> pods = new ArrayList<>();
+  @TempDir private Path directory;
+
+  @BeforeEach
+  void packageTheChart() throws IOException {
+    require("helm");
+    HelmChart.write(SourceTree.at(Commands.tree()), directory.resolve("chart.tgz"));
+  }
+
+  @AfterEach
+  void stopServers() {
+    pods.forEach(ChartPod::close);
+  }
+
+  @Test
+  void objectsMatchTheirSchemas() throws Exception {
+    require("node");
+    assume(Files.isDirectory(Path.of("src/test/node/node_modules")), "npm ci in src/test/node");
+    ArrayNode objects = JSON.createArrayNode();
+    for (String mode : List.of("single", "replicated", "database")) {
+      Commands.succeed(
+          "helm",
+          "lint",
+          "--strict",
+          directory.resolve("chart.tgz").toString(),
+          "-f",
+          example(mode));
+      objects.addAll(render(mode, EVERYTHING));
+    }
+    // Shows that the validation finds mistakes.
+    objects.add(
+        JSON.readTree("{\"apiVersion\":\"v1\",\"kind\":\"Service\",\"spec\":{\"prots\":1}}"));
+    Path file = Files.writeString(directory.resolve("objects.json"), objects.toString());
+    assertThat(Commands.succeed("node", "src/test/node/validate.mjs", file.toString()).lines())
+        .containsExactly("unknown field Service.spec.prots");
+
+    require("promtool");
+    String rules = find(objects, "PrometheusRule").path("spec").toString();
+    assertThat(rules).contains("service=\\\"escrowmq-headless\\\",job=", "{{ $labels.instance }}");
+    Commands.succeed(
+        "promtool",
+        "check",
+        "rules",
+        Files.writeString(directory.resolve("rules.yaml"), rules).toString());
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          single     | persistence.sise=1Gi                  | sise
+          single     | replicas=3                            | set mode to replicated or database
+          single     | tls.existingSecret=                   | set allowInsecure for a trial
+          single     | heap=2g                               | Lower heap, or raise the limit
+          single     | extraEnv[0].name=ESCROWMQ_GRPC_PORT   | is determined by the chart
+          replicated | replicas=2                            | Set replicas to 3 or 5
+          replicated | ports.http=8082                       | Port 8082 is needed for both
+          database   | persistence.size=1Gi                  | Remove persistence
+          database   | database.url=jdbc:mariadb:?password=x | set database.existingSecret
+          """)
+  void refusesWrongValues(String mode, String values, String remedy) throws Exception {
+    Commands.Run run = template(mode, values);
+    assertThat(run.code()).isOne();
+    assertThat(run.printed()).contains(remedy);
+  }
+
+  @Test
+  void oneServerRuns() throws Exception {
+    start("single", 1, "");
+    useServers();
+  }
+
+  @Test
+  @Tag("campaign")
+  void threeServersReplicate() throws Exception {
+    // The hook inherits the server's options, here an initial heap above its own maximum.
+    start("replicated", 3, ",javaOptions[0]=-Xms128m");
+    useServers();
+    Commands.Run drain = pods.getLast().preStop();
+    assertThat(drain.code()).as(drain.printed()).isZero();
+  }
+
+  @Test
+  @Tag("campaign")
+  void twoServersShareADatabase() throws Exception {
+    try (DevPostgres postgres = DevPostgres.start()) {
+      start(
+          "database",
+          2,
+          ",shards=2,database.username=postgres,database.url="
+              + postgres.url("mq").replace("user=postgres&", ""));
+      useServers();
+      Commands.Run drain = pods.getLast().preStop();
+      assertThat(drain.code()).as(drain.printed()).isZero();
+      stopServers();
+    }
+  }
+
+  /** Starts the pods. They share this machine, so each is rendered with ports of its own. */
+  private void start(String mode, int count, String values) throws Exception {
+    writeSecrets();
+    int first = freePorts(count * PORTS_PER_POD);
+    StringBuilder hosts = new StringBuilder("127.0.0.1 localhost\n");
+    for (int pod = 0; pod < count; pod++) {
+      hosts.append("127.0.0.1 escrowmq-" + pod + "." + DOMAIN + "\n");
+    }
+    Files.writeString(directory.resolve("hosts"), hosts);
+    for (int pod = 0; pod < count; pod++) {
+      List<String> ports = new ArrayList<>();
+      for (String port : PORTS) {
+        ports.add(
+            "ports." + port + "=" + (first + pod * PORTS_PER_POD + ports.size() * PORT_RANGE));
+      }
+      ArrayNode objects = render(mode, String.join(",", ports) + values);
+      String settings = find(objects, "ConfigMap").at("/data/escrowmq.yaml").asString();
+      for (int member = 0; member < count; member++) {
+        String host = "-" + member + "." + DOMAIN + ":";
+        settings =
+            settings.replaceAll(
+                host + "\\d+", host + (first + (member + 1) * PORTS_PER_POD - PORT_RANGE));
+      }
+      JsonNode container = find(objects, "StatefulSet").at("/spec/template/spec/containers/0");
+      pods.add(new ChartPod("escrowmq-" + pod, container, settings, directory));
+    }
+  }
+
+  /**
+   * Checks the probes, stores a message through each server, and connects to every port that the
+   * chart declares.
+   */
+  private void useServers() throws Exception {
+    SSLParameters service = new SSLParameters();
+    service.setServerNames(List.of(new SNIHostName(SERVICE)));
+    try (HttpClient client =
+        HttpClient.newBuilder().sslContext(trust()).sslParameters(service).build()) {
+      for (ChartPod pod : pods) {
+        await().atMost(TIMEOUT).until(pod::hasStarted);
+        for (String probe : List.of("startupProbe", "livenessProbe", "readinessProbe")) {
+          JsonNode get = pod.container().path(probe).path("httpGet");
+          HttpRequest request =
+              request(pod, get.path("scheme").asString(), get.path("path").asString()).build();
+          await()
+              .atMost(TIMEOUT)
+              .until(() -> client.send(request, BodyHandlers.discarding()).statusCode() == 200);
+        }
+      }
+      for (int port = 0; port < pods.getFirst().container().path("ports").size(); port++) {
+        int index = port;
+        String name = pods.getFirst().container().at("/ports/" + port + "/name").asString();
+        // With shards, the first HTTP port is only reserved.
+        if (pods.size() == 1 || !name.equals("messages")) {
+          await(name)
+              .atMost(TIMEOUT)
+              .until(() -> pods.stream().anyMatch(pod -> listens(port(pod, index))));
+        }
+      }
+      // The servers that do not serve this broker forward the requests over TLS.
+      String broker = pods.size() == 1 ? "" : "?broker=escrowmq-0";
+      post(client, pods.getFirst(), "/api/v1/topics" + broker, "{\"name\":\"orders\"}");
+      for (ChartPod pod : pods) {
+        post(client, pod, "/api/v1/messages" + broker, "{\"topic\":\"orders\",\"body\":\"one\"}");
+      }
+    }
+  }
+
+  private void post(HttpClient client, ChartPod pod, String path, String body) throws Exception {
+    byte[] login = ("admin:" + ChartPod.SECRET).getBytes(StandardCharsets.UTF_8);
+    HttpRequest request =
+        request(pod, "https", path)
+            .header("Authorization", "Basic " + Base64.getEncoder().encodeToString(login))
+            .header("Content-Type", "application/json")
+            .POST(BodyPublishers.ofString(body))
+            .build();
+    HttpResponse<String> response = client.send(request, BodyHandlers.ofString());
+    assertThat(response.statusCode()).as(response.body()).isEqualTo(201);
+  }
+
+  private static HttpRequest.Builder request(ChartPod pod, String scheme, String path) {
+    return HttpRequest.newBuilder(URI.create(scheme + "://127.0.0.1:" + port(pod, 0) + path));
+  }
+
+  private static int port(ChartPod pod, int index) {
+    return pod.container().at("/ports/" + index + "/containerPort").asInt();
+  }
+
+  private static boolean listens(int port) {
+    try (Socket _ = new Socket("localhost", port)) {
+      return true;
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  /** Returns the first of some free ports in a row, below the range of ephemeral ports. */
+  private static int freePorts(int count) {
+    int first = 14_000;
+    for (int port = first; port < first + count; port++) {
+      try {
+        new ServerSocket(port).close();
+      } catch (IOException taken) {
+        first = port + 1;
+      }
+    }
+    return first;
+  }
+
+  private void writeSecrets() throws Exception {
+    require("openssl");
+    for (String secret : List.of("auth/admin-secret", "database/password")) {
+      Files.createDirectories(directory.resolve(secret).getParent());
+      Files.writeString(directory.resolve(secret), ChartPod.SECRET);
+    }
+    for (String secret : List.of("tls", "replication")) {
+      Path folder = Files.createDirectories(directory.resolve(secret));
+      String request = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -noenc ";
+      runIn(folder, request + "-subj /CN=authority -keyout @/ca.key -out @/ca.crt");
+      // Only the names that the manual asks for; in particular, not localhost.
+      runIn(
+          folder,
+          request
+              + "-subj /CN=server -keyout @/tls.key -out @/tls.crt -CA @/ca.crt -CAkey @/ca.key"
+              + " -addext basicConstraints=CA:FALSE -addext subjectAltName=DNS:*."
+              + DOMAIN
+              + ",DNS:"
+              + SERVICE);
+    }
+  }
+
+  /** Runs a command in which {@code @} stands for the folder. */
+  private static void runIn(Path folder, String command) throws Exception {
+    Commands.succeed(
+        Stream.of(command.split(" ", -1))
+            .map(word -> word.replace("@", folder.toString()))
+            .toArray(String[]::new));
+  }
+
+  private SSLContext trust() throws Exception {
+    KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
+    store.load(null, null);
+    try (InputStream in = Files.newInputStream(directory.resolve("tls/ca.crt"))) {
+      store.setCertificateEntry(
+          "ca", CertificateFactory.getInstance("X.509").generateCertificate(in));
+    }
+    TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
+    trust.init(store);
+    SSLContext context = SSLContext.getInstance("TLS");
+    context.init(null, trust.getTrustManagers(), null);
+    return context;
+  }
+
+  private ArrayNode render(String mode, String values) throws Exception {
+    Commands.Run run = template(mode, values);
+    assertThat(run.code()).as(run.printed()).isZero();
+    ArrayNode objects = JSON.createArrayNode();
+    new Yaml()
+        .loadAll(run.printed())
+        .forEach(object -> objects.add(JSON.<JsonNode>valueToTree(object)));
+    return objects;
+  }
+
+  private Commands.Run template(String mode, String values) throws Exception {
+    return Commands.run(
+        Map.of(),
+        "helm",
+        "template",
+        "escrowmq",
+        directory.resolve("chart.tgz").toString(),
+        "-n",
+        "bank",
+        "-f",
+        example(mode),
+        "--set",
+        values);
+  }
+
+  private static JsonNode find(ArrayNode objects, String kind) {
+    return objects
+        .valueStream()
+        .filter(object -> object.path("kind").asString().equals(kind))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private static String example(String mode) {
+    return "src/main/helm/examples/" + mode + ".yaml";
+  }
+
+  private static void require(String program) {
+    assume(
+        Stream.of(System.getenv("PATH").split(File.pathSeparator, -1))
+            .anyMatch(folder -> Files.isExecutable(Path.of(folder, program))),
+        program);
+  }
+
+  private static void assume(boolean present, String needed) {
+    if (!present) {
+      System.out.println("left out: HelmChartIT needs " + needed);
+      Assumptions.abort("needs " + needed);
+    }
+  }
+}
