@@ -1,11 +1,14 @@
 package io.escrowmq.light;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.escrowmq.light.internal.CallbackPool;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Phaser;
+import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -19,6 +22,25 @@ final class CallbackPoolTest {
   private final Queue<Runnable> checks = new ConcurrentLinkedQueue<>();
   private final CallbackPool pool =
       new CallbackPool(ClientTransport.daemonThreadFactory("callback"), checks::add);
+
+  @Test
+  void callbacksMayWaitForTheFuturesOfLaterResponses() throws InterruptedException {
+    int callbacks = 50 * POOL_THREADS;
+    CountDownLatch returned = new CountDownLatch(callbacks);
+    CompletableFuture<Boolean> later = new CompletableFuture<>();
+    for (int i = 0; i < callbacks; i++) {
+      pool.execute(
+          1,
+          index -> {
+            later.join();
+            returned.countDown();
+          });
+    }
+    pool.execute(1, index -> later.complete(true));
+
+    assertThat(returned.await(50, TimeUnit.SECONDS)).isTrue();
+    pool.shutdown();
+  }
 
   @Test
   void everyThreadMayWaitForALaterFutureOfItsTask() {

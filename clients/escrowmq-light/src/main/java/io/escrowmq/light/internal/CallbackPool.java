@@ -3,10 +3,11 @@ package io.escrowmq.light.internal;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.ForkJoinWorkerThread;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -27,9 +28,15 @@ public final class CallbackPool {
   private static final int THREADS = 4;
   private static final int MAX_TEMPORARY_THREADS = 16;
 
+  /**
+   * The pool replaces this many threads that wait for a {@code CompletableFuture}, which may be the
+   * future of a later send that only this pool can complete.
+   */
+  private static final int MAX_WAITING_THREADS = 1_024;
+
   private final ThreadFactory threadFactory;
   private final Semaphore temporaryThreads = new Semaphore(MAX_TEMPORARY_THREADS);
-  private final ThreadPoolExecutor threads;
+  private final ForkJoinPool threads;
   private final Executor delayed;
   private final AtomicInteger backlog = new AtomicInteger();
   private final Set<SharedTask> running = ConcurrentHashMap.newKeySet();
@@ -44,15 +51,17 @@ public final class CallbackPool {
     this.threadFactory = threadFactory;
     this.delayed = delayed;
     this.threads =
-        new ThreadPoolExecutor(
+        new ForkJoinPool(
             THREADS,
+            CallbackThread::new,
+            null,
+            true,
             THREADS,
+            THREADS + MAX_WAITING_THREADS,
             1,
-            TimeUnit.MINUTES,
-            new LinkedBlockingQueue<>(), // callers bound the backlog
-            threadFactory,
-            (task, closed) -> task.run());
-    threads.allowCoreThreadTimeOut(true);
+            saturated -> true,
+            1,
+            TimeUnit.MINUTES);
   }
 
   /** Returns the number of completions whose task has not started. */
@@ -63,7 +72,7 @@ public final class CallbackPool {
   /** Calls {@code completion}, which must not throw, once for each index below {@code count}. */
   public void execute(int count, IntConsumer completion) {
     backlog.addAndGet(count);
-    threads.execute(() -> {
+    submit(() -> {
       backlog.addAndGet(-count);
       if (count == 1) {
         completion.accept(0);
@@ -74,6 +83,14 @@ public final class CallbackPool {
       scheduleCheck();
       task.run();
     });
+  }
+
+  private void submit(Runnable task) {
+    try {
+      threads.execute(task);
+    } catch (RejectedExecutionException closed) {
+      task.run();
+    }
   }
 
   private void scheduleCheck() {
@@ -101,10 +118,12 @@ public final class CallbackPool {
   }
 
   private void share(SharedTask task) {
-    // Not execute(), which runs the task on the timer thread if the pool has been shut down.
-    for (int i = 1; i < THREADS; i++) {
-      threads.getQueue().add(task);
-      threads.prestartCoreThread();
+    try {
+      for (int i = 1; i < THREADS; i++) {
+        threads.execute(task);
+      }
+    } catch (RejectedExecutionException closed) {
+      runOnTemporaryThread(task);
     }
   }
 
@@ -136,6 +155,14 @@ public final class CallbackPool {
     long leftNanos = deadlineNanos - ClientClock.SYSTEM.nanos();
     if (temporaryThreads.tryAcquire(MAX_TEMPORARY_THREADS, leftNanos, TimeUnit.NANOSECONDS)) {
       temporaryThreads.release(MAX_TEMPORARY_THREADS);
+    }
+  }
+
+  /** Unlike the JDK's default worker, keeps the context class loader of the application. */
+  private static final class CallbackThread extends ForkJoinWorkerThread {
+    CallbackThread(ForkJoinPool pool) {
+      super(pool);
+      setName("escrowmq-callback");
     }
   }
 
