@@ -166,7 +166,7 @@ public final class Bench {
   /** Prints the usage and exits. */
   private static void exitWithUsage(String[] arguments) {
     System.err.print(USAGE + "\n" + SpeedBenchmark.USAGE);
-    System.exit(arguments.length > 0 && arguments[0].contains("help") ? 0 : 2);
+    System.exit(Stream.of(arguments).anyMatch(it -> it.matches("(--)?help")) ? 0 : 2);
   }
 
   private static void growth(BenchmarkSetup setup) throws Exception {
