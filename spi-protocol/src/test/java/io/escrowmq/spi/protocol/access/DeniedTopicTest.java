@@ -70,6 +70,7 @@ final class DeniedTopicTest {
           "Routes.of",
           "Routes.sending",
           "Routes.topics",
+          "SendPipeline.flush",
           "TopicServices.list",
           "TopicServices.route",
           "TransactionServices.hasOwnCheck",
