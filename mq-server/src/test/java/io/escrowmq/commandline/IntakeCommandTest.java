@@ -2,6 +2,7 @@ package io.escrowmq.commandline;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.escrowmq.commandline.common.ExitCode;
 import org.junit.jupiter.api.Test;
 
 final class IntakeCommandTest {

@@ -1,5 +1,9 @@
 package io.escrowmq.commandline;
 
+import io.escrowmq.commandline.common.CliException;
+import io.escrowmq.commandline.common.ExitCode;
+import io.escrowmq.commandline.common.ParentCommand;
+import io.escrowmq.commandline.rest.AdminApiClient;
 import io.escrowmq.commandline.text.ConsoleTable;
 import io.escrowmq.commandline.text.RestFields;
 import io.escrowmq.spi.protocol.security.ResourcePattern;
@@ -107,11 +111,12 @@ final class AclCommand extends ParentCommand {
       @Mixin ReasonOption reasonOption) {
     JsonNode before = adminApiClient.get(path(user)).path("entries");
     List<Object> left = new ArrayList<>();
-    before.forEach(entry -> {
-      if (!isAbout(entry, resource)) {
-        left.add(entry);
-      }
-    });
+    before.forEach(
+        entry -> {
+          if (!isAbout(entry, resource)) {
+            left.add(entry);
+          }
+        });
     if (left.size() == before.size()) {
       throw new CliException(
           ExitCode.NOT_FOUND,

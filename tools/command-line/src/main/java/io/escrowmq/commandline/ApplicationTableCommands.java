@@ -1,5 +1,7 @@
 package io.escrowmq.commandline;
 
+import io.escrowmq.commandline.common.ParentCommand;
+import io.escrowmq.commandline.common.ScriptPrinter;
 import io.escrowmq.inbox.Inbox;
 import io.escrowmq.journal.Journal;
 import io.escrowmq.storage.jdbc.intake.IntakeSchema;
@@ -42,10 +44,11 @@ final class ApplicationTableCommands {
     int ddl(
         @Mixin ScriptPrinter scriptPrinter,
         @Option(names = "--vendor", required = true, description = VENDOR) String name) {
-      return scriptPrinter.print(() -> {
-        String _ = vendor(this, name);
-        return Journal.ddl();
-      });
+      return scriptPrinter.print(
+          () -> {
+            String _ = vendor(this, name);
+            return Journal.ddl();
+          });
     }
   }
 

@@ -1,5 +1,8 @@
 package io.escrowmq.commandline;
 
+import io.escrowmq.commandline.common.CliException;
+import io.escrowmq.commandline.common.ExitCode;
+import io.escrowmq.commandline.rest.AdminApiClient;
 import io.escrowmq.commandline.text.RestFields;
 import io.escrowmq.spi.storage.TimeSource;
 import java.util.Locale;

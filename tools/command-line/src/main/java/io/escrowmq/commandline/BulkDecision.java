@@ -1,5 +1,9 @@
 package io.escrowmq.commandline;
 
+import io.escrowmq.commandline.common.CliException;
+import io.escrowmq.commandline.common.ConfirmationPrompt;
+import io.escrowmq.commandline.common.ExitCode;
+import io.escrowmq.commandline.rest.AdminApiClient;
 import io.escrowmq.commandline.text.ConsoleTable;
 import io.escrowmq.commandline.text.RestFields;
 import io.escrowmq.commandline.text.TerminalText;
@@ -194,10 +198,11 @@ final class BulkDecision {
     refused
         .valueStream()
         .limit(MAX_REJECTIONS_SHOWN)
-        .forEach(it -> {
-          String detail = TerminalText.singleLine(it.path("detail").asString());
-          out.println("  " + it.path("handle").asString() + "  " + detail);
-        });
+        .forEach(
+            it -> {
+              String detail = TerminalText.singleLine(it.path("detail").asString());
+              out.println("  " + it.path("handle").asString() + "  " + detail);
+            });
     if (refused.size() > MAX_REJECTIONS_SHOWN) {
       out.println("  ... use --json to see all of them");
     }

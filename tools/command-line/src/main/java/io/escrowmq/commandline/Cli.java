@@ -1,5 +1,6 @@
 package io.escrowmq.commandline;
 
+import io.escrowmq.commandline.common.ParentCommand;
 import io.escrowmq.commandline.machine.InstalledDefaults;
 import java.io.PrintWriter;
 import picocli.CommandLine;

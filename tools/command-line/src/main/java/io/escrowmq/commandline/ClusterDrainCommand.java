@@ -1,5 +1,8 @@
 package io.escrowmq.commandline;
 
+import io.escrowmq.commandline.common.ExitCode;
+import io.escrowmq.commandline.rest.AdminApiClient;
+import io.escrowmq.commandline.rest.OperationPoller;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,5 +1,9 @@
 package io.escrowmq.commandline;
 
+import io.escrowmq.commandline.common.ExitCode;
+import io.escrowmq.commandline.common.ParentCommand;
+import io.escrowmq.commandline.rest.AdminApiClient;
+import io.escrowmq.commandline.rest.OperationPoller;
 import io.escrowmq.commandline.text.ConsoleTable;
 import io.escrowmq.spi.storage.OwnCommand;
 import java.util.List;

@@ -1,5 +1,7 @@
 package io.escrowmq.commandline;
 
+import io.escrowmq.commandline.common.ExitCode;
+import io.escrowmq.commandline.rest.AdminApiClient;
 import io.escrowmq.commandline.text.ConsoleTable;
 import io.escrowmq.spi.storage.OwnCommand;
 import java.io.PrintWriter;

@@ -1,5 +1,8 @@
 package io.escrowmq.commandline;
 
+import io.escrowmq.commandline.common.CliException;
+import io.escrowmq.commandline.common.ExitCode;
+import io.escrowmq.commandline.common.ParentCommand;
 import io.escrowmq.commandline.machine.InstalledDefaults;
 import io.escrowmq.commandline.text.ConsoleTable;
 import io.escrowmq.node.NodeStartException;
@@ -106,8 +109,10 @@ final class ConfigCommand extends ParentCommand {
     if (report.problems().isEmpty()) {
       HostNameDiagnostics.ofThisMachine()
           .findProblems(report.settings())
-          .forEach(trouble ->
-              out.println("\nA server would start, but:\n" + SettingsProblems.describe(trouble)));
+          .forEach(
+              trouble ->
+                  out.println(
+                      "\nA server would start, but:\n" + SettingsProblems.describe(trouble)));
     }
     out.println();
     int wrong = report.problems().size();

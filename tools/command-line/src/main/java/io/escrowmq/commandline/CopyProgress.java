@@ -1,14 +1,15 @@
 package io.escrowmq.commandline;
 
+import io.escrowmq.commandline.common.CliException;
+import io.escrowmq.commandline.common.ExitCode;
+import io.escrowmq.commandline.text.TerminalText;
 import io.escrowmq.node.StorageCopy;
 import io.escrowmq.node.StorageCopyException;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.spi.storage.copy.CopyListener;
 import io.escrowmq.spi.storage.copy.CopyStep;
-import java.io.Console;
 import java.io.PrintWriter;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.function.Function;
 import picocli.CommandLine.Model.CommandSpec;
 
@@ -45,7 +46,7 @@ public final class CopyProgress implements StorageCopy.Progress {
 
   /** Whether the process is attached to a terminal. */
   public static boolean isTerminal() {
-    return Optional.ofNullable(System.console()).filter(Console::isTerminal).isPresent();
+    return TerminalText.isTerminal();
   }
 
   /** Runs a copy with a progress display, and translates a failure into a command error. */

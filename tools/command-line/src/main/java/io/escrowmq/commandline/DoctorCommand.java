@@ -1,10 +1,13 @@
 package io.escrowmq.commandline;
 
+import io.escrowmq.commandline.common.CliException;
+import io.escrowmq.commandline.common.ExitCode;
 import io.escrowmq.commandline.machine.CertificateChecks;
 import io.escrowmq.commandline.machine.DataDirectoryChecks;
 import io.escrowmq.commandline.machine.DoctorFinding;
 import io.escrowmq.commandline.machine.InstalledDefaults;
 import io.escrowmq.commandline.machine.PortOwner;
+import io.escrowmq.commandline.rest.AdminApiClient;
 import io.escrowmq.node.NodeStartException;
 import io.escrowmq.server.files.OwnerOnlyPermissions;
 import io.escrowmq.server.settings.HostNameDiagnostics;

@@ -1,5 +1,7 @@
 package io.escrowmq.commandline;
 
+import io.escrowmq.commandline.common.CliException;
+import io.escrowmq.commandline.common.ExitCode;
 import io.escrowmq.commandline.text.TerminalText;
 import io.escrowmq.node.NodeStartException;
 import io.escrowmq.node.StorageCopyException;

@@ -1,5 +1,8 @@
 package io.escrowmq.commandline;
 
+import io.escrowmq.commandline.common.ConfirmationPrompt;
+import io.escrowmq.commandline.common.ParentCommand;
+import io.escrowmq.commandline.rest.AdminApiClient;
 import io.escrowmq.commandline.text.ConsoleTable;
 import io.escrowmq.commandline.text.RestFields;
 import io.escrowmq.spi.storage.OwnCommand;
@@ -63,12 +66,13 @@ final class GroupCommand extends ParentCommand {
           answer.path("members").forEach(member -> out.println("  " + member.asString()));
           answer
               .path("sharedClientIds")
-              .forEach(id ->
-                  out.println(
-                      "  "
-                          + id.asString()
-                          + " is the id of several clients, which all receive the same"
-                          + " messages. Give each client its own instance name."));
+              .forEach(
+                  id ->
+                      out.println(
+                          "  "
+                              + id.asString()
+                              + " is the id of several clients, which all receive the same"
+                              + " messages. Give each client its own instance name."));
           new ConsoleTable("TOPIC", "QUEUE", "OFFSET", "MAX OFFSET", "LAG")
               .rows(answer.path("queues"), "topic", "queue", "committed", "maxOffset", "lag")
               .print(out);

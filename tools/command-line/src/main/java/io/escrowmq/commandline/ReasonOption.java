@@ -1,5 +1,6 @@
 package io.escrowmq.commandline;
 
+import io.escrowmq.commandline.rest.AdminApiClient;
 import io.escrowmq.commandline.text.RestFields;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;

@@ -1,5 +1,6 @@
 package io.escrowmq.commandline;
 
+import io.escrowmq.commandline.common.ExitCode;
 import io.escrowmq.node.StorageCopy.StoreLocation;
 import io.escrowmq.node.backup.BackupRestore;
 import io.escrowmq.node.backup.BackupRestore.Restored;

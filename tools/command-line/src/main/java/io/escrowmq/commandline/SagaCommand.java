@@ -1,5 +1,9 @@
 package io.escrowmq.commandline;
 
+import io.escrowmq.commandline.common.ParentCommand;
+import io.escrowmq.commandline.common.ScriptPrinter;
+import io.escrowmq.commandline.rest.AdminApiClient;
+import io.escrowmq.commandline.rest.PagedQueries;
 import io.escrowmq.commandline.text.ConsoleTable;
 import io.escrowmq.commandline.text.RestFields;
 import io.escrowmq.inbox.Fence;

@@ -1,5 +1,9 @@
 package io.escrowmq.commandline;
 
+import io.escrowmq.commandline.common.CliException;
+import io.escrowmq.commandline.common.ExitCode;
+import io.escrowmq.commandline.common.ParentCommand;
+import io.escrowmq.commandline.common.ScriptPrinter;
 import io.escrowmq.storage.jdbc.database.SchemaManager;
 import java.nio.file.Path;
 import java.util.List;
@@ -52,18 +56,19 @@ final class StorageCommand extends ParentCommand {
 
     @Override
     public Integer call() {
-      return scriptPrinter.print(() -> {
-        if (!SchemaManager.vendors().contains(vendor)) {
-          throw new IllegalArgumentException(
-              "No table definitions for vendor "
-                  + vendor
-                  + "; supported vendors: "
-                  + SchemaManager.vendors());
-        }
-        return shards > 0
-            ? SchemaManager.sharedScript(vendor, schema, shards)
-            : SchemaManager.script(vendor);
-      });
+      return scriptPrinter.print(
+          () -> {
+            if (!SchemaManager.vendors().contains(vendor)) {
+              throw new IllegalArgumentException(
+                  "No table definitions for vendor "
+                      + vendor
+                      + "; supported vendors: "
+                      + SchemaManager.vendors());
+            }
+            return shards > 0
+                ? SchemaManager.sharedScript(vendor, schema, shards)
+                : SchemaManager.script(vendor);
+          });
     }
   }
 

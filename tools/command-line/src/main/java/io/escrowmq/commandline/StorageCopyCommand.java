@@ -1,5 +1,6 @@
 package io.escrowmq.commandline;
 
+import io.escrowmq.commandline.common.ExitCode;
 import io.escrowmq.commandline.text.OptionParsing;
 import io.escrowmq.node.StorageCopy;
 import io.escrowmq.node.StorageCopy.StoreLocation;

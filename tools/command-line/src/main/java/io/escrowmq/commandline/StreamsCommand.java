@@ -1,5 +1,10 @@
 package io.escrowmq.commandline;
 
+import io.escrowmq.commandline.common.CliException;
+import io.escrowmq.commandline.common.ConfirmationPrompt;
+import io.escrowmq.commandline.common.ExitCode;
+import io.escrowmq.commandline.common.ParentCommand;
+import io.escrowmq.commandline.rest.AdminApiClient;
 import io.escrowmq.commandline.text.ConsoleTable;
 import io.escrowmq.commandline.text.RestFields;
 import io.escrowmq.commandline.text.TerminalText;

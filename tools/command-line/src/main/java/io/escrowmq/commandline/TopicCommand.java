@@ -1,5 +1,8 @@
 package io.escrowmq.commandline;
 
+import io.escrowmq.commandline.common.ConfirmationPrompt;
+import io.escrowmq.commandline.common.ParentCommand;
+import io.escrowmq.commandline.rest.AdminApiClient;
 import io.escrowmq.commandline.text.ConsoleTable;
 import io.escrowmq.commandline.text.RestFields;
 import java.io.PrintWriter;

@@ -1,5 +1,11 @@
 package io.escrowmq.commandline;
 
+import io.escrowmq.commandline.common.CliException;
+import io.escrowmq.commandline.common.ExitCode;
+import io.escrowmq.commandline.common.ParentCommand;
+import io.escrowmq.commandline.rest.AdminApiClient;
+import io.escrowmq.commandline.rest.OutputOption;
+import io.escrowmq.commandline.rest.PagedQueries;
 import io.escrowmq.commandline.text.ConsoleTable;
 import io.escrowmq.commandline.text.DurationConverter;
 import io.escrowmq.commandline.text.RestFields;
@@ -139,13 +145,14 @@ final class TransactionCommand extends ParentCommand {
     answer
         .path("transaction")
         .properties()
-        .forEach(field -> {
-          if (field.getValue().isObject()) {
-            add(table, "  " + field.getKey() + " ", field.getValue());
-          } else {
-            table.row("  " + field.getKey(), plain(field.getValue()));
-          }
-        });
+        .forEach(
+            field -> {
+              if (field.getValue().isObject()) {
+                add(table, "  " + field.getKey() + " ", field.getValue());
+              } else {
+                table.row("  " + field.getKey(), plain(field.getValue()));
+              }
+            });
     add(table, "  proposal ", answer.path("proposal"));
     return table;
   }

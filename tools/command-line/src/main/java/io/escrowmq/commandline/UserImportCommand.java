@@ -1,7 +1,10 @@
 package io.escrowmq.commandline;
 
+import io.escrowmq.commandline.common.CliException;
+import io.escrowmq.commandline.common.ExitCode;
 import io.escrowmq.commandline.mosquitto.MosquittoFiles;
 import io.escrowmq.commandline.mosquitto.MosquittoImporter;
+import io.escrowmq.commandline.rest.AdminApiClient;
 import io.escrowmq.commandline.text.RestFields;
 import io.escrowmq.server.files.TextFileReader;
 import io.escrowmq.spi.protocol.security.Acl;

@@ -5,7 +5,7 @@
  * server; {@code doctor} also inspects the machine, and some commands work on stores and settings
  * without a server. Standard output carries data ({@code --json} for scripts), standard error
  * carries diagnostics, and the exit code gives the result; see {@link
- * io.escrowmq.commandline.ExitCode}.
+ * io.escrowmq.commandline.common.ExitCode}.
  */
 @NullMarked
 package io.escrowmq.commandline;

@@ -2,6 +2,7 @@ package io.escrowmq.commandline;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.escrowmq.commandline.common.ExitCode;
 import io.escrowmq.spi.storage.StorageException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -38,33 +39,38 @@ final class FailurePrinterTest {
         StorageException.fatal("cannot load RocksDB's native library", "Mount without noexec.");
 
     assertThat(
-            errorsOf(() -> {
-              throw new ExceptionInInitializerError(noLibrary);
-            }))
+            errorsOf(
+                () -> {
+                  throw new ExceptionInInitializerError(noLibrary);
+                }))
         .contains("mq: cannot load RocksDB's native library", "Mount without noexec.");
     assertThat(
-            errorsOf(() -> {
-              throw new CompletionException(noLibrary);
-            }))
+            errorsOf(
+                () -> {
+                  throw new CompletionException(noLibrary);
+                }))
         .contains("Mount without noexec.");
   }
 
   @Test
   void otherFailuresNameTheirRootCauseAndANextStep() {
     assertThat(
-            errorsOf(() -> {
-              throw new UncheckedIOException(new AccessDeniedException("/backup"));
-            }))
+            errorsOf(
+                () -> {
+                  throw new UncheckedIOException(new AccessDeniedException("/backup"));
+                }))
         .contains("AccessDeniedException: /backup", "permissions");
     assertThat(
-            errorsOf(() -> {
-              throw new OutOfMemoryError("Java heap space");
-            }))
+            errorsOf(
+                () -> {
+                  throw new OutOfMemoryError("Java heap space");
+                }))
         .contains("out of memory", "-Xmx");
     assertThat(
-            errorsOf(() -> {
-              throw new IllegalStateException("a bug");
-            }))
+            errorsOf(
+                () -> {
+                  throw new IllegalStateException("a bug");
+                }))
         .contains("IllegalStateException: a bug", FailurePrinter.TRACE_PROPERTY);
   }
 }

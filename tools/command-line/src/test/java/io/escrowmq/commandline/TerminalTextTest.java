@@ -2,6 +2,9 @@ package io.escrowmq.commandline;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.escrowmq.commandline.common.CliException;
+import io.escrowmq.commandline.common.ExitCode;
+import io.escrowmq.commandline.rest.AdminApiClient;
 import io.escrowmq.commandline.text.ConsoleTable;
 import io.escrowmq.commandline.text.TerminalText;
 import java.io.PrintWriter;

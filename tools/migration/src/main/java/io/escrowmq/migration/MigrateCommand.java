@@ -1,9 +1,9 @@
 package io.escrowmq.migration;
 
-import io.escrowmq.commandline.CliException;
 import io.escrowmq.commandline.CopyProgress;
-import io.escrowmq.commandline.ExitCode;
 import io.escrowmq.commandline.StoreOption;
+import io.escrowmq.commandline.common.CliException;
+import io.escrowmq.commandline.common.ExitCode;
 import io.escrowmq.commandline.text.OptionParsing;
 import io.escrowmq.migration.MigrationException.Reason;
 import io.escrowmq.node.StorageCopy.StoreLocation;

@@ -1,7 +1,9 @@
 package io.escrowmq.commandline.text;
 
+import java.io.Console;
 import java.io.PrintWriter;
 import java.util.HexFormat;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
@@ -15,6 +17,11 @@ public final class TerminalText {
       Pattern.compile("(?!\\r\\n)[\\p{Cc}&&[^\\n\\t]]");
 
   private TerminalText() {}
+
+  /** Whether standard input and standard output are both a terminal. */
+  public static boolean isTerminal() {
+    return Optional.ofNullable(System.console()).filter(Console::isTerminal).isPresent();
+  }
 
   /** Replaces each control character, including line breaks, with a space. */
   public static String singleLine(String text) {

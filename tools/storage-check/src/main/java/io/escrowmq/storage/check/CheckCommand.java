@@ -1,7 +1,7 @@
 package io.escrowmq.storage.check;
 
-import io.escrowmq.commandline.CliException;
-import io.escrowmq.commandline.ExitCode;
+import io.escrowmq.commandline.common.CliException;
+import io.escrowmq.commandline.common.ExitCode;
 import io.escrowmq.commandline.text.OptionParsing;
 import io.escrowmq.server.files.DurationParser;
 import io.escrowmq.spi.storage.TimeSource;

@@ -1,6 +1,6 @@
 package io.escrowmq.storage.check;
 
-import io.escrowmq.commandline.ExitCode;
+import io.escrowmq.commandline.common.ExitCode;
 import io.escrowmq.spi.storage.Mishap;
 import io.escrowmq.spi.storage.OwnCommand;
 import io.escrowmq.spi.storage.StorageException;
@@ -123,11 +123,12 @@ final class CheckRun {
             .daemon()
             .name("check-tests")
             .uncaughtExceptionHandler((_, failure) -> onUncaughtFailure(failure, stores))
-            .start(() -> {
-              try (contractKitRunner) {
-                work(contractKitRunner, cases, tables, stores, outputCapture);
-              }
-            });
+            .start(
+                () -> {
+                  try (contractKitRunner) {
+                    work(contractKitRunner, cases, tables, stores, outputCapture);
+                  }
+                });
     watch(tests, stores);
     String state = cleanUp(claim, tables, stores);
     int planned = cases.size() + (plan.suites().contains(SuiteNames.RATES) ? 1 : 0);
@@ -249,12 +250,13 @@ final class CheckRun {
   private static String survives(Set<Mishap> mishaps) {
     return mishaps.stream()
         .sorted()
-        .map(mishap ->
-            switch (mishap) {
-              case SERVER_KILL -> "a kill of the server";
-              case POWER_CUT -> "a power cut";
-              case NODE_LOSS -> "the loss of a machine";
-            })
+        .map(
+            mishap ->
+                switch (mishap) {
+                  case SERVER_KILL -> "a kill of the server";
+                  case POWER_CUT -> "a power cut";
+                  case NODE_LOSS -> "the loss of a machine";
+                })
         .collect(Collectors.joining(", ", "", " (as far as the database tells)"));
   }
 

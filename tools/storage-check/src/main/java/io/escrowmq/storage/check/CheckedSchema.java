@@ -1,6 +1,6 @@
 package io.escrowmq.storage.check;
 
-import io.escrowmq.commandline.ExitCode;
+import io.escrowmq.commandline.common.ExitCode;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
@@ -44,11 +44,12 @@ record CheckedSchema(CheckSqlSession database, String name) {
     if (target.isMariaDb()) {
       return new CheckedSchema(
           checkSqlSession,
-          current.orElseThrow(() ->
-              new CheckFailure(
-                  ExitCode.USAGE,
-                  "the URL names no database",
-                  "Name an empty one, as in jdbc:mariadb://db:3306/mq_check.")));
+          current.orElseThrow(
+              () ->
+                  new CheckFailure(
+                      ExitCode.USAGE,
+                      "the URL names no database",
+                      "Name an empty one, as in jdbc:mariadb://db:3306/mq_check.")));
     }
     String typed = target.schema().strip();
     String name =

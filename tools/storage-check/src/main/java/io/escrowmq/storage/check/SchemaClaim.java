@@ -1,6 +1,6 @@
 package io.escrowmq.storage.check;
 
-import io.escrowmq.commandline.ExitCode;
+import io.escrowmq.commandline.common.ExitCode;
 import io.escrowmq.spi.storage.TimeSource;
 import java.time.Instant;
 import java.util.Optional;

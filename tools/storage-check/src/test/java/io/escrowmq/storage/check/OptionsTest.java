@@ -2,7 +2,7 @@ package io.escrowmq.storage.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.escrowmq.commandline.ExitCode;
+import io.escrowmq.commandline.common.ExitCode;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

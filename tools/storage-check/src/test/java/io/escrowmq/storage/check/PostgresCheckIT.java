@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.escrowmq.commandline.ExitCode;
+import io.escrowmq.commandline.common.ExitCode;
 import io.escrowmq.dev.postgres.DevPostgres;
 import io.escrowmq.node.EscrowNode;
 import io.escrowmq.node.NodeStartException;
@@ -150,10 +150,11 @@ final class PostgresCheckIT {
     await()
         .atMost(Duration.ofMinutes(3))
         .pollInterval(Duration.ofMillis(50))
-        .until(() -> {
-          ProcessHandle.current().children().map(PostgresCheckIT::arguments).forEach(seen::add);
-          return checking.isDone();
-        });
+        .until(
+            () -> {
+              ProcessHandle.current().children().map(PostgresCheckIT::arguments).forEach(seen::add);
+              return checking.isDone();
+            });
 
     assertThat(checking.join().out()).containsPattern("Crash +2 passed");
     assertThat(seen).anyMatch(line -> line.contains("CrashChild"));

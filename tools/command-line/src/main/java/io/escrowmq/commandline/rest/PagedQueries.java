@@ -1,4 +1,4 @@
-package io.escrowmq.commandline;
+package io.escrowmq.commandline.rest;
 
 import io.escrowmq.spi.storage.TimeSource;
 import java.io.PrintWriter;
@@ -11,7 +11,7 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Reads lists that the server returns in pages. */
-final class PagedQueries {
+public final class PagedQueries {
 
   private static final JsonMapper JSON = new JsonMapper();
 
@@ -36,7 +36,7 @@ final class PagedQueries {
    * @param maxPage the server's maximum page size
    * @return the last response, with the entries of all pages
    */
-  static ObjectNode fetchAll(
+  public static ObjectNode fetchAll(
       AdminApiClient adminApiClient,
       String path,
       Map<String, Object> query,
@@ -63,7 +63,7 @@ final class PagedQueries {
   }
 
   /** Prints a hint if there are more entries. */
-  static void printMoreHint(PrintWriter out, JsonNode answer) {
+  public static void printMoreHint(PrintWriter out, JsonNode answer) {
     if (answer.hasNonNull(NEXT)) {
       out.println("There are more: raise --limit.");
     }

@@ -1,5 +1,7 @@
-package io.escrowmq.commandline;
+package io.escrowmq.commandline.rest;
 
+import io.escrowmq.commandline.common.CliException;
+import io.escrowmq.commandline.common.ExitCode;
 import io.escrowmq.commandline.machine.LocalServer;
 import io.escrowmq.commandline.machine.PinningTrustManager;
 import io.escrowmq.commandline.text.ConsoleTable;
@@ -42,7 +44,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** The connection options common to all commands, and the REST client that uses them. */
-final class AdminApiClient {
+public final class AdminApiClient {
 
   private static final String DEFAULT_SERVER = "http://127.0.0.1:8080";
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
@@ -54,14 +56,14 @@ final class AdminApiClient {
       description =
           "The server's REST API; default: the address in <data>/endpoints.json, otherwise "
               + DEFAULT_SERVER)
-  @Nullable String server;
+  public @Nullable String server;
 
   @Option(
       names = "--data",
       paramLabel = "DIR",
       defaultValue = "./data",
       description = "Data directory of a server on this machine (${DEFAULT-VALUE})")
-  Path data = Path.of("./data");
+  public Path data = Path.of("./data");
 
   @Option(
       names = "--ca",
@@ -72,42 +74,42 @@ final class AdminApiClient {
   @Nullable Path certificates;
 
   @Option(names = "--json", description = "Print JSON, for scripts")
-  boolean json;
+  public boolean json;
 
   @Option(
       names = "--broker",
       paramLabel = "NAME",
       description = "The broker to address, if servers share a store")
-  @Nullable String broker;
+  public @Nullable String broker;
 
   @Spec(Target.MIXEE)
   CommandSpec command;
 
   /** Returns standard output, which escapes control characters. */
-  PrintWriter out() {
+  public PrintWriter out() {
     return TerminalText.escaping(command.commandLine().getOut());
   }
 
   /** Returns standard error, which escapes control characters. */
-  PrintWriter err() {
+  public PrintWriter err() {
     return TerminalText.escaping(command.commandLine().getErr());
   }
 
   /** Returns the output for an export, which is escaped only on a terminal. */
-  PrintWriter exportOut() {
-    return CopyProgress.isTerminal() ? out() : command.commandLine().getOut();
+  public PrintWriter exportOut() {
+    return TerminalText.isTerminal() ? out() : command.commandLine().getOut();
   }
 
-  JsonNode get(String path) {
+  public JsonNode get(String path) {
     return send("GET", path, null);
   }
 
-  JsonNode get(String path, Map<String, Object> query) {
+  public JsonNode get(String path, Map<String, Object> query) {
     return get(path + queryString(query));
   }
 
   /** Builds a query string, omitting empty values. */
-  static String queryString(Map<String, Object> query) {
+  public static String queryString(Map<String, Object> query) {
     String text =
         query.entrySet().stream()
             .filter(entry -> !entry.getValue().toString().isEmpty())
@@ -122,7 +124,7 @@ final class AdminApiClient {
    * @return the response headers
    * @throws CliException also if the response is truncated
    */
-  HttpHeaders download(String path, Map<String, Object> query, BodyConsumer target) {
+  public HttpHeaders download(String path, Map<String, Object> query, BodyConsumer target) {
     HttpRequest.Builder request = request(path + queryString(query)).GET();
     try (HttpClient client = client()) {
       HttpResponse<InputStream> response =
@@ -150,7 +152,7 @@ final class AdminApiClient {
    * @return the response body, or a missing node if the body is empty
    * @throws CliException with the exit code for the server's error or the network failure
    */
-  JsonNode send(String method, String path, @Nullable Object body) {
+  public JsonNode send(String method, String path, @Nullable Object body) {
     BodyPublisher publisher =
         body == null
             ? BodyPublishers.noBody()
@@ -178,7 +180,7 @@ final class AdminApiClient {
   }
 
   /** Consumes a complete response body. */
-  interface BodyConsumer {
+  public interface BodyConsumer {
     void accept(InputStream body) throws IOException;
   }
 
@@ -267,12 +269,12 @@ final class AdminApiClient {
   }
 
   /** Encodes a path segment or a query value. */
-  static String encode(String text) {
+  public static String encode(String text) {
     return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
   }
 
   /** Prints a response, as complete JSON if requested and otherwise as text. */
-  int print(Object answer, Consumer<PrintWriter> text) {
+  public int print(Object answer, Consumer<PrintWriter> text) {
     if (json) {
       print(answer);
     } else {
@@ -281,16 +283,16 @@ final class AdminApiClient {
     return ExitCode.OK;
   }
 
-  int print(Object answer, ConsoleTable table) {
+  public int print(Object answer, ConsoleTable table) {
     return print(answer, table::print);
   }
 
-  int print(Object answer, String line) {
+  public int print(Object answer, String line) {
     return print(answer, out -> out.println(line));
   }
 
   /** Prints a confirmation for a request whose response has no body. */
-  int done(String line) {
+  public int done(String line) {
     if (!json) {
       out().println(line);
     }
@@ -298,11 +300,11 @@ final class AdminApiClient {
   }
 
   /** Prints the whole response as JSON. */
-  void print(Object answer) {
+  public void print(Object answer) {
     out().println(JSON.writerWithDefaultPrettyPrinter().writeValueAsString(answer));
   }
 
-  String base() {
+  public String base() {
     if (server != null) {
       return server.endsWith("/") ? server.substring(0, server.length() - 1) : server;
     }
@@ -313,7 +315,7 @@ final class AdminApiClient {
    * Whether the data directory contains an endpoints file, which means that a server is running or
    * did not shut down cleanly.
    */
-  boolean isAnnounced() {
+  public boolean isAnnounced() {
     return local().isPresent();
   }
 

@@ -1,5 +1,7 @@
-package io.escrowmq.commandline;
+package io.escrowmq.commandline.rest;
 
+import io.escrowmq.commandline.common.CliException;
+import io.escrowmq.commandline.common.ExitCode;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;

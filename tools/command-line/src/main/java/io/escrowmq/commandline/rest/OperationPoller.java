@@ -1,4 +1,4 @@
-package io.escrowmq.commandline;
+package io.escrowmq.commandline.rest;
 
 import io.escrowmq.spi.storage.TimeSource;
 import java.time.Duration;
@@ -7,7 +7,7 @@ import java.util.function.Predicate;
 import tools.jackson.databind.JsonNode;
 
 /** Polls a long-running operation of a server. */
-final class OperationPoller {
+public final class OperationPoller {
 
   private static final Duration TIMEOUT = Duration.ofMinutes(5);
   private static final long POLL_INTERVAL_NANOS = Duration.ofMillis(500).toNanos();
@@ -20,7 +20,7 @@ final class OperationPoller {
    * @param begun the response to the request that started the operation
    * @return the last response, which may not satisfy the condition after five minutes
    */
-  static JsonNode until(
+  public static JsonNode until(
       Predicate<JsonNode> isDone, JsonNode begun, AdminApiClient adminApiClient, String path) {
     TimeSource time = TimeSource.system();
     long since = time.nanos();

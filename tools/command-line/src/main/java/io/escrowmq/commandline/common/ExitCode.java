@@ -1,4 +1,4 @@
-package io.escrowmq.commandline;
+package io.escrowmq.commandline.common;
 
 public final class ExitCode {
 
@@ -17,7 +17,7 @@ public final class ExitCode {
 
   private ExitCode() {}
 
-  static int ofHttpStatus(int status) {
+  public static int ofHttpStatus(int status) {
     return switch (status) {
       case 400, 422 -> USAGE;
       case 401, 403 -> NO_PERMISSION;

@@ -1,4 +1,4 @@
-package io.escrowmq.commandline;
+package io.escrowmq.commandline.common;
 
 import io.escrowmq.commandline.text.OptionParsing;
 import java.util.function.Supplier;
@@ -9,13 +9,13 @@ import picocli.CommandLine.Spec.Target;
 
 /** A mixin for commands that print a script without contacting a server. */
 @Command
-final class ScriptPrinter {
+public final class ScriptPrinter {
 
   @Spec(Target.MIXEE)
   private CommandSpec command;
 
   /** Prints a script, or reports invalid options as a usage error. */
-  int print(Supplier<String> text) {
+  public int print(Supplier<String> text) {
     command.commandLine().getOut().print(OptionParsing.parse(command, text));
     return ExitCode.OK;
   }

@@ -1,4 +1,4 @@
-package io.escrowmq.commandline;
+package io.escrowmq.commandline.common;
 
 import io.escrowmq.spi.storage.OwnCommand;
 
@@ -17,11 +17,11 @@ public final class CliException extends RuntimeException {
     this.hint = OwnCommand.in(hint);
   }
 
-  int exitCode() {
+  public int exitCode() {
     return exitCode;
   }
 
-  String hint() {
+  public String hint() {
     return hint;
   }
 }

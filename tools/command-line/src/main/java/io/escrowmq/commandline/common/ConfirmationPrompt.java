@@ -1,9 +1,9 @@
-package io.escrowmq.commandline;
+package io.escrowmq.commandline.common;
 
 import java.io.Console;
 
 /** Asks for confirmation on the terminal before an irreversible action. */
-final class ConfirmationPrompt {
+public final class ConfirmationPrompt {
 
   private ConfirmationPrompt() {}
 
@@ -14,7 +14,7 @@ final class ConfirmationPrompt {
    * @param refusal the error message if the user does not confirm
    */
   @SuppressWarnings("SystemConsoleNull") // the signature allows null
-  static void require(String question, String refusal) {
+  public static void require(String question, String refusal) {
     Console console = System.console();
     if (console == null
         || !console.isTerminal()

@@ -1,7 +1,8 @@
-package io.escrowmq.commandline;
+package io.escrowmq.commandline.rest;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.escrowmq.commandline.common.CliException;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.OutputStream;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The destination of an export. */
-final class OutputOption {
+public final class OutputOption {
 
   @Option(
       names = "--output",
@@ -28,7 +29,7 @@ final class OutputOption {
    *
    * @return the response headers
    */
-  HttpHeaders write(AdminApiClient adminApiClient, String path, Map<String, Object> query)
+  public HttpHeaders write(AdminApiClient adminApiClient, String path, Map<String, Object> query)
       throws IOException {
     if (file == null) {
       return adminApiClient.download(

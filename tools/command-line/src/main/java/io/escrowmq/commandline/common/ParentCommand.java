@@ -1,4 +1,4 @@
-package io.escrowmq.commandline;
+package io.escrowmq.commandline.common;
 
 import java.io.PrintWriter;
 import picocli.CommandLine.Model.CommandSpec;
@@ -6,7 +6,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** The base class of a command that only groups subcommands. */
-abstract class ParentCommand implements Runnable {
+public abstract class ParentCommand implements Runnable {
 
   @Spec private CommandSpec spec;
 
@@ -19,12 +19,12 @@ abstract class ParentCommand implements Runnable {
   }
 
   /** Returns the output for commands that do not contact a server. */
-  final PrintWriter out() {
+  public final PrintWriter out() {
     return spec.commandLine().getOut();
   }
 
   /** Creates a usage error for this command. */
-  final ParameterException usageError(String message) {
+  public final ParameterException usageError(String message) {
     return new ParameterException(spec.commandLine(), message);
   }
 }

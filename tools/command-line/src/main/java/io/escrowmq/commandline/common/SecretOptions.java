@@ -1,4 +1,4 @@
-package io.escrowmq.commandline;
+package io.escrowmq.commandline.common;
 
 import io.escrowmq.server.files.TextFileReader;
 import java.io.Console;
@@ -12,7 +12,7 @@ import picocli.CommandLine.Option;
  * Obtains a user's new secret from the terminal or from a file. The secret is never an argument,
  * because other users of this machine can see command lines and shells keep a history.
  */
-final class SecretOptions {
+public final class SecretOptions {
 
   @Option(names = "--secret", description = "Prompt for a new secret on this terminal")
   boolean prompt;
@@ -23,12 +23,12 @@ final class SecretOptions {
       description = "Read the new secret from the first line of this file")
   @Nullable Path file;
 
-  boolean isRequested() {
+  public boolean isRequested() {
     return prompt || file != null;
   }
 
   @SuppressWarnings("SystemConsoleNull") // the signature allows null
-  String read(String user) {
+  public String read(String user) {
     if (file != null) {
       return fromFile(file);
     }
