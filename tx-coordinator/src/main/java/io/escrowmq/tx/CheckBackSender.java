@@ -1,6 +1,8 @@
 package io.escrowmq.tx;
 
 import io.escrowmq.spi.protocol.TransactionServices.Ended;
+import io.escrowmq.spi.protocol.tracing.MessageSpan;
+import io.escrowmq.spi.protocol.tracing.TracedMessage;
 import io.escrowmq.spi.protocol.transactions.TransactionEntry.Decision;
 import io.escrowmq.spi.storage.HeldMessage;
 import io.escrowmq.spi.storage.HoldEntry;
@@ -125,8 +127,9 @@ final class CheckBackSender {
     // A ticket dated in the future was issued before the clock was set back.
     inFlight
         .values()
-        .removeIf(ticket ->
-            !ticket.recording() && Math.abs(nowMs - ticket.sinceMs()) > IN_FLIGHT_TIMEOUT_MS);
+        .removeIf(
+            ticket ->
+                !ticket.recording() && Math.abs(nowMs - ticket.sinceMs()) > IN_FLIGHT_TIMEOUT_MS);
   }
 
   /** Returns a future that completes when all actions started since the last call have finished. */
@@ -199,7 +202,7 @@ final class CheckBackSender {
     try {
       return switch (context.transactionStateMachine().check(entry, nowMs)) {
         case TransactionStateMachine.CheckStep.Park park ->
-            runExclusively(park.handle(), entry, writeTicket(nowMs), (_, _) -> park(park));
+            runExclusively(park.handle(), entry, writeTicket(nowMs), (_, _) -> park(park, nowMs));
         case TransactionStateMachine.CheckStep.GiveUp giveUp ->
             runExclusively(giveUp.handle(), entry, writeTicket(nowMs), (_, _) -> rollBack(giveUp));
         case TransactionStateMachine.CheckStep.SendCheckBack sendCheckBack ->
@@ -266,10 +269,11 @@ final class CheckBackSender {
       throw e;
     }
     track(
-        action.whenComplete((_, _) -> {
-          inFlight.remove(handle, ticket);
-          inFlight.remove(handle, ticket.whileRecording());
-        }));
+        action.whenComplete(
+            (_, _) -> {
+              inFlight.remove(handle, ticket);
+              inFlight.remove(handle, ticket.whileRecording());
+            }));
     return VisitResult.HANDLED;
   }
 
@@ -277,14 +281,21 @@ final class CheckBackSender {
     return new Ticket(tickets++, nowMs, true);
   }
 
-  private CompletionStage<Void> park(TransactionStateMachine.CheckStep.Park park) {
+  private CompletionStage<Void> park(TransactionStateMachine.CheckStep.Park park, long nowMs) {
+    TransactionSpans spans = context.events().spans();
+    List<TracedMessage> traced = spans.messagesOf(park.handle());
     return write(park.batch())
-        .thenAccept(receipt -> {
-          outdated.accept(park.handle());
-          if (receipt.applied()) {
-            context.events().parked(park);
-          }
-        });
+        .thenAccept(
+            receipt -> {
+              outdated.accept(park.handle());
+              if (receipt.applied()) {
+                context.events().parked(park);
+                spans.record(
+                    new MessageSpan.Parked(park.attributes().producerGroup(), park.reason().name()),
+                    traced,
+                    nowMs);
+              }
+            });
   }
 
   private CompletionStage<Void> rollBack(TransactionStateMachine.CheckStep.GiveUp giveUp) {
@@ -303,14 +314,38 @@ final class CheckBackSender {
       Ticket ticket,
       long nowMs) {
     CheckChannel.CheckRequest checkRequest = buildRequest(sendCheckBack, held);
-    return GuardedStages.guarded(() -> context.channel().sendCheckBack(checkRequest))
-        .exceptionally(e -> {
-          context
-              .events()
-              .checkError("A check-back to group " + checkRequest.producerGroup() + " failed", e);
-          return new CheckChannel.CheckSendResult.NotWritten();
-        })
+    return sendAndTrace(checkRequest, nowMs)
+        .exceptionally(
+            e -> {
+              context
+                  .events()
+                  .checkError(
+                      "A check-back to group " + checkRequest.producerGroup() + " failed", e);
+              return new CheckChannel.CheckSendResult.NotWritten();
+            })
         .thenCompose(result -> onSendResult(sendCheckBack, checkRequest, result, ticket, nowMs));
+  }
+
+  private CompletionStage<CheckChannel.CheckSendResult> sendAndTrace(
+      CheckChannel.CheckRequest checkRequest, long nowMs) {
+    TransactionSpans spans = context.events().spans();
+    List<TracedMessage> traced = spans.messagesOf(checkRequest.handle());
+    CompletionStage<CheckChannel.CheckSendResult> sent =
+        GuardedStages.guarded(() -> context.channel().sendCheckBack(checkRequest));
+    if (traced.isEmpty()) {
+      return sent;
+    }
+    return sent.thenApply(
+        result -> {
+          if (result instanceof CheckChannel.CheckSendResult.Written
+              || result instanceof CheckChannel.CheckSendResult.Later) {
+            spans.record(
+                new MessageSpan.CheckedBack(checkRequest.producerGroup(), checkRequest.attempt()),
+                traced,
+                nowMs);
+          }
+          return result;
+        });
   }
 
   private CompletionStage<Void> onSendResult(
@@ -360,16 +395,17 @@ final class CheckBackSender {
     WriteBatch batch =
         context.transactionStateMachine().afterCheckSent(sendCheckBack, next, after, nowMs);
     return write(batch)
-        .whenComplete((receipt, error) -> {
-          outdated.accept(sendCheckBack.handle());
-          if (error != null) {
-            // The write may or may not have succeeded, so the same attempt number may be sent
-            // twice.
-            scheduleAt(checkRequest, nowMs + RETRY_PAUSE_MS);
-          } else if (receipt.applied()) {
-            scheduleAt(checkRequest, TransactionStateMachine.wakeAtMs(batch));
-          }
-        })
+        .whenComplete(
+            (receipt, error) -> {
+              outdated.accept(sendCheckBack.handle());
+              if (error != null) {
+                // The write may or may not have succeeded, so the same attempt number may be sent
+                // twice.
+                scheduleAt(checkRequest, nowMs + RETRY_PAUSE_MS);
+              } else if (receipt.applied()) {
+                scheduleAt(checkRequest, TransactionStateMachine.wakeAtMs(batch));
+              }
+            })
         .thenAccept(_ -> {});
   }
 
@@ -399,12 +435,13 @@ final class CheckBackSender {
   private void track(CompletionStage<?> stage) {
     CompletableFuture<?> over =
         stage
-            .<@Nullable Object>handle((value, error) -> {
-              if (error != null) {
-                context.events().checkError("A check-back could not be recorded", error);
-              }
-              return value;
-            })
+            .<@Nullable Object>handle(
+                (value, error) -> {
+                  if (error != null) {
+                    context.events().checkError("A check-back could not be recorded", error);
+                  }
+                  return value;
+                })
             .toCompletableFuture();
     if (!over.isDone()) {
       running.add(over);

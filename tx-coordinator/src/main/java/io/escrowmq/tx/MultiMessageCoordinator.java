@@ -141,15 +141,17 @@ public final class MultiMessageCoordinator {
 
   public CompletionStage<View> view(String transactionId, String producerGroup) {
     TxHandle transaction = handle(transactionId);
-    return loop.read(() ->
-        switch (reader.read(transaction)) {
-          case TransactionState.Nothing _ -> throw MultiMessageErrors.notFound(transactionId);
-          case TransactionState.Decided it ->
-              new View(
-                  (it.decision() == Decision.COMMIT ? State.COMMITTED : State.ROLLED_BACK).name(),
-                  List.of());
-          case TransactionState.Open open -> view(transaction, open, producerGroup);
-        });
+    return loop.read(
+        () ->
+            switch (reader.read(transaction)) {
+              case TransactionState.Nothing _ -> throw MultiMessageErrors.notFound(transactionId);
+              case TransactionState.Decided it ->
+                  new View(
+                      (it.decision() == Decision.COMMIT ? State.COMMITTED : State.ROLLED_BACK)
+                          .name(),
+                      List.of());
+              case TransactionState.Open open -> view(transaction, open, producerGroup);
+            });
   }
 
   /**
@@ -164,20 +166,21 @@ public final class MultiMessageCoordinator {
       return CompletableFuture.completedFuture(new TransactionServices.Ended.WrongGroup());
     }
     return end(request)
-        .thenApply(ended ->
-            switch (ended) {
-              case Ended.Decided it ->
-                  new TransactionServices.Ended.Decided(it.decision(), it.repeated());
-              case Ended.Conflict it -> new TransactionServices.Ended.Conflict(it.recorded());
-              case Ended.Incomplete it ->
-                  throw new IllegalStateException(
-                      ("the store has lost messages of transaction %s with the sequence"
-                              + " numbers %s: verify the store")
-                          .formatted(request.handle(), it.missing()));
-              case Ended.OtherMessages _, Ended.StillOpen _ ->
-                  throw new IllegalStateException(
-                      "unexpected result of a decision on all messages: " + ended);
-            });
+        .thenApply(
+            ended ->
+                switch (ended) {
+                  case Ended.Decided it ->
+                      new TransactionServices.Ended.Decided(it.decision(), it.repeated());
+                  case Ended.Conflict it -> new TransactionServices.Ended.Conflict(it.recorded());
+                  case Ended.Incomplete it ->
+                      throw new IllegalStateException(
+                          ("the store has lost messages of transaction %s with the sequence"
+                                  + " numbers %s: verify the store")
+                              .formatted(request.handle(), it.missing()));
+                  case Ended.OtherMessages _, Ended.StillOpen _ ->
+                      throw new IllegalStateException(
+                          "unexpected result of a decision on all messages: " + ended);
+                });
   }
 
   private static void checkKey(String key) {
@@ -259,8 +262,10 @@ public final class MultiMessageCoordinator {
       throw MultiMessageErrors.wrongGroup(id, message.producerGroup());
     }
     if (addState.same().isEmpty()) {
+      long nowMs = time.nowMs();
       return new Step.Write<>(
-          batches.add(message, digest, addState.version()), receipt -> added(message, receipt));
+          batches.add(message, digest, addState.version()),
+          receipt -> added(message, receipt, nowMs));
     }
     MultiMessageRows.Member same = addState.same().get();
     if (!addState.repeated()) {
@@ -269,12 +274,13 @@ public final class MultiMessageCoordinator {
     return new Step.Complete<>(new Added(same.queue().queue(), true));
   }
 
-  private Step<Added> added(MultiMessageEntry message, WriteReceipt receipt) {
+  private Step<Added> added(MultiMessageEntry message, WriteReceipt receipt, long startMs) {
     TxHandle transaction = message.transaction();
     if (!receipt.applied()) {
       return retry(transaction);
     }
     if (receipt.outcome(MultiMessageBatches.HOLD_IN_ADD).result() == Outcome.Result.APPLIED) {
+      effects.events().spans().added(message, startMs);
       return new Step.Complete<>(new Added(message.queue().queue(), false));
     }
     // An earlier transaction had the same key, and the store remembers its delayed message longer
@@ -297,6 +303,7 @@ public final class MultiMessageCoordinator {
     // Reads the register first, because its version proves that no message was added afterwards.
     MultiMessageRows.Register register = rows.read(request.handle());
     TransactionState known = reader.read(request.handle());
+    effects.events().spans().load(request.handle());
     boolean compared =
         request.named().isPresent()
             && request.decision().equals(Optional.of(Decision.COMMIT))
@@ -374,12 +381,13 @@ public final class MultiMessageCoordinator {
     return new View(
         attributes.parked().isPresent() ? State.PARKED.name() : "OPEN",
         rows.read(transaction).members().entrySet().stream()
-            .map(it ->
-                new JointServices.Held(
-                    it.getKey(),
-                    it.getValue().queue().topic(),
-                    it.getValue().queue().queue(),
-                    it.getValue().deliverAtMs()))
+            .map(
+                it ->
+                    new JointServices.Held(
+                        it.getKey(),
+                        it.getValue().queue().topic(),
+                        it.getValue().queue().queue(),
+                        it.getValue().deliverAtMs()))
             .toList());
   }
 

@@ -2,6 +2,7 @@ package io.escrowmq.tx;
 
 import io.escrowmq.spi.protocol.messages.MessageMetadata;
 import io.escrowmq.spi.protocol.messages.PlainMessage;
+import io.escrowmq.spi.protocol.tracing.TraceContext;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageProperties;
 import io.escrowmq.tx.requests.MultiMessageEntry;
@@ -30,8 +31,7 @@ final class RepeatedAddCheck {
 
   private static Map<String, String> withoutTrace(String properties) {
     Map<String, String> all = new HashMap<>(MessageProperties.parse(properties));
-    all.remove(MessageMetadata.TRACE_PARENT);
-    all.remove(MessageMetadata.TRACE_STATE);
+    TraceContext.PROPERTIES.forEach(all::remove);
     return all;
   }
 }

@@ -4,6 +4,7 @@ import io.escrowmq.spi.protocol.TransactionHandle;
 import io.escrowmq.spi.protocol.TransactionServices.Approval;
 import io.escrowmq.spi.protocol.TransactionServices.EndRequest;
 import io.escrowmq.spi.protocol.TransactionServices.Ended;
+import io.escrowmq.spi.protocol.tracing.SpanRecorder;
 import io.escrowmq.spi.protocol.transactions.TransactionEntry.Decision;
 import io.escrowmq.spi.storage.Escrow.HoldGroup;
 import io.escrowmq.spi.storage.HeldMessage;
@@ -106,7 +107,9 @@ public final class TransactionCoordinator implements AutoCloseable {
       Consumer<TransactionEvent> listener) {
     HandleGenerator handleGenerator =
         new HandleGenerator(ServerSecret.load(storage, random), random);
-    TransactionEventReporter events = new TransactionEventReporter(time, listener);
+    TransactionEventReporter events =
+        new TransactionEventReporter(
+            time, listener, new TransactionSpans(storage, time, handleGenerator));
     CheckRuleRegistry rules = CheckRuleRegistry.open(storage, time, policy);
     CheckScheduler.CheckContext context =
         new CheckScheduler.CheckContext(
@@ -116,6 +119,11 @@ public final class TransactionCoordinator implements AutoCloseable {
             events,
             new GroupCheckSchedule(undecided(storage)));
     return new TransactionCoordinator(storage, time, handleGenerator, context, rules);
+  }
+
+  /** Sets the recorder for the spans of transactions. Call before the first request. */
+  public void recordSpansWith(SpanRecorder recorder) {
+    effects.events().spans().recordWith(recorder);
   }
 
   /** Returns the service for queries about open and decided transactions. */
@@ -148,22 +156,25 @@ public final class TransactionCoordinator implements AutoCloseable {
 
   /** Holds a half message. A repeated call for the same message returns the first hold. */
   public CompletionStage<HalfOutcome> prepare(HalfMessage half) {
-    return GuardedStages.guarded(() -> {
-      TxHandle handle =
-          half.uniqueKey().isEmpty()
-              ? handleGenerator.fresh()
-              : handleGenerator.of(half, half.uniqueKey().get(), 0);
-      // Nearly all half messages are new, so the hold is written without reading first.
-      TransactionStateMachine.Held held = transactionStateMachine.hold(half, handle, time.nowMs());
-      return storage
-          .write(held.batch())
-          .thenCompose(receipt -> {
-            Outcome outcome = receipt.outcome(0);
-            return isTaken(outcome)
-                ? loop.run(() -> lookUp(half, handle), (lookup, _) -> hold(half, lookup))
-                : CompletableFuture.completedFuture(prepared(held, outcome));
-          });
-    });
+    return GuardedStages.guarded(
+        () -> {
+          TxHandle handle =
+              half.uniqueKey().isEmpty()
+                  ? handleGenerator.fresh()
+                  : handleGenerator.of(half, half.uniqueKey().get(), 0);
+          // Nearly all half messages are new, so the hold is written without reading first.
+          TransactionStateMachine.Held held =
+              transactionStateMachine.hold(half, handle, time.nowMs());
+          return storage
+              .write(held.batch())
+              .thenCompose(
+                  receipt -> {
+                    Outcome outcome = receipt.outcome(0);
+                    return isTaken(outcome)
+                        ? loop.run(() -> lookUp(half, handle), (lookup, _) -> hold(half, lookup))
+                        : CompletableFuture.completedFuture(prepared(held, outcome));
+                  });
+        });
   }
 
   public MultiMessageCoordinator multiMessage() {
@@ -183,34 +194,46 @@ public final class TransactionCoordinator implements AutoCloseable {
    * decision.
    */
   public CompletionStage<Ended> end(DecisionRequest request) {
-    return GuardedStages.guarded(() -> {
-      // An operator's decision bypasses the cache: operators identify a message by its keys, which
-      // must be read for the audit record.
-      Optional<TransactionState.Open> hint =
-          request.decider().kind() == DecisionMaker.Kind.OPERATOR
-              ? Optional.empty()
-              : recentHandleCache
-                  .find(request.handle())
-                  .filter(open -> !decisionAuthorizer.needsMessage(request, open));
-      hint.ifPresent(open -> decisionAuthorizer.authorize(request, open));
-      if (request.decider().answersForGroup()) {
-        effects.events().answered();
-      }
-      if (request.decision().isEmpty()) {
-        return approved(request, hint.isPresent())
-            .thenApply(_ -> {
-              scheduler.answeredUnknown(request.handle());
-              return new Ended.StillOpen();
-            });
-      }
-      return hint.isPresent()
-          ? decide(request, hint.get())
-          : loop.read(() -> decisionAuthorizer.read(request))
-              .thenCompose(known ->
-                  known instanceof TransactionState.Open open && MultiMessageBatches.isAnchor(open)
-                      ? multiMessage.endAll(request, open)
-                      : decide(request, known));
-    });
+    return GuardedStages.guarded(
+        () -> {
+          // An operator's decision bypasses the cache: operators identify a message by its keys,
+          // which
+          // must be read for the audit record.
+          Optional<TransactionState.Open> hint =
+              request.decider().kind() == DecisionMaker.Kind.OPERATOR
+                      || effects.events().spans().needsLoad(request.handle())
+                  ? Optional.empty()
+                  : recentHandleCache
+                      .find(request.handle())
+                      .filter(open -> !decisionAuthorizer.needsMessage(request, open));
+          hint.ifPresent(open -> decisionAuthorizer.authorize(request, open));
+          if (request.decider().answersForGroup()) {
+            effects.events().answered();
+          }
+          if (request.decision().isEmpty()) {
+            return approved(request, hint.isPresent())
+                .thenApply(
+                    _ -> {
+                      scheduler.answeredUnknown(request.handle());
+                      return new Ended.StillOpen();
+                    });
+          }
+          return hint.isPresent()
+              ? decide(request, hint.get())
+              : loop.read(() -> readToDecide(request))
+                  .thenCompose(
+                      known ->
+                          known instanceof TransactionState.Open open
+                                  && MultiMessageBatches.isAnchor(open)
+                              ? multiMessage.endAll(request, open)
+                              : decide(request, known));
+        });
+  }
+
+  private TransactionState readToDecide(DecisionRequest request) {
+    TransactionState known = decisionAuthorizer.read(request);
+    effects.events().spans().load(request.handle());
+    return known;
   }
 
   private CompletionStage<TransactionState> approved(DecisionRequest request, boolean before) {

@@ -20,6 +20,7 @@ record TransactionEffects(
     groupCheckSchedule.opened(
         attributes.producerGroup(), held.txHandle(), attributes.firstCheckAtMs());
     events.prepared();
+    events.spans().held(held);
   }
 
   void decided(DecisionRequest request, HoldAttributes attributes) {
@@ -27,6 +28,7 @@ record TransactionEffects(
         attributes.producerGroup(), request.handle(), attributes.firstCheckAtMs());
     events.decided(
         request.decision().orElseThrow(), Math.max(0, time.nowMs() - attributes.heldAtMs()));
+    events.spans().decided(request, attributes);
   }
 
   /**

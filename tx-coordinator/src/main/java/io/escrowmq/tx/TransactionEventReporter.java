@@ -26,6 +26,7 @@ final class TransactionEventReporter {
 
   private final TimeSource time;
   private final Consumer<TransactionEvent> listener;
+  private final TransactionSpans spans;
   private final AtomicLong nextConflictLineNanos;
   private final AtomicLong nextErrorLineNanos;
   private final AtomicLong nextParkedLineNanos;
@@ -39,12 +40,18 @@ final class TransactionEventReporter {
   /** The numbers of check-backs that were sent, that were answered, and that failed. */
   private record Checks(LongAdder sent, LongAdder answered, LongAdder errors) {}
 
-  TransactionEventReporter(TimeSource time, Consumer<TransactionEvent> listener) {
+  TransactionEventReporter(
+      TimeSource time, Consumer<TransactionEvent> listener, TransactionSpans spans) {
+    this.spans = spans;
     this.time = time;
     this.listener = listener;
     nextConflictLineNanos = new AtomicLong(time.nanos());
     nextErrorLineNanos = new AtomicLong(time.nanos());
     nextParkedLineNanos = new AtomicLong(time.nanos());
+  }
+
+  TransactionSpans spans() {
+    return spans;
   }
 
   void prepared() {

@@ -243,7 +243,10 @@ final class CheckSchedulerTest {
     TxHandle handle = prepare(Scene.GROUP, 1).getFirst();
     scene.producers.join(Scene.GROUP, "sender");
     scene.time.advance(Duration.ofSeconds(6));
-    TransactionEventReporter events = new TransactionEventReporter(scene.time, _ -> {});
+    HandleGenerator handles = new HandleGenerator(new byte[32], RandomBytesSource.system());
+    TransactionEventReporter events =
+        new TransactionEventReporter(
+            scene.time, _ -> {}, new TransactionSpans(scene.storage(), scene.time, handles));
     CheckBackSender checkBackSender =
         new CheckBackSender(
             scene.storage(),

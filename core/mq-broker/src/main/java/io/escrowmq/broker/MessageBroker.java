@@ -21,6 +21,7 @@ import io.escrowmq.spi.protocol.TopicServices;
 import io.escrowmq.spi.protocol.access.CheckedBroker;
 import io.escrowmq.spi.protocol.security.Authority;
 import io.escrowmq.spi.protocol.security.Caller;
+import io.escrowmq.spi.protocol.tracing.SpanRecorder;
 import io.escrowmq.spi.storage.ForeignIntake;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.StoreIntake;
@@ -73,6 +74,16 @@ public final class MessageBroker implements BrokerServices, AutoCloseable {
   /** Starts a broker with the given scheduler, which is closed together with the broker. */
   public static MessageBroker start(
       BrokerSettings settings, Storage storage, TimeSource time, DelayScheduler scheduler) {
+    return start(settings, storage, time, scheduler, SpanRecorder.NONE);
+  }
+
+  /** Starts a broker that records spans. The caller closes the recorder after the broker. */
+  public static MessageBroker start(
+      BrokerSettings settings,
+      Storage storage,
+      TimeSource time,
+      DelayScheduler scheduler,
+      SpanRecorder spans) {
     ExecutorService workers =
         Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("broker-", 0).factory());
     AutoCloseable threads =
@@ -81,7 +92,7 @@ public final class MessageBroker implements BrokerServices, AutoCloseable {
           shutDownWorkers(workers);
         };
     try {
-      return start(settings, storage, new BrokerRuntime(time, scheduler, workers), threads);
+      return start(settings, storage, new BrokerRuntime(time, scheduler, workers, spans), threads);
     } catch (RuntimeException e) {
       scheduler.close();
       workers.shutdownNow();

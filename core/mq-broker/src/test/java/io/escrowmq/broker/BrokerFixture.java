@@ -11,6 +11,7 @@ import io.escrowmq.spi.protocol.SendReceipt;
 import io.escrowmq.spi.protocol.SendRequest;
 import io.escrowmq.spi.protocol.Subscription;
 import io.escrowmq.spi.protocol.TopicConfig;
+import io.escrowmq.spi.protocol.tracing.SpanRecorder;
 import io.escrowmq.spi.storage.Capability;
 import io.escrowmq.spi.storage.Disk;
 import io.escrowmq.spi.storage.Message;
@@ -50,6 +51,9 @@ final class BrokerFixture implements AutoCloseable {
   private final BrokerSettings settings;
   private final TimeSource clock;
   MessageBroker broker;
+
+  /** Takes effect with the next {@link #restart}. */
+  SpanRecorder spans = SpanRecorder.NONE;
 
   BrokerFixture(BrokerSettings settings) {
     this(settings, Set.of(Capability.PUSH_NOTIFICATIONS));
@@ -100,7 +104,7 @@ final class BrokerFixture implements AutoCloseable {
   private void start() {
     broker =
         MessageBroker.start(
-            settings, storage, new BrokerRuntime(clock, scheduler, Runnable::run), () -> {});
+            settings, storage, new BrokerRuntime(clock, scheduler, Runnable::run, spans), () -> {});
     broker.advertise(ADDRESS);
   }
 

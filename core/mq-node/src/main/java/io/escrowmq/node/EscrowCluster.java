@@ -7,6 +7,7 @@ import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.DevicePlace;
 import io.escrowmq.spi.protocol.ProtocolProvider;
 import io.escrowmq.spi.protocol.security.Authority;
+import io.escrowmq.spi.protocol.tracing.SpanRecorder;
 import io.escrowmq.spi.storage.Mishap;
 import io.escrowmq.spi.storage.ServerRegister.ServerState;
 import io.escrowmq.spi.storage.ShardLeases.ShardState;
@@ -64,10 +65,13 @@ public final class EscrowCluster implements RunningServer {
   private final Map<String, InetSocketAddress> listeners = new ConcurrentHashMap<>();
 
   private EscrowCluster(
-      NodeSettings settings, ClusterSettings cluster, StorageContext context, SharedStore store) {
+      NodeSettings settings,
+      ClusterSettings cluster,
+      NodeEnvironment environment,
+      SharedStore store) {
     this.settings = settings;
     this.cluster = cluster;
-    this.context = context;
+    this.context = environment.storage();
     this.store = store;
     this.protocols =
         ServiceLoader.load(ProtocolProvider.class, EscrowCluster.class.getClassLoader()).stream()
@@ -79,7 +83,7 @@ public final class EscrowCluster implements RunningServer {
     this.shardNodeOpener =
         new ShardNodeOpener(
             cluster,
-            context,
+            environment,
             store,
             routes,
             protocols,
@@ -95,7 +99,14 @@ public final class EscrowCluster implements RunningServer {
    * remedy.
    */
   public static EscrowCluster start(NodeSettings settings, ClusterSettings cluster) {
-    StorageContext context = StorageContext.system();
+    return start(settings, cluster, SpanRecorder.NONE);
+  }
+
+  /** Like {@link #start(NodeSettings, ClusterSettings)}, for a server that records spans. */
+  public static EscrowCluster start(
+      NodeSettings settings, ClusterSettings cluster, SpanRecorder spans) {
+    NodeEnvironment environment = NodeEnvironment.ofMachine().withSpans(spans);
+    StorageContext context = environment.storage();
     ClassLoader loader = EscrowCluster.class.getClassLoader();
     StorageProvider engine =
         NodeBootstrap.engine(
@@ -103,14 +114,15 @@ public final class EscrowCluster implements RunningServer {
     SharedStore store =
         new NodeBootstrap(settings, context)
             .open(engine.id(), () -> engine.share(settings.storage(), context, cluster.shards()))
-            .orElseThrow(() ->
-                new NodeStartException(
-                    "Servers cannot share this store",
-                    "escrowmq.cluster.shards=" + cluster.shards(),
-                    "a store of the engine " + engine.id() + " can be used by only one server",
-                    "Choose escrowmq.storage.type=jdbc, or set escrowmq.cluster.shards=0.",
-                    null));
-    EscrowCluster server = new EscrowCluster(settings, cluster, context, store);
+            .orElseThrow(
+                () ->
+                    new NodeStartException(
+                        "Servers cannot share this store",
+                        "escrowmq.cluster.shards=" + cluster.shards(),
+                        "a store of the engine " + engine.id() + " can be used by only one server",
+                        "Choose escrowmq.storage.type=jdbc, or set escrowmq.cluster.shards=0.",
+                        null));
+    EscrowCluster server = new EscrowCluster(settings, cluster, environment, store);
     boolean complete = false;
     try {
       server.listen();
@@ -331,8 +343,10 @@ public final class EscrowCluster implements RunningServer {
   public NodeHealth health() {
     ClusterView view = leaseManager.view();
     Map<String, Boolean> listening = new LinkedHashMap<>();
-    nameServerProtocols.forEach(protocol ->
-        listening.put(protocol.id(), !closing.get() && !protocol.server().endpoints().isEmpty()));
+    nameServerProtocols.forEach(
+        protocol ->
+            listening.put(
+                protocol.id(), !closing.get() && !protocol.server().endpoints().isEmpty()));
     if (closing.get()) {
       return new NodeHealth(
           false, "the server is shutting down", "Start it again.", StorageHealth.UP, listening);

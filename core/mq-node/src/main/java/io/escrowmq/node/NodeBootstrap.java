@@ -259,7 +259,11 @@ final class NodeBootstrap {
     try {
       MessageBroker broker =
           MessageBroker.start(
-              settings.broker(), storage, context.time(), nodeEnvironment.timers().get());
+              settings.broker(),
+              storage,
+              context.time(),
+              nodeEnvironment.timers().get(),
+              nodeEnvironment.spans());
       started.push(broker);
       return broker;
     } catch (StorageException e) {

@@ -3,6 +3,7 @@ package io.escrowmq.node;
 import io.escrowmq.broker.runtime.DelayScheduler;
 import io.escrowmq.broker.runtime.ThreadScheduler;
 import io.escrowmq.spi.protocol.BrokerServices;
+import io.escrowmq.spi.protocol.tracing.SpanRecorder;
 import io.escrowmq.spi.storage.StorageContext;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -13,11 +14,25 @@ import java.util.function.UnaryOperator;
  * @param storage the clock and the disk, also used by the broker and the protocols
  * @param timers creates the broker's scheduler, which must use the same clock
  * @param servicesDecorator wraps the broker services that protocols receive
+ * @param spans receives the spans of traced messages; the node does not close the recorder
  */
 public record NodeEnvironment(
     StorageContext storage,
     Supplier<DelayScheduler> timers,
-    UnaryOperator<BrokerServices> servicesDecorator) {
+    UnaryOperator<BrokerServices> servicesDecorator,
+    SpanRecorder spans) {
+
+  /** Creates an environment that records no spans. */
+  public NodeEnvironment(
+      StorageContext storage,
+      Supplier<DelayScheduler> timers,
+      UnaryOperator<BrokerServices> servicesDecorator) {
+    this(storage, timers, servicesDecorator, SpanRecorder.NONE);
+  }
+
+  public NodeEnvironment withSpans(SpanRecorder recorder) {
+    return new NodeEnvironment(storage, timers, servicesDecorator, recorder);
+  }
 
   /** Returns the environment with the system clock and the real disk. */
   public static NodeEnvironment ofMachine() {

@@ -5,7 +5,6 @@ import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.ProtocolProvider;
 import io.escrowmq.spi.storage.SharedStore;
 import io.escrowmq.spi.storage.Storage;
-import io.escrowmq.spi.storage.StorageContext;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -16,7 +15,7 @@ import java.util.function.Supplier;
 final class ShardNodeOpener {
 
   private final ClusterSettings cluster;
-  private final StorageContext context;
+  private final NodeEnvironment environment;
   private final SharedStore store;
   private final ClusterRoutes routes;
   private final List<ProtocolProvider> protocols;
@@ -27,13 +26,13 @@ final class ShardNodeOpener {
 
   ShardNodeOpener(
       ClusterSettings cluster,
-      StorageContext context,
+      NodeEnvironment environment,
       SharedStore store,
       ClusterRoutes routes,
       List<ProtocolProvider> protocols,
       SharedSettingsCheck sharedSettingsCheck) {
     this.cluster = cluster;
-    this.context = context;
+    this.environment = environment;
     this.store = store;
     this.routes = routes;
     this.protocols = protocols;
@@ -61,7 +60,7 @@ final class ShardNodeOpener {
   }
 
   private EscrowNode open(OwnedShard shard, NodeSettings node) {
-    NodeBootstrap bootstrap = new NodeBootstrap(node, context);
+    NodeBootstrap bootstrap = new NodeBootstrap(node, environment);
     bootstrap.configureAsShard(shard.shard(), new DeviceShard(routes, store, cluster));
     String name = node.storageType() + ", shard " + shard.shard();
     Supplier<Storage> opened =
@@ -69,7 +68,10 @@ final class ShardNodeOpener {
             bootstrap.open(
                 name, () -> checkSharedSettings(shard.shard(), store.open(shard.lease()), node));
     return bootstrap.start(
-        opened, protocols, Optional.of(routes), () -> shard.isLeaseValid(context.time().nanos()));
+        opened,
+        protocols,
+        Optional.of(routes),
+        () -> shard.isLeaseValid(environment.storage().time().nanos()));
   }
 
   private Storage checkSharedSettings(int shard, Storage storage, NodeSettings node) {

@@ -32,12 +32,15 @@ final class HttpCheckTest {
 
   private static final byte[] SECRET = "a-secret-of-the-service".getBytes(UTF_8);
 
+  private static final String PARENT = "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01";
+
   private HttpServer service;
   private HttpCheck check;
   private volatile int status = 200;
   private volatile String answer = "";
   private volatile Optional<String> retryAfter = Optional.empty();
   private volatile @Nullable String upgrade;
+  private volatile @Nullable String traceParent;
 
   @BeforeEach
   void start() throws Exception {
@@ -47,6 +50,7 @@ final class HttpCheckTest {
         exchange -> {
           exchange.getRequestBody().readAllBytes();
           upgrade = exchange.getRequestHeaders().getFirst("Upgrade");
+          traceParent = exchange.getRequestHeaders().getFirst("traceparent");
           retryAfter.ifPresent(it -> exchange.getResponseHeaders().set("Retry-After", it));
           byte[] bytes = answer.getBytes(UTF_8);
           exchange.sendResponseHeaders(status, bytes.length == 0 ? -1 : bytes.length);
@@ -68,6 +72,7 @@ final class HttpCheckTest {
     answer = "{\"decision\":\"commit\"}";
     assertThat(ask()).isEqualTo(new Answer.Decided(Decision.COMMIT));
     assertThat(upgrade).as("some servers lose the body of a request for an upgrade").isNull();
+    assertThat(traceParent).as("the service continues the trace of the message").isEqualTo(PARENT);
     answer = "{\"decision\":\"ROLLBACK\",\"more\":1}";
     assertThat(ask()).isEqualTo(new Answer.Decided(Decision.ROLLBACK));
     answer = "{\"decision\":\"unknown\"}";
@@ -140,7 +145,9 @@ final class HttpCheckTest {
         new MessageBuilder()
             .queue(queue)
             .body(new byte[0])
-            .propertiesText(MessageProperties.format(Map.of(MessageProperties.UNIQUE_KEY, "key")))
+            .propertiesText(
+                MessageProperties.format(
+                    Map.of(MessageProperties.UNIQUE_KEY, "key", "traceparent", PARENT)))
             .build(),
         1,
         "sender",

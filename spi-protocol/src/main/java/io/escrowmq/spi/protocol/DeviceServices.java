@@ -7,6 +7,7 @@ import io.escrowmq.spi.protocol.devices.DeviceRows;
 import io.escrowmq.spi.protocol.devices.DeviceSessions;
 import io.escrowmq.spi.protocol.devices.RetainedMessages;
 import io.escrowmq.spi.protocol.security.Caller;
+import io.escrowmq.spi.protocol.tracing.SpanRecorder;
 import io.escrowmq.spi.storage.Registration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -94,6 +95,11 @@ public interface DeviceServices {
    */
   default CompletionStage<Boolean> publishEvent(SendRequest request) {
     return publish(Caller.NOBODY, new DeviceSend(request, false, List.of()));
+  }
+
+  /** Returns the recorder for the spans of deliveries that bypass consumer groups. */
+  default SpanRecorder spans() {
+    return SpanRecorder.NONE;
   }
 
   /** Returns the buffer in which messages can wait for a shared write. */

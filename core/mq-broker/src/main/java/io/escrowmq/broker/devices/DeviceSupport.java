@@ -21,6 +21,7 @@ import io.escrowmq.spi.protocol.devices.DeviceTrouble;
 import io.escrowmq.spi.protocol.devices.RetainedMessages;
 import io.escrowmq.spi.protocol.security.Authority;
 import io.escrowmq.spi.protocol.security.Caller;
+import io.escrowmq.spi.protocol.tracing.SpanRecorder;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.Registration;
 import io.escrowmq.spi.storage.RetentionClock;
@@ -42,6 +43,7 @@ public final class DeviceSupport {
   private final RetainedMessageStore retained;
   private final DeviceAdmin admin;
   private final DeviceGroups groups;
+  private final SpanRecorder spans;
 
   /**
    * Creates the services without reading the store.
@@ -66,6 +68,7 @@ public final class DeviceSupport {
             sessions,
             new RetainedMessageAdmin(retained, storage, sessions.audit()),
             brokerRuntime.time());
+    this.spans = brokerRuntime.spans();
     this.groups = new DeviceGroupOffsets(queues, offsets, dependencies.groups());
     PathRights permissions = new PathRights(authority, settings.cluster());
     this.sending = new DevicePublisher(dependencies, permissions, retained);
@@ -79,7 +82,7 @@ public final class DeviceSupport {
    */
   public DeviceServices servicesFor(BrokerServices broker) {
     return new ProtocolDeviceServices(
-        broker.as(Caller.NOBODY), broker, sending, queues, tables, retained, groups, admin);
+        broker.as(Caller.NOBODY), broker, sending, queues, tables, retained, groups, admin, spans);
   }
 
   /** Returns the admin service for device sessions. */
@@ -113,7 +116,8 @@ public final class DeviceSupport {
       DeviceRows rows,
       RetainedMessages retained,
       DeviceGroups groups,
-      DeviceAdmin admin)
+      DeviceAdmin admin,
+      SpanRecorder spans)
       implements DeviceServices {
 
     @Override

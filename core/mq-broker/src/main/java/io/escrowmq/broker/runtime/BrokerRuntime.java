@@ -1,5 +1,6 @@
 package io.escrowmq.broker.runtime;
 
+import io.escrowmq.spi.protocol.tracing.SpanRecorder;
 import io.escrowmq.spi.storage.Registration;
 import io.escrowmq.spi.storage.TimeSource;
 import java.util.concurrent.Executor;
@@ -10,8 +11,15 @@ import java.util.concurrent.Executor;
  * @param time the only clock
  * @param scheduler runs delayed tasks, which must not block
  * @param workers runs tasks that may block, each on its own virtual thread
+ * @param spans receives the spans of traced messages
  */
-public record BrokerRuntime(TimeSource time, DelayScheduler scheduler, Executor workers) {
+public record BrokerRuntime(
+    TimeSource time, DelayScheduler scheduler, Executor workers, SpanRecorder spans) {
+
+  /** Creates a runtime that records no spans. */
+  public BrokerRuntime(TimeSource time, DelayScheduler scheduler, Executor workers) {
+    this(time, scheduler, workers, SpanRecorder.NONE);
+  }
 
   /** Runs a blocking task after the delay. */
   public Registration blockingAfter(long delayMs, Runnable task) {

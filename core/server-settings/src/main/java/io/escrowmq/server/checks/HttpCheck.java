@@ -2,6 +2,7 @@ package io.escrowmq.server.checks;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.escrowmq.spi.protocol.tracing.TraceContext;
 import io.escrowmq.spi.protocol.transactions.TransactionEntry.Decision;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.tx.requests.CheckChannel.CheckRequest;
@@ -99,19 +100,20 @@ final class HttpCheck implements ExternalCheck {
     body.put("topic", checkRequest.message().topic());
     body.put("attempt", checkRequest.attempt());
     body.put("timestamp", nowMs);
-    HttpRequest request =
+    HttpRequest.Builder request =
         HttpRequest.newBuilder(address)
             .timeout(timeout)
             .header("Content-Type", "application/json")
             .header("Accept", "application/json")
             .header(TIMESTAMP, Long.toString(nowMs))
             .header(SIGNATURE, signature(secret, handle, nowMs, key))
-            .POST(HttpRequest.BodyPublishers.ofString(JSON.writeValueAsString(body)))
-            .build();
+            .POST(HttpRequest.BodyPublishers.ofString(JSON.writeValueAsString(body)));
+    TraceContext.of(name -> checkRequest.message().property(name).orElse(null))
+        .ifPresent(context -> context.properties().forEach(request::header));
     // A longer response is an error, so that a peer cannot exhaust memory.
     return client
         .sendAsync(
-            request,
+            request.build(),
             _ -> BodySubscribers.limiting(BodySubscribers.ofByteArray(), MAX_RESPONSE_BYTES))
         .orTimeout(2 * timeout.toMillis(), java.util.concurrent.TimeUnit.MILLISECONDS)
         .thenApply(this::answer);

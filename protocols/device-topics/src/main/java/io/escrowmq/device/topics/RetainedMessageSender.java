@@ -74,8 +74,9 @@ record RetainedMessageSender(
           subscription.session.identity.stored()
               ? SessionRow.RetainedAt.of(path, retained)
               : new SessionRow.RetainedAt(path, 0);
-      sessionDispatcher.deliver(
-          subscription.session, message, List.of(subscription.filter), source, false);
+      boolean _ =
+          sessionDispatcher.deliver(
+              subscription.session, message, List.of(subscription.filter), source, false);
     }
   }
 

@@ -7,6 +7,9 @@ import io.escrowmq.device.topics.messages.PublishedMessage;
 import io.escrowmq.device.topics.messages.TopicFilter;
 import io.escrowmq.device.topics.rows.SessionRow;
 import io.escrowmq.spi.protocol.DevicePaths;
+import io.escrowmq.spi.protocol.tracing.MessageSpan;
+import io.escrowmq.spi.protocol.tracing.SpanRecorder;
+import io.escrowmq.spi.protocol.tracing.TracedMessage;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.ReadLimits;
@@ -81,13 +84,30 @@ final class SessionDispatcher {
       return false;
     }
     session.changes.topic(queue.topic());
-    deliver(
-        session,
-        lazyMessage.publishedMessage(),
-        filters,
-        new SessionRow.InQueue(queue, offset),
-        skipQos0);
+    SessionRow.Source source = new SessionRow.InQueue(queue, offset);
+    if (deliver(session, lazyMessage.publishedMessage(), filters, source, skipQos0)) {
+      recordSpan(session, lazyMessage.message);
+    }
     return true;
+  }
+
+  private void recordSpan(ConnectedSession session, Message message) {
+    SpanRecorder spans = sessionContext.services().spans();
+    if (spans.isEnabled()) {
+      TracedMessage.of(message)
+          .ifPresent(
+              traced -> {
+                String clientId = session.identity.clientIdentity().clientId();
+                MessageSpan.Step step =
+                    new MessageSpan.Delivered("", clientId, message.queueOffset(), 1);
+                spans.record(
+                    new MessageSpan(
+                        step,
+                        List.of(traced),
+                        message.storeTimeMs(),
+                        sessionContext.time().nowMs()));
+              });
+    }
   }
 
   /**
@@ -108,7 +128,8 @@ final class SessionDispatcher {
     return sessionContext.rights().mayRead(session.identity.clientIdentity().caller(), path);
   }
 
-  void deliver(
+  /** Returns whether the message was sent, and not skipped. */
+  boolean deliver(
       ConnectedSession session,
       PublishedMessage message,
       List<TopicFilter> filters,
@@ -135,8 +156,9 @@ final class SessionDispatcher {
       var stored =
           new SessionRow.StoredDelivery(
               outboundPublish.packetId(), qos, retain, false, ids, source);
-      boolean _ = send(session, outboundPublish, stored, () -> {});
+      return send(session, outboundPublish, stored, () -> {});
     }
+    return false;
   }
 
   boolean isExpired(PublishedMessage message) {
@@ -297,9 +319,10 @@ final class SessionDispatcher {
           .map(newer -> DeviceMessageCodec.of(newer, it.path()))
           .filter(newer -> newer.deviceMessage().qos() == 0 && !isExpired(newer))
           .map(newer -> outgoing(session, newer, 0, true, storedDelivery.filterIds()))
-          .ifPresent(newer -> {
-            boolean _ = send(session, newer, null, () -> {});
-          });
+          .ifPresent(
+              newer -> {
+                boolean _ = send(session, newer, null, () -> {});
+              });
     }
   }
 
@@ -316,15 +339,16 @@ final class SessionDispatcher {
         };
     return found
         .filter(it -> mayRead(session, it.deviceMessage().path()))
-        .map(it ->
-            new OutboundPublish(
-                it.deviceMessage(),
-                storedDelivery.qos(),
-                storedDelivery.retain(),
-                storedDelivery.filterIds(),
-                sessionContext.messageClock().secondsLeft(it),
-                storedDelivery.packetId(),
-                true))
+        .map(
+            it ->
+                new OutboundPublish(
+                    it.deviceMessage(),
+                    storedDelivery.qos(),
+                    storedDelivery.retain(),
+                    storedDelivery.filterIds(),
+                    sessionContext.messageClock().secondsLeft(it),
+                    storedDelivery.packetId(),
+                    true))
         .filter(session.deviceConnection::fits);
   }
 

@@ -1,14 +1,11 @@
 package io.escrowmq.http.api;
 
-import static io.escrowmq.spi.protocol.messages.MessageMetadata.TRACE_PARENT;
-import static io.escrowmq.spi.protocol.messages.MessageMetadata.TRACE_STATE;
-
 import io.escrowmq.spi.protocol.messages.PlainMessage;
+import io.escrowmq.spi.protocol.tracing.TraceContext;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
-import java.util.regex.Pattern;
 
 /**
  * The trace context of a request (source: W3C Trace Context, section 3).
@@ -17,14 +14,6 @@ import java.util.regex.Pattern;
  */
 public record TraceHeaders(Map<String, String> properties) {
 
-  /** Later versions may append fields. Neither id may be zero. */
-  private static final Pattern PARENT =
-      Pattern.compile(
-          "(?!ff)[0-9a-f]{2}-(?!0{32})[0-9a-f]{32}-(?!0{16})[0-9a-f]{16}-[0-9a-f]{2}(-[!-~]{0,200})?");
-
-  /** The standard asks for at least 512 characters. More could crowd out the user's properties. */
-  private static final Pattern STATE = Pattern.compile("[ -~]{1,2048}");
-
   /**
    * Reads the headers. As the standard requires, an invalid context is dropped and does not fail
    * the request.
@@ -32,24 +21,33 @@ public record TraceHeaders(Map<String, String> properties) {
    * @param headers returns all values of the named header
    */
   public static TraceHeaders of(Function<String, List<String>> headers) {
-    String parent = String.join(",", headers.apply(TRACE_PARENT)).strip();
-    if (!PARENT.matcher(parent).matches()) {
-      return new TraceHeaders(Map.of());
-    }
-    String state = String.join(",", headers.apply(TRACE_STATE)).replace('\t', ' ').strip();
     return new TraceHeaders(
-        STATE.matcher(state).matches()
-            ? Map.of(TRACE_PARENT, parent, TRACE_STATE, state)
-            : Map.of(TRACE_PARENT, parent));
+        TraceContext.of(
+                String.join(",", headers.apply(TraceContext.PARENT)),
+                String.join(",", headers.apply(TraceContext.STATE)))
+            .map(TraceContext::properties)
+            .orElse(Map.of()));
   }
 
-  /** Returns the message with this context, unless the message has a context of its own. */
+  /**
+   * Returns the message with this context, unless the message has a context of its own. If the
+   * request has no context, a CloudEvent gets that of its distributed tracing extension, because
+   * the instrumentation of consumers reads only {@code traceparent}.
+   */
   public PlainMessage applyTo(PlainMessage message) {
-    if (properties.isEmpty() || message.properties().containsKey(TRACE_PARENT)) {
+    Map<String, String> own = message.properties();
+    if (own.containsKey(TraceContext.PARENT)) {
       return message;
     }
-    Map<String, String> all = new HashMap<>(message.properties());
-    properties.forEach(all::putIfAbsent);
+    Map<String, String> context =
+        properties.isEmpty()
+            ? TraceContext.of(own::get).map(TraceContext::properties).orElse(Map.of())
+            : properties;
+    if (context.isEmpty()) {
+      return message;
+    }
+    Map<String, String> all = new HashMap<>(own);
+    context.forEach(all::putIfAbsent);
     return message.withProperties(all);
   }
 }

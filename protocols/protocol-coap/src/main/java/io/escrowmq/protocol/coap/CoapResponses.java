@@ -6,9 +6,11 @@ import io.escrowmq.device.topics.messages.DeviceMessage;
 import io.escrowmq.device.topics.messages.TextDigests;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
+import io.escrowmq.spi.protocol.tracing.TraceContext;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import org.eclipse.californium.core.coap.CoAP;
 import org.eclipse.californium.core.coap.MediaTypeRegistry;
@@ -101,12 +103,12 @@ final class CoapResponses {
 
   /**
    * Adds a message's path and properties as options; {@code cut=1} indicates that some did not fit.
+   * The trace parent comes first among the properties, so that others do not displace it.
    */
   static void describe(DeviceMessage message, Response response) {
     List<String> all = new ArrayList<>(List.of("path=" + message.path()));
-    message
-        .publishProperties()
-        .properties()
+    message.publishProperties().properties().stream()
+        .sorted(Comparator.comparing(it -> !it.name().equals(TraceContext.PARENT)))
         .forEach(it -> all.add(CoapQuery.PROPERTY + it.name() + "=" + it.value()));
     int room = DESCRIPTION_BYTES;
     for (String one : all) {

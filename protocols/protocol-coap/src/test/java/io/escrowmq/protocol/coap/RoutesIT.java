@@ -127,6 +127,20 @@ final class RoutesIT {
   }
 
   @Test
+  void otherPropertiesDoNotDisplaceTheTraceParent() throws Exception {
+    String parent = "p.traceparent=00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01";
+    Sensor sensor = server.sensor();
+    sensor.ask(
+        POST,
+        "t/traced/7?p.a=" + "x".repeat(180) + "&p.b=" + "y".repeat(180) + "&" + parent,
+        "open");
+
+    assertThat(sensor.ask(POST, "g/tracers/traced", "").getOptions().getLocationQuery())
+        .startsWith("path=traced/7", parent)
+        .endsWith("cut=1");
+  }
+
+  @Test
   void aMemberGetsAMessageAndAcknowledgesItByItsReceipt() throws Exception {
     Sensor sensor = server.sensor();
     sensor.ask(
@@ -308,8 +322,10 @@ final class RoutesIT {
         .containsExactly("false", "true", "false");
     assertThat(
             Stream.of(withUsers, usual)
-                .map(plan ->
-                    provider.isProtected(provider.listeners().options(ListenerPlace.FIRST, plan))))
+                .map(
+                    plan ->
+                        provider.isProtected(
+                            provider.listeners().options(ListenerPlace.FIRST, plan))))
         .containsExactly(true, false);
   }
 

@@ -7,6 +7,7 @@ import io.escrowmq.protocol.grpc.v2.SystemProperties;
 import io.escrowmq.spi.protocol.SendRequest;
 import io.escrowmq.spi.protocol.SendRequestBuilder;
 import io.escrowmq.spi.protocol.messages.PropertyNames;
+import io.escrowmq.spi.protocol.tracing.TraceContext;
 import io.escrowmq.spi.storage.MessageProperties;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -48,7 +49,7 @@ final class GrpcMessageDecoder {
     if (type == MessageType.TRANSACTION) {
       addTransaction(properties, system, topic);
     }
-    put(properties, SystemPropertyNames.TRACE_CONTEXT, system.getTraceContext());
+    addTraceContext(properties, system.getTraceContext());
     put(properties, SystemPropertyNames.BORN_HOST, system.getBornHost());
     long bornMs = system.hasBornTimestamp() ? ProtobufTimes.ms(system.getBornTimestamp()) : 0;
     return new SendRequestBuilder(topic)
@@ -73,18 +74,19 @@ final class GrpcMessageDecoder {
     Map<String, String> properties = new LinkedHashMap<>();
     message
         .getUserPropertiesMap()
-        .forEach((name, value) -> {
-          boolean reserved =
-              PropertyNames.isReserved(name) && !name.equals(PropertyNames.IDEMPOTENCY_KEY);
-          if (name.isBlank() || reserved || hasControl(name)) {
-            throw new CallException(
-                Code.ILLEGAL_MESSAGE_PROPERTY_KEY,
-                "a property cannot have the name '"
-                    + CONTROL.matcher(name).replaceAll("?")
-                    + "': it is empty, has a control character, or is reserved by the server");
-          }
-          put(properties, name, value);
-        });
+        .forEach(
+            (name, value) -> {
+              boolean reserved =
+                  PropertyNames.isReserved(name) && !name.equals(PropertyNames.IDEMPOTENCY_KEY);
+              if (name.isBlank() || reserved || hasControl(name)) {
+                throw new CallException(
+                    Code.ILLEGAL_MESSAGE_PROPERTY_KEY,
+                    "a property cannot have the name '"
+                        + CONTROL.matcher(name).replaceAll("?")
+                        + "': it is empty, has a control character, or is reserved by the server");
+              }
+              put(properties, name, value);
+            });
     return properties;
   }
 
@@ -106,6 +108,19 @@ final class GrpcMessageDecoder {
         }
       }
       properties.put(MessageProperties.KEYS, String.join(" ", system.getKeysList()));
+    }
+  }
+
+  /**
+   * The C++ client writes a {@code traceparent} into the field {@code trace_context}, whereas the
+   * clients of other protocols, and OpenTelemetry's agent for the Java client, read a user
+   * property.
+   */
+  private static void addTraceContext(Map<String, String> properties, String field) {
+    if (!field.isEmpty()) {
+      put(properties, SystemPropertyNames.TRACE_CONTEXT, field);
+      TraceContext.of(field, null)
+          .ifPresent(context -> properties.putIfAbsent(TraceContext.PARENT, context.parent()));
     }
   }
 

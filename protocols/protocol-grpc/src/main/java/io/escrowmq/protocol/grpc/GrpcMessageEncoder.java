@@ -12,6 +12,7 @@ import io.escrowmq.protocol.grpc.v2.MessageType;
 import io.escrowmq.protocol.grpc.v2.SystemProperties;
 import io.escrowmq.spi.protocol.Delivery;
 import io.escrowmq.spi.protocol.messages.PropertyNames;
+import io.escrowmq.spi.protocol.tracing.TraceContext;
 import io.escrowmq.spi.storage.MessageFormat;
 import io.escrowmq.spi.storage.MessageProperties;
 import java.io.IOException;
@@ -43,11 +44,12 @@ final class GrpcMessageEncoder {
     Map<String, String> properties = MessageProperties.parse(message.propertiesText());
     Message.Builder builder =
         Message.newBuilder().setTopic(ResourceNames.resource(message.topic()));
-    properties.forEach((name, value) -> {
-      if (!PropertyNames.isReserved(name)) {
-        builder.putUserProperties(name, value);
-      }
-    });
+    properties.forEach(
+        (name, value) -> {
+          if (!PropertyNames.isReserved(name)) {
+            builder.putUserProperties(name, value);
+          }
+        });
     SystemProperties.Builder system = builder.getSystemPropertiesBuilder();
     describe(system, message, properties);
     builder.setBody(body(system, message, memory));
@@ -90,7 +92,9 @@ final class GrpcMessageEncoder {
     }
     find(properties, MessageProperties.TAGS).ifPresent(system::setTag);
     find(properties, PropertyNames.ORDERING_KEY).ifPresent(system::setMessageGroup);
-    find(properties, SystemPropertyNames.TRACE_CONTEXT).ifPresent(system::setTraceContext);
+    find(properties, SystemPropertyNames.TRACE_CONTEXT)
+        .or(() -> TraceContext.of(properties::get).map(TraceContext::parent))
+        .ifPresent(system::setTraceContext);
     find(properties, MessageProperties.DELIVER_AT_MS)
         .flatMap(GrpcMessageEncoder::number)
         .ifPresent(ms -> system.setDeliveryTimestamp(ProtobufTimes.timestamp(ms)));

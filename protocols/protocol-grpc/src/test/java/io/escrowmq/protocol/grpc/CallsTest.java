@@ -97,6 +97,37 @@ final class CallsTest {
   }
 
   @Test
+  void theTraceContextArrivesAsFieldAndAsPropertyWhicheverWasSent() {
+    String parent = "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01";
+    Message.Builder asField = client.message("t", "field");
+    asField.getSystemPropertiesBuilder().setTraceContext(parent);
+
+    for (Message.Builder sent :
+        List.of(
+            asField, client.message("t", "property").putUserProperties("traceparent", parent))) {
+      client.send(sent);
+      Message got = client.receive(client.receiving("g", "t")).getFirst();
+      assertThat(got.getSystemProperties().getTraceContext()).isEqualTo(parent);
+      assertThat(got.getUserPropertiesMap()).isEqualTo(Map.of("traceparent", parent));
+    }
+  }
+
+  @Test
+  void anInvalidTraceContextStaysWhereItWasSent() {
+    Message.Builder asField = client.message("t", "field");
+    asField.getSystemPropertiesBuilder().setTraceContext("of another tracer");
+    client.send(asField);
+    Message got = client.receive(client.receiving("g", "t")).getFirst();
+    assertThat(got.getSystemProperties().getTraceContext()).isEqualTo("of another tracer");
+    assertThat(got.getUserPropertiesMap()).isEmpty();
+
+    client.send(client.message("t", "property").putUserProperties("traceparent", "00-1"));
+    got = client.receive(client.receiving("g", "t")).getFirst();
+    assertThat(got.getSystemProperties().hasTraceContext()).isFalse();
+    assertThat(got.getUserPropertiesMap()).isEqualTo(Map.of("traceparent", "00-1"));
+  }
+
+  @Test
   void aReceiptOfAnOlderDeliveryChangesNothing() {
     client.send(client.message("t", "x"));
     Message first =

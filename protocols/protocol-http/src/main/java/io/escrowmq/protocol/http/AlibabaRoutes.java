@@ -1,6 +1,7 @@
 package io.escrowmq.protocol.http;
 
 import io.escrowmq.http.api.HttpProblemException;
+import io.escrowmq.http.api.TraceHeaders;
 import io.escrowmq.protocol.http.alibaba.AlibabaSendRequest;
 import io.escrowmq.protocol.http.alibaba.HalfMessageDecider;
 import io.escrowmq.protocol.http.alibaba.HalfMessagePoller;
@@ -66,7 +67,9 @@ final class AlibabaRoutes {
 
   CompletionStage<RouteResponse> send(RoutedRequest request, ByteBuffer body) {
     request.queryParameters().refuseOthers(PARAMETERS, "");
-    AlibabaSendRequest message = AlibabaSendRequest.read(request.pathVariable("topic"), body);
+    AlibabaSendRequest message =
+        AlibabaSendRequest.read(request.pathVariable("topic"), body)
+            .with(TraceHeaders.of(request.headers()::getAll));
     HttpCaller caller = request.caller();
     return caller
         .services()
@@ -147,17 +150,18 @@ final class AlibabaRoutes {
         halfMessagePoller
             .await(query, wait, () -> caller.isOpen() && !response.isDone())
             .thenApply(found -> responses.half(found, services.identity().name()))
-            .whenComplete((given, failure) -> {
-              if (given != null) {
-                response.complete(given);
-              } else {
-                response.completeExceptionally(
-                    failure == null
-                        ? new IllegalStateException(
-                            "the operation completed with neither a result nor an error")
-                        : failure);
-              }
-            });
+            .whenComplete(
+                (given, failure) -> {
+                  if (given != null) {
+                    response.complete(given);
+                  } else {
+                    response.completeExceptionally(
+                        failure == null
+                            ? new IllegalStateException(
+                                "the operation completed with neither a result nor an error")
+                            : failure);
+                  }
+                });
     return response;
   }
 

@@ -106,6 +106,27 @@ final class CloudEventsTest {
     assertThat(properties.path("ce-subject").asString()).isEqualTo(FULL.getSubject());
   }
 
+  @ParameterizedTest
+  @EnumSource(names = {"BINARY", "STRUCTURED"})
+  void theTracingExtensionBecomesTheTraceContextOfTheMessage(Encoding mode) throws Exception {
+    String parent = "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01";
+    CloudEvent event =
+        CloudEventBuilder.v1(FULL)
+            .withExtension("traceparent", parent)
+            .withExtension("tracestate", "a=1")
+            .build();
+    send("traced" + mode, event, mode);
+
+    JsonNode properties =
+        client
+            .done("groups/g/receive", Map.of("topic", "traced" + mode))
+            .at("/messages/0/properties");
+
+    assertThat(properties.path("traceparent").asString()).isEqualTo(parent);
+    assertThat(properties.path("tracestate").asString()).isEqualTo("a=1");
+    assertThat(properties.path("ce-traceparent").asString()).isEqualTo(parent);
+  }
+
   @Test
   void aBatchBecomesOneMessageForEachEvent() throws Exception {
     JsonFormat format = new JsonFormat();

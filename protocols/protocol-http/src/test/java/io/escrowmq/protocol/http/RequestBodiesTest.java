@@ -222,6 +222,14 @@ final class RequestBodiesTest {
   }
 
   @Test
+  void aSendOfAlibabasApiKeepsTheTraceContextOfItsRequest() throws Exception {
+    byte[] xml = "<Message><MessageBody>a</MessageBody></Message>".getBytes(UTF_8);
+    client.raw("/topics/xml/messages", xml, "traceparent", PARENT);
+
+    assertThat(receive("xml").at("/0/properties/traceparent").asString()).isEqualTo(PARENT);
+  }
+
+  @Test
   void aRepeatedSendMayHaveAnotherTraceContext() throws Exception {
     byte[] message = message("again", "1");
     send("messages", message, "Idempotency-Key", "k", "traceparent", PARENT);

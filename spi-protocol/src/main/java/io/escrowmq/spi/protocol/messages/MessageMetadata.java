@@ -1,5 +1,6 @@
 package io.escrowmq.spi.protocol.messages;
 
+import io.escrowmq.spi.protocol.tracing.TraceContext;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -20,10 +21,10 @@ public final class MessageMetadata {
   public static final String CONTENT_TYPE = "Content-Type";
 
   /** The trace and the parent span (source: W3C Trace Context). */
-  public static final String TRACE_PARENT = "traceparent";
+  public static final String TRACE_PARENT = TraceContext.PARENT;
 
   /** Vendor data that accompanies {@link #TRACE_PARENT}. */
-  public static final String TRACE_STATE = "tracestate";
+  public static final String TRACE_STATE = TraceContext.STATE;
 
   /** The prefix of CloudEvents attributes, as in the CloudEvents SDK's converter for Spring. */
   public static final String CLOUD_EVENTS_PREFIX = "ce-";
@@ -57,8 +58,7 @@ public final class MessageMetadata {
 
   private static Map<String, String> compared(Map<String, String> all, Map<String, String> first) {
     Map<String, String> compared = new HashMap<>(all);
-    compared.remove(TRACE_PARENT);
-    compared.remove(TRACE_STATE);
+    TraceContext.PROPERTIES.forEach(compared::remove);
     if (!first.containsKey(CONTENT_TYPE)) {
       compared.remove(CONTENT_TYPE);
     }

@@ -47,7 +47,9 @@ final class KitMessages {
                 "colour", "red = #f00; \"50%\" & more, \\ and /",
                 "اللون", "أحمر",
                 "emoji", "🦊 and 👩‍🚀",
-                "blank", " x "));
+                "blank", " x ",
+                "traceparent", "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01",
+                "tracestate", "kit=1,other=two"));
   }
 
   private static byte[] raw(String title) {

@@ -1,5 +1,6 @@
 package io.escrowmq.protocol.http.alibaba;
 
+import io.escrowmq.http.api.TraceHeaders;
 import io.escrowmq.spi.protocol.SendReceipt;
 import io.escrowmq.spi.protocol.SendRequest;
 import io.escrowmq.spi.protocol.messages.PlainMessage;
@@ -57,6 +58,11 @@ public record AlibabaSendRequest(
             properties),
         checkAfter,
         XmlMessageBody.md5(text));
+  }
+
+  /** Returns the request with the trace context of its HTTP headers. */
+  public AlibabaSendRequest with(TraceHeaders trace) {
+    return new AlibabaSendRequest(trace.applyTo(message), checkAfterSeconds, bodyMd5);
   }
 
   private static OptionalLong number(@Nullable String text, long max) {

@@ -10,11 +10,11 @@ import io.escrowmq.http.api.HttpProblemException;
 import io.escrowmq.http.api.TraceHeaders;
 import io.escrowmq.spi.protocol.messages.MessageMetadata;
 import io.escrowmq.spi.protocol.messages.PlainMessage;
+import io.escrowmq.spi.protocol.tracing.TraceContext;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -127,12 +127,13 @@ public final class MetadataHeaders {
   public static Map<String, String> headersOf(Map<String, String> properties) {
     Map<String, String> headers =
         new TreeMap<>(
-            TraceHeaders.of(name -> List.of(properties.getOrDefault(name, ""))).properties());
-    properties.forEach((name, value) -> {
-      if (ATTRIBUTE.matcher(name).matches() && !name.equals(CLOUD_EVENTS_CONTENT_TYPE)) {
-        headers.put(name, CloudEventHeaderCodec.encode(name, value));
-      }
-    });
+            TraceContext.of(properties::get).map(TraceContext::properties).orElse(Map.of()));
+    properties.forEach(
+        (name, value) -> {
+          if (ATTRIBUTE.matcher(name).matches() && !name.equals(CLOUD_EVENTS_CONTENT_TYPE)) {
+            headers.put(name, CloudEventHeaderCodec.encode(name, value));
+          }
+        });
     return headers;
   }
 }
