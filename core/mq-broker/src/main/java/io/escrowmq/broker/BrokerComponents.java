@@ -18,6 +18,7 @@ import io.escrowmq.broker.operating.BrokerTransactionAdmin;
 import io.escrowmq.broker.operating.CheckRulesAdmin;
 import io.escrowmq.broker.operating.StoredRequestModes;
 import io.escrowmq.broker.operating.StoredValues;
+import io.escrowmq.broker.operating.UserTable;
 import io.escrowmq.broker.pop.PopService;
 import io.escrowmq.broker.pop.ReadContext;
 import io.escrowmq.broker.runtime.AckLatencyHistogram;
@@ -355,6 +356,10 @@ final class BrokerComponents {
         settings.timings().retention().toMillis(),
         "removing old messages",
         () -> core.applyRetention(engines.sagas()));
+    periodicTaskRunner.nowAndEvery(
+        UserTable.KEY_CHECK_INTERVAL_MS,
+        "encrypting users' secrets",
+        core.authority().userTable()::applyKeys);
     core.clock().start(core.storage());
     LOG.info(
         "broker {} of cluster {} serves {} topics and {} consumer groups",

@@ -52,7 +52,7 @@ record BrokerCore(
     DelayedDelivery delivery,
     TransactionCoordinator coordinator,
     ExternalChecks checks,
-    Authority authority,
+    StoredAuthority authority,
     ClockMonitor clock,
     RetentionClock retentionClock,
     DeviceSessionAdmin sessions,
@@ -66,7 +66,7 @@ record BrokerCore(
     IdGenerator idGenerator = new IdGenerator(random);
     StoredAuditLog audit = new StoredAuditLog(storage, time, idGenerator.firstNumber());
     TransactionRules rules = settings.transactions();
-    Authority authority =
+    StoredAuthority authority =
         new StoredAuthority(storage, settings.security(), rules.fourEyes().required(), audit);
     BrokerCounters counters = new BrokerCounters(time);
     GroupTable table = new GroupTable(storage, time, settings.topics(), audit);
@@ -174,6 +174,7 @@ record BrokerCore(
     brokerCounters.flow.acknowledged().addTo(statistics);
     brokerCounters.decisionTimes.addTo(statistics);
     rewinds.addTo(statistics);
+    authority.userTable().addTo(statistics);
     statistics.put("in-flight-bytes", brokerAdmissionControl.inFlightBytes());
     statistics.put("topics", (long) topicManager.count());
     statistics.put("consumer-groups", (long) registry.table().count());

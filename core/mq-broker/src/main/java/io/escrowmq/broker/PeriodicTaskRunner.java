@@ -33,6 +33,13 @@ final class PeriodicTaskRunner implements AutoCloseable {
     scheduleNext(periodMs, description, task, new AtomicBoolean());
   }
 
+  /** Like {@link #every}, but first runs the task on the calling thread. */
+  void nowAndEvery(long periodMs, String description, Runnable task) {
+    AtomicBoolean failing = new AtomicBoolean();
+    run(description, task, failing);
+    scheduleNext(periodMs, description, task, failing);
+  }
+
   private void scheduleNext(
       long periodMs, String description, Runnable task, AtomicBoolean failing) {
     brokerRuntime.blockingAfter(

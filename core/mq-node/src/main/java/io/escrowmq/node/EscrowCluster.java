@@ -18,6 +18,7 @@ import io.escrowmq.spi.storage.StorageContext;
 import io.escrowmq.spi.storage.StorageHealth;
 import io.escrowmq.spi.storage.StorageProvider;
 import io.escrowmq.spi.storage.StoreMembers;
+import io.escrowmq.spi.storage.Tables;
 import io.escrowmq.tx.ServerSecret;
 import java.net.InetSocketAddress;
 import java.util.Comparator;
@@ -147,6 +148,7 @@ public final class EscrowCluster implements RunningServer {
     bootstrap.open(
         settings.storageType(),
         () -> {
+          requireKeys();
           String address = StoredAddresses.text(nameServerAddress());
           if (!nameServerAddress().equals(NO_ADDRESS)) {
             new DuplicateAddressCheck(store.register(), cluster.lease())
@@ -158,6 +160,21 @@ public final class EscrowCluster implements RunningServer {
     RuntimeException failure = leaseManager.openFailure();
     if (failure != null && leaseManager.owned().isEmpty()) {
       throw failure;
+    }
+  }
+
+  /**
+   * Refuses a server that could not take over a shard of a database. A replica is not checked,
+   * because its copy may still have a key that the other members have stopped using.
+   */
+  private void requireKeys() {
+    if (!store.placesShards()) {
+      keyUsage(KeyUsage.SAMPLE_ROWS)
+          .missingKey()
+          .ifPresent(
+              missing -> {
+                throw NodeBootstrap.missingKey(missing);
+              });
     }
   }
 
@@ -332,6 +349,20 @@ public final class EscrowCluster implements RunningServer {
   @Override
   public Set<Mishap> survives() {
     return localNodes().findFirst().map(EscrowNode::survives).orElse(Set.of());
+  }
+
+  /** A witness never serves a broker, so its report has no brokers. */
+  @Override
+  public KeyUsage keyUsage(int maxRows) {
+    boolean witness =
+        store.replicas().stream()
+            .flatMap(shard -> shard.replicas().stream())
+            .anyMatch(replica -> replica.witness() && replica.server().equals(serverName()));
+    Map<String, Tables> tables = new LinkedHashMap<>();
+    for (int shard = 0; shard < cluster.shards() && !witness; shard++) {
+      tables.put(brokerOf(shard), store.tables(shard));
+    }
+    return KeyUsage.of(settings, tables, maxRows);
   }
 
   @Override

@@ -2,6 +2,8 @@ package io.escrowmq.node;
 
 import io.escrowmq.broker.MessageBroker;
 import io.escrowmq.broker.StoredAddresses;
+import io.escrowmq.broker.encryption.EncryptionKeyException;
+import io.escrowmq.broker.encryption.KeyRingSource;
 import io.escrowmq.node.names.NamedBroker;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.DevicePlace;
@@ -266,6 +268,8 @@ final class NodeBootstrap {
               nodeEnvironment.spans());
       started.push(broker);
       return broker;
+    } catch (EncryptionKeyException e) {
+      throw missingKey(e);
     } catch (StorageException e) {
       throw new NodeStartException(
           "The broker cannot read its state",
@@ -274,6 +278,11 @@ final class NodeBootstrap {
           e.remedy(),
           e);
     }
+  }
+
+  static NodeStartException missingKey(EncryptionKeyException e) {
+    return new NodeStartException(
+        "Users' secrets cannot be decrypted", KeyRingSource.SETTING, text(e), e.remedy(), e);
   }
 
   private ProtocolServer startProtocol(

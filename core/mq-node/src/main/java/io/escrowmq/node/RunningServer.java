@@ -33,6 +33,13 @@ public sealed interface RunningServer extends AutoCloseable permits EscrowNode, 
   Optional<Snapshots> snapshots();
 
   /**
+   * Returns this server's encryption keys, and the keys that the store's users need. Blocks.
+   *
+   * @param maxRows the number of users to read from each broker
+   */
+  KeyUsage keyUsage(int maxRows);
+
+  /**
    * Returns the gauges and counters of all components. Each name is prefixed with {@code storage-},
    * {@code broker-} or the protocol's id. Cheap.
    */

@@ -47,6 +47,12 @@ public record Finding(
     STORE_DEGRADED(Severity.ACT),
     /** A port's certificate expires soon, or a changed certificate cannot be used. */
     CERTIFICATE(Severity.ACT),
+    /** The store has users' secrets that are not encrypted. */
+    SECRETS_UNENCRYPTED(Severity.LOOK),
+    /** Users' secrets cannot be decrypted, because their key is lost or their rows are damaged. */
+    SECRETS_UNREADABLE(Severity.ACT),
+    /** The file with the encryption keys has become missing, unreadable or invalid. */
+    KEY_FILE_UNUSABLE(Severity.ACT),
     /** Transactions are parked: they get no more check-backs. */
     TRANSACTIONS_PARKED(Severity.ACT),
     /** Manual decisions wait for a second operator. */

@@ -45,6 +45,12 @@ final class StoredDataIT {
 
   static final String BACKUP_NAME = "kept";
 
+  /** With this file, the server encrypts the users of a store. Backups are opened without it. */
+  private static final String KEY_FILE = "encryption-keys";
+
+  private static final String KEY = "AAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8=";
+  private static final String KEY_ID = "3f72e6f9b3f1627f";
+
   private static final String MARIADB = Engine.MARIADB.title() + ".zip";
 
   static List<Path> stores() throws IOException {
@@ -86,6 +92,7 @@ final class StoredDataIT {
   @MethodSource("stores")
   void opensWholeAndGoesOn(Path store, @TempDir Path folder) throws Exception {
     PackedStore.unpack(store, folder);
+    Files.writeString(folder.resolve(KEY_FILE), KEY);
     String name = store.getFileName().toString().replace(".zip", "");
     Engine engine = Engine.titled(name);
     if (!engine.isOnPostgres()) {
@@ -127,15 +134,28 @@ final class StoredDataIT {
       remembered.load(in);
     }
     Path jar = Path.of(System.getProperty("escrowmq.server.jar"));
-    try (ServerProcess server =
-            ServerProcess.startQuickly(jar, data, engine.settings(data, database));
+    List<String> settings = engine.settings(data, database);
+    Path keys = folder.resolve(KEY_FILE);
+    if (Files.exists(keys)) {
+      settings.add("--escrowmq.security.encryption-key-file=" + keys);
+    }
+    try (ServerProcess server = ServerProcess.startQuickly(jar, data, settings);
         Door door = new Door(server)) {
       everythingIsThere(door, Files.readAllLines(folder.resolve("report.txt")));
       whatWasDueIsDelivered(door);
       transactionsAreDecided(door, remembered);
-      usersAreKnownAndQueuesGoOn(server, door);
+      assertThat(sendAsApp(server, door)).isEqualTo(StoreContent.ORDER_COUNT / 2);
       StoredFeature.verifyAll(server, door, remembered);
+      assertThat(keysInUse(door)).containsExactly(Files.exists(keys) ? KEY_ID : "plaintext");
       server.stop();
+    }
+    if (engine == Engine.COMMITLOG && Files.exists(keys)) {
+      // Only a second start reads the secrets from the encrypted rows.
+      try (ServerProcess server = ServerProcess.startQuickly(jar, data, settings);
+          Door door = new Door(server)) {
+        assertThat(sendAsApp(server, door)).isEqualTo(StoreContent.ORDER_COUNT / 2 + 1);
+        server.stop();
+      }
     }
     IntakeRows intake = new IntakeRows(engine, engine.intakeUrl(data, database));
     assertThat(intake.rejected()).as("rejected rows of the intake").isOne();
@@ -201,7 +221,17 @@ final class StoredDataIT {
                 key -> key.substring(name.length() + 1), key -> remembered.getProperty(key)));
   }
 
-  private static void usersAreKnownAndQueuesGoOn(ServerProcess server, Door door) throws Exception {
+  private static List<String> keysInUse(Door door) throws Exception {
+    return door.get("/api/v1/encryption-keys")
+        .path("keys")
+        .valueStream()
+        .filter(key -> key.path("users").asInt() > 0)
+        .map(key -> key.path("id").asString())
+        .toList();
+  }
+
+  /** Sends as a stored user, and returns the message's offset. */
+  private static long sendAsApp(ServerProcess server, Door door) throws Exception {
     DefaultMQProducer app =
         new DefaultMQProducer(
             "apps", new AclClientRPCHook(new SessionCredentials("app", "app-secret")));
@@ -215,7 +245,7 @@ final class StoredDataIT {
           app.send(
               StoreContent.message(StoreContent.ORDERS, "next"),
               door.queue(StoreContent.ORDERS, 0));
-      assertThat(sent.getQueueOffset()).isEqualTo(StoreContent.ORDER_COUNT / 2);
+      return sent.getQueueOffset();
     } finally {
       Thread.ofVirtual().start(app::shutdown);
     }

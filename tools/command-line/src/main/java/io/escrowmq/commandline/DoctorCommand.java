@@ -8,6 +8,7 @@ import io.escrowmq.commandline.machine.DoctorFinding;
 import io.escrowmq.commandline.machine.InstalledDefaults;
 import io.escrowmq.commandline.machine.PortOwner;
 import io.escrowmq.commandline.rest.AdminApiClient;
+import io.escrowmq.commandline.text.EncryptionKeyReport;
 import io.escrowmq.node.NodeStartException;
 import io.escrowmq.server.files.OwnerOnlyPermissions;
 import io.escrowmq.server.settings.HostNameDiagnostics;
@@ -158,11 +159,13 @@ final class DoctorCommand implements Callable<Integer> {
                   body -> body.transferTo(OutputStream.nullOutputStream()))
               .firstValue("Date");
       date.ifPresent(text -> checkClock(text, before, Instant.ofEpochMilli(time.nowMs())));
-      JsonNode health = adminApiClient.get("/api/v1/cluster").path("health");
+      JsonNode cluster = adminApiClient.get("/api/v1/cluster");
+      JsonNode health = cluster.path("health");
       String value = adminApiClient.base() + " " + health.path("reason").asString("");
       boolean canSend = health.path("canSend").asBoolean();
       findings.add(DoctorFinding.of("server", canSend, value, health.path("remedy").asString("")));
       checkHealth(canSend ? "" : health.path("reason").asString(""));
+      checkSecrets(cluster.path("statistics").path("broker-secrets-unencrypted").asLong(0));
       return true;
     } catch (CliException e) {
       boolean silent = e.exitCode() == ExitCode.NO_CONNECTION;
@@ -186,6 +189,15 @@ final class DoctorCommand implements Callable<Integer> {
       if (!text.equals(known)) {
         findings.add(DoctorFinding.bad("health", text, trouble.path("remedy").asString("")));
       }
+    }
+  }
+
+  /** Unencrypted secrets are a permitted choice, so the hint does not change the exit code. */
+  private void checkSecrets(long unencrypted) {
+    if (unencrypted > 0) {
+      String value = unencrypted + " stored unencrypted";
+      findings.add(
+          new DoctorFinding("users' secrets", true, value, EncryptionKeyReport.ENCRYPT_ADVICE));
     }
   }
 

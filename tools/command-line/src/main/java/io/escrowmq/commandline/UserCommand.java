@@ -7,6 +7,7 @@ import io.escrowmq.commandline.common.ParentCommand;
 import io.escrowmq.commandline.common.SecretOptions;
 import io.escrowmq.commandline.rest.AdminApiClient;
 import io.escrowmq.commandline.text.ConsoleTable;
+import io.escrowmq.commandline.text.EncryptionKeyReport;
 import io.escrowmq.commandline.text.RestFields;
 import io.escrowmq.spi.protocol.security.Secret;
 import java.util.List;
@@ -140,6 +141,17 @@ final class UserCommand extends ParentCommand {
     }
     JsonNode user = adminApiClient.send("PUT", path(name), body);
     return adminApiClient.print(user, text(user));
+  }
+
+  @Command(
+      name = "keys",
+      description =
+          "Shows the server's keys for users' secrets, and which keys the store uses; exit code 1"
+              + " if the server lacks a key or cannot use its key file.")
+  int keys(@Mixin AdminApiClient adminApiClient) {
+    var report = new EncryptionKeyReport(adminApiClient.get(EncryptionKeyReport.PATH));
+    adminApiClient.print(report.response(), report::print);
+    return report.isWell() ? ExitCode.OK : ExitCode.FAILED;
   }
 
   private static boolean isNew(AdminApiClient adminApiClient, String name) {

@@ -21,6 +21,7 @@ import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.Tables;
 import io.escrowmq.spi.storage.WriteBatch;
+import io.escrowmq.tx.RandomBytesSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -43,6 +44,7 @@ public final class StoredAuthority implements Authority {
   private final SecuritySettings settings;
   private final boolean fourEyes;
   private final StoredAuditLog audit;
+  private final UserTable userTable;
   private final Map<String, User> users = new ConcurrentSkipListMap<>();
   private final Map<String, Acl> acls = new ConcurrentSkipListMap<>();
 
@@ -63,13 +65,18 @@ public final class StoredAuthority implements Authority {
     this.settings = settings;
     this.fourEyes = fourEyes;
     this.audit = audit;
-    TableScan.all(storage.tables(), UserCodec.TABLE)
-        .forEach(row -> users.put(row.key().asUtf8(), UserCodec.decode(row)));
+    this.userTable = new UserTable(storage, settings.keys(), audit, RandomBytesSource.system());
+    userTable.load().forEach(user -> users.put(user.name(), user));
     TableScan.all(storage.tables(), AclCodec.TABLE)
         .forEach(row -> acls.put(row.key().asUtf8(), AclCodec.decode(row)));
     settings.administrator().ifPresent(user -> users.put(user.name(), user));
     this.allDevices = loadAllDevices();
     users.keySet().forEach(this::refreshPrincipal);
+  }
+
+  /** Returns the stored rows of the users. */
+  public UserTable userTable() {
+    return userTable;
   }
 
   private Principal loadAllDevices() {
@@ -190,13 +197,11 @@ public final class StoredAuthority implements Authority {
       synchronized (StoredAuthority.this) {
         requireStored(name);
         if (users.containsKey(name)) {
-          BrokerExceptions.await(
-              storage.write(
-                  WriteBatch.builder()
-                      .add(new Mutation.Delete(UserCodec.TABLE, UserCodec.key(name)))
-                      .add(new Mutation.Delete(AclCodec.TABLE, AclCodec.key(name)))
-                      .add(deletion(name))
-                      .build()));
+          userTable.delete(
+              name,
+              WriteBatch.builder()
+                  .add(new Mutation.Delete(AclCodec.TABLE, AclCodec.key(name)))
+                  .add(deletion(name)));
           users.remove(name);
           acls.remove(name);
           refreshPrincipal(name);
@@ -218,11 +223,7 @@ public final class StoredAuthority implements Authority {
 
     private void write(User user) {
       User before = users.get(user.name());
-      WriteBatch.Builder batch =
-          WriteBatch.builder()
-              .add(
-                  new Mutation.Put(
-                      UserCodec.TABLE, UserCodec.key(user.name()), UserCodec.value(user)));
+      WriteBatch.Builder batch = WriteBatch.builder();
       if (!user.equals(before)) {
         Map<String, Object> after = AuditDescriptions.of(user);
         if (before != null && !user.secret().equals(before.secret())) {
@@ -231,7 +232,7 @@ public final class StoredAuthority implements Authority {
         String action = before == null ? "user.create" : "user.update";
         batch.add(audit.record(action, user.name(), AuditDescriptions.of(before), after));
       }
-      BrokerExceptions.await(storage.write(batch.build()));
+      userTable.put(user, batch);
       users.put(user.name(), user);
       refreshPrincipal(user.name());
     }
@@ -302,10 +303,11 @@ public final class StoredAuthority implements Authority {
           .filter(entry -> !stored.contains(entry))
           .flatMap(entry -> EntryValidator.problemOf(acl.user(), entry).stream())
           .findFirst()
-          .ifPresent(problem -> {
-            throw new BrokerException(
-                ErrorCode.INVALID_PARAMETER, problem.cause(), problem.remedy());
-          });
+          .ifPresent(
+              problem -> {
+                throw new BrokerException(
+                    ErrorCode.INVALID_PARAMETER, problem.cause(), problem.remedy());
+              });
     }
   }
 

@@ -11,11 +11,9 @@ import java.util.EnumSet;
 import java.util.Set;
 
 /**
- * Encodes users as rows of the table {@code users}. The key is the name in UTF-8. The value is an
- * int8 version, int8 flags (1 super user, 2 disabled, 4 the secret is a hash), the secret as a
- * string and, if the user has roles, an int8 bit set of them (1 LOOK, 2 OPERATE, 4 SETTLE, 8
- * ADMIN). Signatures are computed from the secret itself, so only an imported password is stored as
- * a hash.
+ * Encodes users as rows of version 1 of the table {@code users}, in which the secret is not
+ * encrypted ({@code docs/formats/users.md}). Signatures are computed from the secret itself, so
+ * only an imported password is stored as a hash.
  */
 final class UserCodec {
 
@@ -33,16 +31,22 @@ final class UserCodec {
   }
 
   static Bytes value(User user) {
-    int flags =
-        (user.type() == User.Type.SUPER ? SUPER : 0)
-            | (user.status() == User.Status.DISABLED ? DISABLED : 0)
-            | (user.secret().isHashed() ? HASHED : 0);
     ByteWriter out =
-        new ByteWriter().int8(VERSION).int8(flags).modifiedUtf8(user.secret().reveal());
+        new ByteWriter().int8(VERSION).int8(flags(user)).modifiedUtf8(user.secret().reveal());
     if (!user.roles().isEmpty()) {
-      out.int8(user.roles().stream().mapToInt(UserCodec::bit).sum());
+      out.int8(roleBits(user));
     }
     return Bytes.wrap(out.toArray());
+  }
+
+  static int flags(User user) {
+    return (user.type() == User.Type.SUPER ? SUPER : 0)
+        | (user.status() == User.Status.DISABLED ? DISABLED : 0)
+        | (user.secret().isHashed() ? HASHED : 0);
+  }
+
+  static int roleBits(User user) {
+    return user.roles().stream().mapToInt(UserCodec::bit).sum();
   }
 
   static User decode(TableRow row) {
@@ -50,15 +54,24 @@ final class UserCodec {
     ByteReader in = ByteReader.ofRow("user " + name, row.value().toArray());
     in.rowVersion(VERSION);
     int flags = in.uint8();
-    String secret = in.modifiedUtf8();
+    Secret secret = secret(in, flags);
+    return user(name, secret, flags, in.hasMore() ? in.uint8() : 0);
+  }
+
+  static Secret secret(ByteReader in, int flags) {
+    String text = in.modifiedUtf8();
+    return (flags & HASHED) == 0
+        ? new Secret(text)
+        : Secret.ofHash(text).orElseThrow(() -> in.malformed("unknown kind of hash"));
+  }
+
+  static User user(String name, Secret secret, int flags, int roleBits) {
     return new User(
         name,
-        (flags & HASHED) == 0
-            ? new Secret(secret)
-            : Secret.ofHash(secret).orElseThrow(() -> in.malformed("unknown kind of hash")),
+        secret,
         (flags & SUPER) != 0 ? User.Type.SUPER : User.Type.NORMAL,
         (flags & DISABLED) != 0 ? User.Status.DISABLED : User.Status.ENABLED,
-        in.hasMore() ? roles(in.uint8()) : Set.of());
+        roles(roleBits));
   }
 
   private static int bit(Role role) {

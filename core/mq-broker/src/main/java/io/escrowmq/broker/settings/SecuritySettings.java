@@ -1,5 +1,6 @@
 package io.escrowmq.broker.settings;
 
+import io.escrowmq.broker.encryption.KeyRingSource;
 import io.escrowmq.spi.protocol.security.User;
 import java.time.Duration;
 import java.util.Optional;
@@ -12,12 +13,14 @@ import java.util.Optional;
  *     enforced
  * @param secretsReadable whether super users may read users' secrets
  * @param auditRetention how long audit log entries are retained
+ * @param keys the keys with which users' secrets are encrypted in the store
  */
 public record SecuritySettings(
     boolean enforced,
     Optional<User> administrator,
     boolean secretsReadable,
-    Duration auditRetention) {
+    Duration auditRetention,
+    KeyRingSource keys) {
 
   /**
    * The default audit retention: more than a year, so that the log reaches back to the last annual
@@ -31,6 +34,15 @@ public record SecuritySettings(
   /** Creates settings with the default audit retention. */
   public SecuritySettings(boolean enforced, Optional<User> administrator, boolean secretsReadable) {
     this(enforced, administrator, secretsReadable, AUDIT_RETENTION);
+  }
+
+  /** Creates settings without encryption. */
+  public SecuritySettings(
+      boolean enforced,
+      Optional<User> administrator,
+      boolean secretsReadable,
+      Duration auditRetention) {
+    this(enforced, administrator, secretsReadable, auditRetention, KeyRingSource.NONE);
   }
 
   public SecuritySettings {

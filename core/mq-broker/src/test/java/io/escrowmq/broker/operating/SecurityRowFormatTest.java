@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.escrowmq.broker.encryption.EncryptionKey;
+import io.escrowmq.broker.encryption.KeyRing;
 import io.escrowmq.spi.protocol.security.Acl;
 import io.escrowmq.spi.protocol.security.Action;
 import io.escrowmq.spi.protocol.security.AddressRange;
@@ -16,6 +18,7 @@ import io.escrowmq.spi.protocol.security.Secret;
 import io.escrowmq.spi.protocol.security.User;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.TableRow;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
@@ -35,6 +38,35 @@ final class SecurityRowFormatTest {
     TableRow row = row("01 03 0011 736563726574 c3a4 e282ac eda0bdedb880");
     assertThat(UserCodec.value(user)).isEqualTo(row.value());
     assertThat(UserCodec.decode(row)).usingRecursiveComparison().isEqualTo(user);
+  }
+
+  @Test
+  void anEncryptedRowIsAuthenticatedAsAWhole() {
+    String material = "AAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8=";
+    EncryptionKey key = KeyRing.parse(List.of(material)).active().key().orElseThrow();
+    Set<Role> roles = Set.of(Role.LOOK, Role.SETTLE);
+    User user = new User("n", new Secret("pw"), User.Type.SUPER, User.Status.ENABLED, roles);
+    // Computed from the format page with another implementation of AES-GCM.
+    TableRow row =
+        row(
+            "02 01 05 3f72e6f9b3f1627f 000000000000000000000000"
+                + " 074bf06309753e9bf1a09159aaca0613cc83a899c55693655ed39cd3dab5a9f7"
+                + "1a9581733ce6e8d0255f5f6951bde1356772193e9ed71045269298eee4b916c3"
+                + " 3d19b1e08ed95c4fbc6bedb5025706ea");
+    assertThat(EncryptedUserCodec.value(user, key, new byte[12])).isEqualTo(row.value());
+    assertThat(EncryptedUserCodec.keyId(row)).isEqualTo(key.id());
+    assertThat(EncryptedUserCodec.decode(row, key)).contains(user);
+    for (int at = 0; at < row.value().size(); at++) {
+      byte[] changed = row.value().toArray().clone();
+      changed[at] ^= 1;
+      for (byte[] value : List.of(changed, Arrays.copyOf(row.value().toArray(), at))) {
+        assertThat(EncryptedUserCodec.decode(new TableRow(row.key(), Bytes.wrap(value), 1), key))
+            .isEmpty();
+      }
+    }
+    assertThatThrownBy(() -> UserCodec.decode(row)).hasMessageContaining("newer server");
+    assertThatThrownBy(() -> EncryptedUserCodec.keyId(row("03")))
+        .hasMessageContaining("newer server");
   }
 
   @Test

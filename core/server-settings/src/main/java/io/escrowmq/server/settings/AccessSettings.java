@@ -14,6 +14,7 @@ public record AccessSettings(
     @Nullable String adminSecret,
     @Nullable Path adminSecretFile,
     @DefaultValue("false") boolean secretsReadable,
+    @Nullable Path encryptionKeyFile,
     @DefaultValue("30m") Duration sessionIdle,
     @DefaultValue("400d") Duration auditRetention,
     @DefaultValue("") String allowedHosts) {

@@ -1,5 +1,6 @@
 package io.escrowmq.server.settings;
 
+import io.escrowmq.broker.encryption.KeyRingSource;
 import io.escrowmq.broker.settings.SecuritySettings;
 import io.escrowmq.node.NodeStartException;
 import io.escrowmq.server.files.TextFileReader;
@@ -39,7 +40,7 @@ final class SecuritySettingsFactory {
    * Converts the settings, reading the secret's file if there is one.
    *
    * @throws NodeStartException if security is enabled without an administrator, or the
-   *     administrator's secret is missing or too short
+   *     administrator's secret is missing or too short, or the key file cannot be used
    */
   static SecuritySettings from(AccessSettings security) {
     String name = security.adminUser();
@@ -52,7 +53,11 @@ final class SecuritySettingsFactory {
                 + " to a file that contains the user's secret.");
       }
       return new SecuritySettings(
-          false, Optional.empty(), security.secretsReadable(), security.auditRetention());
+          false,
+          Optional.empty(),
+          security.secretsReadable(),
+          security.auditRetention(),
+          keys(security));
     }
     if (!name.matches("[A-Za-z0-9_.@%|-]{1,64}")) {
       throw invalid(
@@ -75,7 +80,13 @@ final class SecuritySettingsFactory {
         security.enabled(),
         Optional.of(admin),
         security.secretsReadable(),
-        security.auditRetention());
+        security.auditRetention(),
+        keys(security));
+  }
+
+  private static KeyRingSource keys(AccessSettings security) {
+    @Nullable Path file = security.encryptionKeyFile();
+    return file == null ? KeyRingSource.NONE : EncryptionKeyFile.open(file);
   }
 
   private static Secret secret(AccessSettings security) {

@@ -142,10 +142,9 @@ final class SettingsGuard implements EnvironmentPostProcessor, Ordered {
     if (checks != null) {
       problems.check(() -> secrets.addAll(ChecksFile.read(checks).secretFiles()), CHECKS);
     }
-    @Nullable Path admin = settings.security().adminSecretFile();
-    if (admin != null) {
-      secrets.add(admin);
-    }
+    Stream.of(settings.security().adminSecretFile(), settings.security().encryptionKeyFile())
+        .filter(Objects::nonNull)
+        .forEach(secrets::add);
     settings.protocols().values().stream()
         .filter(options -> options.containsKey("tls-key"))
         .map(options -> Path.of(options.get("tls-key")))
@@ -161,11 +160,12 @@ final class SettingsGuard implements EnvironmentPostProcessor, Ordered {
     secrets.stream()
         .distinct()
         .filter(OwnerOnlyPermissions::isWorldReadable)
-        .forEach(file ->
-            log.warn(
-                file
-                    + " contains a secret but is readable by every account on this machine;"
-                    + " restrict it with chmod 600"));
+        .forEach(
+            file ->
+                log.warn(
+                    file
+                        + " contains a secret but is readable by every account on this machine;"
+                        + " restrict it with chmod 600"));
   }
 
   private static void checkDirectory(ConfigurableEnvironment environment, Path intended) {

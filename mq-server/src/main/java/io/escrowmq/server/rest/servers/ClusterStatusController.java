@@ -2,6 +2,7 @@ package io.escrowmq.server.rest.servers;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.escrowmq.node.EscrowCluster;
+import io.escrowmq.node.KeyUsage;
 import io.escrowmq.node.NodeHealth;
 import io.escrowmq.node.ReplicaTrouble;
 import io.escrowmq.node.RunningServer;
@@ -10,8 +11,10 @@ import io.escrowmq.server.rest.AnsweredBy;
 import io.escrowmq.server.rest.ApiException;
 import io.escrowmq.server.rest.RequiresRole;
 import io.escrowmq.spi.protocol.security.Role;
+import io.escrowmq.spi.storage.OwnCommand;
 import io.escrowmq.spi.storage.ShardLeases.ShardState;
 import io.escrowmq.spi.storage.ShardReplicas;
+import io.escrowmq.spi.storage.StorageException;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -112,6 +115,9 @@ record ClusterStatusController(NodeLifecycle lifecycle, ServerAuditRecorder audi
     if (!health.reason().isEmpty()) {
       troubles.add(new Trouble(health.reason(), health.remedy()));
     }
+    if (health.canSend()) {
+      troubles.addAll(keyTroubles(node));
+    }
     if (!(node instanceof EscrowCluster cluster)) {
       return new StatusView(troubles.isEmpty(), List.copyOf(troubles), "", false, List.of(), null);
     }
@@ -129,6 +135,16 @@ record ClusterStatusController(NodeLifecycle lifecycle, ServerAuditRecorder audi
             .format()
             .map(it -> new LogFormat(it.written(), it.newest(), it.waitingFor()))
             .orElse(null));
+  }
+
+  private static List<Trouble> keyTroubles(RunningServer node) {
+    try {
+      return node.keyUsage(KeyUsage.SAMPLE_ROWS).problems().stream()
+          .map(it -> new Trouble(String.valueOf(it.getMessage()), OwnCommand.in(it.remedy())))
+          .toList();
+    } catch (StorageException e) {
+      return List.of(new Trouble("the users cannot be read: " + e.getMessage(), e.remedy()));
+    }
   }
 
   private static List<Shard> shards(EscrowCluster cluster) {

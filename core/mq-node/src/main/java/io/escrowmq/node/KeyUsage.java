@@ -1,0 +1,54 @@
+package io.escrowmq.node;
+
+import io.escrowmq.broker.encryption.EncryptionKeyException;
+import io.escrowmq.broker.encryption.KeyRingSource;
+import io.escrowmq.broker.operating.UserTable;
+import io.escrowmq.spi.storage.Tables;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * This server's encryption keys, and the keys that the store needs.
+ *
+ * @param usersByBroker for each broker of the store, the number of users by key id
+ */
+public record KeyUsage(
+    KeyRingSource.Reading reading, Map<String, Map<String, Integer>> usersByBroker) {
+
+  /**
+   * The rows of each broker that suffice to notice a missing key. A rewrite with a new key begins
+   * with the first rows.
+   */
+  public static final int SAMPLE_ROWS = 16;
+
+  /** Reads the key file and up to {@code maxRows} users of each broker. Blocks. */
+  static KeyUsage of(NodeSettings settings, Map<String, Tables> tablesByBroker, int maxRows) {
+    Map<String, Map<String, Integer>> users = new LinkedHashMap<>();
+    tablesByBroker.forEach(
+        (broker, tables) -> users.put(broker, UserTable.countByKey(tables, maxRows)));
+    return new KeyUsage(settings.broker().security().keys().read(), users);
+  }
+
+  /** Returns the reasons why this server could not start again or take over a broker. */
+  public List<EncryptionKeyException> problems() {
+    Optional<EncryptionKeyException> file =
+        reading
+            .problem()
+            .map(
+                it ->
+                    new EncryptionKeyException(
+                        "the key file %s cannot be used: %s"
+                            .formatted(reading.file().orElse(""), it.getMessage()),
+                        it.remedy()));
+    return Stream.concat(file.stream(), missingKey().stream()).toList();
+  }
+
+  /** Returns the reason why this server could not open one of the brokers, if there is one. */
+  Optional<EncryptionKeyException> missingKey() {
+    return reading.refusalOf(
+        usersByBroker.values().stream().flatMap(users -> users.keySet().stream()).toList());
+  }
+}

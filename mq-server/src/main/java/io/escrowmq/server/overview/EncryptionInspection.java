@@ -1,0 +1,43 @@
+package io.escrowmq.server.overview;
+
+import static io.escrowmq.server.overview.BrokerInspection.countOf;
+
+import io.escrowmq.broker.encryption.KeyRingSource;
+import io.escrowmq.server.overview.BrokerInspection.FindingSubject;
+import io.escrowmq.server.overview.Finding.Code;
+import java.util.Map;
+
+/** The part of a {@link BrokerInspection} that reports how users' secrets are stored. */
+record EncryptionInspection(BrokerInspection inspection) {
+
+  private static final DetailsLink KEYS = new DetailsLink("access", "user keys");
+
+  void secrets(Map<String, Long> statistics) {
+    long unencrypted = statistics.getOrDefault("secrets-unencrypted", 0L);
+    if (unencrypted > 0) {
+      inspection.add(
+          Code.SECRETS_UNENCRYPTED,
+          new FindingSubject(unencrypted, null, null),
+          "The store has the unencrypted secrets of %s: put a key first in the file that %s names"
+              .formatted(countOf(unencrypted, "user"), KeyRingSource.SETTING),
+          KEYS);
+    }
+    long unreadable = statistics.getOrDefault("secrets-unreadable", 0L);
+    if (unreadable > 0) {
+      inspection.add(
+          Code.SECRETS_UNREADABLE,
+          new FindingSubject(unreadable, null, null),
+          "The secrets of "
+              + countOf(unreadable, "user")
+              + " cannot be decrypted: set new secrets. The server's log names the users",
+          KEYS);
+    }
+    if (statistics.getOrDefault("key-file-unusable", 0L) > 0) {
+      inspection.add(
+          Code.KEY_FILE_UNUSABLE,
+          new FindingSubject(null, null, null),
+          "The key file has become unusable, so the server would not start again: repair the file",
+          KEYS);
+    }
+  }
+}
