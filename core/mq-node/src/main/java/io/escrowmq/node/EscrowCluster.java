@@ -164,12 +164,13 @@ public final class EscrowCluster implements RunningServer {
   }
 
   /**
-   * Refuses a server that could not take over a shard of a database. A replica is not checked,
-   * because its copy may still have a key that the other members have stopped using.
+   * Refuses a server that could not take over a served shard of a database. Any other shard may
+   * have no tables yet, and is checked when it is opened. A replica is not checked, because its
+   * copy may still have a key that the other members have stopped using.
    */
   private void requireKeys() {
     if (!store.placesShards()) {
-      keyUsage(KeyUsage.SAMPLE_ROWS)
+      keyUsage(store.leases().shards().stream().filter(ShardState::isServed), KeyUsage.SAMPLE_ROWS)
           .missingKey()
           .ifPresent(
               missing -> {
@@ -358,10 +359,15 @@ public final class EscrowCluster implements RunningServer {
         store.replicas().stream()
             .flatMap(shard -> shard.replicas().stream())
             .anyMatch(replica -> replica.witness() && replica.server().equals(serverName()));
+    // A database has no tables for a shard that was never acquired.
+    return keyUsage(
+        shards().stream().filter(shard -> !witness && (store.placesShards() || shard.epoch() > 0)),
+        maxRows);
+  }
+
+  private KeyUsage keyUsage(Stream<ShardState> shards, int maxRows) {
     Map<String, Tables> tables = new LinkedHashMap<>();
-    for (int shard = 0; shard < cluster.shards() && !witness; shard++) {
-      tables.put(brokerOf(shard), store.tables(shard));
-    }
+    shards.forEach(shard -> tables.put(brokerOf(shard.shard()), store.tables(shard.shard())));
     return KeyUsage.of(settings, tables, maxRows);
   }
 
