@@ -424,6 +424,27 @@
 # Directory in which ./mq backup makes its folders; the server writes backups nowhere else. Default: the folder backups of data-dir.
 #escrowmq.backup.dir:
 
+# ---- tracing ----
+
+# Address of a collector's OTLP/HTTP port, such as http://collector:4318, to which the server exports its spans. Without a path, /v1/traces is added. Empty turns the export off; messages keep their trace context in any case.
+#escrowmq.tracing.endpoint: ''
+# File with the headers of each export request, one Name: value on each line, such as a token. Changes need no restart. Default: .
+#escrowmq.tracing.headers-file:
+# PEM file with the authorities that may sign the collector's certificate. Changes need no restart. Default: the authorities of the JVM.
+#escrowmq.tracing.tls-authority:
+# PEM file with the client certificate that the server shows to the collector. Changes need no restart. Default: .
+#escrowmq.tracing.tls-certificate:
+# PEM file with the key of tracing.tls-certificate. Default: .
+#escrowmq.tracing.tls-key:
+# Share of all trace ids for which the server records spans, 1 to 100. A trace that its producer does not sample never gets spans.
+#escrowmq.tracing.sample-percent: 100
+# Maximum number of spans that wait for the collector. Further spans are dropped and counted.
+#escrowmq.tracing.max-queued-spans: 10000
+# Time for one export request, including its retries. The spans of a request that fails are dropped and counted.
+#escrowmq.tracing.timeout: 10s
+# The service.name under which tracing systems show the server.
+#escrowmq.tracing.service-name: escrowmq
+
 # ---- security ----
 
 # Clients have to log in, and may do only what their access control list allows, on every protocol and the REST API. Needs admin-user and its secret.

@@ -9,6 +9,8 @@ import io.escrowmq.server.settings.EscrowSettings;
 import io.escrowmq.server.settings.HostNameDiagnostics;
 import io.escrowmq.server.settings.NodeSettingsFactory;
 import io.escrowmq.server.settings.SettingsBinder;
+import io.escrowmq.server.tracing.OtlpSpanRecorder;
+import io.escrowmq.spi.protocol.tracing.SpanRecorder;
 import io.escrowmq.spi.storage.ShardLeases.ShardState;
 import java.net.InetSocketAddress;
 import java.util.concurrent.CompletableFuture;
@@ -17,6 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.boot.context.event.ApplicationFailedEvent;
 import org.springframework.context.ApplicationContextInitializer;
 import org.springframework.context.ApplicationListener;
@@ -40,6 +43,7 @@ final class NodeStarter
   private static final int MAX_NAME_LOOKUPS = 30;
 
   private final NodeEnvironment nodeEnvironment;
+  private volatile SpanRecorder spans = SpanRecorder.NONE;
   private final CompletableFuture<RunningServer> node = new CompletableFuture<>();
   private volatile boolean startInitiated;
 
@@ -52,11 +56,22 @@ final class NodeStarter
     EscrowSettings settings = SettingsBinder.bind(context.getEnvironment());
     context.getBeanFactory().registerSingleton("escrowSettings", settings);
     context.getBeanFactory().registerSingleton("nodeStart", this);
+    if (settings.tracing().url().isPresent()) {
+      startTracing(settings, (DefaultListableBeanFactory) context.getBeanFactory());
+    }
     startInitiated = true;
     Thread.ofPlatform().daemon().name("node-start").start(() -> start(settings));
     if (settings.cluster().shards() > 0) {
       WebStartDelay.await(Runtime.getRuntime().availableProcessors(), this::isElected);
     }
+  }
+
+  /** Beans are destroyed after the node has stopped, so the last spans are exported too. */
+  private void startTracing(EscrowSettings settings, DefaultListableBeanFactory beans) {
+    OtlpSpanRecorder recorder = OtlpSpanRecorder.start(settings);
+    beans.registerSingleton("spanCounters", recorder.counters());
+    beans.registerDisposableBean("spanCounters", recorder::close);
+    spans = recorder;
   }
 
   /**
@@ -86,7 +101,8 @@ final class NodeStarter
 
   /** Watches a standalone node, and replaces it when its state must be reloaded. */
   NodeReloader watch(EscrowNode started) {
-    return NodeReloader.watch(started, settings -> EscrowNode.start(settings, nodeEnvironment));
+    return NodeReloader.watch(
+        started, settings -> EscrowNode.start(settings, nodeEnvironment.withSpans(spans)));
   }
 
   @Override
@@ -107,9 +123,9 @@ final class NodeStarter
 
   private RunningServer run(EscrowSettings settings) {
     return settings.cluster().shards() == 0
-        ? EscrowNode.start(NodeSettingsFactory.from(settings), nodeEnvironment)
+        ? EscrowNode.start(NodeSettingsFactory.from(settings), nodeEnvironment.withSpans(spans))
         : EscrowCluster.start(
-            NodeSettingsFactory.from(settings), NodeSettingsFactory.cluster(settings));
+            NodeSettingsFactory.from(settings), NodeSettingsFactory.cluster(settings), spans);
   }
 
   /**

@@ -53,6 +53,15 @@ final class ConfigCommandTest {
   }
 
   @Test
+  void refusesACollectorsAddressWithAPasswordWithoutShowingThePassword() throws IOException {
+    CliRun run =
+        check(
+            "escrowmq.tracing.endpoint: https://ann:hunter2@collector"
+                .getBytes(StandardCharsets.UTF_8));
+    assertThat(run.out()).contains("credentials belong in headers-file").doesNotContain("hunter2");
+  }
+
+  @Test
   void hidesTheValueOfAMisspeltSetting() throws IOException {
     String settings =
         "escrowmq.storage.jdbc.pasword: hunter2\nescrowmq.intake.shop.pasword: hunter2\n";

@@ -6,6 +6,7 @@ import io.escrowmq.node.RunningServer;
 import io.escrowmq.node.ShardStatsAggregator;
 import io.escrowmq.server.NodeLifecycle;
 import io.escrowmq.server.tls.CertificateWatcher;
+import io.escrowmq.server.tracing.SpanCounters;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.storage.TimeSource;
@@ -16,6 +17,7 @@ import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.slf4j.Logger;
@@ -34,12 +36,17 @@ final class NodeMetrics implements MultiCollector {
 
   private final NodeLifecycle lifecycle;
   private final CertificateWatcher certificates;
+  private final Optional<SpanCounters> spans;
   private final MetricHelp help = new MetricHelp();
   private final TimeSource time = TimeSource.system();
   private final ShardStatsAggregator<EscrowNode> shards = ShardStatsAggregator.ofNodes();
 
   NodeMetrics(
-      NodeLifecycle lifecycle, CertificateWatcher certificates, PrometheusRegistry registry) {
+      NodeLifecycle lifecycle,
+      CertificateWatcher certificates,
+      Optional<SpanCounters> spans,
+      PrometheusRegistry registry) {
+    this.spans = spans;
     this.lifecycle = lifecycle;
     this.certificates = certificates;
     registry.register(this);
@@ -51,10 +58,12 @@ final class NodeMetrics implements MultiCollector {
     values.put("escrowmq_up", 0L);
     lifecycle
         .node()
-        .ifPresent(node -> {
-          values.put("escrowmq_up", node.health().canSend() ? 1L : 0L);
-          statistics(node).forEach((name, value) -> add(values, name, value));
-        });
+        .ifPresent(
+            node -> {
+              values.put("escrowmq_up", node.health().canSend() ? 1L : 0L);
+              statistics(node).forEach((name, value) -> add(values, name, value));
+            });
+    spans.ifPresent(it -> it.statistics().forEach((name, value) -> add(values, name, value)));
     List<LatencyHistogram> histograms =
         Arrays.stream(LatencyHistogram.Kind.values())
             .map(kind -> LatencyHistogram.extractFrom(values, kind))
@@ -65,17 +74,19 @@ final class NodeMetrics implements MultiCollector {
     histograms.forEach(histogram -> histogram.addTo(snapshots));
     certificates
         .states()
-        .forEach(it ->
-            gaugeCollector.max(
-                "escrowmq_certificate_end_timestamp_seconds",
-                Labels.of("port", it.port(), "file", it.file()),
-                it.ends().getEpochSecond()));
+        .forEach(
+            it ->
+                gaugeCollector.max(
+                    "escrowmq_certificate_end_timestamp_seconds",
+                    Labels.of("port", it.port(), "file", it.file()),
+                    it.ends().getEpochSecond()));
     lifecycle
         .node()
-        .ifPresent(node -> {
-          ReplicaLagMetrics.add(node, gaugeCollector);
-          groups(node).addTo(snapshots, help);
-        });
+        .ifPresent(
+            node -> {
+              ReplicaLagMetrics.add(node, gaugeCollector);
+              groups(node).addTo(snapshots, help);
+            });
     gaugeCollector.addTo(snapshots, help);
     return snapshots.build();
   }

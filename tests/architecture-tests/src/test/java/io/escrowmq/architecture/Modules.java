@@ -82,6 +82,7 @@ final class Modules {
           Map.entry(
               "server.settings",
               Set.of(
+                  "certificates",
                   "json.reader",
                   "server.checks",
                   "server.files",
@@ -118,8 +119,12 @@ final class Modules {
                   "spi.storage.testkit",
                   "storage.jdbc")),
           Map.entry(
+              "server.tracing",
+              Set.of("certificates", "server.settings", "spi.protocol", "spi.storage")),
+          Map.entry(
               "server",
               Set.of(
+                  "server.tracing",
                   "codec",
                   "http.api",
                   "certificates",
@@ -160,6 +165,7 @@ final class Modules {
                   "protocol.http",
                   "protocol.mqtt",
                   "storage.raft")),
+          Map.entry("io.opentelemetry", Set.of("server.tracing")),
           Map.entry("org.eclipse.californium", Set.of("protocol.coap")),
           Map.entry(
               "tools.jackson",

@@ -125,7 +125,7 @@ final class ConfigCommand extends ParentCommand {
   /** Returns the line with secrets hidden. */
   private static SettingsReport.Line redacted(SettingsReport.Line line) {
     String value = line.value();
-    if (line.setting().endsWith(".url")) {
+    if (line.setting().matches(".*\\.(url|endpoint)")) {
       value = StoreOption.withoutSecrets(value);
     } else if (isSecret(line) || isUnknownIntakeSetting(line.setting())) {
       value = HIDDEN;

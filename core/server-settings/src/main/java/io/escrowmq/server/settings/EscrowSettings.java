@@ -36,6 +36,7 @@ public record EscrowSettings(
     @DefaultValue Retained retained,
     Map<String, Intake> intake,
     @DefaultValue Backup backup,
+    @DefaultValue TracingSettings tracing,
     @DefaultValue AccessSettings security) {
 
   public EscrowSettings {
@@ -88,6 +89,7 @@ public record EscrowSettings(
         retained,
         intake,
         backup,
+        tracing,
         security);
   }
 

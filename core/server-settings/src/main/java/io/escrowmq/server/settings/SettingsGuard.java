@@ -137,7 +137,8 @@ final class SettingsGuard implements EnvironmentPostProcessor, Ordered {
             .toArray(String[]::new));
     problems.check(() -> SecuritySettingsFactory.check(settings), SECURITY, FOUR_EYES);
     problems.check(() -> IntakeSettingsFactory.from(settings.intake()), INTAKE);
-    List<Path> secrets = new ArrayList<>();
+    problems.check(() -> CollectorCredentials.read(settings.tracing()), TracingSettings.PREFIX);
+    List<Path> secrets = new ArrayList<>(settings.tracing().secretFiles());
     @Nullable Path checks = settings.transactions().checksFile();
     if (checks != null) {
       problems.check(() -> secrets.addAll(ChecksFile.read(checks).secretFiles()), CHECKS);
