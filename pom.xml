@@ -179,7 +179,7 @@
     <test.crash-rounds>2</test.crash-rounds>
     <test.torn-samples>6</test.torn-samples>
     <test.kit-queues>10000</test.kit-queues>
-    <test.excluded-groups>campaign | mariadb | power-cuts</test.excluded-groups>
+    <test.excluded-groups>campaign | mariadb | mysql | power-cuts</test.excluded-groups>
     <test.groups />
     <!-- Random tests use this seed. Campaigns draw their own, and -Descrowmq.seed replays one. -->
     <test.seed>1</test.seed>
@@ -1143,7 +1143,7 @@
         <test.jvm-args>-da:org.h2... --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+EnableDynamicAgentLoading -Xmx1g</test.jvm-args>
         <test.time-limit>4 h</test.time-limit>
         <test.module-seconds>14400</test.module-seconds>
-        <test.excluded-groups>mariadb | power-cuts</test.excluded-groups>
+        <test.excluded-groups>mariadb | mysql | power-cuts</test.excluded-groups>
       </properties>
     </profile>
     <profile>
@@ -1152,6 +1152,16 @@
       <properties>
         <test.groups>mariadb</test.groups>
         <test.excluded-groups>campaign | power-cuts</test.excluded-groups>
+      </properties>
+    </profile>
+    <profile>
+      <!-- The same for MySQL (./mq test on mysql). -->
+      <id>mysql</id>
+      <properties>
+        <test.groups>mysql</test.groups>
+        <test.excluded-groups>campaign | power-cuts</test.excluded-groups>
+        <test.time-limit>30 m</test.time-limit>
+        <test.module-seconds>3600</test.module-seconds>
       </properties>
     </profile>
     <profile>

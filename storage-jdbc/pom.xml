@@ -12,7 +12,7 @@
 
   <artifactId>storage-jdbc</artifactId>
   <name>EscrowMQ :: storage-jdbc</name>
-  <description>The storage engine on a relational database: PostgreSQL, MariaDB, or H2 for development.</description>
+  <description>The storage engine on a relational database: PostgreSQL, MySQL, MariaDB, or H2 for development.</description>
 
   <dependencies>
     <dependency>

@@ -11,7 +11,7 @@
   </parent>
   <artifactId>dev-mariadb</artifactId>
   <name>EscrowMQ :: dev-mariadb</name>
-  <description>A throw-away MariaDB for tests, started from the binaries installed on the machine.</description>
+  <description>A throw-away MariaDB or MySQL for tests, started from the binaries installed on the machine.</description>
   <dependencies>
     <dependency>
       <groupId>org.mariadb.jdbc</groupId>

@@ -88,7 +88,7 @@
 
 # ---- storage jdbc ----
 
-# Database of the jdbc engine, for example jdbc:postgresql://db:5432/messages?currentSchema=mq, jdbc:mariadb://db:3306/messages, or jdbc:h2:file:./data/h2/messages for development. Default: required by jdbc.
+# Database of the jdbc engine, for example jdbc:postgresql://db:5432/messages?currentSchema=mq, jdbc:mysql://db:3306/messages, jdbc:mariadb://db:3306/messages, or jdbc:h2:file:./data/h2/messages for development. Default: required by jdbc.
 #escrowmq.storage.jdbc.url:
 # Database user. Default: as in the URL.
 #escrowmq.storage.jdbc.username:

@@ -16,7 +16,7 @@ final class TestTiersTest {
 
   private static final Pattern ONLY_IN_INTEGRATION_TESTS =
       Pattern.compile(
-          "new ProcessBuilder|\\b(ServerProcess|DevPostgres|DevMariaDb|DevRocketMq)\\.start"
+          "new ProcessBuilder|\\b(ServerProcess|DevPostgres|DevMariaDb|DevMySql|DevRocketMq)\\.start"
               + "|Thread\\.sleep\\(|\\.during\\(|System\\.nanoTime\\(\\) -|assertTimeout\\w*\\(");
 
   @Test

@@ -37,7 +37,7 @@ final class StorageCommand extends ParentCommand {
         names = "--vendor",
         required = true,
         description =
-            "postgresql, postgresql-plain (YugabyteDB, CockroachDB), mariadb (also with Galera) or h2.")
+            "postgresql, postgresql-plain (YugabyteDB, CockroachDB), mysql (also TiDB, OceanBase), mariadb (also with Galera) or h2.")
     private String vendor;
 
     @Option(

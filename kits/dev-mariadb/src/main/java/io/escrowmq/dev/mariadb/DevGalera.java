@@ -37,14 +37,14 @@ public final class DevGalera implements AutoCloseable {
    * A server and its ports for group communication, incremental state transfer and state snapshot
    * transfer.
    */
-  private record Node(MariaDbProcess server, int groupPort, int catchUpPort, int copyPort) {
+  private record Node(DatabaseProcess server, int groupPort, int catchUpPort, int copyPort) {
 
     Node() {
       this(
-          new MariaDbProcess(user()),
-          MariaDbProcess.freePort(),
-          MariaDbProcess.freePort(),
-          MariaDbProcess.freePort());
+          new DatabaseProcess(ServerBinaries.mariaDb(), user()),
+          DatabaseProcess.freePort(),
+          DatabaseProcess.freePort(),
+          DatabaseProcess.freePort());
     }
 
     /**
@@ -69,11 +69,12 @@ public final class DevGalera implements AutoCloseable {
    */
   public static DevGalera start() {
     Path library =
-        MariaDbBinaries.galera()
-            .orElseThrow(() ->
-                new IllegalStateException(
-                    "libgalera_smm.so was not found; install it, for example: apt-get"
-                        + " install galera-4 rsync"));
+        ServerBinaries.galera()
+            .orElseThrow(
+                () ->
+                    new IllegalStateException(
+                        "libgalera_smm.so was not found; install it, for example: apt-get"
+                            + " install galera-4 rsync"));
     DevGalera cluster = new DevGalera(library);
     cluster.nodes.getFirst().server.install();
     cluster.start(0, "--wsrep-new-cluster");

@@ -10,7 +10,8 @@ import java.util.concurrent.CountDownLatch;
  */
 public final class DevMariaDb implements AutoCloseable {
 
-  private final MariaDbProcess server = new MariaDbProcess(System.getProperty("user.name"));
+  private final DatabaseProcess server =
+      new DatabaseProcess(ServerBinaries.mariaDb(), System.getProperty("user.name"));
   private final List<String> options;
 
   private DevMariaDb(List<String> options) {

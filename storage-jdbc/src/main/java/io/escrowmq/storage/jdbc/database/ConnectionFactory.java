@@ -3,7 +3,6 @@ package io.escrowmq.storage.jdbc.database;
 import static java.util.Objects.requireNonNull;
 
 import io.escrowmq.spi.storage.TimeSource;
-import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.SQLNonTransientConnectionException;
 import java.util.List;
@@ -12,6 +11,7 @@ import java.util.Properties;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jdbi.v3.core.Handle;
+import org.jdbi.v3.core.Jdbi;
 import org.jdbi.v3.core.JdbiException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -71,7 +71,9 @@ public final class ConnectionFactory {
     return driver.quoted(schema);
   }
 
-  /** Returns the schema of a connection, or its database on MariaDB; null if it has none. */
+  /**
+   * Returns the schema of a connection, or its database on MariaDB and MySQL; null if it has none.
+   */
   public @Nullable String schema(Handle handle) throws SQLException {
     return driver.schema(handle.getConnection());
   }
@@ -175,7 +177,7 @@ public final class ConnectionFactory {
 
   private Handle connect(String host, Properties properties, boolean oneOfSeveral)
       throws SQLException {
-    Handle handle = JdbiFactory.create(() -> DriverManager.getConnection(host, properties)).open();
+    Handle handle = jdbi(() -> DriverConnections.open(host, properties)).open();
     try {
       if (oneOfSeveral && !driver.acceptsWrites(handle)) {
         throw new SQLNonTransientConnectionException(host + " is read-only", "08001");
@@ -191,6 +193,13 @@ public final class ConnectionFactory {
       handle.close();
       throw e;
     }
+  }
+
+  /** Returns a Jdbi for connections to this database. */
+  Jdbi jdbi(org.jdbi.v3.core.ConnectionFactory connections) {
+    Jdbi jdbi = JdbiFactory.create(connections);
+    driver.customize(jdbi);
+    return jdbi;
   }
 
   private SqlDialect dialectOf(Handle handle) throws SQLException {

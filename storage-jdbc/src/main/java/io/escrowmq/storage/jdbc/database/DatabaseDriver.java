@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import org.jdbi.v3.core.Handle;
+import org.jdbi.v3.core.Jdbi;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,6 +64,9 @@ sealed interface DatabaseDriver permits PostgresDriver, MariaDbDriver, H2Driver 
   default String quoted(String schema) {
     return SchemaNames.quoted(schema);
   }
+
+  /** Adapts the engine's statements to the databases of this driver. */
+  default void customize(Jdbi jdbi) {}
 
   /** Determines the dialect by querying the database. */
   SqlDialect dialect(Handle handle, JdbcOptions options) throws SQLException;

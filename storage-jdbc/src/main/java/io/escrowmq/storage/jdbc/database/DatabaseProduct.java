@@ -23,7 +23,7 @@ public record DatabaseProduct(Kind kind, String version) {
     GALERA,
     TIDB,
     OCEANBASE,
-    /** Any other server that uses MySQL's protocol. */
+    /** MySQL, or any other server that uses its protocol. */
     MYSQL,
     H2
   }
@@ -40,6 +40,14 @@ public record DatabaseProduct(Kind kind, String version) {
       return likePostgres(version);
     }
     DatabaseProduct product = likeMySql(version);
+    if (product.kind == Kind.MYSQL) {
+      // An administrator of TiDB or OceanBase can replace the version, but the comment remains.
+      String comment = handle.select("select @@version_comment").mapTo(String.class).one();
+      Kind kind = likeMySql(String.valueOf(comment)).kind;
+      return kind == Kind.TIDB || kind == Kind.OCEANBASE
+          ? new DatabaseProduct(kind, version)
+          : product;
+    }
     return product.kind == Kind.MARIADB && isGaleraNode(handle)
         ? new DatabaseProduct(Kind.GALERA, version)
         : product;
@@ -77,6 +85,10 @@ public record DatabaseProduct(Kind kind, String version) {
         .findFirst()
         .filter("ON"::equals)
         .isPresent();
+  }
+
+  boolean isMariaDb() {
+    return kind == Kind.MARIADB || kind == Kind.GALERA;
   }
 
   /** Returns the name and version for display. */

@@ -44,7 +44,7 @@ public record JdbcOptions(
       StorageOption.text(
               "url",
               "",
-              "Database of the `jdbc` engine, for example `jdbc:postgresql://db:5432/messages?currentSchema=mq`, `jdbc:mariadb://db:3306/messages`, or `jdbc:h2:file:./data/h2/messages` for development.")
+              "Database of the `jdbc` engine, for example `jdbc:postgresql://db:5432/messages?currentSchema=mq`, `jdbc:mysql://db:3306/messages`, `jdbc:mariadb://db:3306/messages`, or `jdbc:h2:file:./data/h2/messages` for development.")
           .ifUnset("required by `jdbc`");
   private static final StorageOption USERNAME =
       StorageOption.text("username", "", "Database user.").ifUnset("as in the URL");
@@ -163,7 +163,7 @@ public record JdbcOptions(
       reader.refuse(
           URL.key(),
           "is missing: the jdbc engine needs escrowmq.storage.jdbc.url, for example"
-              + " jdbc:postgresql://db.example:5432/messages, jdbc:mariadb://db.example:3306/messages,"
+              + " jdbc:postgresql://db.example:5432/messages, jdbc:mysql://db.example:3306/messages,"
               + " or jdbc:h2:file:./data/h2/messages for development");
       return NO_URL;
     }

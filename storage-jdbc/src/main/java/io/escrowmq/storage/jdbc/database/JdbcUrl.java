@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
  */
 public record JdbcUrl(String text, Map<String, String> parameters) {
 
-  private static final Pattern SCHEME = Pattern.compile("jdbc:[a-z0-9]+:");
+  private static final Pattern SCHEME = Pattern.compile("jdbc:[a-z0-9+]+:");
   private static final String HOST = "(?:\\[[0-9A-Fa-f:.%]+]|[^/@:?,;=()\\s]*)(?::\\d+)?";
   private static final String DATABASE = "[^/@;=]*";
 
@@ -37,7 +37,7 @@ public record JdbcUrl(String text, Map<String, String> parameters) {
           "jdbc:mariadb:(?:[A-Za-z-]+:)?//(?:%s|%s)(?:,(?:%s|%s))*(?:/%s)?"
               .formatted(ADDRESS, HOST, ADDRESS, HOST, DATABASE));
 
-  private static final Pattern MYSQL = Pattern.compile("^jdbc:mysql:");
+  private static final String MYSQL = "jdbc:mysql:";
 
   /** Matches the hosts of a remote H2, or a file, whose name may contain any character. */
   private static final Pattern H2 =
@@ -63,7 +63,7 @@ public record JdbcUrl(String text, Map<String, String> parameters) {
    *     vendor
    */
   public static JdbcUrl of(String url) {
-    String known = MYSQL.matcher(url.strip()).replaceFirst("jdbc:mariadb:");
+    String known = url.strip();
     if (known.startsWith("jdbc:postgresql:")) {
       return ofPostgresql(known);
     }
@@ -73,6 +73,12 @@ public record JdbcUrl(String text, Map<String, String> parameters) {
           checked(halves[0], MARIADB, "jdbc:mariadb://host:3306/database?name=value&name=value"),
           parameters(halves, false));
     }
+    if (known.startsWith(MYSQL)) {
+      String[] halves = ("jdbc:mariadb:" + known.substring(MYSQL.length())).split("\\?", 2);
+      return new JdbcUrl(
+          checked(halves[0], MARIADB, "jdbc:mysql://host:3306/database?name=value&name=value"),
+          MySqlUrlParameters.translate(parameters(halves, false)));
+    }
     if (known.startsWith("jdbc:h2:")) {
       return ofH2(known);
     }
@@ -80,7 +86,8 @@ public record JdbcUrl(String text, Map<String, String> parameters) {
     throw new IllegalArgumentException(
         "no dialect for "
             + (scheme.lookingAt() ? scheme.group() : "a URL that does not begin with jdbc:")
-            + ": the jdbc engine runs on jdbc:postgresql:, jdbc:mariadb: and jdbc:h2:");
+            + ": the jdbc engine runs on jdbc:postgresql:, jdbc:mysql: (also for TiDB and"
+            + " OceanBase), jdbc:mariadb: and jdbc:h2:");
   }
 
   private static JdbcUrl ofPostgresql(String url) {

@@ -44,7 +44,7 @@ public final class MariaDbDialect implements SqlDialect {
    * Every literal is written by {@link #literal}. A table row's key determines which row is
    * replaced.
    */
-  private static final String PUT_ROW =
+  static final String PUT_ROW =
       "replace into mq_row (table_name, row_key, row_value, version) values (?, ?, ?, ?)";
 
   private static final String EACH_HOLD = "straight_join mq_hold h on h.hold_id = a3";
@@ -137,7 +137,7 @@ public final class MariaDbDialect implements SqlDialect {
     try (PreparedStatement statement = handle.getConnection().prepareStatement(sql)) {
       for (List<@Nullable Object[]> packet : PacketSplitter.of(rows, packetBytes / 2)) {
         // Only a row that is alone in its packet can be too large.
-        requireFitsInPacket(PacketSplitter.bytes(packet.getFirst()));
+        requireFitsInPacket(PacketSplitter.bytes(packet.getFirst()), packetBytes);
         for (@Nullable Object[] row : packet) {
           set(statement, bulkStatement.types(), row);
           statement.addBatch();
@@ -148,7 +148,7 @@ public final class MariaDbDialect implements SqlDialect {
     return changed;
   }
 
-  private void requireFitsInPacket(int rowBytes) throws SQLDataException {
+  static void requireFitsInPacket(int rowBytes, int packetBytes) throws SQLDataException {
     if (rowBytes > packetBytes - PACKET_SLACK_BYTES) {
       throw new SQLDataException(
           ("a row of %s bytes exceeds the database's maximum packet size; raise"
@@ -160,23 +160,12 @@ public final class MariaDbDialect implements SqlDialect {
 
   @Override
   public void requireSupported(Handle handle) throws SQLException {
-    String remedy = "Choose a database that docs/operating/databases.md lists.";
-    if (product.kind() == DatabaseProduct.Kind.TIDB
-        || product.kind() == DatabaseProduct.Kind.OCEANBASE) {
-      throw StorageException.fatal(
-          ("the database is %s, for which there is no dialect: it speaks MySQL's protocol, but not"
-                  + " the SQL of MariaDB that this engine uses. Nothing was written")
-              .formatted(product.description()),
-          remedy
-              + " The supported distributed databases are MariaDB with Galera, YugabyteDB and"
-              + " CockroachDB.");
-    }
     DatabaseMetaData server = handle.getConnection().getMetaData();
     int version = server.getDatabaseMajorVersion() * 100 + server.getDatabaseMinorVersion();
     if (!server.getDatabaseProductName().equals("MariaDB") || version < MIN_VERSION) {
       throw StorageException.fatal(
           "the database is " + product.description() + "; this dialect needs MariaDB 10.6 or later",
-          remedy);
+          "Choose a database that docs/operating/databases.md lists.");
     }
   }
 
@@ -224,7 +213,7 @@ public final class MariaDbDialect implements SqlDialect {
    */
   @Override
   public Optional<SessionLocks> locks() {
-    return isGalera() ? Optional.empty() : Optional.of(new SessionLocks.MariaDb());
+    return isGalera() ? Optional.empty() : Optional.of(SessionLocks.Named.MARIADB);
   }
 
   /**
@@ -285,10 +274,10 @@ public final class MariaDbDialect implements SqlDialect {
 
   @Override
   public Optional<String> durabilityWarning(Handle handle) {
-    Optional<String> lossy = lossReason(handle);
-    if (lossy.isPresent()) {
-      return lossy;
-    }
+    return lossReason(handle).or(() -> smallPacketWarning(packetBytes));
+  }
+
+  static Optional<String> smallPacketWarning(int packetBytes) {
     if (packetBytes < MIN_PACKET_BYTES) {
       return Optional.of(
           "the database runs with max_allowed_packet = "
@@ -341,7 +330,7 @@ public final class MariaDbDialect implements SqlDialect {
     return values.toString();
   }
 
-  private static String literal(@Nullable Object value) {
+  static String literal(@Nullable Object value) {
     return switch (value) {
       case Integer number -> number.toString();
       case Long number -> number.toString();
@@ -387,8 +376,7 @@ public final class MariaDbDialect implements SqlDialect {
     }
   }
 
-  private static void set(
-      PreparedStatement statement, int index, ColumnType type, @Nullable Object value)
+  static void set(PreparedStatement statement, int index, ColumnType type, @Nullable Object value)
       throws SQLException {
     switch (type) {
       case TEXT -> statement.setString(index, (String) value);

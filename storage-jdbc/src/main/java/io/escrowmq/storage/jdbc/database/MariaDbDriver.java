@@ -6,14 +6,16 @@ import java.util.List;
 import java.util.Properties;
 import java.util.regex.Pattern;
 import org.jdbi.v3.core.Handle;
+import org.jdbi.v3.core.Jdbi;
 import org.jspecify.annotations.Nullable;
 
 /**
- * MariaDB, standalone or with Galera. A schema of other products corresponds to a database here.
+ * MariaDB Connector/J, for all products with MySQL's protocol. A schema of other products
+ * corresponds to a database here.
  */
 record MariaDbDriver() implements DatabaseDriver {
 
-  private static final String SQL_MODE =
+  static final String SQL_MODE =
       "sql_mode='STRICT_ALL_TABLES,NO_ENGINE_SUBSTITUTION,ERROR_FOR_DIVISION_BY_ZERO'";
 
   private static final String READ_ONLY =
@@ -77,6 +79,12 @@ record MariaDbDriver() implements DatabaseDriver {
 
   @Override
   public SqlDialect dialect(Handle handle, JdbcOptions options) throws SQLException {
-    return new MariaDbDialect(DatabaseProduct.of(handle));
+    DatabaseProduct product = DatabaseProduct.of(handle);
+    return product.isMariaDb() ? new MariaDbDialect(product) : new MySqlDialect(product);
+  }
+
+  @Override
+  public void customize(Jdbi jdbi) {
+    jdbi.setTemplateEngine(new LimitClauses());
   }
 }

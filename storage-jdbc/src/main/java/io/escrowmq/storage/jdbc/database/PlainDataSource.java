@@ -8,18 +8,20 @@ import java.util.logging.Logger;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Provides new connections to libraries that open their own. The database shows the role of each
- * connection.
- */
-record PlainDataSource(ConnectionFactory connectionFactory, String role) implements DataSource {
+/** Provides new connections to libraries that open their own. */
+record PlainDataSource(org.jdbi.v3.core.ConnectionFactory connections) implements DataSource {
 
   /** Longer than the connection timeout of any dialect. */
   private static final int LOGIN_SECONDS = 10;
 
+  /** Creates a source of connections whose role the database shows. */
+  PlainDataSource(ConnectionFactory connectionFactory, String role) {
+    this(() -> connectionFactory.open(role).getConnection());
+  }
+
   @Override
   public Connection getConnection() throws SQLException {
-    return connectionFactory.open(role).getConnection();
+    return connections.openConnection();
   }
 
   @Override

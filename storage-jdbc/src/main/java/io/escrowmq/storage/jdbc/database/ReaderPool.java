@@ -45,7 +45,7 @@ public final class ReaderPool implements SqlReads, AutoCloseable {
             .orElse(Connection.TRANSACTION_READ_COMMITTED);
     config.setTransactionIsolation(Integer.toString(isolation));
     this.pool = new HikariDataSource(config);
-    this.jdbi = JdbiFactory.create(pool::getConnection);
+    this.jdbi = connectionFactory.jdbi(pool::getConnection);
   }
 
   /** Runs a read on a pooled connection, and retries it after a serialization failure. */

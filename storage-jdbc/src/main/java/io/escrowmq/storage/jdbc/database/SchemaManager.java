@@ -27,7 +27,7 @@ public final class SchemaManager {
   public static final int VERSION = 1;
 
   private static final List<String> VENDORS =
-      List.of("postgresql", PlainDialect.VENDOR, "mariadb", "h2");
+      List.of("postgresql", PlainDialect.VENDOR, "mariadb", MySqlDialect.VENDOR, "h2");
   private static final String FOLDER = "io/escrowmq/storage/jdbc/";
   private static final String H2_NO_DATABASE = "90146";
   private static final int NONE = 0;
@@ -81,7 +81,9 @@ public final class SchemaManager {
       throw new IllegalArgumentException("servers cannot share H2; do not specify shards");
     }
     UnaryOperator<String> enter =
-        vendor.equals("mariadb") ? SchemaManager::inDatabase : SchemaManager::inSchema;
+        vendor.equals("mariadb") || vendor.equals(MySqlDialect.VENDOR)
+            ? SchemaManager::inDatabase
+            : SchemaManager::inSchema;
     StringBuilder script = new StringBuilder(enter.apply(schema)).append(part(CLUSTER, vendor));
     for (int shard = 0; shard < shards; shard++) {
       script.append(enter.apply(SchemaNames.ofShard(schema, shard))).append(store);

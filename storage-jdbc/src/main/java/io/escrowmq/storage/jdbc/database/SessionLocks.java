@@ -57,27 +57,32 @@ public sealed interface SessionLocks {
     }
   }
 
-  /** Named locks, which are local to one machine and therefore unsuitable for Galera. */
-  record MariaDb() implements SessionLocks {
+  /**
+   * Named locks, which are local to one machine and therefore unsuitable for Galera.
+   *
+   * @param digest an expression for 40 characters that identify the database, because a lock's name
+   *     may have only 64
+   */
+  record Named(String digest) implements SessionLocks {
 
-    /** {@code sha1} keeps the name below the 64 characters that a lock's name may have. */
-    private static final String NAME = "concat(?, sha1(coalesce(database(), '')))";
-
-    /** Waits for a second, because a killed session keeps its locks longer than its connection. */
-    private static final String TRY = "select get_lock(" + NAME + ", 1)";
+    static final Named MARIADB = new Named("sha1(coalesce(database(), ''))");
+    static final Named MYSQL = new Named("left(sha2(coalesce(database(), ''), 256), 40)");
 
     private static final String STORE = "escrowmq-";
     private static final int NO_SUCH_SESSION = 1094;
 
     @Override
     public boolean tryLockStore(Handle handle) {
-      return handle.select(TRY, STORE).mapTo(boolean.class).one();
+      return tryLock(handle, STORE);
     }
 
     @Override
     public void evict(Handle handle) {
       long holder =
-          handle.select("select is_used_lock(" + NAME + ")", STORE).mapTo(long.class).one();
+          handle
+              .select("select is_used_lock(concat(?, " + digest + "))", STORE)
+              .mapTo(long.class)
+              .one();
       if (holder == 0) {
         return;
       }
@@ -92,7 +97,13 @@ public sealed interface SessionLocks {
 
     @Override
     public boolean tryLockSetup(Handle handle) {
-      return handle.select(TRY, "escrowmq-turn-").mapTo(boolean.class).one();
+      return tryLock(handle, "escrowmq-turn-");
+    }
+
+    /** Waits for a second, because a killed session keeps its locks longer than its connection. */
+    private boolean tryLock(Handle handle, String prefix) {
+      String query = "select get_lock(concat(?, " + digest + "), 1)";
+      return handle.select(query, prefix).mapTo(boolean.class).one();
     }
   }
 

@@ -56,10 +56,15 @@ public enum SqlFailure {
       Set.of("42P01", "42S02", "42S03", "42S04");
   private static final Set<String> MISSING_PRIVILEGE_STATES = Set.of("42501", "90096");
 
-  // MariaDB reports HY000 for many important errors, so its error codes are used. PostgreSQL's
+  // MariaDB and MySQL report HY000 for many important errors, so their error codes are used.
+  // PostgreSQL's
   // driver has no error codes, and those of H2 have five digits.
-  /** Record changed, lock wait timeout, deadlock. */
-  private static final Set<Integer> RETRY_CODES = Set.of(1020, 1205, 1213);
+  /**
+   * Record changed, lock wait timeout, deadlock; TiDB's write conflicts, failed commit and changed
+   * schema; OceanBase's transaction that must be rolled back.
+   */
+  private static final Set<Integer> RETRY_CODES =
+      Set.of(1020, 1205, 1213, 8005, 9007, 8022, 8028, 6002);
 
   /** Write error, disk full, error while writing a file, table full. */
   private static final Set<Integer> FULL_CODES = Set.of(3, 1021, 1026, 1114);
@@ -67,10 +72,17 @@ public enum SqlFailure {
   /**
    * Out of memory or connections; unknown statement (the connection was replaced in transit);
    * read-only (a standby or a former primary; the whole server, or InnoDB); statement killed or
-   * timed out (including a commit, whose outcome must then be determined); connection killed.
+   * timed out (including a commit, whose outcome must then be determined); connection killed. Then
+   * MySQL's statement timeout, offline mode, Group Replication without a majority and idle timeout;
+   * OceanBase's timeout; and TiDB's errors for storage nodes that do not answer.
    */
   private static final Set<Integer> LOST_CODES =
-      Set.of(1037, 1041, 1203, 1243, 1290, 1317, 1836, 1874, 1927, 1969);
+      Set.of(
+          1037, 1041, 1203, 1243, 1290, 1317, 1836, 1874, 1927, 1969, 3024, 3032, 3098, 3100, 3101,
+          4031, 4012, 9001, 9002, 9003, 9004, 9005);
+
+  /** Too many prepared statements; a binary log that cannot record the statement. */
+  private static final Set<Integer> UNABLE_CODES = Set.of(1461, 1665);
 
   /** Missing privilege on the database, a table, a column or an operation. */
   private static final Set<Integer> MISSING_PRIVILEGE_CODES = Set.of(1044, 1142, 1143, 1227);
@@ -154,7 +166,9 @@ public enum SqlFailure {
     }
     String state = state(failure);
     boolean unable = state.length() == 5 && UNABLE_CLASSES.contains(state.substring(0, 2));
-    return unable || isMissingPrivilege(failure) ? UNABLE : REFUSED;
+    return unable || UNABLE_CODES.contains(failure.getErrorCode()) || isMissingPrivilege(failure)
+        ? UNABLE
+        : REFUSED;
   }
 
   private static boolean isOneOf(SQLException failure, Set<String> states, Set<Integer> codes) {

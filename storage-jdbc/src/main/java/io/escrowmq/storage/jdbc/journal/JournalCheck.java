@@ -2,14 +2,14 @@ package io.escrowmq.storage.jdbc.journal;
 
 import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
+import io.escrowmq.storage.jdbc.database.DriverConnections;
 import io.escrowmq.storage.jdbc.database.JdbcUrl;
 import io.escrowmq.storage.jdbc.database.JdbiFactory;
 import io.escrowmq.storage.jdbc.database.SqlFailure;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.Optional;
+import java.util.Properties;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.jdbi.v3.core.Handle;
@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  * as its last statement. The check inserts {@code (key, 'R')} unless a row exists, and then reads
  * the row. The unique key makes the check wait for a transaction in flight, and makes a transaction
  * that comes too late fail. The check needs only the privileges to insert into and read this table.
- * Supports PostgreSQL, MariaDB and H2. Blocks for a few seconds at most, even if the database's
- * host disappears. Thread-safe.
+ * Supports PostgreSQL, MySQL, MariaDB and H2. Blocks for a few seconds at most, even if the
+ * database's host disappears. Thread-safe.
  */
 public final class JournalCheck implements AutoCloseable {
 
@@ -55,20 +55,20 @@ public final class JournalCheck implements AutoCloseable {
   public JournalCheck(JournalLocation location) {
     JdbcUrl url = JdbcUrl.of(location.url());
     HikariConfig config = new HikariConfig();
-    config.setJdbcUrl(url.text());
-    config.setUsername(location.username());
-    config.setPassword(location.password());
     config.setMaximumPoolSize(CONNECTIONS);
     config.setMinimumIdle(0);
     config.setConnectionTimeout(TimeUnit.SECONDS.toMillis(CONNECT_SECONDS));
     config.setValidationTimeout(VALIDATION_MS);
-    Map<String, String> properties = new HashMap<>(NETWORK.properties(url.text()));
+    Properties properties = new Properties();
+    properties.putAll(NETWORK.properties(url.text()));
+    Optional.ofNullable(location.username()).ifPresent(user -> properties.put("user", user));
+    Optional.ofNullable(location.password()).ifPresent(word -> properties.put("password", word));
     properties.putAll(url.parameters());
     if (url.text().startsWith("jdbc:postgresql:")) {
       // A standby lacks the newest transactions and accepts no tombstones.
       properties.put("targetServerType", "primary");
     }
-    properties.forEach(config::addDataSourceProperty);
+    config.setDataSource(DriverConnections.dataSource(url.text(), properties));
     config.setInitializationFailTimeout(-1);
     config.setAutoCommit(true);
     // Under repeatable read, MariaDB deadlocks here, and a row that the check waited for stays
@@ -187,7 +187,8 @@ public final class JournalCheck implements AutoCloseable {
     if (lenientCollation && !key.equals(row.getString(2))) {
       throw new SQLException(
           ("the journal treats the key %s as equal to the key of another transaction, %s:"
-                  + " its key column needs the collation utf8mb4_nopad_bin")
+                  + " its key column needs the collation utf8mb4_nopad_bin (on MySQL,"
+                  + " utf8mb4_0900_bin)")
               .formatted(key, row.getString(2)));
     }
     String state = String.valueOf(row.getString(1)).strip();

@@ -62,9 +62,10 @@ class JdbcUrlTest {
           catchThrowable(
               () -> new JdbcStorageProvider().open(settings, StorageContext.system()).close());
       Throwable another =
-          catchThrowable(() ->
-              new JournalCheck(new JournalCheck.JournalLocation(url, null, null, "t", "k", "s"))
-                  .close());
+          catchThrowable(
+              () ->
+                  new JournalCheck(new JournalCheck.JournalLocation(url, null, null, "t", "k", "s"))
+                      .close());
 
       assertThat(refusal).isNotNull();
       assertThat(trace(refusal) + trace(another) + log.lines())
@@ -88,7 +89,7 @@ class JdbcUrlTest {
     assertThat(postgresql.text()).isEqualTo("jdbc:postgresql://a,b:5433/my%20bank?service=my+bank");
     assertThat(postgresql.parameters()).isEqualTo(Map.of("password", "a&b c", "ssl", ""));
 
-    JdbcUrl mariadb = JdbcUrl.of("jdbc:mysql://[::1]:3307/bank?password=a%26b");
+    JdbcUrl mariadb = JdbcUrl.of("jdbc:mariadb://[::1]:3307/bank?password=a%26b");
     assertThat(mariadb.text()).isEqualTo("jdbc:mariadb://[::1]:3307/bank");
     assertThat(mariadb.parameters()).isEqualTo(Map.of("password", "a%26b"));
 

@@ -33,7 +33,7 @@ class SqlDialectTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"postgresql", "postgresql-plain", "mariadb", "h2"})
+  @ValueSource(strings = {"postgresql", "postgresql-plain", "mariadb", "mysql", "h2"})
   void eachDialectHasItsScript(String vendor) {
     assertThat(SchemaManager.vendors()).contains(vendor);
     assertThat(SchemaManager.script(vendor)).contains("mq_schema");

@@ -44,6 +44,10 @@ record DatabaseEngine(Function<Path, String> url, Map<String, String> more)
     return new DatabaseEngine(MariaDbServer::urlFor, Map.of());
   }
 
+  static DatabaseEngine mySql() {
+    return new DatabaseEngine(MySqlServer::urlFor, SMALL_TAIL);
+  }
+
   /** On the Galera cluster, by way of one of its nodes. */
   static DatabaseEngine galera(int node) {
     return galera(store -> MariaDbServer.galeraUrlFor(store, node));

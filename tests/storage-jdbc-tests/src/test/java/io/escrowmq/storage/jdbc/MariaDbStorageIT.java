@@ -33,8 +33,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import org.jdbi.v3.core.Handle;
-import org.jdbi.v3.core.Jdbi;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -305,24 +303,6 @@ class MariaDbStorageIT {
     execute("drop table mq_messages; delete from mq_flyway_history where not success");
     try (Storage storage = open(Map.of())) {
       assertThat(append(storage, "m")).isZero();
-    }
-  }
-
-  @ParameterizedTest
-  @CsvSource({"8.0.11-TiDB-v8.5.0, TiDB", "5.7.25-OceanBase_CE-v4.3.5.6, OceanBase"})
-  void aProductWithoutADialectIsNamedAndLeftAlone(String version, String name) throws SQLException {
-    try (DevMariaDb other = DevMariaDb.start("--version=" + version)) {
-      String url = other.url("bank");
-      assertThatThrownBy(() -> open(Map.of("url", url)))
-          .isInstanceOfSatisfying(
-              StorageException.Unavailable.class,
-              e -> {
-                assertThat(e).hasMessageContainingAll("is " + name, version, "no dialect");
-                assertThat(e.remedy()).contains("Galera", "CockroachDB");
-              });
-      try (Handle handle = Jdbi.open(url)) {
-        assertThat(handle.select("show tables").mapTo(String.class).list()).isEmpty();
-      }
     }
   }
 

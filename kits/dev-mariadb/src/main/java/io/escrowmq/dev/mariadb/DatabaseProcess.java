@@ -21,16 +21,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One {@code mariadbd} on a free loopback port, with its own data directory. Not thread-safe,
- * except for {@link #url(String)} and {@link #execute(String)}.
+ * One {@code mariadbd} or {@code mysqld} on a free loopback port, with its own data directory. Not
+ * thread-safe, except for {@link #url(String)} and {@link #execute(String)}.
  */
-final class MariaDbProcess {
+final class DatabaseProcess {
 
   private static final long START_TIMEOUT_MS = 180_000;
   private static final long STOP_TIMEOUT_MS = 60_000;
   private static final long POLL_MS = 50;
 
-  private final MariaDbBinaries binaries = MariaDbBinaries.find();
+  private final ServerBinaries binaries;
   private final String user;
   private final Path folder;
   private final Path log;
@@ -39,18 +39,19 @@ final class MariaDbProcess {
   private volatile @Nullable Process process;
 
   /** Creates an empty data directory for a server that will run as the given system user. */
-  MariaDbProcess(String user) {
+  DatabaseProcess(ServerBinaries binaries, String user) {
+    this.binaries = binaries;
     this.user = user;
     try {
-      this.folder = Files.createTempDirectory("escrowmq-mariadb-");
+      this.folder = Files.createTempDirectory("escrowmq-" + binaries.product() + "-");
       UserPrincipal owner =
           folder.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName(user);
       Files.setOwner(Files.createDirectory(data()), owner);
       Files.setOwner(folder, owner);
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot create a directory for MariaDB", e);
+      throw new UncheckedIOException("cannot create a directory for " + binaries.product(), e);
     }
-    this.log = folder.resolve("mariadbd.log");
+    this.log = folder.resolve("server.log");
     Runtime.getRuntime().addShutdownHook(atExit);
   }
 
@@ -68,20 +69,16 @@ final class MariaDbProcess {
         Statement statement = connection.createStatement()) {
       statement.execute(sql);
     } catch (SQLException e) {
-      throw new IllegalStateException("the test MariaDB failed to execute " + sql, e);
+      throw new IllegalStateException("the test database failed to execute " + sql, e);
     }
   }
 
   /** Creates the system tables. */
   void install() {
-    run(
-        List.of(
-            binaries.installer().toString(),
-            "--no-defaults",
-            "--datadir=" + data(),
-            "--auth-root-authentication-method=normal",
-            "--skip-test-db",
-            "--user=" + user));
+    List<String> command = new ArrayList<>(binaries.installer());
+    command.add("--datadir=" + data());
+    command.add("--user=" + user);
+    run(command);
   }
 
   /** Runs the server with options that make it exit by itself, and returns its output. */
@@ -104,7 +101,7 @@ final class MariaDbProcess {
       }
     }
     kill();
-    throw new IllegalStateException("the test MariaDB did not start:\n" + readLog());
+    throw new IllegalStateException("the test database did not start:\n" + readLog());
   }
 
   /** Kills the server and its child processes with SIGKILL, and waits for the server to exit. */
@@ -194,7 +191,7 @@ final class MariaDbProcess {
 
   private static void awaitExit(Process process) {
     if (await(process, STOP_TIMEOUT_MS) < 0) {
-      throw new IllegalStateException("mariadbd did not exit");
+      throw new IllegalStateException("the test database did not exit");
     }
   }
 

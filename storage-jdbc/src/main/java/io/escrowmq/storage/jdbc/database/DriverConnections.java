@@ -1,0 +1,76 @@
+package io.escrowmq.storage.jdbc.database;
+
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.SQLInvalidAuthorizationSpecException;
+import java.util.Properties;
+import javax.sql.DataSource;
+
+/**
+ * Opens connections through the driver of a URL. Adds MySQL Connector/J's default mode of TLS,
+ * which MariaDB Connector/J lacks, and remedies for that driver's failures to log in to MySQL.
+ */
+public final class DriverConnections {
+
+  /** Uses TLS without verification if the server offers TLS. */
+  static final String PREFERRED_TLS = "preferred";
+
+  private static final String SSL_MODE = "sslMode";
+
+  // The driver has no error codes for these failures.
+  private static final String NO_TLS = "ssl not enabled in the server";
+  private static final String NO_RSA_KEY = "RSA public key is not available";
+
+  private DriverConnections() {}
+
+  /** Returns a source of new connections, for a pool. */
+  public static DataSource dataSource(String url, Properties properties) {
+    return new PlainDataSource(() -> open(url, properties));
+  }
+
+  static Connection open(String url, Properties properties) throws SQLException {
+    try {
+      return PREFERRED_TLS.equals(properties.getProperty(SSL_MODE))
+          ? openPreferringTls(url, properties)
+          : DriverManager.getConnection(url, properties);
+    } catch (SQLException e) {
+      if (mentions(e, NO_RSA_KEY)) {
+        throw new SQLInvalidAuthorizationSpecException(
+            "MySQL's caching_sha2_password needs TLS or the server's RSA key: put sslMode=REQUIRED,"
+                + " serverRSAPublicKeyFile=FILE or allowPublicKeyRetrieval=true in the URL",
+            "28000",
+            e);
+      }
+      throw e;
+    }
+  }
+
+  private static Connection openPreferringTls(String url, Properties properties)
+      throws SQLException {
+    try {
+      return DriverManager.getConnection(url, withMode(properties, "trust"));
+    } catch (SQLException e) {
+      if (!mentions(e, NO_TLS)) {
+        throw e;
+      }
+      return DriverManager.getConnection(url, withMode(properties, "disable"));
+    }
+  }
+
+  private static Properties withMode(Properties properties, String mode) {
+    Properties changed = new Properties();
+    changed.putAll(properties);
+    changed.setProperty(SSL_MODE, mode);
+    return changed;
+  }
+
+  private static boolean mentions(SQLException failure, String text) {
+    for (Throwable cause : failure) {
+      if (String.valueOf(cause.getMessage()).contains(text)) {
+        return true;
+      }
+    }
+    return false;
+  }
+}

@@ -1,0 +1,206 @@
+package io.escrowmq.storage.jdbc.database;
+
+import io.escrowmq.spi.storage.Mishap;
+import io.escrowmq.spi.storage.StorageException;
+import io.escrowmq.storage.jdbc.rows.BulkStatement;
+import io.escrowmq.storage.jdbc.rows.ColumnType;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.SQLNonTransientConnectionException;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import org.jdbi.v3.core.Handle;
+import org.jdbi.v3.core.JdbiException;
+import org.jdbi.v3.core.statement.SqlStatement;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * MySQL 8.0.17 and later with InnoDB, and the distributed databases with its SQL: TiDB and
+ * OceanBase. All three get the same tables and statements, which need no auto-increment, gap locks,
+ * shared locks or foreign keys. They differ in session settings and in how a store is owned.
+ */
+final class MySqlDialect implements SqlDialect {
+
+  static final String VENDOR = "mysql";
+
+  /** True if the tables' collation exists, and distinguishes trailing spaces. */
+  private static final String COMPARES_EXACTLY =
+      "select _utf8mb4'a' collate utf8mb4_0900_bin != _utf8mb4'a '";
+
+  private static final int UNKNOWN_COLLATION = 1273;
+
+  /** Until the server has been queried, this is the smallest value that any server accepts. */
+  private volatile int packetBytes = 1024;
+
+  private final DatabaseProduct product;
+
+  /** Has the SQL that MariaDB and MySQL share. */
+  private final MariaDbDialect common;
+
+  MySqlDialect(DatabaseProduct product) {
+    this.product = product;
+    this.common = new MariaDbDialect(product);
+  }
+
+  @Override
+  public String vendor() {
+    return VENDOR;
+  }
+
+  @Override
+  public Object id(UUID id) {
+    return common.id(id);
+  }
+
+  @Override
+  public String isOneOf(String column, Object[] values) {
+    return common.isOneOf(column, values);
+  }
+
+  @Override
+  public <S extends SqlStatement<S>> S bindOneOf(
+      S statement, int position, String column, ColumnType type, Object[] values) {
+    return common.bindOneOf(statement, position, column, type, values);
+  }
+
+  @Override
+  public String deleteAtMost(int rows, String table, String key, String condition) {
+    return common.deleteAtMost(rows, table, key, condition);
+  }
+
+  @Override
+  public Optional<String> clockMs() {
+    return common.clockMs();
+  }
+
+  @Override
+  public int execute(Handle handle, BulkStatement bulkStatement, List<@Nullable Object[]> rows)
+      throws SQLException {
+    return new MySqlRows(handle.getConnection(), packetBytes).execute(bulkStatement, rows);
+  }
+
+  @Override
+  public void requireSupported(Handle handle) {
+    if (!comparesExactly(handle)) {
+      throw StorageException.fatal(
+          ("the database is %s, which lacks the collation utf8mb4_0900_bin and would confuse names"
+                  + " that differ in trailing spaces. Nothing was written")
+              .formatted(product.description()),
+          "Use MySQL 8.0.17 or later, or a newer TiDB or OceanBase: see docs/operating/mysql.md.");
+    }
+    Optional<MySqlSettings.Refusal> refusal = settings(handle).flatMap(MySqlSettings::refusal);
+    if (refusal.isPresent()) {
+      throw StorageException.fatal(refusal.get().cause(), refusal.get().remedy());
+    }
+  }
+
+  private static boolean comparesExactly(Handle handle) {
+    try {
+      return handle.select(COMPARES_EXACTLY).mapTo(boolean.class).one();
+    } catch (JdbiException e) {
+      if (SqlFailure.unwrap(e).getErrorCode() == UNKNOWN_COLLATION) {
+        return false;
+      }
+      throw e;
+    }
+  }
+
+  /** Makes every read see all acknowledged commits, whatever the database's defaults are. */
+  @Override
+  public void prepare(Handle handle) throws SQLException {
+    // Again, because the URL's sessionVariables replace those of the engine.
+    handle.execute("set " + MariaDbDriver.SQL_MODE);
+    if (product.kind() == DatabaseProduct.Kind.TIDB) {
+      // TiDB has READ COMMITTED only for pessimistic transactions.
+      handle.execute("set tidb_txn_mode = 'pessimistic'");
+    } else if (product.kind() == DatabaseProduct.Kind.OCEANBASE) {
+      // A backup is one transaction; the timeout is a day in microseconds.
+      handle.execute("set ob_read_consistency = 'STRONG', ob_trx_timeout = 86400000000");
+    } else {
+      requirePrimary(handle);
+    }
+  }
+
+  /** A privileged user can write despite {@code read_only}, so the variable is checked. */
+  private static void requirePrimary(Handle handle) throws SQLException {
+    MySqlSettings settings = MySqlSettings.of(handle);
+    Optional<String> readOnly = settings.readOnlyVariable();
+    if (readOnly.isPresent()) {
+      throw new SQLNonTransientConnectionException(
+          "the host is read-only (%s = ON), and a replica has stale data: name the primary in the URL"
+              .formatted(readOnly.get()),
+          "08004");
+    }
+    if (settings.readsStaleDataAfterFailover()) {
+      handle.execute("set group_replication_consistency = 'BEFORE_ON_PRIMARY_FAILOVER'");
+    }
+  }
+
+  @Override
+  public void prepareWriter(Handle handle) throws SQLException {
+    // The configuration may have changed since the start.
+    Optional<MySqlSettings.Refusal> refusal = settings(handle).flatMap(MySqlSettings::refusal);
+    if (refusal.isPresent()) {
+      throw new SQLNonTransientConnectionException(
+          refusal.get().cause() + ". " + refusal.get().remedy(), "08004");
+    }
+    handle.getConnection().setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
+    long allowed = handle.select("select @@max_allowed_packet").mapTo(long.class).one();
+    packetBytes = (int) Math.min(allowed, 1 << 30);
+    // A paused or vanished server must keep neither the store nor row locks. MySQL has no timeout
+    // for idle transactions, but an idle writer sends a statement every second.
+    handle.execute("set wait_timeout = 15");
+    // OceanBase bounds the wait for a lock by its timeout for statements, 10 s by default.
+    if (product.kind() != DatabaseProduct.Kind.OCEANBASE) {
+      handle.execute("set innodb_lock_wait_timeout = 10");
+    }
+    if (!isDistributed()) {
+      handle.execute("set lock_wait_timeout = 10");
+    }
+  }
+
+  /**
+   * TiDB can lose a lock when a storage node fails, and cannot always name a lock's holder. Older
+   * versions of OceanBase have no {@code get_lock}.
+   */
+  @Override
+  public Optional<SessionLocks> locks() {
+    return isDistributed() ? Optional.empty() : Optional.of(SessionLocks.Named.MYSQL);
+  }
+
+  /** After an error, a commit may still be in flight between the nodes. */
+  @Override
+  public boolean isRolledBack(SQLException failedCommit) {
+    return !isDistributed();
+  }
+
+  /**
+   * TiDB from 5.0 and OceanBase always sync the logs of a majority of their replicas. No product
+   * tells a session how many replicas there are.
+   */
+  @Override
+  public Set<Mishap> survives(Handle writer, boolean durable) {
+    return lossReason(writer).isEmpty()
+        ? Set.of(Mishap.SERVER_KILL, Mishap.POWER_CUT)
+        : Set.of(Mishap.SERVER_KILL);
+  }
+
+  @Override
+  public Optional<String> durabilityWarning(Handle handle) {
+    return lossReason(handle).or(() -> MariaDbDialect.smallPacketWarning(packetBytes));
+  }
+
+  private Optional<String> lossReason(Handle handle) {
+    return settings(handle).flatMap(MySqlSettings::lossReason);
+  }
+
+  private Optional<MySqlSettings> settings(Handle handle) {
+    return isDistributed() ? Optional.empty() : Optional.of(MySqlSettings.of(handle));
+  }
+
+  private boolean isDistributed() {
+    return product.kind() != DatabaseProduct.Kind.MYSQL;
+  }
+}

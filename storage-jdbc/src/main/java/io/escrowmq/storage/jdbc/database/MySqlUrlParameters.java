@@ -1,0 +1,239 @@
+package io.escrowmq.storage.jdbc.database;
+
+import static java.util.stream.Collectors.toSet;
+
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Translates the parameters of a {@code jdbc:mysql:} URL, which are written for MySQL Connector/J,
+ * into those of MariaDB Connector/J. That driver ignores unknown parameters, so they are refused
+ * here. Names are compared without case, as that driver does. Not thread-safe.
+ */
+final class MySqlUrlParameters {
+
+  private static final Map<String, String> RENAMED =
+      Map.of(
+          "tlsversions", "enabledSslProtocolSuites",
+          "enabledtlsprotocols", "enabledSslProtocolSuites",
+          "tlsciphersuites", "enabledSslCipherSuites",
+          "trustcertificatekeystoreurl", "trustStore",
+          "trustcertificatekeystorepassword", "trustStorePassword",
+          "trustcertificatekeystoretype", "trustStoreType",
+          "clientcertificatekeystoreurl", "keyStore",
+          "clientcertificatekeystorepassword", "keyStorePassword",
+          "clientcertificatekeystoretype", "keyStoreType");
+
+  /**
+   * The parameters that cannot change a result. The engine has no date or time columns and reads no
+   * metadata, and it reconnects, batches and caches statements by itself.
+   */
+  private static final Set<String> WITHOUT_EFFECT =
+      names(
+          "serverTimezone connectionTimeZone forceConnectionTimeZoneToSession useTimezone"
+              + " useLegacyDatetimeCode useJDBCCompliantTimezoneShift zeroDateTimeBehavior"
+              + " noDatetimeStringSync sendFractionalSeconds useInformationSchema"
+              + " nullCatalogMeansCurrent nullNamePatternMatchesAll useOldAliasMetadataBehavior"
+              + " autoReconnect autoReconnectForPools failOverReadOnly rewriteBatchedStatements"
+              + " prepStmtCacheSqlLimit cacheResultSetMetadata cacheServerConfiguration"
+              + " elideSetAutoCommits maintainTimeStats permitMysqlScheme");
+
+  /** The parameters that are accepted with the engine's own value only, which comes first. */
+  private static final Map<String, List<String>> FIXED =
+      Map.of(
+          "useunicode", List.of("true", "yes"),
+          "characterencoding", List.of("utf8", "utf-8", "utf8mb4"),
+          "charactersetresults", List.of("utf8", "utf-8", "utf8mb4"),
+          "tcpnodelay", List.of("true", "yes"),
+          "useaffectedrows", List.of("false", "no"),
+          "allowloadlocalinfile", List.of("false", "no"),
+          "allowurlinlocalinfile", List.of("false", "no"),
+          "autodeserialize", List.of("false", "no"));
+
+  private static final Set<String> TLS =
+      names(
+          "sslMode useSSL requireSSL verifyServerCertificate trustServerCertificate"
+              + " disableSslHostnameVerification");
+
+  private static final Map<String, String> TLS_MODES =
+      Map.of(
+          "disabled", "disable",
+          "required", "trust",
+          "verify_ca", "verify-ca",
+          "verify_identity", "verify-full",
+          "false", "disable",
+          "0", "disable",
+          "true", "verify-full",
+          "1", "verify-full");
+
+  private static final Set<String> UNVERIFIED_MODES =
+      Set.of("disable", "trust", DriverConnections.PREFERRED_TLS);
+
+  /** The options that the driver reads, but does not list. */
+  private static final Set<String> UNLISTED = names("userKey pwdKey password2 password3");
+
+  /** Parameters of MySQL Connector/J, whose names are therefore no part of a password. */
+  private static final Set<String> UNSUPPORTED =
+      names(
+          "maxReconnects initialTimeout useConfigs useCursorFetch queryInterceptors"
+              + " statementInterceptors exceptionInterceptors profileSQL logger logSlowQueries"
+              + " loadBalanceStrategy secondsBeforeRetrySource queriesBeforeRetrySource"
+              + " socksProxyHost socksProxyPort useLocalTransactionState authenticationPlugins"
+              + " defaultAuthenticationPlugin");
+
+  private static final Pattern ESCAPES = Pattern.compile("(?:%[0-9A-Fa-f]{2})+");
+  private static final Pattern PLAIN_NAME = Pattern.compile("[A-Za-z0-9_.-]{1,64}");
+
+  private final Set<String> driverOptions = driverOptions();
+  private final Map<String, String> translated = new HashMap<>();
+  private final Map<String, String> tls = new HashMap<>();
+  private boolean afterPassword;
+
+  private MySqlUrlParameters() {}
+
+  /**
+   * Returns the parameters for the driver.
+   *
+   * @param given the names and values, in the order and spelling of the URL
+   * @throws IllegalArgumentException if a parameter cannot be honored; the message has no value
+   */
+  static Map<String, String> translate(Map<String, String> given) {
+    MySqlUrlParameters parameters = new MySqlUrlParameters();
+    // A URL from an XML file has &amp; between its parameters.
+    given.forEach((name, value) -> parameters.add(name.replaceFirst("^amp;", ""), decoded(value)));
+    parameters.addTlsMode();
+    return parameters.translated;
+  }
+
+  private void add(String name, String value) {
+    String key = name.toLowerCase(Locale.ROOT);
+    List<String> allowed = FIXED.get(key);
+    if (allowed != null) {
+      if (!allowed.contains(value.toLowerCase(Locale.ROOT))) {
+        throw refused(name + " can only be " + allowed.getFirst() + ": correct or remove it");
+      }
+    } else if (TLS.contains(key)) {
+      tls.put(key, value.toLowerCase(Locale.ROOT));
+    } else if (RENAMED.containsKey(key)) {
+      translated.put(RENAMED.get(key), value);
+    } else if (!WITHOUT_EFFECT.contains(key)) {
+      if (!driverOptions.contains(key) && !UNLISTED.contains(key)) {
+        throw unknown(name, key);
+      }
+      translated.put(name, value);
+    }
+    afterPassword |= key.contains("password");
+  }
+
+  /** Text after a password may be the rest of a password that contains an ampersand. */
+  private IllegalArgumentException unknown(String name, String key) {
+    if (UNSUPPORTED.contains(key) || (!afterPassword && PLAIN_NAME.matcher(name).matches())) {
+      return refused(name + " is not supported: remove it");
+    }
+    return new IllegalArgumentException(
+        "the database's URL has an unsupported parameter, whose name is not shown because it may be"
+            + " part of a password: write %26 for an & in a password, and put the password last"
+            + " to see the name");
+  }
+
+  private void addTlsMode() {
+    String explicit = tls.get("sslmode");
+    String mode = explicit == null ? legacyTlsMode() : TLS_MODES.getOrDefault(explicit, explicit);
+    if (UNVERIFIED_MODES.contains(mode)) {
+      if (hasTrustedCertificates()) {
+        throw refused(
+            "sslMode must be VERIFY_CA or VERIFY_IDENTITY, or the trusted certificates that the URL"
+                + " names would not be checked");
+      }
+    } else if (!Set.of("verify-ca", "verify-full", "verify_full").contains(mode)) {
+      throw refused("sslMode must be DISABLED, PREFERRED, REQUIRED, VERIFY_CA or VERIFY_IDENTITY");
+    }
+    translated.put("sslMode", mode);
+  }
+
+  private boolean hasTrustedCertificates() {
+    return translated.keySet().stream()
+        .anyMatch(
+            name -> names("trustStore serverSslCert").contains(name.toLowerCase(Locale.ROOT)));
+  }
+
+  /**
+   * Follows MySQL Connector/J, with one exception: {@code useSSL=true} alone verifies the server,
+   * as it does in the driver that is used. A URL must not lose that protection.
+   */
+  private String legacyTlsMode() {
+    Optional<Boolean> enabled = flag("useSSL");
+    Optional<Boolean> verified = flag("verifyServerCertificate");
+    if (!enabled.orElse(true)) {
+      return "disable";
+    }
+    if (verified.orElse(false)) {
+      return enabled.isPresent() ? verifiedMode() : "verify-ca";
+    }
+    if (enabled.isPresent()) {
+      return verified.isPresent() || flag("trustServerCertificate").orElse(false)
+          ? "trust"
+          : verifiedMode();
+    }
+    return flag("requireSSL").orElse(false) ? "trust" : DriverConnections.PREFERRED_TLS;
+  }
+
+  private String verifiedMode() {
+    return flag("disableSslHostnameVerification").orElse(false) ? "verify-ca" : "verify-full";
+  }
+
+  private Optional<Boolean> flag(String name) {
+    return Optional.ofNullable(tls.get(name.toLowerCase(Locale.ROOT)))
+        .map(
+            value ->
+                switch (value) {
+                  case "true", "yes", "1", "" -> true;
+                  case "false", "no", "0" -> false;
+                  default -> throw refused(name + " must be true or false");
+                });
+  }
+
+  /**
+   * Decodes percent-escapes as MySQL Connector/J does. A + and any other % stand for themselves.
+   */
+  private static String decoded(String value) {
+    return ESCAPES
+        .matcher(value)
+        .replaceAll(
+            escapes ->
+                Matcher.quoteReplacement(
+                    URLDecoder.decode(escapes.group(), StandardCharsets.UTF_8)));
+  }
+
+  private static IllegalArgumentException refused(String reason) {
+    return new IllegalArgumentException(
+        "in the database's URL, the parameter " + reason + " (see docs/operating/mysql.md)");
+  }
+
+  private static Set<String> driverOptions() {
+    String url = "jdbc:mariadb://localhost";
+    try {
+      return Arrays.stream(DriverManager.getDriver(url).getPropertyInfo(url, new Properties()))
+          .map(option -> option.name.toLowerCase(Locale.ROOT))
+          .collect(toSet());
+    } catch (SQLException e) {
+      throw new IllegalArgumentException("MariaDB Connector/J is not on the class path", e);
+    }
+  }
+
+  private static Set<String> names(String list) {
+    return Set.of(list.toLowerCase(Locale.ROOT).split(" "));
+  }
+}

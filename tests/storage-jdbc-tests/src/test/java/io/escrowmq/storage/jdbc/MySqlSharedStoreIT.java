@@ -1,0 +1,21 @@
+package io.escrowmq.storage.jdbc;
+
+import io.escrowmq.storage.jdbc.database.SchemaManager;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+
+/** Several servers on one MySQL. */
+@Tag("mysql")
+class MySqlSharedStoreIT extends SharedStoreContract {
+
+  @Override
+  Map<String, String> options(int server) {
+    return DatabaseEngine.mySql().options(directory);
+  }
+
+  @Override
+  void runScript() {
+    String script = SchemaManager.sharedScript("mysql", PostgresServer.schemaOf(directory), 2);
+    MySqlServer.execute(directory, script);
+  }
+}
