@@ -407,6 +407,24 @@ interface SagaAnswer {
   proposal?: SagaProposal;
 }
 
+interface Quota {
+  type: 'user' | 'topic';
+  name: string;
+  exists: boolean;
+  limits: Record<string, number | undefined>;
+}
+
+interface QuotaUsage {
+  type: 'user' | 'topic';
+  name: string;
+  quota: string;
+  limit: number;
+  current: number;
+  delayed: number;
+  refused: number;
+  broker?: string;
+}
+
 interface Device {
   clientId: string;
   user?: string;

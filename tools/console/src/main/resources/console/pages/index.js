@@ -1,5 +1,5 @@
 // @ts-check
-import {Access} from './access.js';
+import {lazy} from '../parts/lazy.js';
 import {Audit} from './audit.js';
 import {ClusterPage} from './cluster.js';
 import {DeadLetters} from './dead-letters.js';
@@ -31,7 +31,8 @@ export const PAGES = [
   {name: 'delayed', view: Delayed},
   {name: 'devices', view: Devices},
   {name: 'cluster', view: ClusterPage},
-  {name: 'access', view: Access},
+  {name: 'access', view: lazy(async () => (await import('./access.js')).Access)},
+  {name: 'quotas', view: lazy(async () => (await import('./quotas.js')).Quotas)},
   {name: 'audit', view: Audit},
   {name: 'search', view: Search, isHidden: true},
 ];

@@ -303,6 +303,7 @@ final class BrokerComponents {
             engines.sagas(), sagaDependencies(), core.settings().transactions().fourEyes()),
         engines.streams().admin(),
         deviceSupport.admin(),
+        core.quotas(),
         core.audit(),
         core.brokerCounters().flow,
         core.unread(),
@@ -413,6 +414,7 @@ final class BrokerComponents {
     core.brokerAdmissionControl().close();
     engines.streams().close();
     pullService.close();
+    core.quotas().manager().close();
   }
 
   boolean drain(Duration timeout) {
@@ -451,6 +453,7 @@ final class BrokerComponents {
 
   private void sample() {
     rates.sample();
+    core.quotas().manager().sample();
     core.brokerCounters().flow.sample();
   }
 

@@ -11,6 +11,7 @@ import io.escrowmq.broker.messages.DeliveryTimes;
 import io.escrowmq.broker.offsets.OffsetTable;
 import io.escrowmq.broker.offsets.RewindGuard;
 import io.escrowmq.broker.operating.StoredAuthority;
+import io.escrowmq.broker.quotas.StoredQuotas;
 import io.escrowmq.broker.retention.TopicRetention;
 import io.escrowmq.broker.retention.UnreadMessageTracker;
 import io.escrowmq.broker.runtime.BrokerAdmissionControl;
@@ -36,6 +37,7 @@ import io.escrowmq.tx.RandomBytesSource;
 import io.escrowmq.tx.TransactionCoordinator;
 import io.escrowmq.tx.requests.TransactionEvent;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /** The components that the broker's features share. */
 record BrokerCore(
@@ -57,7 +59,8 @@ record BrokerCore(
     RetentionClock retentionClock,
     DeviceSessionAdmin sessions,
     UnreadMessageTracker unread,
-    StoreRewinds rewinds) {
+    StoreRewinds rewinds,
+    StoredQuotas quotas) {
 
   /** Creates the components and loads their state from the store. Blocks. */
   static BrokerCore load(
@@ -77,14 +80,10 @@ record BrokerCore(
     DelayRescheduler correction =
         new DelayRescheduler(storage, runtime, delivery, DeliveryTimes.by(settings), table);
     ExternalChecks checks = new ExternalChecks(rules.external().get(), registry.producers(), time);
+    Consumer<TransactionEvent> events =
+        it -> onTransactionEvent(it, counters, delivery, correction);
     TransactionCoordinator coordinator =
-        TransactionCoordinator.open(
-            storage,
-            time,
-            random,
-            rules.policy(),
-            checks,
-            event -> onTransactionEvent(event, counters, delivery, correction));
+        TransactionCoordinator.open(storage, time, random, rules.policy(), checks, events);
     checks.decideWith(coordinator::end);
     registry.producers().setJoinListener(coordinator::memberArrived);
     long flushAfterMs = settings.timings().offsetFlush().toMillis();
@@ -119,7 +118,8 @@ record BrokerCore(
             settings,
             counters,
             time),
-        new StoreRewinds(storage, audit, new RewindGuard(offsets, time)));
+        new StoreRewinds(storage, audit, new RewindGuard(offsets, time)),
+        new StoredQuotas(storage, audit, topicManager, authority.enforced(), runtime));
   }
 
   private static MembershipService.Registry registry(

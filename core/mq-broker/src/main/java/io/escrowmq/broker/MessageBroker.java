@@ -3,6 +3,7 @@ package io.escrowmq.broker;
 import io.escrowmq.broker.intake.IntakeManager;
 import io.escrowmq.broker.intake.IntakeTopicAllowlist;
 import io.escrowmq.broker.intake.RelayedIntake;
+import io.escrowmq.broker.quotas.QuotaManager;
 import io.escrowmq.broker.runtime.BrokerRuntime;
 import io.escrowmq.broker.runtime.DelayScheduler;
 import io.escrowmq.broker.runtime.IdGenerator;
@@ -15,6 +16,7 @@ import io.escrowmq.spi.protocol.DeviceServices;
 import io.escrowmq.spi.protocol.GroupServices;
 import io.escrowmq.spi.protocol.OffsetServices;
 import io.escrowmq.spi.protocol.Operations;
+import io.escrowmq.spi.protocol.QuotaLimiter;
 import io.escrowmq.spi.protocol.SendServices;
 import io.escrowmq.spi.protocol.StreamServices;
 import io.escrowmq.spi.protocol.TopicServices;
@@ -54,12 +56,19 @@ public final class MessageBroker implements BrokerServices, AutoCloseable {
   private final BrokerComponents components;
   private final AutoCloseable threads;
   private final IntakeManager intakeManager;
+  private final SendServices sending;
+  private final ConsumeServices consuming;
+  private final StreamServices streams;
 
   private MessageBroker(
       BrokerComponents components, AutoCloseable threads, IntakeManager intakeManager) {
     this.components = components;
     this.intakeManager = intakeManager;
     this.threads = threads;
+    QuotaManager quotas = components.core.quotas().manager();
+    this.sending = quotas.throttled(components.sendService);
+    this.consuming = quotas.throttled(components.pullService);
+    this.streams = quotas.throttled(components.engines.streams());
   }
 
   /**
@@ -218,12 +227,12 @@ public final class MessageBroker implements BrokerServices, AutoCloseable {
 
   @Override
   public SendServices sending() {
-    return components.sendService;
+    return sending;
   }
 
   @Override
   public ConsumeServices consuming() {
-    return components.pullService;
+    return consuming;
   }
 
   @Override
@@ -238,7 +247,7 @@ public final class MessageBroker implements BrokerServices, AutoCloseable {
 
   @Override
   public StreamServices streams() {
-    return components.engines.streams();
+    return streams;
   }
 
   @Override
@@ -249,6 +258,11 @@ public final class MessageBroker implements BrokerServices, AutoCloseable {
   @Override
   public Authority authority() {
     return components.core.authority();
+  }
+
+  @Override
+  public QuotaLimiter quotaLimiter() {
+    return components.core.quotas().manager();
   }
 
   @Override

@@ -103,6 +103,7 @@ final class NodeMetrics implements MultiCollector {
         ConsumerMetrics.add(broker, nowMs, gaugeCollector);
         UndecidedTransactionMetrics.add(broker, nowMs, gaugeCollector);
         StreamApplicationMetrics.add(broker, nowMs, gaugeCollector);
+        QuotaMetrics.add(broker, gaugeCollector);
       }
       return gaugeCollector;
     } catch (BrokerException e) {

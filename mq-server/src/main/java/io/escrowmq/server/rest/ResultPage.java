@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param total the number of entries in the whole list that match the search
  * @param nextCursor the cursor of the next page; null on the last page
  */
-record ResultPage<T>(List<T> entries, int total, @Nullable String nextCursor) {
+public record ResultPage<T>(List<T> entries, int total, @Nullable String nextCursor) {
 
   private record Keyed<T>(String key, T entry) {}
 
@@ -28,10 +28,10 @@ record ResultPage<T>(List<T> entries, int total, @Nullable String nextCursor) {
    * @param after the key after which the page begins; empty for the first page
    * @param search a lowercase substring of the name; empty to match all
    */
-  record PageRequest(int limit, String after, String search) {
+  public record PageRequest(int limit, String after, String search) {
 
     /** Validates and parses the parameters of a request. */
-    static PageRequest of(int limit, @Nullable String cursor, @Nullable String search) {
+    public static PageRequest of(int limit, @Nullable String cursor, @Nullable String search) {
       if (limit < 1 || limit > MAX_LIMIT) {
         throw invalid("'limit' must be from 1 to " + MAX_LIMIT + ", not " + limit);
       }
@@ -53,7 +53,7 @@ record ResultPage<T>(List<T> entries, int total, @Nullable String nextCursor) {
    * @param name returns the text that the search matches
    * @param key returns a unique key, by which the list is sorted
    */
-  static <T> ResultPage<T> of(
+  public static <T> ResultPage<T> of(
       Collection<T> all, PageRequest request, Function<T, String> name, Function<T, String> key) {
     List<Keyed<T>> found =
         all.stream()

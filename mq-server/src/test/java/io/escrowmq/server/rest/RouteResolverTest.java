@@ -56,14 +56,15 @@ final class RouteResolverTest {
     CONTEXT
         .getBean(RequestMappingHandlerMapping.class)
         .getHandlerMethods()
-        .forEach((route, handler) -> {
-          RouteTarget routeTarget = Route.of(handler).answeredBy();
-          if (routeTarget != RouteTarget.ONE_BROKER) {
-            String method = route.getMethodsCondition().getMethods().iterator().next().name();
-            found.add(
-                method + " " + route.getPatternValues().iterator().next() + " " + routeTarget);
-          }
-        });
+        .forEach(
+            (route, handler) -> {
+              RouteTarget routeTarget = Route.of(handler).answeredBy();
+              if (routeTarget != RouteTarget.ONE_BROKER) {
+                String method = route.getMethodsCondition().getMethods().iterator().next().name();
+                found.add(
+                    method + " " + route.getPatternValues().iterator().next() + " " + routeTarget);
+              }
+            });
     assertThat(found)
         .containsExactlyInAnyOrder(
             "GET /api/v1/backups/{id} THIS_SERVER",
@@ -80,8 +81,14 @@ final class RouteResolverTest {
             "DELETE /api/v1/devices/session FIRST_BROKER",
             "GET /api/v1/devices/retained FIRST_BROKER",
             "DELETE /api/v1/devices/retained FIRST_BROKER",
+            "GET /api/v1/encryption-keys THIS_SERVER",
             "POST /api/v1/groups EACH_BROKER",
             "GET /api/v1/openapi.json THIS_SERVER",
+            "GET /api/v1/quotas ANY_BROKER",
+            "PUT /api/v1/quotas/defaults/{type} EACH_BROKER",
+            "DELETE /api/v1/quotas/defaults/{type} EACH_BROKER",
+            "PUT /api/v1/quotas/{type}/{name} EACH_BROKER",
+            "DELETE /api/v1/quotas/{type}/{name} EACH_BROKER",
             "GET /api/v1/session THIS_SERVER",
             "POST /api/v1/session THIS_SERVER",
             "DELETE /api/v1/session THIS_SERVER",

@@ -52,6 +52,11 @@ public interface BrokerServices {
   /** Users and permissions. */
   Authority authority();
 
+  /** Enforces the quotas of users and topics. */
+  default QuotaLimiter quotaLimiter() {
+    return QuotaLimiter.NONE;
+  }
+
   /**
    * Returns these services for one caller. Every call checks the caller's current permissions on
    * the resource that the call actually affects, and fails with {@link ErrorCode#NO_PERMISSION} if

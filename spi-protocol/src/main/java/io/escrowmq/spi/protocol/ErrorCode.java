@@ -19,7 +19,7 @@ public enum ErrorCode {
   TRANSACTION_DECIDED(Kind.USER),
   /** Too many requests are in flight; nothing changed. */
   OVERLOADED(Kind.RETRIABLE),
-  /** The group has reached its rate limit; nothing changed. */
+  /** A quota or the rate limit of a group is exceeded; nothing changed. */
   THROTTLED(Kind.RETRIABLE),
   /** The disk is full; nothing changed. */
   STORE_FULL(Kind.RETRIABLE),

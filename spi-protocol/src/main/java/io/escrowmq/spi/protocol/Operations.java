@@ -3,6 +3,7 @@ package io.escrowmq.spi.protocol;
 import io.escrowmq.spi.protocol.audit.AuditLog;
 import io.escrowmq.spi.protocol.devices.DeviceDesk;
 import io.escrowmq.spi.protocol.letters.MessageDesk;
+import io.escrowmq.spi.protocol.quotas.QuotaAdmin;
 import io.escrowmq.spi.protocol.sagas.SagaDesk;
 import io.escrowmq.spi.protocol.streams.StreamDesk;
 import io.escrowmq.spi.protocol.transactions.TransactionDesk;
@@ -56,6 +57,11 @@ public interface Operations {
   /** Device session administration. */
   default DeviceDesk deviceDesk() {
     throw new UnsupportedOperationException("this server does not support device sessions");
+  }
+
+  /** Quota administration. */
+  default QuotaAdmin quotas() {
+    throw new UnsupportedOperationException("this server does not support quotas");
   }
 
   /** The record of changes made by operators. */

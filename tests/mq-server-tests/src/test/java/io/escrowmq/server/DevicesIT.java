@@ -17,7 +17,7 @@ import tools.jackson.databind.JsonNode;
 /** What operators see of devices and do about them: routes, commands, findings and metrics. */
 final class DevicesIT {
 
-  private static String mq(RunningServer server, String... words) {
+  static String mq(RunningServer server, String... words) {
     StringWriter out = new StringWriter();
     List<String> all = new ArrayList<>(List.of(words));
     all.addAll(2, List.of("--server", server.url()));

@@ -2,6 +2,7 @@ package io.escrowmq.commandline;
 
 import io.escrowmq.commandline.common.ParentCommand;
 import io.escrowmq.commandline.machine.InstalledDefaults;
+import io.escrowmq.commandline.quotas.QuotaCommand;
 import java.io.PrintWriter;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -29,6 +30,7 @@ import picocli.CommandLine.ScopeType;
       ClusterCommand.class,
       UserCommand.class,
       AclCommand.class,
+      QuotaCommand.class,
       AuditCommand.class,
       StorageCommand.class,
       BackupCommand.class,

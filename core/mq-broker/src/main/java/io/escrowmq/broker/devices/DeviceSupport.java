@@ -122,7 +122,7 @@ public final class DeviceSupport {
 
     @Override
     public BrokerServices forGroupMember(Caller member) {
-      return unchecked;
+      return unchecked.quotaLimiter().chargedTo(member.userName(), unchecked);
     }
 
     @Override

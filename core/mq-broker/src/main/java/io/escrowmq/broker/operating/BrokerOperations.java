@@ -8,6 +8,7 @@ import io.escrowmq.spi.protocol.RetentionReport;
 import io.escrowmq.spi.protocol.audit.AuditLog;
 import io.escrowmq.spi.protocol.devices.DeviceDesk;
 import io.escrowmq.spi.protocol.letters.MessageDesk;
+import io.escrowmq.spi.protocol.quotas.QuotaAdmin;
 import io.escrowmq.spi.protocol.sagas.SagaDesk;
 import io.escrowmq.spi.protocol.streams.StreamDesk;
 import io.escrowmq.spi.protocol.transactions.TransactionDesk;
@@ -39,6 +40,7 @@ public record BrokerOperations(
     SagaDesk sagaDesk,
     StreamDesk streamDesk,
     DeviceDesk deviceDesk,
+    QuotaAdmin quotas,
     AuditLog auditLog,
     Flow flow,
     RetentionReport retention,

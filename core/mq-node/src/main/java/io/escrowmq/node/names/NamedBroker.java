@@ -7,6 +7,7 @@ import io.escrowmq.spi.protocol.ConsumeServices;
 import io.escrowmq.spi.protocol.GroupServices;
 import io.escrowmq.spi.protocol.OffsetServices;
 import io.escrowmq.spi.protocol.Operations;
+import io.escrowmq.spi.protocol.QuotaLimiter;
 import io.escrowmq.spi.protocol.Routes;
 import io.escrowmq.spi.protocol.SendServices;
 import io.escrowmq.spi.protocol.StreamServices;
@@ -71,6 +72,7 @@ public final class NamedBroker implements BrokerServices {
         whole.sagaDesk(),
         whole.streamDesk(),
         whole.deviceDesk(),
+        whole.quotas(),
         whole.auditLog(),
         whole.flow(),
         whole.retention(),
@@ -158,5 +160,10 @@ public final class NamedBroker implements BrokerServices {
   @Override
   public BrokerServices as(Caller caller) {
     return CheckedBroker.of(this, caller);
+  }
+
+  @Override
+  public QuotaLimiter quotaLimiter() {
+    return broker.quotaLimiter();
   }
 }

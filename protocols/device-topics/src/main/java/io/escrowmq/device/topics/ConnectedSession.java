@@ -3,6 +3,7 @@ package io.escrowmq.device.topics;
 import io.escrowmq.device.topics.messages.OutboundPublish;
 import io.escrowmq.device.topics.rows.SessionKey;
 import io.escrowmq.device.topics.rows.SubscribedTopics;
+import io.escrowmq.spi.storage.Registration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -56,6 +57,7 @@ final class ConnectedSession {
    * @param publisherId see {@link SessionKey#publisherId}
    * @param stored whether the session has a row
    * @param sinceMs the time of the connect
+   * @param quotaSlot counts the connection against the user's quota
    */
   record Identity(
       ClientIdentity clientIdentity,
@@ -65,7 +67,8 @@ final class ConnectedSession {
       boolean stored,
       long expirySeconds,
       int receiveMaximum,
-      long sinceMs) {}
+      long sinceMs,
+      Registration quotaSlot) {}
 
   ConnectedSession(
       Identity identity,
@@ -97,6 +100,7 @@ final class ConnectedSession {
 
   void detached() {
     state = State.DETACHED;
+    identity.quotaSlot().close();
     sessionContext.readySessions().remove(this);
   }
 
@@ -112,6 +116,20 @@ final class ConnectedSession {
   /** Returns whether the session can be sent a new message. */
   boolean hasRoom() {
     return !inFlightMessages.isResending() && hasRoomToResend();
+  }
+
+  /** Like {@link #hasRoom}, but also false while the topic waits for a quota. */
+  boolean hasRoomFor(String topic) {
+    return hasRoom() && !sessionContext.readySessions().isThrottled(this, topic);
+  }
+
+  /** Returns whether the quotas allow a message of the topic. If not, the next tick tries again. */
+  boolean isWithinQuota(String topic) {
+    boolean allowed = sessionContext.quotas().mayDeliver(identity.key().user(), topic);
+    if (!allowed) {
+      sessionContext.readySessions().throttle(this, topic);
+    }
+    return allowed;
   }
 
   boolean hasRoomToResend() {
@@ -179,11 +197,12 @@ final class ConnectedSession {
     sessionContext.readySessions().countWaiting(bytes);
     sessionContext
         .sessionWriter()
-        .whenDurable(() -> {
-          waitingBytes -= bytes;
-          sessionContext.readySessions().countWaiting(-bytes);
-          action.run();
-          wake();
-        });
+        .whenDurable(
+            () -> {
+              waitingBytes -= bytes;
+              sessionContext.readySessions().countWaiting(-bytes);
+              action.run();
+              wake();
+            });
   }
 }

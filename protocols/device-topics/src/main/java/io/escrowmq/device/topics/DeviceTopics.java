@@ -9,6 +9,7 @@ import io.escrowmq.spi.protocol.DevicePaths;
 import io.escrowmq.spi.protocol.DevicePlace;
 import io.escrowmq.spi.protocol.DeviceServices;
 import io.escrowmq.spi.protocol.ErrorCode;
+import io.escrowmq.spi.protocol.QuotaLimiter;
 import io.escrowmq.spi.protocol.SendRequest;
 import io.escrowmq.spi.protocol.SendServices;
 import io.escrowmq.spi.protocol.access.PathRights;
@@ -26,6 +27,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -101,28 +103,49 @@ public final class DeviceTopics implements AutoCloseable {
       ConnectRequest request, DeviceConnection deviceConnection) {
     return sessionContext
         .sessionTaskQueue()
-        .submit(future -> {
-          sessionEventLoop.requireReady();
-          if (request.will().isPresent()) {
-            ClientIdentity clientIdentity = request.clientIdentity();
-            DeviceMessage will = request.will().get().message();
-            // Validates the will here, because an error cannot be reported to the client when the
-            // will is due.
-            SendRequest _ = sessionContext.requestOf(clientIdentity, 0, will);
-            sessionContext.rights().requireToPublish(clientIdentity.caller(), will.path());
-          }
-          sessionEventLoop.sessionLifecycle.attach(
-              request,
-              deviceConnection,
-              (session, resumed) ->
-                  new SessionHandle(sessionEventLoop, session, subscriptionValidator, resumed),
-              future);
-        });
+        .submit(
+            future -> {
+              sessionEventLoop.requireReady();
+              if (request.will().isPresent()) {
+                ClientIdentity clientIdentity = request.clientIdentity();
+                DeviceMessage will = request.will().get().message();
+                // Validates the will here, because an error cannot be reported to the client when
+                // the
+                // will is due.
+                SendRequest _ = sessionContext.requestOf(clientIdentity, 0, will);
+                sessionContext.rights().requireToPublish(clientIdentity.caller(), will.path());
+              }
+              sessionEventLoop.sessionLifecycle.attach(
+                  request,
+                  deviceConnection,
+                  (session, resumed) ->
+                      new SessionHandle(sessionEventLoop, session, subscriptionValidator, resumed),
+                  future);
+            });
   }
 
   /** Stores a message from a client without a session. Never blocks. */
   public CompletionStage<Boolean> publish(ClientIdentity clientIdentity, DeviceMessage message) {
-    return sessionContext.publish(clientIdentity, 0, message, List.of());
+    return throttled(
+        clientIdentity,
+        message,
+        () -> sessionContext.publish(clientIdentity, 0, message, List.of()));
+  }
+
+  private <T> CompletionStage<T> throttled(
+      ClientIdentity sender, DeviceMessage message, Supplier<CompletionStage<T>> publish) {
+    return sessionContext
+        .quotas()
+        .send(
+            sender.caller().userName(),
+            DevicePaths.topicOf(message.path()),
+            message.sizeBytes(),
+            publish);
+  }
+
+  /** Returns the broker's quotas. */
+  public QuotaLimiter quotas() {
+    return sessionContext.quotas();
   }
 
   /** Begins to write the messages of {@link SessionHandle#publishBuffered}. Never blocks. */
@@ -136,7 +159,8 @@ public final class DeviceTopics implements AutoCloseable {
    */
   public CompletionStage<SendServices.SentOnce> publishOnce(
       ClientIdentity clientIdentity, DeviceMessage message, SendServices.SendKey key) {
-    return sessionContext.publishOnce(clientIdentity, message, key);
+    return throttled(
+        clientIdentity, message, () -> sessionContext.publishOnce(clientIdentity, message, key));
   }
 
   /**

@@ -2,8 +2,11 @@ package io.escrowmq.device.topics;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -44,7 +47,25 @@ final class ReadySessions {
   /** Sessions that were sent messages since the last {@link #flush}. */
   final Set<ConnectedSession> unflushed = new LinkedHashSet<>();
 
+  /** The topics of each session that have exceeded a quota since the last tick. */
+  private final Map<ConnectedSession, Set<String>> throttled = new HashMap<>();
+
   private long waitingBytes;
+
+  void throttle(ConnectedSession session, String topic) {
+    throttled.computeIfAbsent(session, _ -> new HashSet<>()).add(topic);
+    polling.add(session);
+  }
+
+  boolean isThrottled(ConnectedSession session, String topic) {
+    return !throttled.isEmpty() && throttled.getOrDefault(session, Set.of()).contains(topic);
+  }
+
+  /** Wakes the sessions that wait for a tick. */
+  void onTick() {
+    throttled.clear();
+    woken.addAll(drainAttached(polling));
+  }
 
   /**
    * Returns whether more messages may wait for row writes. If not, the session is woken when memory

@@ -52,7 +52,7 @@ record RetainedMessageSender(
     session.changes.filter(filter);
     session.markChanged();
     for (String path : paths) {
-      if (!session.hasRoom()) {
+      if (!session.hasRoom() || !session.isWithinQuota(DevicePaths.topicOf(path))) {
         return false;
       }
       if (sessionContext.services().isReadable(DevicePaths.topicOf(path))) {

@@ -11,6 +11,7 @@ import io.escrowmq.protocol.net.EventCounters;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.DeviceSend;
 import io.escrowmq.spi.protocol.DeviceServices;
+import io.escrowmq.spi.protocol.QuotaLimiter;
 import io.escrowmq.spi.protocol.SendRequest;
 import io.escrowmq.spi.protocol.SendServices;
 import io.escrowmq.spi.protocol.access.PathRights;
@@ -89,6 +90,10 @@ record SessionContext(
     return Math.max(time.nowMs(), services.rows().reachedMs());
   }
 
+  QuotaLimiter quotas() {
+    return services.broker().quotaLimiter();
+  }
+
   /** Returns the time of a monotonic clock. */
   long steadyMs() {
     return time.steadyMs();
@@ -120,25 +125,29 @@ record SessionContext(
     return target
         .publish(
             clientIdentity.caller(), new DeviceSend(request, message.retain(), rows, mayExpire))
-        .thenApply(stored -> {
-          if (stored) {
-            counters.count(Event.MESSAGES_STORED);
-          }
-          return stored;
-        });
+        .thenApply(
+            stored -> {
+              if (stored) {
+                counters.count(Event.MESSAGES_STORED);
+              }
+              return stored;
+            });
   }
 
   CompletionStage<SendServices.SentOnce> publishOnce(
       ClientIdentity clientIdentity, DeviceMessage message, SendServices.SendKey key) {
     return CompletableFuture.completedFuture(message)
-        .thenCompose(it ->
-            services.publishOnce(clientIdentity.caller(), requestOf(clientIdentity, 0, it), key))
-        .thenApply(sent -> {
-          if (sent instanceof SendServices.SentOnce.Stored stored && !stored.repeated()) {
-            counters.count(Event.MESSAGES_STORED);
-          }
-          return sent;
-        });
+        .thenCompose(
+            it ->
+                services.publishOnce(
+                    clientIdentity.caller(), requestOf(clientIdentity, 0, it), key))
+        .thenApply(
+            sent -> {
+              if (sent instanceof SendServices.SentOnce.Stored stored && !stored.repeated()) {
+                counters.count(Event.MESSAGES_STORED);
+              }
+              return sent;
+            });
   }
 
   /**

@@ -75,7 +75,7 @@ final class SessionDispatcher {
     if (filters.isEmpty()) {
       return true;
     }
-    if (!session.hasRoom() || !checkCredentials(session)) {
+    if (!session.hasRoom() || !checkCredentials(session) || !session.isWithinQuota(queue.topic())) {
       return false;
     }
     if (session.inFlightMessages.isBlocked(queue.topic())) {
@@ -156,7 +156,12 @@ final class SessionDispatcher {
       var stored =
           new SessionRow.StoredDelivery(
               outboundPublish.packetId(), qos, retain, false, ids, source);
-      return send(session, outboundPublish, stored, () -> {});
+      if (send(session, outboundPublish, stored, () -> {})) {
+        sessionContext
+            .quotas()
+            .delivered(session.identity.key().user(), source.topic(), deviceMessage.sizeBytes());
+        return true;
+      }
     }
     return false;
   }

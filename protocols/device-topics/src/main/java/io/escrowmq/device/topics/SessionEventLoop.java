@@ -82,8 +82,7 @@ final class SessionEventLoop {
         recover();
         sessionLifecycle.expire();
         retainedCleaner.runIfDue();
-        ReadySessions.drainAttached(sessionContext.readySessions().polling)
-            .forEach(ConnectedSession::wake);
+        sessionContext.readySessions().onTick();
       }
       ReadySessions.drainAttached(sessionContext.readySessions().woken).forEach(this::serve);
       sessionContext.readySessions().flush();
@@ -152,11 +151,12 @@ final class SessionEventLoop {
     sessionLifecycle
         .sessionRegistry
         .after(Optional.empty())
-        .forEach(entry -> {
-          if (entry.getValue() instanceof SessionRegistry.Connected connected) {
-            connected.session().shares.forEach(shared -> shared.close(true));
-          }
-        });
+        .forEach(
+            entry -> {
+              if (entry.getValue() instanceof SessionRegistry.Connected connected) {
+                connected.session().shares.forEach(shared -> shared.close(true));
+              }
+            });
     sessionContext.sessionWriter().whenDurable(() -> saved.complete(true));
   }
 

@@ -4,6 +4,7 @@ import io.escrowmq.device.topics.messages.DeviceMessage;
 import io.escrowmq.device.topics.rows.DeviceTable;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.DeviceServices;
+import io.escrowmq.spi.protocol.QuotaLimiter;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Mutation;
 import java.util.BitSet;
@@ -71,6 +72,14 @@ public final class SessionHandle {
    */
   synchronized void fence() {
     fenced = true;
+  }
+
+  /** Counts a message against the quotas; call before the message is published. */
+  public QuotaLimiter.SendPermit reserveSend(String topic, long bytes) {
+    return sessionEventLoop
+        .sessionContext
+        .quotas()
+        .reserveSend(session.identity.key().user(), topic, bytes);
   }
 
   /**
@@ -188,32 +197,39 @@ public final class SessionHandle {
                 sessionEventLoop
                     .sessionContext
                     .sessionTaskQueue()
-                    .submit(future -> {
-                      requireAttached();
-                      future.complete(
-                          sessionEventLoop.subscriptions.checkLimits(session, requests, refusals));
-                    }))
-        .thenCompose(refusals ->
-            change(() -> {
-              Map<String, SubscriptionBacklog> backlogs = new HashMap<>();
-              return IntStream.range(0, requests.size())
-                  .mapToObj(i ->
-                      refusals
-                          .get(i)
-                          .map(SubscribeRequest.Result::refused)
-                          .orElseGet(() ->
-                              sessionEventLoop.subscriptions.subscribe(
-                                  session, requests.get(i), backlogs)))
-                  .toList();
-            }));
+                    .submit(
+                        future -> {
+                          requireAttached();
+                          future.complete(
+                              sessionEventLoop.subscriptions.checkLimits(
+                                  session, requests, refusals));
+                        }))
+        .thenCompose(
+            refusals ->
+                change(
+                    () -> {
+                      Map<String, SubscriptionBacklog> backlogs = new HashMap<>();
+                      return IntStream.range(0, requests.size())
+                          .mapToObj(
+                              i ->
+                                  refusals
+                                      .get(i)
+                                      .map(SubscribeRequest.Result::refused)
+                                      .orElseGet(
+                                          () ->
+                                              sessionEventLoop.subscriptions.subscribe(
+                                                  session, requests.get(i), backlogs)))
+                          .toList();
+                    }));
   }
 
   /** Removes filters by their text, and returns for each filter whether it existed. */
   public CompletionStage<List<Boolean>> unsubscribe(List<String> filters) {
-    return change(() ->
-        filters.stream()
-            .map(it -> sessionEventLoop.subscriptions.unsubscribe(session, it))
-            .toList());
+    return change(
+        () ->
+            filters.stream()
+                .map(it -> sessionEventLoop.subscriptions.unsubscribe(session, it))
+                .toList());
   }
 
   private void requireAttached() {
@@ -226,11 +242,13 @@ public final class SessionHandle {
     return sessionEventLoop
         .sessionContext
         .sessionTaskQueue()
-        .submit(future -> {
-          requireAttached();
-          T result = change.get();
-          session.emitWhenDurable(ConnectedSession.MIN_PACKET_BYTES, () -> future.complete(result));
-        });
+        .submit(
+            future -> {
+              requireAttached();
+              T result = change.get();
+              session.emitWhenDurable(
+                  ConnectedSession.MIN_PACKET_BYTES, () -> future.complete(result));
+            });
   }
 
   /** Records that the client has acknowledged a QoS 1 message. */
@@ -248,13 +266,14 @@ public final class SessionHandle {
    * @param accepted false if the client rejects the message and expects no release
    */
   public void received(int packetId, boolean accepted) {
-    submit(() -> {
-      if (accepted) {
-        sessionEventLoop.sessionDispatcher.received(session, packetId);
-      } else {
-        sessionEventLoop.sessionDispatcher.acknowledged(session, packetId, 2);
-      }
-    });
+    submit(
+        () -> {
+          if (accepted) {
+            sessionEventLoop.sessionDispatcher.received(session, packetId);
+          } else {
+            sessionEventLoop.sessionDispatcher.acknowledged(session, packetId, 2);
+          }
+        });
   }
 
   /** Records that the client has released the packet id of a QoS 2 message. */
@@ -284,12 +303,13 @@ public final class SessionHandle {
     sessionEventLoop
         .sessionContext
         .sessionTaskQueue()
-        .executeLater(() -> {
-          pendingTasks.decrementAndGet();
-          if (session.isAttached()) {
-            task.run();
-          }
-        });
+        .executeLater(
+            () -> {
+              pendingTasks.decrementAndGet();
+              if (session.isAttached()) {
+                task.run();
+              }
+            });
   }
 
   /**

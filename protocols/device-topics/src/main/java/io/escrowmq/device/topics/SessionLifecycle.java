@@ -73,7 +73,12 @@ final class SessionLifecycle {
     Optional<SessionRow> earlier = findResumable(request);
     SessionRow row = earlier.orElseGet(() -> SessionRow.empty(sessionContext.random().number()));
     ConnectedSession session = sessionOf(request, deviceConnection, row, earlier.isPresent());
-    subscriptions.resume(session, row);
+    try {
+      subscriptions.resume(session, row);
+    } catch (RuntimeException e) {
+      session.identity.quotaSlot().close();
+      throw e;
+    }
     if (earlier.isEmpty()) {
       remove(key);
     }
@@ -113,9 +118,10 @@ final class SessionLifecycle {
         .sessionWriter()
         .failure()
         .filter(_ -> writes)
-        .ifPresent(reason -> {
-          throw BrokerFailures.notServing("sessions cannot be written: " + reason);
-        });
+        .ifPresent(
+            reason -> {
+              throw BrokerFailures.notServing("sessions cannot be written: " + reason);
+            });
     return writes;
   }
 
@@ -154,7 +160,8 @@ final class SessionLifecycle {
             resumed || request.expirySeconds() > 0,
             request.expirySeconds(),
             request.receiveMaximum(),
-            sessionContext.time().nowMs());
+            sessionContext.time().nowMs(),
+            sessionContext.quotas().connect(key.user()));
     return new ConnectedSession(
         identity,
         deviceConnection,
@@ -230,11 +237,12 @@ final class SessionLifecycle {
       // Once the deletion is durable, all writes of the session's connection are visible. Rows that
       // a crash leaves behind are deleted at the next startup.
       Bytes received = Bytes.wrap(key.childKey(entry.incarnation()).toArray());
-      sessionWriter.whenDurable(() ->
-          sessionWriter.scan(
-              DeviceTable.RECEIVED,
-              received,
-              row -> sessionWriter.delete(DeviceTable.RECEIVED, row.key())));
+      sessionWriter.whenDurable(
+          () ->
+              sessionWriter.scan(
+                  DeviceTable.RECEIVED,
+                  received,
+                  row -> sessionWriter.delete(DeviceTable.RECEIVED, row.key())));
     }
   }
 

@@ -125,7 +125,8 @@ final class SessionQueueReaders {
   }
 
   private boolean catchUp(TopicFeed feed) {
-    List<CatchUpCursor> ready = feed.lagging.stream().filter(it -> it.session.hasRoom()).toList();
+    List<CatchUpCursor> ready =
+        feed.lagging.stream().filter(it -> it.session.hasRoomFor(feed.topic)).toList();
     long position = feed.nextStart(ready.stream().mapToLong(it -> it.cursor.sum()));
     if (position < 0) {
       return false;
@@ -159,7 +160,8 @@ final class SessionQueueReaders {
       }
     }
     feed.onPageRead(page.end().sum());
-    return feed.lagging.stream().anyMatch(catchUpCursor -> catchUpCursor.session.hasRoom());
+    return feed.lagging.stream()
+        .anyMatch(catchUpCursor -> catchUpCursor.session.hasRoomFor(feed.topic));
   }
 
   private void skipDeleted(CatchUpCursor catchUpCursor, QueueOffsets first) {

@@ -3,7 +3,10 @@ package io.escrowmq.protocol.coap;
 import io.escrowmq.device.topics.ClientIdentity;
 import io.escrowmq.device.topics.messages.DeviceMessage;
 import io.escrowmq.device.topics.messages.PublishProperties;
+import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.DevicePaths;
+import io.escrowmq.spi.protocol.ErrorCode;
+import io.escrowmq.spi.protocol.QuotaLimiter;
 import io.escrowmq.spi.protocol.SendServices;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -105,13 +108,29 @@ record CoapPathHandler(CoapContext coapContext) {
         coapContext
             .topics()
             .retained(clientIdentity.caller(), path)
+            .map(message -> withinQuota(clientIdentity, message))
             .map(message -> CoapResponses.of(CoAP.ResponseCode.CONTENT, message))
-            .orElseGet(() ->
-                CoapResponses.text(
-                    CoAP.ResponseCode.NOT_FOUND,
-                    "The path has no retained message. Use PUT to store one."));
+            .orElseGet(
+                () ->
+                    CoapResponses.text(
+                        CoAP.ResponseCode.NOT_FOUND,
+                        "The path has no retained message. Use PUT to store one."));
     // Disables caching, because the retained message may be replaced at any time.
     response.getOptions().setMaxAge(0);
     return response;
+  }
+
+  private DeviceMessage withinQuota(ClientIdentity reader, DeviceMessage message) {
+    QuotaLimiter quotas = coapContext.topics().quotas();
+    String user = reader.caller().userName();
+    String topic = DevicePaths.topicOf(message.path());
+    if (!quotas.mayDeliver(user, topic)) {
+      throw new BrokerException(
+          ErrorCode.THROTTLED,
+          "the user or the topic has exceeded its quota of outgoing messages",
+          "Retry after a second; './mq quota usage' shows the limit.");
+    }
+    quotas.delivered(user, topic, message.sizeBytes());
+    return message;
   }
 }

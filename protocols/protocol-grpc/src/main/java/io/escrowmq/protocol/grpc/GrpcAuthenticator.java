@@ -3,6 +3,7 @@ package io.escrowmq.protocol.grpc;
 import io.escrowmq.protocol.grpc.v2.Code;
 import io.escrowmq.protocol.net.PeerFaultLog;
 import io.escrowmq.protocol.net.TrafficMetric;
+import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.ClientSoftware;
 import io.escrowmq.spi.protocol.Routes;
@@ -15,6 +16,7 @@ import io.grpc.ServerCall;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Identifies and authenticates the caller of a call from its headers. Thread-safe. */
@@ -29,6 +31,9 @@ final class GrpcAuthenticator {
 
   private static final InetSocketAddress UNKNOWN_ADDRESS =
       new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+
+  private static final Set<String> METHODS_WITH_QUOTA_SLOT =
+      Set.of("SendMessage", "ReceiveMessage", "PullMessage");
 
   private final GrpcListenerContext node;
 
@@ -62,12 +67,25 @@ final class GrpcAuthenticator {
     Optional<Caller> user = Optional.empty();
     if (services.authority().enforced()) {
       Caller caller = user(headers, from);
+      requireQuotaSlot(call, caller);
       user = Optional.of(caller);
       services = services.as(caller);
       routes = routes.as(caller);
     }
     return new GrpcCaller(
         clientId, from, description(headers), user, services, routes, headers, memory);
+  }
+
+  private void requireQuotaSlot(ServerCall<?, ?> call, Caller caller) {
+    if (METHODS_WITH_QUOTA_SLOT.contains(
+        String.valueOf(call.getMethodDescriptor().getBareMethodName()))) {
+      try {
+        node.connections()
+            .requireQuotaSlot(peer(call), node.context().services(), caller.userName());
+      } catch (BrokerException e) {
+        throw new CallException(GrpcStatuses.code(e.code()), e.describe());
+      }
+    }
   }
 
   private Caller user(Metadata headers, InetSocketAddress from) {

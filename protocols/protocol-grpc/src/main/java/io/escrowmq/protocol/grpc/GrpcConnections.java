@@ -1,5 +1,7 @@
 package io.escrowmq.protocol.grpc;
 
+import io.escrowmq.protocol.net.ConnectionQuotaSlots;
+import io.escrowmq.spi.protocol.BrokerServices;
 import io.netty.channel.Channel;
 import io.netty.util.AttributeKey;
 import java.net.SocketAddress;
@@ -14,11 +16,15 @@ final class GrpcConnections implements Iterable<Channel> {
   private static final AttributeKey<AtomicLong> UNSENT =
       AttributeKey.valueOf(GrpcConnections.class, "unsent");
 
+  private static final AttributeKey<ConnectionQuotaSlots> QUOTA_SLOTS =
+      AttributeKey.valueOf(GrpcConnections.class, "quota-slots");
+
   private final Map<SocketAddress, Channel> open = new ConcurrentHashMap<>();
 
   void add(Channel connection) {
     SocketAddress address = connection.remoteAddress();
     connection.attr(UNSENT).set(new AtomicLong());
+    connection.attr(QUOTA_SLOTS).set(new ConnectionQuotaSlots(connection));
     open.put(address, connection);
     var _ = connection.closeFuture().addListener(_ -> open.remove(address, connection));
   }
@@ -28,6 +34,14 @@ final class GrpcConnections implements Iterable<Channel> {
     Channel connection = open.get(peer);
     // The connection may already be closed; the count is then discarded.
     return connection == null ? new AtomicLong() : connection.attr(UNSENT).get();
+  }
+
+  /** See {@link ConnectionQuotaSlots#require}. Does nothing if the connection has closed. */
+  void requireQuotaSlot(SocketAddress peer, BrokerServices services, String user) {
+    Channel connection = open.get(peer);
+    if (connection != null) {
+      connection.attr(QUOTA_SLOTS).get().require(services, user);
+    }
   }
 
   static long unsentBytes(Channel connection) {

@@ -1,5 +1,6 @@
 package io.escrowmq.protocol.http;
 
+import io.escrowmq.protocol.net.ConnectionQuotaSlots;
 import io.escrowmq.spi.protocol.security.Authority;
 import io.escrowmq.spi.protocol.security.Principal;
 import io.netty.channel.Channel;
@@ -18,6 +19,7 @@ final class HttpConnection {
       AttributeKey.valueOf(HttpConnection.class, "connection");
 
   private final InetSocketAddress remoteAddress;
+  private final ConnectionQuotaSlots quotaSlots;
   private final AtomicLong unsentBytes = new AtomicLong();
   private final AtomicInteger requests = new AtomicInteger();
   private volatile long idleSinceNanos;
@@ -26,15 +28,15 @@ final class HttpConnection {
   /** The last authenticated user, and the header that authenticated the user. */
   private record Login(String header, Principal user) {}
 
-  private HttpConnection(InetSocketAddress remoteAddress, long nowNanos) {
-    this.remoteAddress = remoteAddress;
+  private HttpConnection(Channel channel, long nowNanos) {
+    this.remoteAddress = (InetSocketAddress) channel.remoteAddress();
+    this.quotaSlots = new ConnectionQuotaSlots(channel);
     this.idleSinceNanos = nowNanos;
   }
 
   /** Creates the state for a new channel. */
   static HttpConnection open(Channel channel, long nowNanos) {
-    HttpConnection connection =
-        new HttpConnection((InetSocketAddress) channel.remoteAddress(), nowNanos);
+    HttpConnection connection = new HttpConnection(channel, nowNanos);
     channel.attr(KEY).set(connection);
     return connection;
   }
@@ -45,6 +47,10 @@ final class HttpConnection {
 
   InetSocketAddress remoteAddress() {
     return remoteAddress;
+  }
+
+  ConnectionQuotaSlots quotaSlots() {
+    return quotaSlots;
   }
 
   /** Returns the response bytes that the client has not read yet. */

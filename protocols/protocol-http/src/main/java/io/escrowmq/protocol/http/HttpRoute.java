@@ -14,6 +14,7 @@ import java.util.concurrent.CompletionStage;
  * @param parameter a query parameter that distinguishes this route from another with the same path;
  *     empty if there is no other
  * @param takesKey whether the route accepts an {@link IdempotencyKeyHeader}
+ * @param needsQuotaSlot whether the connection counts against the user's quota of connections
  */
 record HttpRoute(
     String method,
@@ -21,7 +22,8 @@ record HttpRoute(
     String parameter,
     Kind kind,
     Handler handler,
-    boolean takesKey) {
+    boolean takesKey,
+    boolean needsQuotaSlot) {
 
   /** Where and how a request is handled. */
   enum Kind {
@@ -58,12 +60,18 @@ record HttpRoute(
         end < 0 ? "" : path.substring(end + 1),
         kind,
         handler,
+        false,
         false);
   }
 
   /** Returns a copy that accepts an idempotency key. */
   HttpRoute withKey() {
-    return new HttpRoute(method, segments, parameter, kind, handler, true);
+    return new HttpRoute(method, segments, parameter, kind, handler, true, needsQuotaSlot);
+  }
+
+  /** Returns a copy for a route that sends or receives messages. */
+  HttpRoute withQuotaSlot() {
+    return new HttpRoute(method, segments, parameter, kind, handler, takesKey, true);
   }
 
   /** Returns the path variables, if the path matches this route. */

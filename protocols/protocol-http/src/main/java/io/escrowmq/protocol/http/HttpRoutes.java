@@ -29,27 +29,36 @@ final class HttpRoutes {
             HttpRoute.of(GET, API + "health", Kind.PUBLIC, serviceRoutes::health),
             HttpRoute.of("HEAD", API + "health", Kind.PUBLIC, serviceRoutes::health),
             HttpRoute.of(GET, API + "openapi.json", Kind.PUBLIC, serviceRoutes::openApi),
-            HttpRoute.of(POST, API + "messages?topic", Kind.QUICK, sendRoutes::sendRaw).withKey(),
-            HttpRoute.of(POST, API + "messages", Kind.BESIDE, json(sendRoutes::sendJson)).withKey(),
+            HttpRoute.of(POST, API + "messages?topic", Kind.QUICK, sendRoutes::sendRaw)
+                .withQuotaSlot()
+                .withKey(),
+            HttpRoute.of(POST, API + "messages", Kind.BESIDE, json(sendRoutes::sendJson))
+                .withQuotaSlot()
+                .withKey(),
             HttpRoute.of(
-                POST, API + "groups/{group}/receive", Kind.WAITING, json(receiveRoutes::receive)),
-            HttpRoute.of(
-                POST, API + "groups/{group}/next", Kind.WAITING, json(receiveRoutes::next)),
-            HttpRoute.of(GET, API + "groups/{group}/events", Kind.WAITING, pushRoutes::events),
-            HttpRoute.of(GET, API + "groups/{group}/socket", Kind.WAITING, pushRoutes::socket),
+                    POST,
+                    API + "groups/{group}/receive",
+                    Kind.WAITING,
+                    json(receiveRoutes::receive))
+                .withQuotaSlot(),
+            readRoute(POST, "next", json(receiveRoutes::next)),
+            readRoute(GET, "events", pushRoutes::events),
+            readRoute(GET, "socket", pushRoutes::socket),
             receiptRoute(receiptRoutes::acknowledge, "ack"),
             receiptRoute(receiptRoutes::retry, "retry"),
             receiptRoute(receiptRoutes::extend, "extend"),
             receiptRoute(receiptRoutes::deadLetter, "dead"),
-            HttpRoute.of(POST, AlibabaRoutes.PATH, Kind.BESIDE, alibaba::send),
-            HttpRoute.of(GET, AlibabaRoutes.PATH, Kind.WAITING, alibaba::receive),
+            HttpRoute.of(POST, AlibabaRoutes.PATH, Kind.BESIDE, alibaba::send).withQuotaSlot(),
+            HttpRoute.of(GET, AlibabaRoutes.PATH, Kind.WAITING, alibaba::receive).withQuotaSlot(),
             HttpRoute.of("DELETE", AlibabaRoutes.PATH, Kind.BESIDE, alibaba::settle),
-            HttpRoute.of(POST, API + "transactions", Kind.BESIDE, json(transactionRoutes::open)),
+            HttpRoute.of(POST, API + "transactions", Kind.BESIDE, json(transactionRoutes::open))
+                .withQuotaSlot(),
             HttpRoute.of(
-                POST,
-                API + "transactions/{id}/messages",
-                Kind.BESIDE,
-                json(transactionRoutes::add)),
+                    POST,
+                    API + "transactions/{id}/messages",
+                    Kind.BESIDE,
+                    json(transactionRoutes::add))
+                .withQuotaSlot(),
             HttpRoute.of(
                 GET, API + "transactions/{id}/messages", Kind.BESIDE, transactionRoutes::messages),
             HttpRoute.of(
@@ -68,6 +77,12 @@ final class HttpRoutes {
                 API + "checks/{group}/{handle}",
                 Kind.BESIDE,
                 json(transactionRoutes::answerCheck))));
+  }
+
+  /** Returns a route that delivers the messages of a group. */
+  private static HttpRoute readRoute(String method, String action, Handler handler) {
+    return HttpRoute.of(method, API + "groups/{group}/" + action, Kind.WAITING, handler)
+        .withQuotaSlot();
   }
 
   /** Returns the route for an action on leased messages. */

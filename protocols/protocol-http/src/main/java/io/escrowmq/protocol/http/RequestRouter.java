@@ -72,6 +72,11 @@ final class RequestRouter {
     RoutedRequest request = routes.find(head.method().name(), head.uri(), caller);
     Optional<SendKey> key = IdempotencyKeyHeader.of(head.headers(), request.route());
     refuseUnsupportedBody(head);
+    if (request.route().needsQuotaSlot()) {
+      connection
+          .quotaSlots()
+          .require(caller.services(), caller.caller().map(Caller::userName).orElse(""));
+    }
     return request.with(head.headers(), key);
   }
 
@@ -184,12 +189,14 @@ final class RequestRouter {
     String header = head.headers().get(HttpHeaderNames.AUTHORIZATION, "");
     return connection
         .cachedUser(header, authority)
-        .orElseGet(() -> {
-          BasicLogin login = BasicLogin.of(header);
-          Principal user = login(login.name(), login.user(authority), connection.remoteAddress());
-          connection.loggedIn(header, user);
-          return user;
-        });
+        .orElseGet(
+            () -> {
+              BasicLogin login = BasicLogin.of(header);
+              Principal user =
+                  login(login.name(), login.user(authority), connection.remoteAddress());
+              connection.loggedIn(header, user);
+              return user;
+            });
   }
 
   /**

@@ -40,6 +40,7 @@ final class PublishHandler {
   private final MqttWriteQueue mqttWriteQueue;
   private final SessionHandle session;
   private final PublishLinger.Client linger;
+  private final PublishThrottle throttle;
   private final Deque<CompletableFuture<byte[]>> pendingResponses = new ArrayDeque<>(0);
   private final Map<Integer, String> aliases = new HashMap<>(0);
 
@@ -58,6 +59,7 @@ final class PublishHandler {
     this.connection = connection;
     this.mqttWriteQueue = mqttWriteQueue;
     this.session = session;
+    this.throttle = new PublishThrottle(connection, session);
     this.linger = mqttContext.linger().new Client();
   }
 
@@ -70,7 +72,8 @@ final class PublishHandler {
       case MqttPacket.Publish it ->
           hasRoom()
               && missingTopics.size() < RECEIVE_MAXIMUM
-              && !waitsForTopic(it.message().path());
+              && !waitsForTopic(it.message().path())
+              && isWithinQuota(it);
       case MqttPacket.PubRel _ -> hasRoom();
       case MqttPacket.Subscribe _, MqttPacket.Unsubscribe _ -> pendingResponses.isEmpty();
       case MqttPacket.PubAck _, MqttPacket.PubRec _, MqttPacket.PubComp _, MqttPacket.PingReq _ ->
@@ -82,6 +85,13 @@ final class PublishHandler {
           MqttPacket.Closed _ ->
           missingTopics.isEmpty();
     };
+  }
+
+  private boolean isWithinQuota(MqttPacket.Publish packet) {
+    DeviceMessage message = packet.message();
+    String path =
+        message.path().isEmpty() ? aliases.getOrDefault(packet.alias(), "") : message.path();
+    return throttle.tryAcquire(DevicePaths.topicOf(path), message.sizeBytes());
   }
 
   /** The path is empty if a topic alias replaces it. */
@@ -114,8 +124,9 @@ final class PublishHandler {
         store(message, id)
             .thenApply(
                 _ -> message.qos() == 0 ? NO_RESPONSE : PacketWriter.publishAck(message.qos(), id))
-            .exceptionallyCompose(failure ->
-                onRejected(message.path(), message.qos(), id, BrokerFailures.of(failure))));
+            .exceptionallyCompose(
+                failure ->
+                    onRejected(message.path(), message.qos(), id, BrokerFailures.of(failure))));
   }
 
   private CompletionStage<Boolean> store(DeviceMessage message, int packetId) {
@@ -186,15 +197,16 @@ final class PublishHandler {
     pendingResponses.add(future);
     mqttContext.traffic().requests().began();
     var _ =
-        future.whenComplete((_, failure) -> {
-          if (failure != null) {
-            failed = true;
-          }
-          if (!scheduled.getAndSet(true)) {
-            connection.runOnEventLoop(this::sendResponses);
-          }
-          mqttContext.traffic().requests().ended();
-        });
+        future.whenComplete(
+            (_, failure) -> {
+              if (failure != null) {
+                failed = true;
+              }
+              if (!scheduled.getAndSet(true)) {
+                connection.runOnEventLoop(this::sendResponses);
+              }
+              mqttContext.traffic().requests().ended();
+            });
   }
 
   private void sendResponses() {

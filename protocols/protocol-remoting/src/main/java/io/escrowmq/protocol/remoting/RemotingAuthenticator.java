@@ -1,14 +1,18 @@
 package io.escrowmq.protocol.remoting;
 
+import io.escrowmq.protocol.net.ConnectionQuotaSlots;
 import io.escrowmq.protocol.net.PeerFaultLog;
 import io.escrowmq.protocol.net.TrafficMetric;
 import io.escrowmq.protocol.remoting.AclSignatureVerifier.Signer;
+import io.escrowmq.protocol.remoting.request.RemotingRequest;
 import io.escrowmq.protocol.remoting.wire.RemotingCommand;
+import io.escrowmq.protocol.remoting.wire.RequestCodes;
 import io.escrowmq.protocol.remoting.wire.ResponseCodes;
 import io.escrowmq.spi.protocol.access.ForeignText;
 import io.escrowmq.spi.protocol.security.Authority;
 import io.escrowmq.spi.protocol.security.Caller;
 import io.escrowmq.spi.protocol.security.Principal;
+import io.netty.channel.Channel;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -22,6 +26,7 @@ final class RemotingAuthenticator {
   private final RemotingServerContext node;
   private final InetSocketAddress from;
   private final boolean enforced;
+  private final ConnectionQuotaSlots quotaSlots;
   private final AclSignatureVerifier aclSignatureVerifier;
 
   /**
@@ -33,10 +38,11 @@ final class RemotingAuthenticator {
   /** The dispatcher with the permissions of the current caller. */
   private RequestDispatcher dispatcher;
 
-  RemotingAuthenticator(RemotingServerContext node, InetSocketAddress from) {
+  RemotingAuthenticator(RemotingServerContext node, Channel channel) {
     Authority authority = node.services().authority();
     this.node = node;
-    this.from = from;
+    this.from = (InetSocketAddress) channel.remoteAddress();
+    this.quotaSlots = new ConnectionQuotaSlots(channel);
     this.enforced = authority.enforced();
     this.aclSignatureVerifier = new AclSignatureVerifier(authority);
     this.dispatcher = node.dispatcher();
@@ -78,9 +84,36 @@ final class RemotingAuthenticator {
     node.faults().report(PeerFaultLog.Kind.ACCESS, from, refusal);
   }
 
-  /** Returns the dispatcher for the last authenticated request. */
-  RequestDispatcher dispatcher() {
+  /**
+   * Returns the dispatcher for the last authenticated request.
+   *
+   * @throws io.escrowmq.spi.protocol.BrokerException if the connection exceeds the user's quota
+   */
+  RequestDispatcher dispatcherFor(RemotingCommand command, RemotingRequest request) {
+    Caller signer = caller;
+    if (signer != null && needsQuotaSlot(command.code(), request)) {
+      quotaSlots.require(node.services(), signer.userName());
+    }
     return dispatcher;
+  }
+
+  /**
+   * A heartbeat needs a slot, because a member that cannot pull would block its share of the
+   * queues.
+   */
+  private static boolean needsQuotaSlot(int code, RemotingRequest request) {
+    return request instanceof RemotingRequest.Send
+        || request instanceof RemotingRequest.Pull
+        || request instanceof RemotingRequest.HeartBeat
+        || switch (code) {
+          case RequestCodes.POP_MESSAGE,
+              RequestCodes.OPEN_TRANSACTION,
+              RequestCodes.ADD_TO_TRANSACTION,
+              RequestCodes.TAKE_TASKS,
+              RequestCodes.READ_EVENTS ->
+              true;
+          default -> false;
+        };
   }
 
   /**

@@ -71,7 +71,7 @@ final class RemotingConnection extends SimpleChannelInboundHandler<RemotingFrame
     this.sendPipeline = new ConnectionSendPipeline(channel.eventLoop());
     this.ordered = new ConnectionSerialExecutor(node.blocking());
     this.inFlight = new ConnectionInFlightLimiter(node.settings().limits());
-    this.authenticator = new RemotingAuthenticator(node, remoteAddress);
+    this.authenticator = new RemotingAuthenticator(node, channel);
     boolean authDisabled = !node.services().authority().enforced();
     this.peer = ClientProfile.unreported(authDisabled);
   }
@@ -329,23 +329,24 @@ final class RemotingConnection extends SimpleChannelInboundHandler<RemotingFrame
     }
     CompletionStage<RemotingResponse> response;
     try {
-      response = authenticator.dispatcher().handle(request, this);
+      response = authenticator.dispatcherFor(command, request).handle(request, this);
     } catch (Throwable e) {
       // Top-level handler: whatever is thrown, the request must get a response and leave the
       // in-flight count.
       response = CompletableFuture.failedFuture(e);
     }
-    response.whenComplete((result, failure) -> {
-      if (request instanceof Unparsed && failure instanceof ProtocolException unreadable) {
-        rejectMalformed(command, unreadable);
-      } else {
-        respond(command, result, failure);
-      }
-      end(pull, bodyBytes);
-      if (result != null && result.closesConnection()) {
-        channel.eventLoop().execute(this::closeGracefully);
-      }
-    });
+    response.whenComplete(
+        (result, failure) -> {
+          if (request instanceof Unparsed && failure instanceof ProtocolException unreadable) {
+            rejectMalformed(command, unreadable);
+          } else {
+            respond(command, result, failure);
+          }
+          end(pull, bodyBytes);
+          if (result != null && result.closesConnection()) {
+            channel.eventLoop().execute(this::closeGracefully);
+          }
+        });
   }
 
   private void begin(boolean pull, int bodyBytes) {

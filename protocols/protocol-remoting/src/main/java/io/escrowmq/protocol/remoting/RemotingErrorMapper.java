@@ -3,6 +3,7 @@ package io.escrowmq.protocol.remoting;
 import io.escrowmq.protocol.remoting.wire.ProtocolException;
 import io.escrowmq.protocol.remoting.wire.RemotingCommand;
 import io.escrowmq.protocol.remoting.wire.RemotingFrame.Refusal;
+import io.escrowmq.protocol.remoting.wire.RequestCodes;
 import io.escrowmq.protocol.remoting.wire.ResponseCodes;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
@@ -30,7 +31,7 @@ final class RemotingErrorMapper {
   static RemotingResponse of(RemotingCommand command, Throwable failure) {
     Throwable cause = unwrap(failure);
     return switch (cause) {
-      case BrokerException refused -> of(refused, command.version());
+      case BrokerException refused -> of(refused, command);
       case ProtocolException malformed ->
           RemotingResponse.error(ResponseCodes.SYSTEM_ERROR, malformed.getMessage());
       default -> {
@@ -92,14 +93,24 @@ final class RemotingErrorMapper {
     };
   }
 
-  private static RemotingResponse of(BrokerException refused, int version) {
+  private static RemotingResponse of(BrokerException refused, RemotingCommand command) {
     String remark = refused.describe();
-    if (refused.code() != ErrorCode.OVERLOADED) {
+    boolean busy =
+        refused.code() == ErrorCode.OVERLOADED
+            || (refused.code() == ErrorCode.THROTTLED && isOfficialSend(command.code()));
+    if (!busy) {
       return RemotingResponse.error(code(refused.code()), remark);
     }
-    return version < RETRY_WHEN_BUSY_SINCE
+    return command.version() < RETRY_WHEN_BUSY_SINCE
         ? RemotingResponse.error(ResponseCodes.SERVICE_NOT_AVAILABLE, remark)
-        : RemotingResponse.error(code(refused.code()), "[OVERLOAD]" + remark);
+        : RemotingResponse.error(ResponseCodes.SYSTEM_BUSY, "[OVERLOAD]" + remark);
+  }
+
+  /** The official consumers retry after FLOW_CONTROL, but the official producers do not. */
+  private static boolean isOfficialSend(int code) {
+    return code == RequestCodes.SEND_MESSAGE
+        || code == RequestCodes.SEND_MESSAGE_V2
+        || code == RequestCodes.SEND_BATCH_MESSAGE;
   }
 
   static int code(ErrorCode code) {

@@ -522,6 +522,17 @@ final class RequestsTest {
     assertThat(RemotingErrorMapper.of(sendFrom(413), busy).code()).as("5.0.0").isEqualTo(2);
   }
 
+  @Test
+  void aQuotaRefusesWithTheCodeThatTheClientRetries() {
+    BrokerException quota = new BrokerException(ErrorCode.THROTTLED, "beyond the quota", "Wait");
+    assertThat(RemotingErrorMapper.of(sendFrom(409), quota).code()).as("4.9.8").isEqualTo(14);
+    assertThat(RemotingErrorMapper.of(sendFrom(413), quota).code()).as("5.0.0").isEqualTo(2);
+    RemotingCommand pull =
+        new RemotingCommand(
+            11, ClientLanguage.JAVA, 413, 1, 0, null, Map.of(), HeaderEncoding.JSON);
+    assertThat(RemotingErrorMapper.of(pull, quota).code()).isEqualTo(215);
+  }
+
   private static RemotingCommand sendFrom(int version) {
     return new RemotingCommand(
         310, ClientLanguage.JAVA, version, 1, 0, null, Map.of(), HeaderEncoding.JSON);

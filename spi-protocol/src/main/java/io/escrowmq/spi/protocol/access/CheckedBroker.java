@@ -7,6 +7,7 @@ import io.escrowmq.spi.protocol.GroupServices;
 import io.escrowmq.spi.protocol.OffsetServices;
 import io.escrowmq.spi.protocol.Operations;
 import io.escrowmq.spi.protocol.ProtocolContext;
+import io.escrowmq.spi.protocol.QuotaLimiter;
 import io.escrowmq.spi.protocol.SendServices;
 import io.escrowmq.spi.protocol.StreamServices;
 import io.escrowmq.spi.protocol.TopicServices;
@@ -20,11 +21,16 @@ import io.escrowmq.spi.protocol.security.Resource;
  */
 public final class CheckedBroker implements BrokerServices {
 
+  private final BrokerServices unmetered;
+
+  /** The services that count messages against the caller's quota. */
   private final BrokerServices broker;
+
   private final PermissionChecker permissionChecker;
 
   private CheckedBroker(BrokerServices broker, PermissionChecker permissionChecker) {
-    this.broker = broker;
+    this.unmetered = broker;
+    this.broker = broker.quotaLimiter().chargedTo(permissionChecker.caller().userName(), broker);
     this.permissionChecker = permissionChecker;
   }
 
@@ -60,7 +66,7 @@ public final class CheckedBroker implements BrokerServices {
 
   @Override
   public BrokerServices as(Caller caller) {
-    return new CheckedBroker(broker, permissionChecker.forCaller(caller));
+    return new CheckedBroker(unmetered, permissionChecker.forCaller(caller));
   }
 
   @Override
@@ -114,5 +120,10 @@ public final class CheckedBroker implements BrokerServices {
   @Override
   public Authority authority() {
     return new CheckedAuthority(broker.authority(), permissionChecker);
+  }
+
+  @Override
+  public QuotaLimiter quotaLimiter() {
+    return broker.quotaLimiter();
   }
 }

@@ -9,6 +9,7 @@ import io.escrowmq.spi.protocol.RetentionReport;
 import io.escrowmq.spi.protocol.audit.AuditLog;
 import io.escrowmq.spi.protocol.devices.DeviceDesk;
 import io.escrowmq.spi.protocol.letters.MessageDesk;
+import io.escrowmq.spi.protocol.quotas.QuotaAdmin;
 import io.escrowmq.spi.protocol.sagas.SagaDesk;
 import io.escrowmq.spi.protocol.streams.StreamDesk;
 import io.escrowmq.spi.protocol.transactions.TransactionDesk;
@@ -90,5 +91,10 @@ record CheckedOperations(
   @Override
   public DeviceDesk deviceDesk() {
     return new CheckedDevices(operations.deviceDesk(), permissionChecker);
+  }
+
+  @Override
+  public QuotaAdmin quotas() {
+    return new CheckedQuotas(operations.quotas(), permissionChecker);
   }
 }

@@ -61,6 +61,8 @@ final class DeniedTopicTest {
           "Operations.rates",
           "Operations.startedAtMs",
           "Operations.statistics",
+          "QuotaAdmin.list",
+          "QuotaAdmin.usage",
           "RetentionReport.deleted",
           "RetentionReport.endangered",
           "RetentionReport.keptFor",
@@ -192,13 +194,14 @@ final class DeniedTopicTest {
       }
     }
     return Arrays.stream(record.getClass().getRecordComponents())
-        .anyMatch(part -> {
-          try {
-            Object value = part.getAccessor().invoke(record);
-            return value != null && tells(value);
-          } catch (ReflectiveOperationException e) {
-            throw new LinkageError("cannot look into " + record.getClass(), e);
-          }
-        });
+        .anyMatch(
+            part -> {
+              try {
+                Object value = part.getAccessor().invoke(record);
+                return value != null && tells(value);
+              } catch (ReflectiveOperationException e) {
+                throw new LinkageError("cannot look into " + record.getClass(), e);
+              }
+            });
   }
 }

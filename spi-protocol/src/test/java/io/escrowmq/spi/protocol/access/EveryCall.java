@@ -16,6 +16,7 @@ import java.lang.reflect.Proxy;
 import java.net.InetAddress;
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -26,6 +27,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Makes every call that the services of a broker have, as the user of the samples. */
 final class EveryCall {
+
+  /** Calls that a protocol makes for itself, and that no request of a client names. */
+  private static final Set<String> NOT_FOR_CLIENTS = Set.of("as", "quotaLimiter");
 
   private final Samples samples;
   private final SortedMap<String, Optional<Object>> answers = new TreeMap<>();
@@ -66,7 +70,7 @@ final class EveryCall {
 
   private void callAll(Class<?> type, Object services) throws Exception {
     for (Method method : type.getMethods()) {
-      if (Modifier.isStatic(method.getModifiers()) || method.getName().equals("as")) {
+      if (Modifier.isStatic(method.getModifiers()) || NOT_FOR_CLIENTS.contains(method.getName())) {
         continue;
       }
       if (isDoor(method)) {
@@ -120,6 +124,7 @@ final class EveryCall {
   private @Nullable Object answer(Method method) {
     return switch (method.getName()) {
       case "enforced" -> true;
+      case "chargedTo" -> answering(BrokerServices.class);
       case "principal" -> Optional.of(samples.user());
       default ->
           isDoor(method)

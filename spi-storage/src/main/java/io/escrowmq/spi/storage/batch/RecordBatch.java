@@ -103,6 +103,25 @@ public final class RecordBatch {
     return parts;
   }
 
+  /**
+   * Returns the number of entries that the headers of consecutive payloads declare. Validates
+   * nothing, and stops at the first malformed length.
+   */
+  public static long declaredEntries(ByteBuffer payloads) {
+    long entries = 0;
+    int at = payloads.position();
+    while (payloads.limit() - at >= PayloadLayout.TABLE) {
+      int length = payloads.getInt(at);
+      if (length < PayloadLayout.TABLE || length > payloads.limit() - at) {
+        break;
+      }
+      entries +=
+          Math.min(MAX_ENTRIES, Short.toUnsignedInt(payloads.getShort(at + PayloadLayout.COUNT)));
+      at += length;
+    }
+    return entries;
+  }
+
   /** Returns the number of messages in a record: the entries of an envelope, or 1. */
   public static int messageCount(Message record) {
     return record.isRecordBatch() ? of(record).count() : 1;

@@ -1,0 +1,147 @@
+package io.escrowmq.broker.quotas;
+
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.ErrorCode;
+import io.escrowmq.spi.protocol.quotas.QuotaEntity;
+import io.escrowmq.spi.protocol.quotas.QuotaKind;
+import io.escrowmq.spi.protocol.quotas.QuotaLimits;
+import io.escrowmq.spi.protocol.quotas.QuotaUsage;
+import io.escrowmq.spi.storage.TimeSource;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * The limits on messages and bytes of one user or topic in one direction. A request beyond a limit
+ * is delayed, as in Kafka. A request is refused only if it would have to wait for so long that the
+ * client could time out. Thread-safe.
+ */
+final class RateQuota {
+
+  /** The longest delay. The official clients time out after 3 s, and a send may meet two quotas. */
+  static final long MAX_DELAY_MS = 1_000;
+
+  /**
+   * The official remoting producers retry at once, so the refusal itself has to provide the
+   * backoff.
+   */
+  static final long REFUSAL_DELAY_MS = 500;
+
+  /**
+   * A read gets a tenth of a second's quota at most, so that concurrent reads make a small debt.
+   */
+  private static final int READS_PER_SECOND = 10;
+
+  private final QuotaEntity entity;
+  private final TimeSource time;
+  private final TokenBucket messages;
+  private final TokenBucket bytes;
+  private long usedNanos;
+
+  RateQuota(QuotaEntity entity, QuotaKind messageKind, QuotaKind byteKind, TimeSource time) {
+    this.entity = entity;
+    this.time = time;
+    this.usedNanos = time.nanos();
+    this.messages = new TokenBucket(messageKind, usedNanos);
+    this.bytes = new TokenBucket(byteKind, usedNanos);
+  }
+
+  synchronized void setLimits(QuotaLimits limits) {
+    messages.setLimit(limits.of(messages.kind));
+    bytes.setLimit(limits.of(bytes.kind));
+  }
+
+  /** Returns the milliseconds until the debt is repaid, and counts a delay if there is a debt. */
+  synchronized long delayMs() {
+    long debtMs = debtMs();
+    if (debtMs > 0) {
+      exceeded().delayed++;
+    }
+    return debtMs;
+  }
+
+  /** Returns the milliseconds until the debt is repaid. */
+  synchronized long debtMs() {
+    usedNanos = time.nanos();
+    return Math.max(messages.debtMs(usedNanos), bytes.debtMs(usedNanos));
+  }
+
+  /** Whether the debt is too large for a further request. */
+  boolean isExhausted() {
+    return debtMs() > MAX_DELAY_MS;
+  }
+
+  /** Counts a request, and returns the milliseconds by which to delay it. */
+  synchronized long charge(long messageCount, long byteCount) {
+    take(messageCount, byteCount);
+    if (messages.debtMs(usedNanos) == 0 && bytes.debtMs(usedNanos) == 0) {
+      return 0;
+    }
+    return Math.min(MAX_DELAY_MS, delayMs());
+  }
+
+  /** Counts messages that have passed already. */
+  synchronized void take(long messageCount, long byteCount) {
+    long _ = debtMs();
+    messages.take(messageCount);
+    bytes.take(byteCount);
+  }
+
+  /** Reverses {@link #charge} for a request that another quota has refused. */
+  synchronized void refund(long messageCount, long byteCount) {
+    messages.refund(messageCount);
+    bytes.refund(byteCount);
+  }
+
+  /** Counts a refusal, and returns its error. */
+  synchronized BrokerException refuse() {
+    TokenBucket bucket = exceeded();
+    bucket.refused++;
+    return new BrokerException(
+        ErrorCode.THROTTLED,
+        "%s has exceeded its quota of %s %s; the request had no effect"
+            .formatted(entity.text(), bucket.limit(), bucket.kind.unit()),
+        "Retry after a second and slow down, or raise the limit %s with './mq quota set'."
+            .formatted(bucket.kind.label()));
+  }
+
+  private TokenBucket exceeded() {
+    return !messages.isLimited() || bytes.debtMs(usedNanos) > messages.debtMs(usedNanos)
+        ? bytes
+        : messages;
+  }
+
+  /** Returns the number of messages that one read may return. */
+  synchronized int maxReadMessages(int requested) {
+    return maxRead(messages, requested);
+  }
+
+  /** Returns the number of bytes after which one read ends. */
+  synchronized int maxReadBytes(int requested) {
+    return maxRead(bytes, requested);
+  }
+
+  private static int maxRead(TokenBucket bucket, int requested) {
+    return bucket.isLimited()
+        ? (int) Math.min(requested, Math.max(1, bucket.limit() / READS_PER_SECOND))
+        : requested;
+  }
+
+  /** Advances the window of the current rates, and returns whether the quota can be forgotten. */
+  synchronized boolean sampleAndCheckIdle(Duration idleTime) {
+    long nowNanos = time.nanos();
+    messages.sample(nowNanos);
+    bytes.sample(nowNanos);
+    return nowNanos - usedNanos > idleTime.toNanos()
+        && messages.debtMs(nowNanos) == 0
+        && bytes.debtMs(nowNanos) == 0;
+  }
+
+  synchronized List<QuotaUsage> usage() {
+    long nowNanos = time.nanos();
+    return Stream.of(messages, bytes)
+        .filter(TokenBucket::isLimited)
+        .map(bucket -> bucket.usage(entity, nowNanos))
+        .toList();
+  }
+}

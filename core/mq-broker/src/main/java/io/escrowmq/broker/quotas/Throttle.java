@@ -1,0 +1,156 @@
+package io.escrowmq.broker.quotas;
+
+import io.escrowmq.broker.messages.SendRequestEncoder;
+import io.escrowmq.broker.runtime.BrokerExceptions;
+import io.escrowmq.broker.runtime.BrokerRuntime;
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.ErrorCode;
+import io.escrowmq.spi.protocol.SendRequest;
+import io.escrowmq.spi.storage.Registration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** Delays and refuses the requests that exceed a {@link RateQuota}. Thread-safe; never blocks. */
+final class Throttle implements AutoCloseable {
+
+  private final BrokerRuntime runtime;
+
+  /** The delays that end in the same millisecond share one timer. */
+  private final Map<Long, CompletableFuture<Void>> timersByEndMs = new HashMap<>();
+
+  private volatile boolean closed;
+
+  Throttle(BrokerRuntime runtime) {
+    this.runtime = runtime;
+  }
+
+  /** Starts a send at once, so that sends keep their order, and delays its response. */
+  <T> CompletionStage<T> send(
+      RateQuota quota, long messages, long bytes, Supplier<CompletionStage<T>> send) {
+    if (quota.isExhausted()) {
+      return refuse(quota);
+    }
+    long delayMs = quota.charge(messages, bytes);
+    return delay(refundIfRefused(quota, messages, bytes, send), delayMs);
+  }
+
+  /**
+   * Delays the send itself. For a half message, whose first check-back must not come closer to the
+   * start of the producer's local transaction.
+   */
+  <T> CompletionStage<T> sendAfterDelay(
+      RateQuota quota,
+      long bytes,
+      SendRequest request,
+      Function<SendRequest, CompletionStage<T>> send) {
+    if (quota.isExhausted()) {
+      return refuse(quota);
+    }
+    long delayMs = quota.charge(1, bytes);
+    if (delayMs == 0) {
+      return refundIfRefused(quota, 1, bytes, () -> send.apply(request));
+    }
+    SendRequest owned = SendRequestEncoder.withCopiedBody(request);
+    return BrokerExceptions.unwrapped(
+        after(delayMs).thenCompose(_ -> refundIfRefused(quota, 1, bytes, () -> send.apply(owned))));
+  }
+
+  /** A send that the topic's quota refuses does not count against the user. */
+  private static <T> CompletionStage<T> refundIfRefused(
+      RateQuota quota, long messages, long bytes, Supplier<CompletionStage<T>> send) {
+    CompletionStage<T> result = BrokerExceptions.translateStage(send);
+    var _ =
+        result.whenComplete(
+            (_, failure) -> {
+              if (failure != null && BrokerExceptions.of(failure).code() == ErrorCode.THROTTLED) {
+                quota.refund(messages, bytes);
+              }
+            });
+    return result;
+  }
+
+  /** Returns a stage that succeeds no earlier than the delay. */
+  <T> CompletionStage<T> delay(CompletionStage<T> result, long delayMs) {
+    if (delayMs == 0) {
+      return result;
+    }
+    CompletionStage<Void> timer = after(delayMs);
+    return BrokerExceptions.unwrapped(result.thenCompose(value -> timer.thenApply(_ -> value)));
+  }
+
+  <T> CompletionStage<T> refuse(RateQuota quota) {
+    BrokerException refusal = quota.refuse();
+    CompletableFuture<T> result = new CompletableFuture<>();
+    var _ = after(RateQuota.REFUSAL_DELAY_MS).thenRun(() -> result.completeExceptionally(refusal));
+    return result;
+  }
+
+  /**
+   * Starts a read once the debt is repaid, or refuses the read when its wait time is over.
+   *
+   * @param read receives the remaining wait time in milliseconds; may block
+   */
+  <T> CompletionStage<T> readWhenRepaid(
+      RateQuota quota, long waitMs, Function<Long, CompletionStage<T>> read) {
+    long debtMs = closed ? 0 : quota.debtMs();
+    if (debtMs == 0) {
+      return read.apply(waitMs);
+    }
+    // A request that does not wait for messages is still delayed rather than refused, if possible.
+    if (debtMs > RateQuota.MAX_DELAY_MS && waitMs < RateQuota.MAX_DELAY_MS) {
+      return refuse(quota);
+    }
+    long delayMs = Math.min(RateQuota.MAX_DELAY_MS, quota.delayMs());
+    long remainingMs = Math.max(0, waitMs - delayMs);
+    return BrokerExceptions.unwrapped(
+        after(delayMs)
+            .thenComposeAsync(
+                // Readers take turns: one that has waited for the whole debt does not wait again.
+                _ ->
+                    delayMs >= debtMs
+                        ? read.apply(remainingMs)
+                        : readWhenRepaid(quota, remainingMs, read),
+                runtime.workers()));
+  }
+
+  /** Returns a stage that completes on the broker's timer thread, or at once after the close. */
+  synchronized CompletionStage<Void> after(long delayMs) {
+    if (closed || delayMs == 0) {
+      return CompletableFuture.completedFuture(null);
+    }
+    long endMs = runtime.time().steadyMs() + delayMs;
+    CompletableFuture<Void> timer = timersByEndMs.get(endMs);
+    if (timer == null) {
+      timer = new CompletableFuture<>();
+      timersByEndMs.put(endMs, timer);
+      Registration _ = runtime.scheduler().after(delayMs, () -> fire(endMs));
+    }
+    return timer;
+  }
+
+  private void fire(long endMs) {
+    CompletableFuture<Void> timer;
+    synchronized (this) {
+      timer = timersByEndMs.remove(endMs);
+    }
+    if (timer != null) {
+      timer.complete(null);
+    }
+  }
+
+  /** Ends all delays, so that a stopping broker still acknowledges the messages it has stored. */
+  @Override
+  public void close() {
+    List<Long> pending;
+    synchronized (this) {
+      closed = true;
+      pending = List.copyOf(timersByEndMs.keySet());
+    }
+    pending.forEach(this::fire);
+  }
+}

@@ -1,0 +1,168 @@
+package io.escrowmq.broker.quotas;
+
+import io.escrowmq.spi.protocol.BatchSendRequest;
+import io.escrowmq.spi.protocol.JointServices;
+import io.escrowmq.spi.protocol.RepeatableSends;
+import io.escrowmq.spi.protocol.SendBackRequest;
+import io.escrowmq.spi.protocol.SendReceipt;
+import io.escrowmq.spi.protocol.SendRequest;
+import io.escrowmq.spi.protocol.SendServices;
+import io.escrowmq.spi.protocol.TransactionServices;
+import io.escrowmq.spi.storage.MessageProperties;
+import io.escrowmq.spi.storage.batch.RecordBatch;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/** Applies quotas to new messages. Decisions, send-backs and recalls pass unchanged. */
+record ThrottledSending(SendServices sending, QuotaScope scope, Throttle throttle)
+    implements SendServices {
+
+  @Override
+  public CompletionStage<SendReceipt> send(SendRequest request) {
+    RateQuota quota = scope.ofSend(request.topic());
+    if (quota == null) {
+      return sending.send(request);
+    }
+    return isHalf(request)
+        ? throttle.sendAfterDelay(quota, bytesOf(request), request, sending::send)
+        : throttle.send(quota, 1, bytesOf(request), () -> sending.send(request));
+  }
+
+  @Override
+  public SendPipeline pipeline() {
+    SendPipeline pipeline = sending.pipeline();
+    return new SendPipeline() {
+      @Override
+      public CompletionStage<SendReceipt> send(SendRequest request) {
+        RateQuota quota = scope.ofSend(request.topic());
+        if (quota == null) {
+          return pipeline.send(request);
+        }
+        if (isHalf(request)) {
+          pipeline.flush();
+          return ThrottledSending.this.send(request);
+        }
+        return throttle.send(quota, 1, bytesOf(request), () -> pipeline.send(request));
+      }
+
+      @Override
+      public void flush() {
+        pipeline.flush();
+      }
+    };
+  }
+
+  @Override
+  public CompletionStage<SendReceipt> sendByHand(SendRequest request) {
+    return single(request, () -> sending.sendByHand(request));
+  }
+
+  @Override
+  public CompletionStage<SentOnce> sendOnce(SendRequest request, SendKey key) {
+    return single(request, () -> sending.sendOnce(request, key));
+  }
+
+  @Override
+  public RepeatableSends repeatable() {
+    RepeatableSends repeatable = sending.repeatable();
+    return new RepeatableSends() {
+      @Override
+      public CompletionStage<SendReceipt> send(SendRequest request, boolean repeated) {
+        RateQuota quota = scope.ofSend(request.topic());
+        if (quota == null) {
+          return repeatable.send(request, repeated);
+        }
+        return isHalf(request)
+            ? throttle.sendAfterDelay(
+                quota, bytesOf(request), request, owned -> repeatable.send(owned, repeated))
+            : throttle.send(quota, 1, bytesOf(request), () -> repeatable.send(request, repeated));
+      }
+
+      @Override
+      public CompletionStage<SendReceipt> sendRecordBatches(SendRequest request, boolean repeated) {
+        RateQuota quota = scope.ofSend(request.topic());
+        return quota == null
+            ? repeatable.sendRecordBatches(request, repeated)
+            : throttle.send(
+                quota,
+                RecordBatch.declaredEntries(request.body()),
+                bytesOf(request),
+                () -> repeatable.sendRecordBatches(request, repeated));
+      }
+    };
+  }
+
+  @Override
+  public CompletionStage<SendReceipt> sendBatch(BatchSendRequest request) {
+    RateQuota quota = scope.ofSend(request.envelope().topic());
+    if (quota == null) {
+      return sending.sendBatch(request);
+    }
+    long bytes = 0;
+    for (BatchSendRequest.Entry entry : request.entries()) {
+      bytes += entry.body().remaining() + (long) entry.propertiesText().length();
+    }
+    return throttle.send(quota, request.entries().size(), bytes, () -> sending.sendBatch(request));
+  }
+
+  @Override
+  public CompletionStage<Void> sendBack(SendBackRequest request) {
+    return sending.sendBack(request);
+  }
+
+  @Override
+  public CompletionStage<SendReceipt> reply(SendRequest request) {
+    return single(request, () -> sending.reply(request));
+  }
+
+  @Override
+  public CompletionStage<String> recall(String topic, String recallHandle) {
+    return sending.recall(topic, recallHandle);
+  }
+
+  @Override
+  public TransactionServices transactions() {
+    return sending.transactions();
+  }
+
+  @Override
+  public JointServices joint() {
+    JointServices joint = sending.joint();
+    return new JointServices() {
+      @Override
+      public CompletionStage<Opened> open(OpenRequest request) {
+        return joint.open(request);
+      }
+
+      @Override
+      public CompletionStage<Added> add(AddRequest request) {
+        return single(request.message(), () -> joint.add(request));
+      }
+
+      @Override
+      public CompletionStage<Ended> end(EndRequest request) {
+        return joint.end(request);
+      }
+
+      @Override
+      public CompletionStage<View> view(String transactionId, String producerGroup) {
+        return joint.view(transactionId, producerGroup);
+      }
+    };
+  }
+
+  private <T> CompletionStage<T> single(SendRequest request, Supplier<CompletionStage<T>> send) {
+    RateQuota quota = scope.ofSend(request.topic());
+    return quota == null ? send.get() : throttle.send(quota, 1, bytesOf(request), send);
+  }
+
+  private static long bytesOf(SendRequest request) {
+    return request.body().remaining() + (long) request.propertiesText().length();
+  }
+
+  private static boolean isHalf(SendRequest request) {
+    return MessageProperties.find(request.propertiesText(), MessageProperties.TRANSACTION)
+        .filter(Boolean::parseBoolean)
+        .isPresent();
+  }
+}

@@ -1,0 +1,101 @@
+package io.escrowmq.broker.quotas;
+
+import io.escrowmq.broker.runtime.BrokerExceptions;
+import io.escrowmq.spi.protocol.ClientConnection;
+import io.escrowmq.spi.protocol.StreamServices;
+import io.escrowmq.stream.coordinator.Commit;
+import io.escrowmq.stream.coordinator.Open;
+import io.escrowmq.stream.coordinator.PackedEvents;
+import io.escrowmq.stream.coordinator.ReadEvents;
+import io.escrowmq.stream.coordinator.ReadState;
+import io.escrowmq.stream.coordinator.Take;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Applies quotas to the input that stream applications read. A commit decides a transaction, so it
+ * passes unchanged together with its output.
+ */
+record ThrottledStreams(StreamServices streams, QuotaScope scope, Throttle throttle)
+    implements StreamServices {
+
+  @Override
+  public ReadEvents.Answer events(ReadEvents request) {
+    List<ReadEvents.Cursor> cursors = new ArrayList<>();
+    for (ReadEvents.Cursor cursor : request.cursors()) {
+      RateQuota quota = quotaOf(cursor);
+      if (quota != null && quota.isExhausted()) {
+        return BrokerExceptions.await(throttle.<ReadEvents.Answer>refuse(quota));
+      }
+      cursors.add(quota == null ? cursor : narrowed(cursor, quota));
+    }
+    ReadEvents.Answer answer =
+        streams.events(
+            new ReadEvents(
+                request.application(),
+                request.id(),
+                request.waitMs(),
+                request.revision(),
+                request.withTasks(),
+                cursors,
+                request.options()));
+    long delayMs = 0;
+    for (int i = 0; i < answer.pages().size(); i++) {
+      RateQuota quota = quotaOf(cursors.get(i));
+      PackedEvents events = answer.pages().get(i).events();
+      if (quota != null && events.count() > 0) {
+        delayMs = Math.max(delayMs, quota.charge(events.count(), events.sizeBytes()));
+      }
+    }
+    return BrokerExceptions.await(
+        throttle.delay(CompletableFuture.completedFuture(answer), delayMs));
+  }
+
+  /** Repartitioned events were counted when the application read its input. */
+  private @Nullable RateQuota quotaOf(ReadEvents.Cursor cursor) {
+    return cursor.handedOver() ? null : scope.ofRead(cursor.name());
+  }
+
+  private static ReadEvents.Cursor narrowed(ReadEvents.Cursor cursor, RateQuota quota) {
+    return new ReadEvents.Cursor(
+        cursor.name(),
+        cursor.handedOver(),
+        cursor.queue(),
+        cursor.from(),
+        cursor.committed(),
+        quota.maxReadMessages(cursor.mostEvents()),
+        quota.maxReadBytes(cursor.mostBytes()));
+  }
+
+  @Override
+  public Open.Answer open(Open request) {
+    return streams.open(request);
+  }
+
+  @Override
+  public Take.Answer take(Take request, ClientConnection from) {
+    return streams.take(request, from);
+  }
+
+  @Override
+  public ReadState.Answer state(ReadState request) {
+    return streams.state(request);
+  }
+
+  @Override
+  public Commit.Verdict commit(Commit request, ClientConnection from) {
+    return streams.commit(request, from);
+  }
+
+  @Override
+  public List<String> inputs(String application) {
+    return streams.inputs(application);
+  }
+
+  @Override
+  public List<String> outputs(String application) {
+    return streams.outputs(application);
+  }
+}

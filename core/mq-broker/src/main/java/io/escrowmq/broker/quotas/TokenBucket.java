@@ -1,0 +1,82 @@
+package io.escrowmq.broker.quotas;
+
+import io.escrowmq.spi.protocol.quotas.QuotaEntity;
+import io.escrowmq.spi.protocol.quotas.QuotaKind;
+import io.escrowmq.spi.protocol.quotas.QuotaLimits;
+import io.escrowmq.spi.protocol.quotas.QuotaUsage;
+
+/**
+ * One rate limit. The bucket holds the tokens of one second. A request is never split, so the
+ * balance may become negative; later requests wait until that debt is repaid. Not thread-safe.
+ */
+final class TokenBucket {
+
+  private static final double NANOS_PER_SECOND = 1e9;
+
+  final QuotaKind kind;
+  long delayed;
+  long refused;
+  private long limit = QuotaLimits.UNLIMITED;
+  private double tokens;
+  private long filledNanos;
+  private long total;
+  private Sample older;
+  private Sample newer;
+
+  private record Sample(long total, long nanos) {}
+
+  TokenBucket(QuotaKind kind, long nowNanos) {
+    this.kind = kind;
+    this.filledNanos = nowNanos;
+    this.older = new Sample(0, nowNanos);
+    this.newer = older;
+  }
+
+  long limit() {
+    return limit;
+  }
+
+  boolean isLimited() {
+    return limit != QuotaLimits.UNLIMITED;
+  }
+
+  /** A new limit cancels the debt, which could take hours to repay at a lower rate. */
+  void setLimit(long perSecond) {
+    if (perSecond != limit) {
+      limit = perSecond;
+      tokens = (double) perSecond;
+    }
+  }
+
+  /** Adds the tokens that are due, and returns the milliseconds until the debt is repaid. */
+  long debtMs(long nowNanos) {
+    double seconds = (nowNanos - filledNanos) / NANOS_PER_SECOND;
+    filledNanos = nowNanos;
+    if (!isLimited()) {
+      return 0;
+    }
+    tokens = Math.min((double) limit, tokens + seconds * (double) limit);
+    return tokens >= 0 ? 0 : (long) Math.ceil(-tokens * 1000 / (double) limit);
+  }
+
+  void take(long amount) {
+    tokens -= (double) amount;
+    total += amount;
+  }
+
+  /** Returns tokens. The total stays, because monitoring reads a lower total as a restart. */
+  void refund(long amount) {
+    tokens += (double) amount;
+  }
+
+  void sample(long nowNanos) {
+    older = newer;
+    newer = new Sample(total, nowNanos);
+  }
+
+  QuotaUsage usage(QuotaEntity entity, long nowNanos) {
+    double seconds = Math.max(1, (nowNanos - older.nanos()) / NANOS_PER_SECOND);
+    long rate = Math.round((total - older.total()) / seconds);
+    return new QuotaUsage(entity, kind, limit, rate, total, delayed, refused);
+  }
+}

@@ -1,0 +1,48 @@
+package io.escrowmq.spi.protocol.testkit;
+
+import io.escrowmq.spi.storage.TimeSource;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+
+/**
+ * Measures the rate of events after an initial burst, in a way that a stall of the machine hardly
+ * affects. Thread-safe.
+ */
+public final class SteadyRate {
+
+  private final int skipped;
+  private final int measured;
+  private final List<Long> nanos = new ArrayList<>();
+
+  /** Creates a measurement that ignores the first events, and measures the following ones. */
+  public SteadyRate(int skipped, int measured) {
+    this.skipped = skipped;
+    this.measured = measured;
+  }
+
+  /** Records an event. */
+  public synchronized void count() {
+    nanos.add(TimeSource.system().nanos());
+  }
+
+  /** Whether enough events were recorded. */
+  public synchronized boolean isComplete() {
+    return nanos.size() >= skipped + measured;
+  }
+
+  /**
+   * Returns the events per second: the median rate between events at least a third of the
+   * measurement apart.
+   */
+  public synchronized double perSecond() {
+    List<Double> rates = new ArrayList<>();
+    for (int from = skipped; from < skipped + measured; from++) {
+      for (int to = from + measured / 3; to < skipped + measured; to++) {
+        rates.add((to - from) * 1e9 / (double) (nanos.get(to) - nanos.get(from)));
+      }
+    }
+    Collections.sort(rates);
+    return rates.get(rates.size() / 2);
+  }
+}

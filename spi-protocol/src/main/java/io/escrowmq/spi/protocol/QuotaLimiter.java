@@ -1,0 +1,68 @@
+package io.escrowmq.spi.protocol;
+
+import io.escrowmq.spi.storage.Registration;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/**
+ * Enforces the quotas of one broker. {@link BrokerServices} applies the rate limits to sends, pulls
+ * and pops itself, so a protocol has to call only {@link #connect}. Device protocols do not use
+ * those calls, and use the other methods instead. The user is empty if authentication is disabled.
+ * Thread-safe; no method blocks. The default methods enforce nothing.
+ */
+public interface QuotaLimiter {
+
+  /** The limiter of a server without quotas. */
+  QuotaLimiter NONE = new QuotaLimiter() {};
+
+  /** Returns a view of the broker's services whose messages also count against the user's quota. */
+  default BrokerServices chargedTo(String user, BrokerServices services) {
+    return services;
+  }
+
+  /**
+   * Counts a connection of the user until the registration is closed.
+   *
+   * @throws BrokerException with {@code THROTTLED} if the user has reached the limit
+   */
+  default Registration connect(String user) {
+    return () -> {};
+  }
+
+  /**
+   * Runs the send of one device message as {@link BrokerServices#sending} would: delayed or refused
+   * if it exceeds a quota.
+   */
+  default <T> CompletionStage<T> send(
+      String user, String topic, long bytes, Supplier<CompletionStage<T>> send) {
+    return send.get();
+  }
+
+  /**
+   * Counts one message, for a protocol that slows its client by not reading from the connection.
+   */
+  default SendPermit reserveSend(String user, String topic, long bytes) {
+    return SendPermit.NOW;
+  }
+
+  /** Whether a message of the topic may be pushed to the user now. If not, ask again shortly. */
+  default boolean mayDeliver(String user, String topic) {
+    return true;
+  }
+
+  /** Counts a message that was pushed after {@link #mayDeliver}. */
+  default void delivered(String user, String topic, long bytes) {}
+
+  /**
+   * The result of {@link #reserveSend}.
+   *
+   * @param granted true if the message was counted and may be stored after the delay; false if the
+   *     caller must reserve again after the delay
+   * @param delayMs at most one second
+   */
+  record SendPermit(boolean granted, long delayMs) {
+
+    /** The message may be stored at once. */
+    public static final SendPermit NOW = new SendPermit(true, 0);
+  }
+}

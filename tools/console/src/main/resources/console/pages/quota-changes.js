@@ -1,0 +1,94 @@
+// @ts-check
+import {path, request} from '../app/api.js';
+import {command} from '../app/commands.js';
+import {t} from '../app/i18n.js';
+import {html, useState} from '../app/preact.js';
+import {Change, Field} from '../parts/dialog.js';
+
+/** The API's value for a limit that overrides the default with no limit. */
+export const UNLIMITED = -1;
+
+/** The kinds of limit: the API's field, and the name in options and usage. */
+export const KINDS = [
+  {field: 'messagesIn', kind: 'messages-in'},
+  {field: 'bytesIn', kind: 'bytes-in'},
+  {field: 'messagesOut', kind: 'messages-out'},
+  {field: 'bytesOut', kind: 'bytes-out'},
+  {field: 'connections', kind: 'connections'},
+];
+
+const SCOPES = ['user', 'topic', 'default-user', 'default-topic'];
+
+/** @typedef {{type: string, name: string}} Entity the name is empty for a default */
+
+/** @param {Entity} entity */
+export function entityOf({type, name}) {
+  return name === '' ? t(`quota.scope.default-${type}`) : `${t(`quota.scope.${type}`)} ${name}`;
+}
+
+/** @param {Entity} entity */
+function pathOf({type, name}) {
+  return name === '' ? path('quotas', 'defaults', `${type}s`) : path('quotas', `${type}s`, name);
+}
+
+/** @param {Entity} entity */
+function optionOf({type, name}) {
+  return {[name === '' ? `default-${type}` : type]: name};
+}
+
+/** @param {number | undefined} limit */
+function textOf(limit) {
+  return limit === UNLIMITED ? 'unlimited' : String(limit ?? '');
+}
+
+/**
+ * Adds or changes a quota. A field that was not edited shows, and keeps, the stored limit.
+ *
+ * @param {{quota?: Quota, existing?: Quota[], close: () => void}} props
+ */
+export function EditQuota({quota, existing = [], close}) {
+  const [scope, setScope] = useState('user');
+  const [name, setName] = useState('');
+  const [edits, setEdits] = useState(/** @type {Record<string, string>} */ ({}));
+  const [reason, setReason] = useState('');
+  const isNamed = !quota && !scope.startsWith('default-');
+  const entity = quota ?? {type: scope.replace('default-', ''), name: isNamed ? name.trim() : ''};
+  const isComplete = !isNamed || entity.name !== '';
+  const stored = isComplete ? existing.find((it) => it.type === entity.type && it.name === entity.name) : undefined;
+  const fields = KINDS.filter(({kind}) => entity.type === 'user' || kind !== 'connections')
+    .map((it) => ({...it, text: edits[it.field] ?? textOf(stored?.limits[it.field])}));
+  const given = fields.filter((it) => it.text !== '');
+  const run = async () => {
+    const body = Object.fromEntries(given.map((it) => [it.field, it.text === 'unlimited' ? UNLIMITED : Number(it.text)]));
+    await request('PUT', pathOf(entity), {query: {reason: reason || undefined}, body});
+    return t('quota.saved', {name: entityOf(entity)});
+  };
+  const limits = Object.fromEntries(fields
+    .filter((it) => it.text !== '' || stored?.limits[it.field] !== undefined)
+    .map((it) => [it.kind, it.text || 'default']));
+  const ready = isComplete && given.length > 0;
+  return html`<${Change} title=${quota ? t('quota.change.title', {name: entityOf(quota)}) : t('quota.add')}
+      action=${t('quota.save')} ready=${ready} run=${run} close=${close}
+      command=${ready ? command(['quota', 'set'], [], {...optionOf(entity), ...limits, reason: reason || undefined}) : undefined}>
+    ${!quota && html`<${Field} label=${t('quota.entity')} name="scope" value=${scope} onChange=${setScope} focus
+      options=${SCOPES.map((it) => [it, t(`quota.scope.${it}`)])} />`}
+    ${isNamed && html`<${Field} label=${t('quota.name')} name="name" value=${name} onChange=${setName} required />`}
+    <p class="muted">${t('quota.hint')}</p>
+    ${fields.map(({field, kind, text}) => html`<${Field} key=${kind} label=${t(`quota.kind.${kind}`)} name=${kind} value=${text}
+      pattern="[0-9]{1,13}|unlimited" onChange=${(/** @type {string} */ value) => setEdits((all) => ({...all, [field]: value.trim()}))} />`)}
+    <${Field} label=${t('quota.reason')} name="reason" value=${reason} onChange=${setReason} />
+  <//>`;
+}
+
+/** @param {{quota: Quota, close: () => void}} props */
+export function DeleteQuota({quota, close}) {
+  const name = entityOf(quota);
+  const run = async () => {
+    await request('DELETE', pathOf(quota));
+    return t('quota.deleted', {name});
+  };
+  return html`<${Change} title=${t('quota.delete.title', {name})} action=${t('quota.delete')} danger run=${run} close=${close}
+      command=${command(['quota', 'delete'], [], optionOf(quota))}>
+    <p>${t('quota.delete.effect')}</p>
+  <//>`;
+}
