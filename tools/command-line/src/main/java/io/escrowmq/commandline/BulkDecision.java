@@ -84,7 +84,7 @@ final class BulkDecision {
       ObjectNode found = findMatching(adminApiClient, decision);
       return printPreview(adminApiClient, found, "would " + decision + " " + transactions(found));
     }
-    Map<String, Object> body = options.requestBody();
+    Map<String, Object> body = options.requestBody(adminApiClient);
     ObjectNode found = findMatching(adminApiClient, decision);
     if (found.path("handles").isEmpty()) {
       return printPreview(adminApiClient, found, "nothing to " + decision);

@@ -1,6 +1,8 @@
 package io.escrowmq.commandline;
 
+import io.escrowmq.commandline.common.CommandEnvironment;
 import io.escrowmq.commandline.common.ParentCommand;
+import io.escrowmq.commandline.context.ContextCommand;
 import io.escrowmq.commandline.machine.InstalledDefaults;
 import io.escrowmq.commandline.quotas.QuotaCommand;
 import java.io.PrintWriter;
@@ -39,15 +41,35 @@ import picocli.CommandLine.ScopeType;
       ApplicationTableCommands.InboxCommand.class,
       ApplicationTableCommands.JournalCommand.class,
       ConfigCommand.class,
+      ContextCommand.class,
+      CompletionCommand.class,
       DoctorCommand.class
     })
-public final class Cli extends ParentCommand {
+public final class Cli extends ParentCommand implements CommandEnvironment.Provider {
+
+  private final CommandEnvironment environment;
+
+  /** Creates the commands for use without a process, for example to list them. */
+  public Cli() {
+    this(CommandEnvironment.empty());
+  }
+
+  /** Creates the commands for an environment. */
+  public Cli(CommandEnvironment environment) {
+    this.environment = environment;
+  }
+
+  @Override
+  public CommandEnvironment environment() {
+    return environment;
+  }
 
   /** Runs a command as the main task of this process and returns its exit code. */
   public static int run(String... args) {
     // Set before anything logs, so that engine logs do not mix with the command's output.
     System.setProperty("logback.configurationFile", "logback-cli.xml");
     return run(
+        new Cli(CommandEnvironment.ofProcess()),
         new PrintWriter(System.out, true, System.out.charset()),
         new PrintWriter(System.err, true, System.err.charset()),
         args);

@@ -100,7 +100,7 @@ final class DoctorCommand implements Callable<Integer> {
     findings.addAll(CertificateChecks.of(report, Instant.ofEpochMilli(time.nowMs())));
     DataDirectoryChecks directory = new DataDirectoryChecks(adminApiClient.data, disk, time);
     findings.addAll(directory.space());
-    if (!checkServer() && adminApiClient.server == null) {
+    if (!checkServer() && !adminApiClient.namesServer()) {
       directory.owner(account).ifPresent(findings::add);
       directory.store(report.settings().storage().type()).ifPresent(findings::add);
       ports(report).forEach((role, port) -> checkPort(role, port, report.settings().bindAddress()));
@@ -169,7 +169,7 @@ final class DoctorCommand implements Callable<Integer> {
       return true;
     } catch (CliException e) {
       boolean silent = e.exitCode() == ExitCode.NO_CONNECTION;
-      boolean expected = adminApiClient.server != null || adminApiClient.isAnnounced();
+      boolean expected = adminApiClient.namesServer() || adminApiClient.isAnnounced();
       findings.add(
           silent && !expected
               ? DoctorFinding.good("server", "none is running")

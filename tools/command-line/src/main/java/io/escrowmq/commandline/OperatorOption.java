@@ -1,5 +1,6 @@
 package io.escrowmq.commandline;
 
+import io.escrowmq.commandline.rest.AdminApiClient;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -16,11 +17,11 @@ final class OperatorOption {
   @Nullable String operator;
 
   /** Returns the name to send; empty if credentials identify the user. */
-  Optional<String> name() {
+  Optional<String> name(AdminApiClient adminApiClient) {
     if (operator != null) {
       return Optional.of(operator);
     }
-    if (System.getenv("MQ_USER") != null) {
+    if (adminApiClient.namesUser()) {
       return Optional.empty();
     }
     String host = System.getenv(HOSTNAME);

@@ -184,7 +184,7 @@ final class SagaCommand extends ParentCommand {
       @Mixin AdminApiClient adminApiClient,
       @Mixin TransactionCommand.ManualActionOptions options,
       @Parameters(paramLabel = "ID") String id) {
-    return postAction(adminApiClient, id, "/retry", options.requestBody());
+    return postAction(adminApiClient, id, "/retry", options.requestBody(adminApiClient));
   }
 
   @Command(
@@ -196,7 +196,7 @@ final class SagaCommand extends ParentCommand {
       @Mixin AdminApiClient adminApiClient,
       @Mixin TransactionCommand.ManualActionOptions options,
       @Parameters(paramLabel = "ID") String id) {
-    return postAction(adminApiClient, id, "/turn-back", options.requestBody());
+    return postAction(adminApiClient, id, "/turn-back", options.requestBody(adminApiClient));
   }
 
   @Command(
@@ -209,7 +209,7 @@ final class SagaCommand extends ParentCommand {
       @Mixin TransactionCommand.ManualActionOptions options,
       @Mixin ReplyOptions reply,
       @Parameters(paramLabel = "ID") String id) {
-    Map<String, Object> body = options.requestBody();
+    Map<String, Object> body = options.requestBody(adminApiClient);
     body.putAll(
         RestFields.of("step", reply.step, "outcome", reply.outcome, "answer", reply.answer));
     return postAction(adminApiClient, id, "/answer", body);
@@ -220,7 +220,7 @@ final class SagaCommand extends ParentCommand {
       @Mixin AdminApiClient adminApiClient,
       @Mixin TransactionCommand.ManualActionOptions options,
       @Parameters(paramLabel = "ID") String id) {
-    return postAction(adminApiClient, id, "/withdraw", options.requestBody());
+    return postAction(adminApiClient, id, "/withdraw", options.requestBody(adminApiClient));
   }
 
   @Command(

@@ -241,12 +241,12 @@ final class StreamsCommand extends ParentCommand {
       @Mixin AdminApiClient adminApiClient,
       @Mixin ChangeOptions changeOptions,
       @Parameters(paramLabel = "APP") String name) {
-    if (adminApiClient.broker != null) {
+    if (adminApiClient.broker().isPresent()) {
       throw new CliException(
           ExitCode.USAGE,
           "an application must be reset on all brokers, because a partly reset application"
               + " cannot start",
-          "Omit --broker.");
+          "Omit --broker, and use no context that names a broker.");
     }
     String path = path(name) + "/reset";
     JsonNode preview = adminApiClient.send("POST", path, RestFields.of("preview", true));

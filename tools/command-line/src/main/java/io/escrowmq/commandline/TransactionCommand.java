@@ -40,14 +40,15 @@ final class TransactionCommand extends ParentCommand {
 
     @Mixin OperatorOption operatorOption = new OperatorOption();
 
-    Map<String, Object> requestBody() {
+    Map<String, Object> requestBody(AdminApiClient adminApiClient) {
       if (reason == null) {
         throw new CliException(
             ExitCode.USAGE,
             "why?",
             "Give a reason with --reason TEXT; it becomes part of the audit record.");
       }
-      return RestFields.of("reason", reason, "operator", operatorOption.name().orElse(null));
+      return RestFields.of(
+          "reason", reason, "operator", operatorOption.name(adminApiClient).orElse(null));
     }
   }
 
@@ -205,7 +206,8 @@ final class TransactionCommand extends ParentCommand {
     if (handle == null) {
       return which.decide(adminApiClient, options, "rearm");
     }
-    JsonNode answer = adminApiClient.send("POST", path(handle, "/rearm"), options.requestBody());
+    JsonNode answer =
+        adminApiClient.send("POST", path(handle, "/rearm"), options.requestBody(adminApiClient));
     return adminApiClient.print(answer, "producers are asked about " + handle + " again");
   }
 
@@ -214,7 +216,8 @@ final class TransactionCommand extends ParentCommand {
       @Mixin AdminApiClient adminApiClient,
       @Mixin ManualActionOptions options,
       @Parameters(paramLabel = "HANDLE") String handle) {
-    JsonNode answer = adminApiClient.send("POST", path(handle, "/withdraw"), options.requestBody());
+    JsonNode answer =
+        adminApiClient.send("POST", path(handle, "/withdraw"), options.requestBody(adminApiClient));
     return adminApiClient.print(answer, "the proposed decision about " + handle + " is withdrawn");
   }
 
@@ -330,7 +333,7 @@ final class TransactionCommand extends ParentCommand {
     if (handle == null) {
       return which.decide(adminApiClient, options, decision);
     }
-    Map<String, Object> body = options.requestBody();
+    Map<String, Object> body = options.requestBody(adminApiClient);
     body.put("decision", decision);
     JsonNode answer = adminApiClient.send("POST", path(handle, "/decision"), body);
     String text =

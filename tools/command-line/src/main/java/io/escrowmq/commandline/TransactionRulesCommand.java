@@ -147,7 +147,7 @@ final class TransactionRulesCommand extends ParentCommand {
       @Mixin RuleOptions ruleOptions,
       @Mixin OperatorOption operatorOption) {
     Map<String, Object> rules = ruleOptions.rules();
-    operatorOption.name().ifPresent(name -> rules.put("operator", name));
+    operatorOption.name(adminApiClient).ifPresent(name -> rules.put("operator", name));
     return printRules(adminApiClient, adminApiClient.send("PUT", scopeOptions.path(), rules));
   }
 
@@ -157,7 +157,8 @@ final class TransactionRulesCommand extends ParentCommand {
       @ArgGroup(multiplicity = "1") ScopeOptions scopeOptions,
       @Mixin OperatorOption operatorOption) {
     String query =
-        AdminApiClient.queryString(RestFields.of("operator", operatorOption.name().orElse(null)));
+        AdminApiClient.queryString(
+            RestFields.of("operator", operatorOption.name(adminApiClient).orElse(null)));
     return printRules(
         adminApiClient, adminApiClient.send("DELETE", scopeOptions.path() + query, null));
   }

@@ -54,6 +54,8 @@ final class DebianPackage {
     debian.link("/usr/bin/mq", "../share/escrowmq/bin/mq");
     debian.link(HOME + "/conf", "../../../etc/escrowmq");
     debian.link(HOME + "/cache", "../../../var/cache/escrowmq");
+    debian.link("/usr/share/bash-completion/completions/mq", "../../escrowmq/completion/mq.bash");
+    debian.link("/usr/share/zsh/vendor-completions/_mq", "../../escrowmq/completion/_mq");
     debian.write(target);
   }
 

@@ -19,6 +19,11 @@ final class Commands {
   static Run run(Map<String, String> variables, String... command)
       throws IOException, InterruptedException {
     ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+    // Tests must not reach the server of a developer's context.
+    builder
+        .environment()
+        .put("XDG_CONFIG_HOME", Path.of("target", "config").toAbsolutePath().toString());
+    builder.environment().remove("MQ_CONTEXT");
     builder.environment().putAll(variables);
     Process process = builder.start();
     process.getOutputStream().close();

@@ -45,10 +45,11 @@ final class InstallationLayoutIT {
     try (Stream<Path> jars = Files.list(installationLayout.folder().resolve("lib/lib"))) {
       assertThat(jars.map(jar -> jar.getFileName().toString().replaceFirst("-\\d.*", "")))
           .isNotEmpty()
-          .allSatisfy(name -> {
-            assertThat(list).contains("\"name\" : \"" + name + "\"");
-            assertThat(licences).contains("| " + name + " ");
-          });
+          .allSatisfy(
+              name -> {
+                assertThat(list).contains("\"name\" : \"" + name + "\"");
+                assertThat(licences).contains("| " + name + " ");
+              });
     }
     assertThat(installationLayout.folder().resolve("licenses/Apache-2.0.txt")).isNotEmptyFile();
     assertThat(licences).contains("The ANTLR Project", "BSD-3-Clause.txt");
@@ -104,6 +105,12 @@ final class InstallationLayoutIT {
 
     install(root, debian(installationLayout));
     assertThat(settings).hasContent(ours);
+    assertThat(root.resolve("usr/share/bash-completion/completions/mq"))
+        .content()
+        .contains("mq completion bash");
+    assertThat(root.resolve("usr/share/zsh/vendor-completions/_mq"))
+        .content()
+        .startsWith("#compdef");
     try (InstalledServer after = InstalledServer.start(mq)) {
       assertThat(after.ready()).contains("data=" + data, "version=");
       assertThat(after.messages("orders", "k-1").toString()).contains("kept");

@@ -1,7 +1,9 @@
 package io.escrowmq.commandline.rest;
 
 import io.escrowmq.commandline.common.CliException;
+import io.escrowmq.commandline.common.CommandEnvironment;
 import io.escrowmq.commandline.common.ExitCode;
+import io.escrowmq.commandline.context.ServerContext;
 import io.escrowmq.commandline.machine.LocalServer;
 import io.escrowmq.commandline.machine.PinningTrustManager;
 import io.escrowmq.commandline.text.ConsoleTable;
@@ -26,7 +28,6 @@ import java.security.GeneralSecurityException;
 import java.security.cert.Certificate;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Base64;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -35,6 +36,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -54,9 +56,9 @@ public final class AdminApiClient {
       names = "--server",
       paramLabel = "URL",
       description =
-          "The server's REST API; default: the address in <data>/endpoints.json, otherwise "
+          "The server's REST API; default: the context's, the address in <data>/endpoints.json, or "
               + DEFAULT_SERVER)
-  public @Nullable String server;
+  @Nullable String server;
 
   @Option(
       names = "--data",
@@ -80,10 +82,47 @@ public final class AdminApiClient {
       names = "--broker",
       paramLabel = "NAME",
       description = "The broker to address, if servers share a store")
-  public @Nullable String broker;
+  @Nullable String broker;
+
+  @Mixin ContextOption contextOption = new ContextOption();
 
   @Spec(Target.MIXEE)
   CommandSpec command;
+
+  /** The header's value once it is known, so that a command prompts only once; empty for none. */
+  private @Nullable String authorization;
+
+  /** Returns the environment of the command. */
+  public CommandEnvironment environment() {
+    return CommandEnvironment.of(command);
+  }
+
+  /** Whether {@code --server} or a context names the server, instead of a data directory. */
+  public boolean namesServer() {
+    return namedServer().isPresent();
+  }
+
+  /** Whether credentials identify the user. */
+  public boolean namesUser() {
+    return login().namesUser();
+  }
+
+  /** Returns the broker that {@code --broker} or the context names. */
+  public Optional<String> broker() {
+    return Optional.ofNullable(broker).or(() -> context().map(ServerContext::broker));
+  }
+
+  private Optional<ServerContext> context() {
+    return contextOption.of(command);
+  }
+
+  private Optional<String> namedServer() {
+    return context().map(ServerContext::server).or(() -> Optional.ofNullable(server));
+  }
+
+  private ServerLogin login() {
+    return new ServerLogin(environment(), context());
+  }
 
   /** Returns standard output, which escapes control characters. */
   public PrintWriter out() {
@@ -197,7 +236,7 @@ public final class AdminApiClient {
 
   private HttpRequest.Builder request(String path) {
     String named =
-        broker == null ? "" : (path.contains("?") ? "&" : "?") + "broker=" + encode(broker);
+        broker().map(it -> (path.contains("?") ? "&" : "?") + "broker=" + encode(it)).orElse("");
     String base = base();
     HttpRequest.Builder request;
     try {
@@ -222,17 +261,21 @@ public final class AdminApiClient {
             .version(HttpClient.Version.HTTP_1_1)
             .connectTimeout(REQUEST_TIMEOUT);
     Collection<? extends Certificate> known =
-        server == null ? local().map(LocalServer::certificates).orElse(List.of()) : List.of();
+        namesServer() ? List.of() : local().map(LocalServer::certificates).orElse(List.of());
+    Path file =
+        certificates == null
+            ? context().map(ServerContext::ca).map(Path::of).orElse(null)
+            : certificates;
     try {
-      if (certificates != null) {
-        client.sslContext(PinningTrustManager.of(certificates));
+      if (file != null) {
+        client.sslContext(PinningTrustManager.of(file));
       } else if (!known.isEmpty()) {
         client.sslContext(PinningTrustManager.of(known));
       }
     } catch (IOException | GeneralSecurityException e) {
       throw new CliException(
           ExitCode.USAGE,
-          "cannot read certificates from " + certificates + " (" + e + ")",
+          "cannot read certificates from " + file + " (" + e + ")",
           "Pass a PEM file with --ca.");
     }
     return client.build();
@@ -242,6 +285,13 @@ public final class AdminApiClient {
     if (e instanceof SSLException refusal) {
       Instant now = Instant.ofEpochMilli(TimeSource.system().nowMs());
       return CertificateDiagnosis.explain(URI.create(base()), refusal, now);
+    }
+    Optional<ServerContext> context = context();
+    if (context.isPresent()) {
+      return new CliException(
+          ExitCode.NO_CONNECTION,
+          "no server answers at " + base() + " of context " + context.get().name() + " (" + e + ")",
+          "Check the server, or choose another context; './mq context list' shows them.");
     }
     boolean closed = server == null && Files.isDirectory(data) && !Files.isExecutable(data);
     return new CliException(
@@ -254,18 +304,11 @@ public final class AdminApiClient {
             : "Start a server with './mq server', or specify another one with --server URL.");
   }
 
-  /**
-   * Reads the credentials from the environment, because other users of this machine can see command
-   * lines.
-   */
-  private static Optional<String> authorization() {
-    String user = System.getenv("MQ_USER");
-    String secret = System.getenv("MQ_SECRET");
-    if (user == null || secret == null) {
-      return Optional.empty();
+  private Optional<String> authorization() {
+    if (authorization == null) {
+      authorization = login().authorization().orElse("");
     }
-    byte[] pair = (user + ":" + secret).getBytes(StandardCharsets.UTF_8);
-    return Optional.of("Basic " + Base64.getEncoder().encodeToString(pair));
+    return Optional.of(authorization).filter(header -> !header.isEmpty());
   }
 
   /** Encodes a path segment or a query value. */
@@ -305,10 +348,9 @@ public final class AdminApiClient {
   }
 
   public String base() {
-    if (server != null) {
-      return server.endsWith("/") ? server.substring(0, server.length() - 1) : server;
-    }
-    return local().map(LocalServer::url).orElse(DEFAULT_SERVER);
+    return namedServer()
+        .map(url -> url.endsWith("/") ? url.substring(0, url.length() - 1) : url)
+        .orElseGet(() -> local().map(LocalServer::url).orElse(DEFAULT_SERVER));
   }
 
   /**

@@ -1,0 +1,91 @@
+package io.escrowmq.commandline.common;
+
+import io.escrowmq.commandline.text.TerminalText;
+import java.io.FileDescriptor;
+import java.io.FileInputStream;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Model.CommandSpec;
+
+/**
+ * The parts of its process that a command uses, so that tests can replace them.
+ *
+ * @param in standard input
+ * @param out standard output as bytes; unlike {@code System.out}, this stream reports failures
+ * @param terminals the standard streams that are connected to a terminal
+ */
+public record CommandEnvironment(
+    InputStream in,
+    OutputStream out,
+    Set<StandardStream> terminals,
+    Map<String, String> variables) {
+
+  /** The standard streams. */
+  public enum StandardStream {
+    IN("/dev/stdin"),
+    OUT("/dev/stdout"),
+    ERR("/dev/stderr");
+
+    private final String path;
+
+    StandardStream(String path) {
+      this.path = path;
+    }
+
+    /** Java tests input and output only together, but Linux also names each stream's device. */
+    private boolean isTerminal() {
+      try {
+        String device = Path.of(path).toRealPath().toString();
+        return device.startsWith("/dev/fd/")
+            ? TerminalText.isTerminal()
+            : device.startsWith("/dev/pts/") || device.startsWith("/dev/tty");
+      } catch (IOException _) {
+        return false; // a pipe has no path
+      }
+    }
+  }
+
+  /** A root command that has its own environment. */
+  public interface Provider {
+    CommandEnvironment environment();
+  }
+
+  /** Returns the environment of this process. */
+  public static CommandEnvironment ofProcess() {
+    return new CommandEnvironment(
+        new FileInputStream(FileDescriptor.in),
+        new FileOutputStream(FileDescriptor.out),
+        Arrays.stream(StandardStream.values())
+            .filter(StandardStream::isTerminal)
+            .collect(Collectors.toUnmodifiableSet()),
+        System.getenv());
+  }
+
+  /** Returns an environment without input, terminals, variables and saved contexts. */
+  public static CommandEnvironment empty() {
+    return new CommandEnvironment(
+        InputStream.nullInputStream(), OutputStream.nullOutputStream(), Set.of(), Map.of());
+  }
+
+  /** Returns the environment in which a command runs; an empty one outside the command tree. */
+  public static CommandEnvironment of(CommandSpec command) {
+    return command.root().userObject() instanceof Provider root ? root.environment() : empty();
+  }
+
+  /** Returns a variable's value, unless the variable is missing or empty. */
+  public Optional<String> variable(String name) {
+    return Optional.ofNullable(variables.get(name)).filter(value -> !value.isEmpty());
+  }
+
+  public boolean isTerminal(StandardStream stream) {
+    return terminals.contains(stream);
+  }
+}
