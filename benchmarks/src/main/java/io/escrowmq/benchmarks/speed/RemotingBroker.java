@@ -14,6 +14,10 @@ import io.escrowmq.light.Outgoing;
 import io.escrowmq.light.Received;
 import io.escrowmq.server.process.ServerProcess;
 import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -56,6 +60,7 @@ final class RemotingBroker implements MeasuredBroker {
    * The processes of a product.
    *
    * @param mqtt returns the address of the MQTT listener
+   * @param rest returns the URL of the REST API
    * @param stopper stops the processes
    */
   private record Servers(
@@ -65,6 +70,7 @@ final class RemotingBroker implements MeasuredBroker {
       Path directory,
       String nameServer,
       Callable<String> mqtt,
+      Callable<String> rest,
       Runnable stopper) {}
 
   private RemotingBroker(Servers servers) throws Exception {
@@ -105,6 +111,7 @@ final class RemotingBroker implements MeasuredBroker {
             folder,
             members.getFirst().nameServer(),
             () -> members.getFirst().endpoint("mqtt"),
+            () -> members.getFirst().http(),
             () ->
                 members.forEach(extraFlags.isEmpty() ? ServerProcess::kill : ServerProcess::stop)));
   }
@@ -122,6 +129,9 @@ final class RemotingBroker implements MeasuredBroker {
             process.nameServer(),
             () -> {
               throw new IllegalStateException("RocketMQ's broker has no MQTT listener");
+            },
+            () -> {
+              throw new IllegalStateException("RocketMQ's broker has no REST API");
             },
             process::kill));
   }
@@ -175,6 +185,28 @@ final class RemotingBroker implements MeasuredBroker {
         address.substring(0, colon), Integer.parseInt(address.substring(colon + 1)));
   }
 
+  /** Sets a quota of messages per second that clients may send to the topic. */
+  void limitMessagesIn(TopicSpec topic, int perSecond) throws Exception {
+    HttpRequest request =
+        HttpRequest.newBuilder(
+                URI.create(servers.rest().call() + "/api/v1/quotas/topics/" + topic.name()))
+            .timeout(TIMEOUT)
+            .header("Content-Type", "application/json")
+            .PUT(HttpRequest.BodyPublishers.ofString("{\"messagesIn\":" + perSecond + "}"))
+            .build();
+    try (HttpClient http = HttpClient.newHttpClient()) {
+      HttpResponse<String> response = http.send(request, HttpResponse.BodyHandlers.ofString());
+      if (response.statusCode() != 200) {
+        throw new IllegalStateException("the quota was refused: " + response.body());
+      }
+    }
+  }
+
+  /** Returns a sender that does not share its connection with those of {@link #sender}. */
+  MessageSender secondSender(TopicSpec topic) {
+    return new LightSender(consumer, topic);
+  }
+
   /** Creates topics that each contain one message. */
   void createUsedTopics(int count) throws Exception {
     try (EscrowClient client = EscrowClient.at(servers.nameServer()).timeout(TIMEOUT).start()) {
@@ -207,9 +239,10 @@ final class RemotingBroker implements MeasuredBroker {
   @Override
   public List<ProcessHandle> processes() {
     return servers.pids().stream()
-        .map(pid ->
-            ProcessHandle.of(pid)
-                .orElseThrow(() -> new IllegalStateException(name() + " has exited")))
+        .map(
+            pid ->
+                ProcessHandle.of(pid)
+                    .orElseThrow(() -> new IllegalStateException(name() + " has exited")))
         .toList();
   }
 

@@ -28,9 +28,11 @@ public final class SpeedBenchmark {
             topics           rate and latency in a store with --topics topics, beside a store without them
             backlog          latency while --cold-mb are written and then read from the disk, beside Kafka;
                              rate and latency with --backlog-mb unread, beside a new store
+            flood            a quiet client's latency and errors while another client floods, with and without a quota, beside Kafka;
+                             compares the numbers of acknowledged and stored messages instead of reading them back
         --side NAMES         escrowmq, and any of kafka (synced) and kafka-written (not synced; only in send); default: all
         --rocketmq DIR       single, batches: the jars of Apache RocketMQ
-        --baseline-jar JAR   send, tail, curve, single, batches: an mq-server.jar as a further side, without --set and --server-flags
+        --baseline-jar JAR   send, tail, curve, single, batches, flood: an mq-server.jar as a further side, without --set and --server-flags
         --mosquitto FILE     light: the Mosquitto program as a further side
         --turns N            turns of each side in a measurement (default 3)
         --seconds N          length of a turn at the top rate (default 2); --latency-seconds: at a fixed rate (default 4)
@@ -40,7 +42,8 @@ public final class SpeedBenchmark {
         --loads N,M          curve: percentages of the top rate (default 5,25,50,75)
         --idle-seconds N     idle: the wait before the memory is read (default 10; the server shrinks its heap after a minute)
         --light-rate N       light: messages per second (default 2000)
-        --in-flight N        single, cluster: unanswered raw sends (default 1024)
+        --quota N            flood: messages per second that the flooded topic may receive (default 20000)
+        --in-flight N        single, cluster, flood: unanswered raw sends (default 1024)
         --retention-mb N     size of EscrowMQ's log, whose segments are recycled (default 2048); a turn ends after 40 % of it
         --cold-mb N          backlog: default 10240; --backlog-mb: default 16384; --topics: default 10000
         --plots DIR          where the PNG files are written (default: plots in --dir)
@@ -117,6 +120,7 @@ public final class SpeedBenchmark {
       case "batches" -> new ThroughputPart(run).officialBatches();
       case "cluster" -> new ThroughputPart(run).cluster();
       case "topics" -> new BacklogPart(run).manyTopics();
+      case "flood" -> new FloodPart(run).compare();
       case "backlog" -> new BacklogPart(run).backlog();
       default -> throw new IllegalStateException("unknown part " + part);
     }

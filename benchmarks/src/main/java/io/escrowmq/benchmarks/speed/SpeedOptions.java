@@ -19,7 +19,7 @@ record SpeedOptions(Map<String, String> values) {
   static final List<String> PARTS =
       List.of(
           "idle", "light", "send", "tail", "curve", "single", "batches", "cluster", "topics",
-          "backlog");
+          "backlog", "flood");
 
   /** The largest body that fits into one of Kafka's record batches with room to spare. */
   private static final int MAX_BODY_BYTES = 1_000_000;
@@ -51,6 +51,7 @@ record SpeedOptions(Map<String, String> values) {
           Map.entry("size", new NumberOption(1, 1_024)),
           Map.entry("top-rate", new NumberOption(0, 0)),
           Map.entry("light-rate", new NumberOption(1, 2_000)),
+          Map.entry("quota", new NumberOption(1, 20_000)),
           Map.entry("in-flight", new NumberOption(1, 1_024)),
           Map.entry("retention-mb", new NumberOption(64, 2_048)),
           Map.entry("cold-mb", new NumberOption(1, 10_240)),

@@ -19,6 +19,7 @@ import io.escrowmq.broker.runtime.BrokerCounters;
 import io.escrowmq.broker.runtime.BrokerRuntime;
 import io.escrowmq.broker.runtime.ClockMonitor;
 import io.escrowmq.broker.runtime.IdGenerator;
+import io.escrowmq.broker.runtime.SenderContention;
 import io.escrowmq.broker.sagas.SagaEngine;
 import io.escrowmq.broker.sending.DelayRescheduler;
 import io.escrowmq.broker.sending.DelayedDelivery;
@@ -68,6 +69,7 @@ record BrokerCore(
     TimeSource time = runtime.time();
     IdGenerator idGenerator = new IdGenerator(random);
     StoredAuditLog audit = new StoredAuditLog(storage, time, idGenerator.firstNumber());
+    SenderContention contention = new SenderContention(time);
     TransactionRules rules = settings.transactions();
     StoredAuthority authority =
         new StoredAuthority(storage, settings.security(), rules.fourEyes().required(), audit);
@@ -96,7 +98,7 @@ record BrokerCore(
         idGenerator,
         storage,
         audit,
-        new BrokerAdmissionControl(settings.limits().maxInFlightBytes(), counters),
+        new BrokerAdmissionControl(settings.limits().maxInFlightBytes(), counters, contention),
         counters,
         topicManager,
         registry,
@@ -119,7 +121,7 @@ record BrokerCore(
             counters,
             time),
         new StoreRewinds(storage, audit, new RewindGuard(offsets, time)),
-        new StoredQuotas(storage, audit, topicManager, authority.enforced(), runtime));
+        new StoredQuotas(storage, audit, topicManager, authority.enforced(), runtime, contention));
   }
 
   private static MembershipService.Registry registry(

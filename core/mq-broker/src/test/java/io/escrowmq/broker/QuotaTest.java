@@ -16,6 +16,7 @@ import io.escrowmq.spi.protocol.PullRequest;
 import io.escrowmq.spi.protocol.QuotaLimiter;
 import io.escrowmq.spi.protocol.SendBackRequest;
 import io.escrowmq.spi.protocol.SendReceipt;
+import io.escrowmq.spi.protocol.SendRequest;
 import io.escrowmq.spi.protocol.TransactionHandle;
 import io.escrowmq.spi.protocol.TransactionServices;
 import io.escrowmq.spi.protocol.quotas.QuotaAdmin;
@@ -277,6 +278,24 @@ final class QuotaTest {
     assertThat(delayed).isNotDone();
     assertThat(fixture.broker.drain(Duration.ZERO)).isTrue();
     assertThat(delayed).isCompleted();
+  }
+
+  @Test
+  void aBusyClientLearnsOfOtherSendersForTenSeconds() {
+    QuotaLimiter limiter = fixture.broker.quotaLimiter();
+    assertThat(limiter.hasOtherSenders(Requests.PRODUCER_HOST)).isFalse();
+    fixture.send("orders", "its own");
+    assertThat(limiter.hasOtherSenders(Requests.PRODUCER_HOST)).isFalse();
+    SendRequest quiet =
+        Requests.to("other").body("quiet").build().toBuilder()
+            .sender("g", "quiet", BrokerFixture.ADDRESS, 1)
+            .build();
+    fixture.send(quiet);
+    fixture.pass(Duration.ofSeconds(9));
+    assertThat(limiter.hasOtherSenders(Requests.PRODUCER_HOST)).isTrue();
+    fixture.pass(Duration.ofSeconds(2));
+    fixture.send(quiet);
+    assertThat(limiter.hasOtherSenders(Requests.PRODUCER_HOST)).as("the burst had ended").isFalse();
   }
 
   @Test

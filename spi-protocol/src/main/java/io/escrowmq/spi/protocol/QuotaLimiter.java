@@ -1,6 +1,7 @@
 package io.escrowmq.spi.protocol;
 
 import io.escrowmq.spi.storage.Registration;
+import java.net.InetSocketAddress;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
@@ -52,6 +53,17 @@ public interface QuotaLimiter {
 
   /** Counts a message that was pushed after {@link #mayDeliver}. */
   default void delivered(String user, String topic, long bytes) {}
+
+  /**
+   * Whether other clients send at the same time as this one. Call while a connection has megabytes
+   * in flight: if true, the connection should stop reading, because the others wait behind that
+   * data.
+   *
+   * @param client the born host of the connection's messages
+   */
+  default boolean hasOtherSenders(InetSocketAddress client) {
+    return false;
+  }
 
   /**
    * The result of {@link #reserveSend}.

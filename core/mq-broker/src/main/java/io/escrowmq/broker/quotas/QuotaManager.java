@@ -1,6 +1,7 @@
 package io.escrowmq.broker.quotas;
 
 import io.escrowmq.broker.runtime.BrokerRuntime;
+import io.escrowmq.broker.runtime.SenderContention;
 import io.escrowmq.broker.topics.TopicManager;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.ConsumeServices;
@@ -14,6 +15,7 @@ import io.escrowmq.spi.protocol.quotas.QuotaLimits;
 import io.escrowmq.spi.protocol.quotas.QuotaUsage;
 import io.escrowmq.spi.storage.Registration;
 import io.escrowmq.spi.storage.TimeSource;
+import java.net.InetSocketAddress;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -36,9 +38,11 @@ public final class QuotaManager implements QuotaLimiter, AutoCloseable {
   private final QuotaScope topicScope;
   private final ConnectionQuotas connections = new ConnectionQuotas();
   private final Throttle throttle;
+  private final SenderContention contention;
 
   /** Creates a manager without quotas. */
-  public QuotaManager(BrokerRuntime runtime, TopicManager topics) {
+  public QuotaManager(BrokerRuntime runtime, TopicManager topics, SenderContention contention) {
+    this.contention = contention;
     TimeSource time = runtime.time();
     // A topic that does not exist gets no default, so that requests for arbitrary names use no
     // memory.
@@ -148,6 +152,11 @@ public final class QuotaManager implements QuotaLimiter, AutoCloseable {
     if (quota != null) {
       quota.take(1, bytes);
     }
+  }
+
+  @Override
+  public boolean hasOtherSenders(InetSocketAddress client) {
+    return contention.hasOtherSenders(client);
   }
 
   void configure(Map<QuotaEntity, QuotaLimits> quotas) {

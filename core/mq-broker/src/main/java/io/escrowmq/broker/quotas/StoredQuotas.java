@@ -3,6 +3,7 @@ package io.escrowmq.broker.quotas;
 import io.escrowmq.broker.audit.StoredAuditLog;
 import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.broker.runtime.BrokerRuntime;
+import io.escrowmq.broker.runtime.SenderContention;
 import io.escrowmq.broker.runtime.TableScan;
 import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.broker.topics.TopicManager;
@@ -53,12 +54,13 @@ public final class StoredQuotas implements QuotaAdmin {
       StoredAuditLog audit,
       TopicManager topics,
       boolean authenticates,
-      BrokerRuntime runtime) {
+      BrokerRuntime runtime,
+      SenderContention contention) {
     this.storage = storage;
     this.audit = audit;
     this.topics = topics;
     this.authenticates = authenticates;
-    this.manager = new QuotaManager(runtime, topics);
+    this.manager = new QuotaManager(runtime, topics, contention);
     Map<QuotaEntity, QuotaLimits> loaded = new TreeMap<>();
     for (TableRow row : TableScan.all(storage.tables(), QuotaCodec.TABLE)) {
       String key = row.key().asUtf8();

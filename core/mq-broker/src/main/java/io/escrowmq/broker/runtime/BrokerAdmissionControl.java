@@ -18,10 +18,13 @@ public final class BrokerAdmissionControl {
   private final AtomicLong inFlightBytes = new AtomicLong();
   private final AtomicInteger requests = new AtomicInteger();
   private final BrokerCounters counters;
+  private final SenderContention contention;
   private volatile boolean open = true;
   private volatile BooleanSupplier mayServe = () -> true;
 
-  public BrokerAdmissionControl(long maxInFlightBytes, BrokerCounters counters) {
+  public BrokerAdmissionControl(
+      long maxInFlightBytes, BrokerCounters counters, SenderContention contention) {
+    this.contention = contention;
     this.maxInFlightBytes = maxInFlightBytes;
     this.counters = counters;
   }
@@ -85,10 +88,11 @@ public final class BrokerAdmissionControl {
    * failure completes the returned stage with a {@link BrokerException}.
    */
   public <T> CompletionStage<T> serve(Supplier<CompletionStage<T>> request) {
-    return BrokerExceptions.translateStage(() -> {
-      checkOpen();
-      return track(() -> BrokerExceptions.unwrapped(request.get()));
-    });
+    return BrokerExceptions.translateStage(
+        () -> {
+          checkOpen();
+          return track(() -> BrokerExceptions.unwrapped(request.get()));
+        });
   }
 
   public void release(long bytes) {
@@ -106,5 +110,9 @@ public final class BrokerAdmissionControl {
 
   public void close() {
     open = false;
+  }
+
+  public SenderContention contention() {
+    return contention;
   }
 }

@@ -171,6 +171,7 @@ public final class MessageAdmission {
       QueueId queue,
       SendOrigin origin,
       Supplier<String> newUniqueKey) {
+    brokerAdmissionControl.contention().onSend(request.bornHost());
     PropertyScan scan;
     long deliverAtMs = DeliveryTimes.NOW;
     if (origin == SendOrigin.SAGA) {
@@ -196,6 +197,7 @@ public final class MessageAdmission {
    * The entries may be stored in this form only if {@link #admitsUnchanged} holds for them.
    */
   public RecordBatch envelope(SendRequest request, QueueId queue, ByteBuffer payload) {
+    brokerAdmissionControl.contention().onSend(request.bornHost());
     return RecordBatch.of(
         encoder
             .builder(request, queue)

@@ -7,6 +7,7 @@ import io.escrowmq.protocol.remoting.wire.RemotingCommand;
 import io.escrowmq.protocol.remoting.wire.RequestCodes;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 
 /**
  * Tracks the in-flight requests of one connection against its limits. Pulls are counted separately,
@@ -14,12 +15,14 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 final class ConnectionInFlightLimiter {
   private final RemotingSettings.Limits limits;
+  private final BooleanSupplier hasOtherSenders;
   private final AtomicInteger requests = new AtomicInteger();
   private final AtomicLong bodyBytes = new AtomicLong();
   private final AtomicInteger pulls = new AtomicInteger();
   private volatile boolean paused;
 
-  ConnectionInFlightLimiter(RemotingSettings.Limits limits) {
+  ConnectionInFlightLimiter(RemotingSettings.Limits limits, BooleanSupplier hasOtherSenders) {
+    this.hasOtherSenders = hasOtherSenders;
     this.limits = limits;
   }
 
@@ -38,7 +41,10 @@ final class ConnectionInFlightLimiter {
 
   /** Whether a limit is reached, so that reading should pause. */
   boolean isFull() {
-    return requests.get() >= limits.inFlight() || bodyBytes.get() >= limits.inFlightBytes();
+    long bytes = bodyBytes.get();
+    return (bytes >= limits.sharedInFlightBytes() && hasOtherSenders.getAsBoolean())
+        || requests.get() >= limits.inFlight()
+        || bytes >= limits.inFlightBytes();
   }
 
   /** Whether the connection has stopped reading. */

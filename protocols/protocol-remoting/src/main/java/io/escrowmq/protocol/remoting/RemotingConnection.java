@@ -70,7 +70,10 @@ final class RemotingConnection extends SimpleChannelInboundHandler<RemotingFrame
     this.writeQueue = new RemotingWriteQueue(channel, this::updateReading);
     this.sendPipeline = new ConnectionSendPipeline(channel.eventLoop());
     this.ordered = new ConnectionSerialExecutor(node.blocking());
-    this.inFlight = new ConnectionInFlightLimiter(node.settings().limits());
+    this.inFlight =
+        new ConnectionInFlightLimiter(
+            node.settings().limits(),
+            () -> node.services().quotaLimiter().hasOtherSenders(remoteAddress));
     this.authenticator = new RemotingAuthenticator(node, channel);
     boolean authDisabled = !node.services().authority().enforced();
     this.peer = ClientProfile.unreported(authDisabled);

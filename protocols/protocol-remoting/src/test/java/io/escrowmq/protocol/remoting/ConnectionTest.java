@@ -102,19 +102,20 @@ final class ConnectionTest {
         WireClient client = fixture.client(HeaderEncoding.BINARY)) {
       Set<Integer> asked = new HashSet<>();
       CompletableFuture<Set<Integer>> answered =
-          CompletableFuture.supplyAsync(() -> {
-            Set<Integer> numbers = new HashSet<>();
-            try {
-              for (int i = 0; i < count; i++) {
-                Received answer = client.receive();
-                assertThat(answer.code()).isZero();
-                numbers.add(answer.command().opaque());
-              }
-            } catch (IOException e) {
-              throw new java.io.UncheckedIOException(e);
-            }
-            return numbers;
-          });
+          CompletableFuture.supplyAsync(
+              () -> {
+                Set<Integer> numbers = new HashSet<>();
+                try {
+                  for (int i = 0; i < count; i++) {
+                    Received answer = client.receive();
+                    assertThat(answer.code()).isZero();
+                    numbers.add(answer.command().opaque());
+                  }
+                } catch (IOException e) {
+                  throw new java.io.UncheckedIOException(e);
+                }
+                return numbers;
+              });
       for (int i = 0; i < count; i++) {
         asked.add(client.tell(310, false, send("T"), new byte[100]));
       }
@@ -130,25 +131,37 @@ final class ConnectionTest {
   }
 
   @Test
+  void aConnectionHasLessInFlightWhileOthersSend() throws IOException {
+    stopsReading(Map.of("max-in-flight-size-when-shared", "640KB"), true);
+  }
+
+  @Test
   void ioUringPausesAndResumesReading() throws IOException {
     assumeTrue(IoUring.isAvailable(), "the kernel does not allow io_uring");
     stopsReading(Map.of("max-in-flight-per-connection", "10", "transport", "io_uring"));
   }
 
   private static void stopsReading(Map<String, String> limit) throws IOException {
+    stopsReading(limit, false);
+  }
+
+  private static void stopsReading(Map<String, String> limit, boolean othersSend)
+      throws IOException {
     int count = 400;
     try (ServerFixture fixture = new ServerFixture(limit);
         WireClient client = fixture.client()) {
+      fixture.broker.othersSend = othersSend;
       Thread.ofVirtual()
-          .start(() -> {
-            try {
-              for (int i = 0; i < count; i++) {
-                client.tell(310, false, send("slow"), new byte[64 * 1024]);
-              }
-            } catch (IOException e) {
-              throw new java.io.UncheckedIOException(e);
-            }
-          });
+          .start(
+              () -> {
+                try {
+                  for (int i = 0; i < count; i++) {
+                    client.tell(310, false, send("slow"), new byte[64 * 1024]);
+                  }
+                } catch (IOException e) {
+                  throw new java.io.UncheckedIOException(e);
+                }
+              });
       await()
           .atMost(WireClient.PATIENCE)
           .until(() -> fixture.statistic("reading-pauses-total") > 0);
@@ -484,11 +497,12 @@ final class ConnectionTest {
     bad.put("vip-port", "maybe");
     bad.put("tls-certificate", "only.pem");
     bad.put("event-loops", "0");
-    bad.forEach((key, value) ->
-        assertThatThrownBy(() -> new ServerFixture(Map.of(key, value)))
-            .isInstanceOfSatisfying(
-                BrokerException.class,
-                e -> assertThat(e.code()).isEqualTo(ErrorCode.INVALID_PARAMETER)));
+    bad.forEach(
+        (key, value) ->
+            assertThatThrownBy(() -> new ServerFixture(Map.of(key, value)))
+                .isInstanceOfSatisfying(
+                    BrokerException.class,
+                    e -> assertThat(e.code()).isEqualTo(ErrorCode.INVALID_PARAMETER)));
   }
 
   @Test

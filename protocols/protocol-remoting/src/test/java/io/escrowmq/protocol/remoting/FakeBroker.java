@@ -16,6 +16,7 @@ import io.escrowmq.spi.protocol.PopServices;
 import io.escrowmq.spi.protocol.PullAnswer;
 import io.escrowmq.spi.protocol.PullRequest;
 import io.escrowmq.spi.protocol.QueueHandover;
+import io.escrowmq.spi.protocol.QuotaLimiter;
 import io.escrowmq.spi.protocol.SendBackRequest;
 import io.escrowmq.spi.protocol.SendReceipt;
 import io.escrowmq.spi.protocol.SendRequest;
@@ -73,6 +74,8 @@ final class FakeBroker
 
   /** Whether who joins hears of it, while its heartbeat is under way. */
   volatile boolean tellsNewcomers;
+
+  volatile boolean othersSend;
 
   final FakeAuthority authority = new FakeAuthority();
   final FakePopping popping = new FakePopping();
@@ -520,11 +523,12 @@ final class FakeBroker
   public synchronized void connectionClosed(ClientConnection connection) {
     left.add(connection.id());
     List<String> gone = new ArrayList<>();
-    clients.forEach((id, its) -> {
-      if (its.id().equals(connection.id())) {
-        gone.add(id);
-      }
-    });
+    clients.forEach(
+        (id, its) -> {
+          if (its.id().equals(connection.id())) {
+            gone.add(id);
+          }
+        });
     gone.forEach(clients::remove);
     members.values().forEach(group -> group.removeAll(gone));
   }
@@ -593,12 +597,15 @@ final class FakeBroker
     List<Message> found =
         byPosition.values().stream()
             .filter(message -> message.topic().equals(query.topic()))
-            .filter(message ->
-                query.field() == MessageIndex.Field.UNIQUE_ID
-                    ? message.uniqueKey().filter(query.value()::equals).isPresent()
-                    : message.keys().contains(query.value()))
-            .filter(message ->
-                message.storeTimeMs() >= query.fromMs() && message.storeTimeMs() <= query.toMs())
+            .filter(
+                message ->
+                    query.field() == MessageIndex.Field.UNIQUE_ID
+                        ? message.uniqueKey().filter(query.value()::equals).isPresent()
+                        : message.keys().contains(query.value()))
+            .filter(
+                message ->
+                    message.storeTimeMs() >= query.fromMs()
+                        && message.storeTimeMs() <= query.toMs())
             .limit(query.limit())
             .toList();
     return new MessageIndex.Answer(found, Optional.empty());
@@ -616,5 +623,15 @@ final class FakeBroker
   @Override
   public StreamServices streams() {
     return new FakeStreams();
+  }
+
+  @Override
+  public QuotaLimiter quotaLimiter() {
+    return new QuotaLimiter() {
+      @Override
+      public boolean hasOtherSenders(InetSocketAddress client) {
+        return othersSend;
+      }
+    };
   }
 }

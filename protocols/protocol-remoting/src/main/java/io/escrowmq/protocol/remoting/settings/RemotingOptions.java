@@ -42,6 +42,11 @@ public final class RemotingOptions {
           "max-in-flight-size-per-connection",
           64 << 20,
           "Maximum total size of the in-flight requests per connection, with the same effect.");
+  static final StorageOption MAX_IN_FLIGHT_SIZE_WHEN_SHARED =
+      StorageOption.size(
+          "max-in-flight-size-when-shared",
+          1 << 20,
+          "The same limit while other clients send too. Their messages wait behind this much data of a flooding connection.");
   static final StorageOption MAX_SUBSCRIPTIONS =
       StorageOption.number(
           "max-subscriptions-per-client",
@@ -106,6 +111,7 @@ public final class RemotingOptions {
           ListenerOptions.MAX_CONNECTIONS_PER_ADDRESS,
           MAX_IN_FLIGHT,
           MAX_IN_FLIGHT_SIZE,
+          MAX_IN_FLIGHT_SIZE_WHEN_SHARED,
           MAX_SUBSCRIPTIONS,
           MAX_WAITING_PULLS,
           MAX_OUTBOUND_SIZE,

@@ -38,6 +38,7 @@ final class ConsoleIT {
           Map.entry("delayed", "time"),
           Map.entry("cluster", "Connected clients"),
           Map.entry("access", Evening.ADMIN),
+          Map.entry("quotas", "No quotas"),
           Map.entry("audit", "Export"));
 
   private static Evening evening;
@@ -185,6 +186,25 @@ final class ConsoleIT {
   }
 
   @Test
+  void addsChangesAndDeletesAQuota() {
+    browser.open("quotas");
+    browser.click("Add a quota…");
+    browser.write("name", Evening.ADMIN);
+    browser.write("connections", "500");
+    browser.sees("quota set --user=admin --connections=500");
+    browser.click("Save");
+    browser.sees("Quota saved: User admin", "500", "Current use");
+    browser.click("Change…");
+    browser.write("bytes-in", "unlimited");
+    browser.click("Save");
+    browser.seesNoMore("Change the quota");
+    browser.sees("unlimited", "500");
+    browser.click("Delete…");
+    browser.click(By.cssSelector("dialog button.danger"));
+    browser.sees("No quotas");
+  }
+
+  @Test
   void sendsADeadLetterAgain() throws Exception {
     browser.open("dead-letters/stock");
     browser.sees("Failed as often as it may", "order-1", "order-3");
@@ -244,11 +264,12 @@ final class ConsoleIT {
     browser.onAPhone(
         Duration.ofDays(1),
         () ->
-            PAGES.forEach((page, text) -> {
-              browser.open(page);
-              browser.sees(text);
-              assertThat(browser.unreadable()).as(page).isEmpty();
-            }));
+            PAGES.forEach(
+                (page, text) -> {
+                  browser.open(page);
+                  browser.sees(text);
+                  assertThat(browser.unreadable()).as(page).isEmpty();
+                }));
   }
 
   @Test
