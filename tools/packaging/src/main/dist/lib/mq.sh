@@ -148,6 +148,10 @@ client() {
   case "${1:-} ${2:-}" in 'storage copy'|restore\ *) java_exec "${MQ_HEAP:-1g}" -jar "$SERVER_JAR" cli "$@" ;; esac
   # A separate program, because it contains JUnit, which must not be in the server.
   if [ "${1:-} ${2:-}" = 'storage check' ]; then shift 2; java_exec "${MQ_HEAP:-1g}" -jar "$CHECK_JAR" "$@"; fi
+  # These commands hold batches of messages of up to 4 MiB each.
+  case "${1:-} ${2:-}" in
+    'message send'|'message tail'|'message consume') java_exec 512m -XX:TieredStopAtLevel=1 -jar "$SERVER_JAR" cli "$@" ;;
+  esac
   java_exec 128m -XX:TieredStopAtLevel=1 -jar "$SERVER_JAR" cli "$@"
 }
 

@@ -1,6 +1,8 @@
 package io.escrowmq.server.rest;
 
 import io.escrowmq.http.api.TraceHeaders;
+import io.escrowmq.spi.protocol.ClientConnection;
+import io.escrowmq.spi.protocol.ServerPush;
 import io.escrowmq.spi.protocol.security.Caller;
 import io.escrowmq.spi.protocol.security.Principal;
 import jakarta.servlet.http.HttpServletRequest;
@@ -10,8 +12,10 @@ import java.io.IOException;
 import java.io.OutputStreamWriter;
 import java.io.Writer;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
@@ -42,6 +46,38 @@ public record RestCaller(HttpServletRequest request) {
     return request.getAttribute(PRINCIPAL) instanceof Principal user
         ? Caller.of(user, address(), OmissionNotice.Reason.of(request)::note)
         : Caller.NOBODY;
+  }
+
+  /** Returns the caller as a consumer's connection, which lasts for the current request. */
+  public ClientConnection connection() {
+    Caller caller = current();
+    return new RestConnection(
+        new InetSocketAddress(address(), request.getRemotePort()), caller.user().map(_ -> caller));
+  }
+
+  private record RestConnection(InetSocketAddress remoteAddress, Optional<Caller> caller)
+      implements ClientConnection {
+
+    @Override
+    public String id() {
+      return "rest-" + remoteAddress.getAddress().getHostAddress() + ":" + remoteAddress.getPort();
+    }
+
+    @Override
+    public String clientDescription() {
+      return "REST API";
+    }
+
+    /** A servlet learns of a closed connection only when it writes the response. */
+    @Override
+    public boolean isOpen() {
+      return true;
+    }
+
+    @Override
+    public boolean push(ServerPush push) {
+      return false;
+    }
   }
 
   /** Whether a deny entry restricts the caller's access to topics. */

@@ -52,6 +52,16 @@ public interface SendServices {
             : send(request);
   }
 
+  /** Audited, deduplicated sends of many messages by an operator. Unlike these calls, blocking. */
+  default ManualSends manual() {
+    return (_, _) -> {
+      throw new BrokerException(
+          ErrorCode.ILLEGAL_OPERATION,
+          "this listener does not support sending many messages by hand; nothing was stored",
+          "Send the messages one by one.");
+    };
+  }
+
   /** Stores several messages for one queue atomically. */
   CompletionStage<SendReceipt> sendBatch(BatchSendRequest request);
 

@@ -57,6 +57,10 @@ final class DeniedTopic {
   /** What routes need to do harm. */
   private static final Map<String, String> BODIES =
       Map.of(
+          "POST /api/v1/topics/{name}/messages",
+          "{\"idempotencyKey\":\"k\",\"messages\":[{\"body\":\"forged\"}]}",
+          "POST /api/v1/groups/{group}/receive",
+          "{\"topic\":\"payroll\"}",
           "POST /api/v1/messages",
           "{\"topic\":\"payroll\",\"body\":\"forged\"}",
           "POST /api/v1/dead-letters/{group}/resends",

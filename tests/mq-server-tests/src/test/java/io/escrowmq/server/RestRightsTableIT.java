@@ -46,9 +46,16 @@ final class RestRightsTableIT {
       List.of(
           "", "none", "sub", "pub", "owner", "look", "operate", "settle", "administer", "admin");
 
+  private static final String RECEIPTS =
+      """
+      {"topic":"secret","receipts":[{"queue":0,"offset":0,"popTimeMs":1,"generation":1}]}""";
+
   /** What a route needs to be understood. */
   private static final Map<String, String> BODIES =
       Map.of(
+          "POST /api/v1/groups/{group}/receive", "{\"topic\":\"secret\"}",
+          "POST /api/v1/groups/{group}/ack", RECEIPTS,
+          "POST /api/v1/groups/{group}/release", RECEIPTS,
           "POST /api/v1/groups", "{\"name\":\"others\"}",
           "POST /api/v1/topics", "{\"name\":\"secret\"}",
           "POST /api/v1/transactions", "{\"group\":\"others\",\"key\":\"k\"}",

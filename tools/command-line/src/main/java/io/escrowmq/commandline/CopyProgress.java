@@ -2,6 +2,7 @@ package io.escrowmq.commandline;
 
 import io.escrowmq.commandline.common.CliException;
 import io.escrowmq.commandline.common.ExitCode;
+import io.escrowmq.commandline.text.ProgressBar;
 import io.escrowmq.commandline.text.TerminalText;
 import io.escrowmq.node.StorageCopy;
 import io.escrowmq.node.StorageCopyException;
@@ -11,6 +12,7 @@ import io.escrowmq.spi.storage.copy.CopyStep;
 import java.io.PrintWriter;
 import java.util.Locale;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 
 /**
@@ -19,23 +21,15 @@ import picocli.CommandLine.Model.CommandSpec;
  */
 public final class CopyProgress implements StorageCopy.Progress {
 
-  private static final long BAR_INTERVAL_NANOS = 100_000_000L;
-  private static final long LINE_INTERVAL_NANOS = 10_000_000_000L;
-  private static final int BAR_WIDTH = 30;
-
   /** Avoids reading the clock for every message. */
   private static final int CALLS_PER_CLOCK_READ = 256;
 
   private final PrintWriter out;
   private final TimeSource time;
   private final boolean terminal;
-  private long startedNanos;
-  private long shownNanos;
   private long calls;
-  private boolean open;
   private CopyStep step = CopyStep.MESSAGES;
-  private long done;
-  private long total;
+  private @Nullable ProgressBar bar;
 
   /** Creates a display for an output that may be a terminal. */
   public CopyProgress(PrintWriter out, TimeSource time, boolean terminal) {
@@ -77,69 +71,24 @@ public final class CopyProgress implements StorageCopy.Progress {
 
   @Override
   public void progress(CopyStep now, long doneNow, long totalNow) {
-    if (now != step || !open) {
+    ProgressBar current = bar;
+    if (now != step || current == null) {
       end();
       step = now;
-      startedNanos = time.nanos();
-      shownNanos = startedNanos;
-      open = true;
+      current = new ProgressBar(out, time, terminal, now.name().toLowerCase(Locale.ROOT));
+      bar = current;
     }
-    done = doneNow;
-    total = totalNow;
-    if (++calls % CALLS_PER_CLOCK_READ == 0 || done == total) {
-      long nanos = time.nanos();
-      if (nanos - shownNanos >= (terminal ? BAR_INTERVAL_NANOS : LINE_INTERVAL_NANOS)) {
-        show(nanos);
-      }
+    current.set(doneNow, totalNow == CopyListener.UNKNOWN ? ProgressBar.UNKNOWN : totalNow);
+    if (++calls % CALLS_PER_CLOCK_READ == 0 || doneNow == totalNow) {
+      current.refresh();
     }
   }
 
   /** Prints the final state of the current step, if there is one. */
   public void end() {
-    if (open) {
-      show(time.nanos());
-      if (terminal) {
-        out.println();
-      }
-      out.flush();
-      open = false;
+    if (bar != null) {
+      bar.end();
+      bar = null;
     }
-  }
-
-  private void show(long nanos) {
-    shownNanos = nanos;
-    String text = text(nanos);
-    if (terminal) {
-      out.print('\r' + text + "\u001b[K");
-    } else {
-      out.println(text);
-    }
-    out.flush();
-  }
-
-  private String text(long nanos) {
-    double seconds = Math.max((nanos - startedNanos) / 1e9, 1e-3);
-    String name = String.format(Locale.ROOT, "  %-11s", name());
-    long rate = Math.round(done / seconds);
-    if (total == CopyListener.UNKNOWN) {
-      return String.format(Locale.ROOT, "%s %d, %d/s", name, done, rate);
-    }
-    double part = total == 0 ? 1 : (double) done / total;
-    int filled = (int) (part * BAR_WIDTH);
-    String bar = "#".repeat(filled) + ".".repeat(BAR_WIDTH - filled);
-    return String.format(
-        Locale.ROOT,
-        "%s [%s] %3d %%  %d of %d, %d/s, %d s left",
-        name,
-        bar,
-        (int) (part * 100),
-        done,
-        total,
-        rate,
-        rate == 0 ? 0 : (total - done) / rate);
-  }
-
-  private String name() {
-    return step.name().toLowerCase(Locale.ROOT);
   }
 }

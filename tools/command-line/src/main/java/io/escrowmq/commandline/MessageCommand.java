@@ -3,6 +3,9 @@ package io.escrowmq.commandline;
 import io.escrowmq.commandline.common.CliException;
 import io.escrowmq.commandline.common.ExitCode;
 import io.escrowmq.commandline.common.ParentCommand;
+import io.escrowmq.commandline.messages.ConsumeCommand;
+import io.escrowmq.commandline.messages.SendCommand;
+import io.escrowmq.commandline.messages.TailCommand;
 import io.escrowmq.commandline.rest.AdminApiClient;
 import io.escrowmq.commandline.rest.PagedQueries;
 import io.escrowmq.commandline.text.ConsoleTable;
@@ -10,7 +13,6 @@ import io.escrowmq.commandline.text.RestFields;
 import io.escrowmq.commandline.text.TerminalText;
 import java.io.PrintWriter;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -22,7 +24,10 @@ import picocli.CommandLine.Parameters;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-@Command(name = "message", description = "Messages.")
+@Command(
+    name = "message",
+    description = "Messages.",
+    subcommands = {SendCommand.class, TailCommand.class, ConsumeCommand.class})
 final class MessageCommand extends ParentCommand {
 
   private static final String PATH = "/api/v1/messages";
@@ -177,75 +182,6 @@ final class MessageCommand extends ParentCommand {
     new ConsoleTable("GROUP", "STANDS AT", "FAILED")
         .rows(life.path("groups"), "group", "state*", "attempts")
         .print(out);
-  }
-
-  /** The options for a message's metadata. */
-  static final class MetadataOptions {
-
-    @Option(names = "--key", paramLabel = "KEY", description = "Repeatable")
-    @Nullable List<String> keys;
-
-    @Option(names = "--tag", paramLabel = "TAG")
-    @Nullable String tag;
-
-    @Option(
-        names = "--ordering-key",
-        paramLabel = "KEY",
-        description =
-            "Messages with the same ordering key stay in order; also the key of a stream's table")
-    @Nullable String orderingKey;
-
-    @Option(names = "--property", paramLabel = "NAME=VALUE", description = "Repeatable")
-    @Nullable Map<String, String> properties;
-
-    @Option(
-        names = "--deliver-at",
-        paramLabel = "TIME",
-        description = "Earliest delivery time, for example 2026-11-23T08:30:00Z")
-    @Nullable String deliverAt;
-
-    /**
-     * Returns the properties, including the ordering key, which the server expects as a property.
-     */
-    private Map<String, String> allProperties() {
-      Map<String, String> all = new LinkedHashMap<>(properties == null ? Map.of() : properties);
-      if (orderingKey != null) {
-        all.put("__SHARDINGKEY", orderingKey);
-      }
-      return all;
-    }
-  }
-
-  @Command(name = "send", description = "Sends a message, for example to test a consumer.")
-  int send(
-      @Mixin AdminApiClient adminApiClient,
-      @Mixin MetadataOptions metadataOptions,
-      @Parameters(paramLabel = "TOPIC") String topic,
-      @Parameters(paramLabel = "BODY") String body) {
-    Map<String, Object> request =
-        RestFields.of(
-            "topic",
-            topic,
-            "body",
-            body,
-            "keys",
-            metadataOptions.keys,
-            "tag",
-            metadataOptions.tag,
-            "properties",
-            metadataOptions.allProperties(),
-            "deliverAt",
-            metadataOptions.deliverAt);
-    JsonNode answer = adminApiClient.send("POST", PATH, request);
-    String where =
-        answer.path("offset").isMissingNode()
-            ? "waits for its time"
-            : "offset " + answer.path("offset").asLong();
-    return adminApiClient.print(
-        answer,
-        "sent to %s, queue %s, %s, id %s"
-            .formatted(
-                topic, answer.path("queue").asInt(), where, answer.path("uniqueId").asString()));
   }
 
   static String words(JsonNode list) {

@@ -1,7 +1,9 @@
 package io.escrowmq.broker.quotas;
 
+import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.spi.protocol.BatchSendRequest;
 import io.escrowmq.spi.protocol.JointServices;
+import io.escrowmq.spi.protocol.ManualSends;
 import io.escrowmq.spi.protocol.RepeatableSends;
 import io.escrowmq.spi.protocol.SendBackRequest;
 import io.escrowmq.spi.protocol.SendReceipt;
@@ -10,6 +12,8 @@ import io.escrowmq.spi.protocol.SendServices;
 import io.escrowmq.spi.protocol.TransactionServices;
 import io.escrowmq.spi.storage.MessageProperties;
 import io.escrowmq.spi.storage.batch.RecordBatch;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
@@ -55,6 +59,38 @@ record ThrottledSending(SendServices sending, QuotaScope scope, Throttle throttl
   @Override
   public CompletionStage<SendReceipt> sendByHand(SendRequest request) {
     return single(request, () -> sending.sendByHand(request));
+  }
+
+  @Override
+  public ManualSends manual() {
+    return (requests, firstKey) -> {
+      RateQuota quota = scope.ofSend(requests.getFirst().topic());
+      if (quota == null) {
+        return sending.manual().sendAll(requests, firstKey);
+      }
+      return BrokerExceptions.await(
+          quota.isExhausted() ? throttle.refuse(quota) : sendUntilDelay(quota, requests, firstKey));
+    };
+  }
+
+  /**
+   * Sends only the first messages, because the debt of all would hold up other senders for long.
+   */
+  private CompletionStage<ManualSends.Result> sendUntilDelay(
+      RateQuota quota, List<SendRequest> requests, SendKey firstKey) {
+    int charged = 0;
+    long delayMs = 0;
+    while (charged < requests.size() && delayMs < RateQuota.MAX_DELAY_MS / 2) {
+      delayMs = quota.charge(1, bytesOf(requests.get(charged++)));
+    }
+    int stored = 0;
+    try {
+      ManualSends.Result result = sending.manual().sendAll(requests.subList(0, charged), firstKey);
+      stored = result.stored();
+      return throttle.delay(CompletableFuture.completedStage(result), delayMs);
+    } finally {
+      requests.subList(stored, charged).forEach(request -> quota.refund(1, bytesOf(request)));
+    }
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.escrowmq.node.names;
 import io.escrowmq.spi.protocol.BatchSendRequest;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.JointServices;
+import io.escrowmq.spi.protocol.ManualSends;
 import io.escrowmq.spi.protocol.RepeatableSends;
 import io.escrowmq.spi.protocol.SendBackRequest;
 import io.escrowmq.spi.protocol.SendReceipt;
@@ -56,16 +57,26 @@ final class NamedSending implements SendServices {
     return broker.sending().sendByHand(toInternal(request)).thenApply(this::toExternal);
   }
 
+  @Override
+  public ManualSends manual() {
+    return (requests, firstKey) ->
+        broker
+            .sending()
+            .manual()
+            .sendAll(requests.stream().map(this::toInternal).toList(), firstKey);
+  }
+
   /** Keys are shared by all names, because they belong to the underlying broker. */
   @Override
   public CompletionStage<SentOnce> sendOnce(SendRequest request, SendKey key) {
     return broker
         .sending()
         .sendOnce(toInternal(request), key)
-        .thenApply(once ->
-            once instanceof SentOnce.Stored(SendReceipt receipt, boolean repeated)
-                ? new SentOnce.Stored(toExternal(receipt), repeated)
-                : once);
+        .thenApply(
+            once ->
+                once instanceof SentOnce.Stored(SendReceipt receipt, boolean repeated)
+                    ? new SentOnce.Stored(toExternal(receipt), repeated)
+                    : once);
   }
 
   @Override

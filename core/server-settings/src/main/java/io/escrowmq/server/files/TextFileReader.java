@@ -81,7 +81,7 @@ public final class TextFileReader {
    * Detects UTF-16 by a byte-order mark or a zero byte, because text never contains the character
    * 0.
    */
-  private static Charset charset(byte[] bytes) {
+  public static Charset charset(byte[] bytes) {
     if (bytes.length < 2) {
       return StandardCharsets.UTF_8;
     }

@@ -35,7 +35,7 @@ import org.springframework.web.bind.annotation.RestController;
 record SendController(BrokerResolver brokers, RestCaller caller) {
 
   /** The producer group that marks a message as sent by an operator. */
-  private static final String PRODUCER_GROUP = "EMQ_OPERATOR";
+  static final String PRODUCER_GROUP = "EMQ_OPERATOR";
 
   /**
    * A message to send.

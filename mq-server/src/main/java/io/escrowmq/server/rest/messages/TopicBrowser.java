@@ -74,7 +74,7 @@ record TopicBrowser(BrokerServices broker) {
   }
 
   /** Returns the requested queue, or all queues that may have messages. */
-  private static List<QueueId> queues(TopicConfig topic, @Nullable Integer only) {
+  static List<QueueId> queues(TopicConfig topic, @Nullable Integer only) {
     int queues = Math.max(topic.readQueues(), topic.writeQueues());
     if (only == null) {
       return DeadLetterQueues.of(topic);
@@ -93,8 +93,10 @@ record TopicBrowser(BrokerServices broker) {
         offsets.look(new QueueId(topic, queue), offset, 1).stream()
             .filter(message -> message.queueOffset() == offset)
             .findFirst()
-            .orElseThrow(() ->
-                NotFoundErrors.message("offset " + offset + " in queue " + queue + " of " + topic));
+            .orElseThrow(
+                () ->
+                    NotFoundErrors.message(
+                        "offset " + offset + " in queue " + queue + " of " + topic));
     Withheld.requireShown(found);
     return found;
   }

@@ -3,6 +3,7 @@ package io.escrowmq.spi.protocol.access;
 import io.escrowmq.spi.protocol.BatchSendRequest;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.JointServices;
+import io.escrowmq.spi.protocol.ManualSends;
 import io.escrowmq.spi.protocol.RepeatableSends;
 import io.escrowmq.spi.protocol.SendBackRequest;
 import io.escrowmq.spi.protocol.SendReceipt;
@@ -80,21 +81,32 @@ record CheckedSending(BrokerServices broker, PermissionChecker permissionChecker
   @Override
   public CompletionStage<SendReceipt> sendByHand(SendRequest request) {
     return PermissionChecker.checkThenCall(
-        () -> {
-          Need need = new Need(Resource.topic(request.topic()), PermissionChecker.PUB);
-          // A role does not permit sending to the saga topic: a step's reply decides a saga, and
-          // would bypass the four-eyes rule.
-          if (request.topic().equals(SagaDesk.TOPIC)
-              || !permissionChecker.allowsByRole(Role.OPERATE, need)) {
-            permissionChecker.require(need);
-          }
-          origins(request)
-              .forEach(origin ->
-                  permissionChecker.requireNotDenied(
-                      Resource.topic(origin), PermissionChecker.PUB));
-          CheckedSagas.requireStepTopics(broker, permissionChecker, request);
-        },
+        () -> requireToSendByHand(request),
         () -> permissionChecker.asAuthor(() -> broker.sending().sendByHand(request)));
+  }
+
+  @Override
+  public ManualSends manual() {
+    return (requests, firstKey) -> {
+      requests.forEach(this::requireToSendByHand);
+      SendKey owned = firstKey.ownedBy(permissionChecker.user().name());
+      return permissionChecker.asAuthor(() -> broker.sending().manual().sendAll(requests, owned));
+    };
+  }
+
+  private void requireToSendByHand(SendRequest request) {
+    Need need = new Need(Resource.topic(request.topic()), PermissionChecker.PUB);
+    // A role does not permit sending to the saga topic: a step's reply decides a saga, and
+    // would bypass the four-eyes rule.
+    if (request.topic().equals(SagaDesk.TOPIC)
+        || !permissionChecker.allowsByRole(Role.OPERATE, need)) {
+      permissionChecker.require(need);
+    }
+    origins(request)
+        .forEach(
+            origin ->
+                permissionChecker.requireNotDenied(Resource.topic(origin), PermissionChecker.PUB));
+    CheckedSagas.requireStepTopics(broker, permissionChecker, request);
   }
 
   /** A role alone is not sufficient, because every manual send by an operator must be audited. */
@@ -245,9 +257,10 @@ record CheckedSending(BrokerServices broker, PermissionChecker permissionChecker
    */
   private void requireToConsume(SendBackRequest request) {
     Optional<Message> found = broker.offsets().at(request.position());
-    found.ifPresent(message ->
-        permissionChecker.requireWithoutNamingTopic(
-            message, PermissionChecker.SUB, "send back the message at this address"));
+    found.ifPresent(
+        message ->
+            permissionChecker.requireWithoutNamingTopic(
+                message, PermissionChecker.SUB, "send back the message at this address"));
   }
 
   /**

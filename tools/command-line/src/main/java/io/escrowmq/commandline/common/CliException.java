@@ -9,12 +9,36 @@ public final class CliException extends RuntimeException {
 
   private final int exitCode;
   private final String hint;
+  private final int httpStatus;
+  private final String errorCode;
 
   /** Creates an exception with an {@link ExitCode} and a hint, which may be empty. */
   public CliException(int exitCode, String message, String hint) {
+    this(exitCode, message, hint, 0, "");
+  }
+
+  private CliException(
+      int exitCode, String message, String hint, int httpStatus, String errorCode) {
     super(OwnCommand.in(message));
     this.exitCode = exitCode;
     this.hint = OwnCommand.in(hint);
+    this.httpStatus = httpStatus;
+    this.errorCode = errorCode;
+  }
+
+  /** Returns the exception for a server's error response. */
+  public static CliException ofResponse(int status, String code, String message, String hint) {
+    return new CliException(ExitCode.ofHttpStatus(status), message, hint, status, code);
+  }
+
+  /** Returns the status of the server's response; 0 if the failure is not such a response. */
+  public int httpStatus() {
+    return httpStatus;
+  }
+
+  /** Returns the code in the server's response; empty if there is none. */
+  public String errorCode() {
+    return errorCode;
   }
 
   public int exitCode() {

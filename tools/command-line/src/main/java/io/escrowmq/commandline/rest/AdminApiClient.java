@@ -92,6 +92,8 @@ public final class AdminApiClient {
   /** The header's value once it is known, so that a command prompts only once; empty for none. */
   private @Nullable String authorization;
 
+  private @Nullable HttpClient kept;
+
   /** Returns the environment of the command. */
   public CommandEnvironment environment() {
     return CommandEnvironment.of(command);
@@ -132,6 +134,11 @@ public final class AdminApiClient {
   /** Returns standard error, which escapes control characters. */
   public PrintWriter err() {
     return TerminalText.escaping(command.commandLine().getErr());
+  }
+
+  /** Returns standard error without escaping, for progress bars. */
+  public PrintWriter rawErr() {
+    return command.commandLine().getErr();
   }
 
   /** Returns the output for an export, which is escaped only on a terminal. */
@@ -201,8 +208,8 @@ public final class AdminApiClient {
             .header("Content-Type", "application/json")
             .header("Accept", "application/json, application/problem+json")
             .method(method, publisher);
-    try (HttpClient client = client()) {
-      HttpResponse<String> response = client.send(request.build(), BodyHandlers.ofString());
+    try {
+      HttpResponse<String> response = exchange(request.build());
       JsonNode answer = parseResponse(response.statusCode(), response.body());
       answer.path("leftOut").stringValueOpt().ifPresent(this::warnOmitted);
       return answer;
@@ -212,6 +219,32 @@ public final class AdminApiClient {
       Thread.currentThread().interrupt();
       throw new CliException(ExitCode.FAILED, "interrupted", "");
     }
+  }
+
+  private HttpResponse<String> exchange(HttpRequest request)
+      throws IOException, InterruptedException {
+    if (kept != null) {
+      return kept.send(request, BodyHandlers.ofString());
+    }
+    try (HttpClient client = client()) {
+      return client.send(request, BodyHandlers.ofString());
+    }
+  }
+
+  /** Lets the following requests share a connection, until the result is closed. */
+  public Connection keepConnection() {
+    HttpClient client = client();
+    kept = client;
+    return () -> {
+      kept = null;
+      client.close();
+    };
+  }
+
+  /** A connection that several requests share. */
+  public interface Connection extends AutoCloseable {
+    @Override
+    void close();
   }
 
   private void warnOmitted(String reason) {
@@ -376,15 +409,17 @@ public final class AdminApiClient {
     try {
       content = JSON.readTree(body);
     } catch (JacksonException e) {
-      throw new CliException(
-          ExitCode.FAILED,
+      throw CliException.ofResponse(
+          status >= 500 ? status : 0, // a proxy's page for an unavailable server
+          "",
           "the response (HTTP " + status + ") is not JSON",
           "Check that --server is the address of an EscrowMQ server. With TLS, the address"
               + " begins with https://.");
     }
     if (!ok) {
-      throw new CliException(
-          ExitCode.ofHttpStatus(status),
+      throw CliException.ofResponse(
+          status,
+          content.path("code").asString(""),
           content.path("detail").asString("HTTP " + status),
           content.path("hint").asString(""));
     }

@@ -1,0 +1,75 @@
+package io.escrowmq.broker.sending;
+
+import io.escrowmq.broker.runtime.BrokerExceptions;
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.ErrorCode;
+import io.escrowmq.spi.protocol.ManualSends;
+import io.escrowmq.spi.protocol.SendReceipt;
+import io.escrowmq.spi.protocol.SendRequest;
+import io.escrowmq.spi.protocol.SendServices;
+import io.escrowmq.spi.protocol.SendServices.SendKey;
+import io.escrowmq.spi.protocol.SendServices.SentOnce;
+import io.escrowmq.spi.protocol.audit.AuditLog;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Stores an operator's messages. The writes are submitted without waiting for each other, so that
+ * they share syncs. The audit record is durable before the first write, so no message lacks one.
+ */
+record ManualSender(SendServices sending, AuditLog audit) implements ManualSends {
+
+  /** The errors after which a write may have taken effect. */
+  private static final Set<ErrorCode> UNKNOWN_OUTCOMES =
+      Set.of(ErrorCode.STORE_UNAVAILABLE, ErrorCode.NOT_SERVING, ErrorCode.INTERNAL);
+
+  @Override
+  public Result sendAll(List<SendRequest> requests, SendKey firstKey) {
+    long bytes = requests.stream().mapToLong(request -> request.body().remaining()).sum();
+    Map<String, ?> details =
+        Map.of(
+            "idempotencyKey", firstKey.text(),
+            "first", firstKey.number(),
+            "messages", requests.size(),
+            "bytes", bytes);
+    BrokerExceptions.run(() -> audit.note("message.send", requests.getFirst().topic(), details));
+    List<CompletableFuture<SentOnce>> writes = new ArrayList<>();
+    for (SendRequest request : requests) {
+      SendKey key = firstKey.numbered(firstKey.number() + writes.size());
+      CompletableFuture<SentOnce> write = sending.sendOnce(request, key).toCompletableFuture();
+      writes.add(write);
+      // Admission fails at once, so no later message overtakes a refused one.
+      if (write.isCompletedExceptionally()) {
+        break;
+      }
+    }
+    return result(writes);
+  }
+
+  private static Result result(List<CompletableFuture<SentOnce>> writes) {
+    int stored = 0;
+    int repeated = 0;
+    int uncertain = 0;
+    Optional<BrokerException> failure = Optional.empty();
+    for (int index = 0; index < writes.size(); index++) {
+      try {
+        SentOnce sent = BrokerExceptions.await(writes.get(index));
+        SendReceipt _ = sent.receiptOrRefusal();
+        if (failure.isPresent()) {
+          uncertain = index + 1 - stored;
+        } else {
+          stored++;
+          repeated += sent instanceof SentOnce.Stored it && it.repeated() ? 1 : 0;
+        }
+      } catch (BrokerException e) {
+        failure = failure.or(() -> Optional.of(e));
+        uncertain = UNKNOWN_OUTCOMES.contains(e.code()) ? index + 1 - stored : uncertain;
+      }
+    }
+    return new Result(stored, repeated, uncertain, failure);
+  }
+}

@@ -1,0 +1,191 @@
+package io.escrowmq.server.rest.messages;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.escrowmq.http.api.HttpProblemException;
+import io.escrowmq.http.api.JsonRequests;
+import io.escrowmq.http.api.MessageFields;
+import io.escrowmq.http.api.UserPropertiesMapper;
+import io.escrowmq.server.rest.BrokerResolver;
+import io.escrowmq.server.rest.NotFoundErrors;
+import io.escrowmq.server.rest.RequiresRole;
+import io.escrowmq.server.rest.RestCaller;
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.BrokerServices;
+import io.escrowmq.spi.protocol.ManualSends;
+import io.escrowmq.spi.protocol.SendRequest;
+import io.escrowmq.spi.protocol.SendServices.SendKey;
+import io.escrowmq.spi.protocol.http.Statuses;
+import io.escrowmq.spi.protocol.messages.PlainMessage;
+import io.escrowmq.spi.protocol.security.Role;
+import io.escrowmq.spi.storage.TimeSource;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.springframework.web.bind.annotation.PathVariable;
+import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.RequestBody;
+import org.springframework.web.bind.annotation.RestController;
+
+/** Sends many messages manually, such as the records of a file. */
+@RestController
+@RequiresRole(Role.OPERATE)
+record BulkSendController(BrokerResolver brokers, RestCaller caller) {
+
+  private static final int MAX_MESSAGES = 1_000;
+
+  /**
+   * Messages for one topic.
+   *
+   * @param idempotencyKey 1 to 255 characters. The key and a message's number identify the message,
+   *     so a repeated request stores nothing twice
+   * @param first the number of the first message, 0 by default; each further message has the next
+   *     number
+   * @param messages up to 1,000 messages. Without messages, the request only checks the topic
+   */
+  record BulkSend(
+      @Nullable String idempotencyKey,
+      @Nullable Integer first,
+      @Nullable List<@Nullable BulkMessage> messages) {}
+
+  /**
+   * One of several messages to send.
+   *
+   * @param body the body as text; use {@code bodyBase64} for binary data
+   * @param packed the compression that the body already has: {@code zlib}, {@code zstd} or {@code
+   *     lz4}
+   * @param deliverAt the earliest time of visibility, in ISO-8601; absent for immediate delivery
+   */
+  record BulkMessage(
+      @Nullable String body,
+      @Nullable String bodyBase64,
+      @Nullable String packed,
+      @Nullable List<@Nullable String> keys,
+      @Nullable String tag,
+      @Nullable String orderingKey,
+      @Nullable Map<String, @Nullable String> properties,
+      @Nullable String deliverAt) {}
+
+  /**
+   * The result of sending several messages.
+   *
+   * @param stored the number of messages, counted from the first, that are stored
+   * @param repeated the number of those messages that an earlier request had stored
+   * @param uncertain the number of the following messages that may be stored; the rest is not
+   * @param failure why the next message failed; absent if all messages are stored, or if a quota
+   *     ended the request early
+   */
+  @JsonInclude(JsonInclude.Include.NON_NULL)
+  record BulkSent(int stored, int repeated, int uncertain, @Nullable BulkFailure failure) {}
+
+  /** The error of one message, with the members of an error response. */
+  record BulkFailure(int status, String code, String detail, String hint) {
+
+    static BulkFailure of(BrokerException e) {
+      return new BulkFailure(
+          Statuses.of(e.code()), e.code().name(), String.valueOf(e.getMessage()), e.remedy());
+    }
+  }
+
+  /**
+   * Sends messages in order, each once, and stops at the first message that fails. The response
+   * says how many are stored. The topic must exist.
+   *
+   * @param name the topic's name
+   */
+  @PostMapping("/api/v1/topics/{name}/messages")
+  BulkSent send(@PathVariable String name, @RequestBody BulkSend input) {
+    List<@Nullable BulkMessage> messages = Objects.requireNonNullElse(input.messages(), List.of());
+    SendKey key = firstKey(input, messages.size());
+    BrokerServices broker = brokers.current();
+    if (broker.topics().configured(name).isEmpty()) {
+      throw NotFoundErrors.topic(name);
+    }
+    List<SendRequest> requests = new ArrayList<>();
+    BulkFailure invalid = null;
+    try {
+      messages.forEach(message -> requests.add(request(name, message)));
+    } catch (BrokerException e) {
+      invalid = BulkFailure.of(e);
+    } catch (HttpProblemException e) {
+      invalid = new BulkFailure(e.statusCode(), e.code(), e.detail(), e.hint());
+    }
+    if (requests.isEmpty()) {
+      return new BulkSent(0, 0, 0, invalid);
+    }
+    ManualSends.Result result = broker.sending().manual().sendAll(requests, key);
+    return new BulkSent(
+        result.stored(),
+        result.repeated(),
+        result.uncertain(),
+        result
+            .failure()
+            .map(BulkFailure::of)
+            .orElse(result.stored() == requests.size() ? invalid : null));
+  }
+
+  private static SendKey firstKey(BulkSend input, int count) {
+    if (input.idempotencyKey() == null || input.messages() == null) {
+      throw MessageRequestValidator.invalid("The request needs 'idempotencyKey' and 'messages'");
+    }
+    if (count > MAX_MESSAGES) {
+      throw MessageRequestValidator.invalid(
+          "The request has " + count + " messages; the limit is " + MAX_MESSAGES);
+    }
+    int first = Objects.requireNonNullElse(input.first(), 0);
+    if (first < 0 || first > Integer.MAX_VALUE - count) {
+      throw MessageRequestValidator.invalid(
+          "The numbers of the messages must be from 0 to " + (Integer.MAX_VALUE - 1));
+    }
+    return SendKey.of(input.idempotencyKey()).numbered(first);
+  }
+
+  private SendRequest request(String topic, @Nullable BulkMessage input) {
+    if (input == null) {
+      throw MessageRequestValidator.invalid("'messages' must not contain null");
+    }
+    long nowMs = TimeSource.system().nowMs();
+    PlainMessage message =
+        new PlainMessage(
+            topic,
+            MessageFields.body(text("body", input.body()), Optional.ofNullable(input.bodyBase64())),
+            text("tag", input.tag()).orElse(""),
+            keys(input),
+            text("orderingKey", input.orderingKey()).orElse(""),
+            MessageFields.deliverAtMs(Optional.ofNullable(input.deliverAt()), 0, nowMs),
+            Map.of());
+    JsonRequests.requireUnicode("properties", input.properties());
+    SendRequest request =
+        caller
+            .traceHeaders()
+            .applyTo(UserPropertiesMapper.applyTo(message, input.properties()))
+            .request(
+                SendController.PRODUCER_GROUP,
+                caller.identity(),
+                new InetSocketAddress(caller.address(), 0),
+                nowMs);
+    return input.packed() == null
+        ? request
+        : request.toBuilder()
+            .flags(0, BodyCompression.systemFlag(input.packed(), request.body()))
+            .build();
+  }
+
+  private static List<String> keys(BulkMessage input) {
+    List<String> keys = new ArrayList<>();
+    for (String key : Objects.requireNonNullElse(input.keys(), List.<String>of())) {
+      keys.add(
+          text("keys", key)
+              .orElseThrow(() -> MessageRequestValidator.invalid("'keys' must not contain null")));
+    }
+    return keys;
+  }
+
+  private static Optional<String> text(String name, @Nullable String value) {
+    JsonRequests.requireUnicode(name, value);
+    return Optional.ofNullable(value);
+  }
+}

@@ -1,0 +1,211 @@
+package io.escrowmq.server.rest.messages;
+
+import io.escrowmq.server.rest.ApiException;
+import io.escrowmq.server.rest.BrokerResolver;
+import io.escrowmq.server.rest.ForApplications;
+import io.escrowmq.server.rest.RestCaller;
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.BrokerServices;
+import io.escrowmq.spi.protocol.Delivery;
+import io.escrowmq.spi.protocol.PopAnswer;
+import io.escrowmq.spi.protocol.PopRequest;
+import io.escrowmq.spi.protocol.QueueStride;
+import io.escrowmq.spi.storage.QueueId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+import org.springframework.web.bind.annotation.PathVariable;
+import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.RequestBody;
+import org.springframework.web.bind.annotation.RequestMapping;
+import org.springframework.web.bind.annotation.RestController;
+
+/**
+ * Consumes as a member of a group, by POP. The caller needs the right to consume the topic and the
+ * group, because no role allows consuming.
+ */
+@RestController
+@ForApplications
+@RequestMapping("/api/v1/groups/{group}")
+record ConsumeController(BrokerResolver brokers, RestCaller caller) {
+
+  private static final int DEFAULT_MESSAGES = 32;
+  private static final int MAX_MESSAGES = 256;
+  private static final long DEFAULT_LEASE_MS = Duration.ofMinutes(1).toMillis();
+  private static final long MAX_LEASE_MS = Duration.ofHours(12).toMillis();
+
+  /** Shorter than the timeout of a request that one server forwards to another. */
+  private static final long MAX_WAIT_MS = 10_000;
+
+  /**
+   * A request for messages.
+   *
+   * @param max the maximum number of messages, 1 to 256; 32 by default
+   * @param waitMs the time to wait for a message, up to 10,000; 0 by default
+   * @param leaseMs the time until unacknowledged messages are delivered again, up to 12 hours; one
+   *     minute by default
+   * @param ordered true to receive a queue's next messages only after all earlier ones are
+   *     acknowledged
+   * @param join true to receive although the group has connected members
+   */
+  record ReceiveRequest(
+      @Nullable String topic,
+      @Nullable Long max,
+      @Nullable Long waitMs,
+      @Nullable Long leaseMs,
+      @Nullable Boolean ordered,
+      @Nullable Boolean join) {}
+
+  /**
+   * Leased messages; none if no message arrived in time.
+   *
+   * @param receipts one for each message, in the same order
+   */
+  record Received(List<WholeMessage> messages, List<DeliveryReceipt> receipts) {}
+
+  /** Identifies one delivery of a message. */
+  record DeliveryReceipt(int queue, long offset, long popTimeMs, int generation) {}
+
+  /** Deliveries of one topic. */
+  record SettleRequest(
+      @Nullable String topic, @Nullable List<@Nullable DeliveryReceipt> receipts) {}
+
+  /**
+   * The result of settling deliveries.
+   *
+   * @param outcomes one for each receipt: {@code DONE}, {@code STALE} if the message is delivered
+   *     again, or {@code UNKNOWN} if the group never received the message
+   */
+  record Settled(List<Delivery.Outcome> outcomes) {}
+
+  /**
+   * Leases the group's next messages of a topic. A new group starts at the oldest message.
+   *
+   * @param group the consumer group
+   */
+  @PostMapping("/receive")
+  Received receive(@PathVariable String group, @RequestBody ReceiveRequest input) {
+    PopRequest request =
+        new PopRequest(
+            caller.connection(),
+            group,
+            topic(input.topic()),
+            PopRequest.ANY_QUEUE,
+            QueueStride.ALL,
+            (int) number("max", input.max(), DEFAULT_MESSAGES, 1, MAX_MESSAGES),
+            number("leaseMs", input.leaseMs(), DEFAULT_LEASE_MS, 1, MAX_LEASE_MS),
+            number("waitMs", input.waitMs(), 0, 0, MAX_WAIT_MS),
+            false,
+            Optional.empty(),
+            Objects.requireNonNullElse(input.ordered(), false),
+            "");
+    BrokerServices broker = brokers.current();
+    if (!Objects.requireNonNullElse(input.join(), false)) {
+      requireNoMembers(broker, group);
+    }
+    try (PopAnswer answer = await(broker.consuming().popping().pop(request))) {
+      return new Received(
+          answer.messages().stream()
+              .map(message -> WholeMessage.of(message, message.reconsumeTimes() + 1))
+              .toList(),
+          answer.messages().stream()
+              .map(
+                  message ->
+                      new DeliveryReceipt(
+                          message.queue(),
+                          message.queueOffset(),
+                          answer.lease().popTimeMs(),
+                          answer.lease().generation()))
+              .toList());
+    }
+  }
+
+  /**
+   * Acknowledges messages. The request can be repeated.
+   *
+   * @param group the consumer group
+   */
+  @PostMapping("/ack")
+  Settled acknowledge(@PathVariable String group, @RequestBody SettleRequest input) {
+    return new Settled(
+        await(brokers.current().consuming().popping().ack(group, deliveries(input))));
+  }
+
+  /**
+   * Ends the lease of messages, so that the group receives them again.
+   *
+   * @param group the consumer group
+   */
+  @PostMapping("/release")
+  Settled release(@PathVariable String group, @RequestBody SettleRequest input) {
+    return new Settled(
+        await(brokers.current().consuming().popping().leases().hold(group, deliveries(input), 0)));
+  }
+
+  /** Protects a running application from a mistyped group name. */
+  private static void requireNoMembers(BrokerServices broker, String group) {
+    int members = broker.groups().members(group).size();
+    if (members > 0) {
+      throw ApiException.conflict(
+          "GROUP_HAS_MEMBERS",
+          "Group %s has connected members (%s), which would not get the messages that you consume"
+              .formatted(group, members),
+          "Use another group, or './mq message tail'. To share the messages with members that use"
+              + " POP, send \"join\":true (command line: --join).");
+    }
+  }
+
+  private static List<Delivery> deliveries(SettleRequest input) {
+    String topic = topic(input.topic());
+    List<@Nullable DeliveryReceipt> receipts = input.receipts();
+    if (receipts == null || receipts.isEmpty() || receipts.size() > MAX_MESSAGES) {
+      throw MessageRequestValidator.invalid("'receipts' must have 1 to " + MAX_MESSAGES + " items");
+    }
+    List<Delivery> deliveries = new ArrayList<>();
+    for (DeliveryReceipt receipt : receipts) {
+      if (receipt == null) {
+        throw MessageRequestValidator.invalid("'receipts' must not contain null");
+      }
+      MessageRequestValidator.checkQueueAndOffset(receipt.queue(), receipt.offset());
+      deliveries.add(
+          new Delivery(
+              new QueueId(topic, receipt.queue()),
+              receipt.offset(),
+              receipt.popTimeMs(),
+              receipt.generation()));
+    }
+    return deliveries;
+  }
+
+  private static String topic(@Nullable String name) {
+    if (name == null || name.isBlank()) {
+      throw MessageRequestValidator.invalid("The request needs a 'topic'");
+    }
+    return name;
+  }
+
+  private static long number(
+      String name, @Nullable Long value, long defaultValue, long min, long max) {
+    if (value != null && (value < min || value > max)) {
+      throw MessageRequestValidator.invalid(
+          "'%s' must be from %s to %s, not %s".formatted(name, min, max, value));
+    }
+    return Objects.requireNonNullElse(value, defaultValue);
+  }
+
+  private static <T> T await(CompletionStage<T> stage) {
+    try {
+      return stage.toCompletableFuture().join();
+    } catch (CompletionException e) {
+      if (e.getCause() instanceof BrokerException refused) {
+        throw refused;
+      }
+      throw e;
+    }
+  }
+}

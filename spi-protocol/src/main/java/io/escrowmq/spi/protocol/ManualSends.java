@@ -1,0 +1,31 @@
+package io.escrowmq.spi.protocol;
+
+import io.escrowmq.spi.protocol.SendServices.SendKey;
+import java.util.List;
+import java.util.Optional;
+
+/** Sends of many messages by an operator, such as the records of a file. Blocking. */
+@FunctionalInterface
+public interface ManualSends {
+
+  /**
+   * Writes one audit record, and then stores the messages in order, each once as with {@link
+   * SendServices#sendOnce}. Stops at the first message that fails. Under a quota, the call may also
+   * stop early without a failure.
+   *
+   * @param requests at least one message, all for the same topic
+   * @param firstKey the key of the first message; each further message has the next number
+   * @throws BrokerException if the whole call is refused; nothing was stored then
+   */
+  Result sendAll(List<SendRequest> requests, SendKey firstKey);
+
+  /**
+   * The result of a call.
+   *
+   * @param stored the number of messages, counted from the first, that are stored
+   * @param repeated the number of those messages that an earlier call had stored
+   * @param uncertain the number of the following messages that may be stored
+   * @param failure the failure of the first message that is not counted in {@code stored}
+   */
+  record Result(int stored, int repeated, int uncertain, Optional<BrokerException> failure) {}
+}

@@ -1,0 +1,105 @@
+package io.escrowmq.commandline.input;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.dataformat.csv.CsvMapper;
+import tools.jackson.dataformat.csv.CsvReadFeature;
+import tools.jackson.dataformat.csv.CsvSchema;
+
+/** Splits CSV (RFC 4180) into rows, with the separator that the first line shows. */
+final class CsvRows {
+
+  private static final String SEPARATORS = ",;\t|";
+
+  /** The line with which a file tells Excel its separator. */
+  private static final Pattern DECLARATION = Pattern.compile("(?i)\"?sep=([^\"])\"?");
+
+  private final InputText text;
+  private final JsonParser parser;
+  private final long firstLine;
+  private final boolean knowsSeparator;
+
+  /**
+   * A row with at least one cell that is not blank.
+   *
+   * @param line the line on which the row begins
+   */
+  record Row(long line, List<String> cells) {}
+
+  CsvRows(InputText text, Optional<Character> given) {
+    this.text = text;
+    Optional<Character> separator = given;
+    Matcher declaration = DECLARATION.matcher(text.peekLine());
+    if (declaration.matches()) {
+      String _ = text.nextLine();
+      separator = given.or(() -> Optional.of(declaration.group(1).charAt(0)));
+    }
+    String header = withoutQuoted(text.peekLine());
+    firstLine = text.line();
+    separator = separator.or(() -> detect(header));
+    knowsSeparator = separator.isPresent();
+    char chosen = separator.orElse(',');
+    parser =
+        CsvMapper.builder()
+            .configure(CsvReadFeature.TRIM_SPACES, isSpaced(header, chosen))
+            .build()
+            .reader(CsvSchema.emptySchema().withColumnSeparator(chosen))
+            .createParser(text);
+  }
+
+  private static String withoutQuoted(String line) {
+    return line.replaceAll("\"[^\"]*\"", "x");
+  }
+
+  /** Whether the file was typed with a space after each separator. */
+  private static boolean isSpaced(String header, char separator) {
+    return header.indexOf(separator) >= 0
+        && header.replace(separator + " ", "").indexOf(separator) < 0;
+  }
+
+  private Optional<Character> detect(String header) {
+    int[] found = SEPARATORS.chars().filter(it -> header.indexOf(it) >= 0).toArray();
+    if (found.length > 1) {
+      throw new InputException(
+          firstLine,
+          "the header has several possible separators",
+          "Name the separator, for example --separator ';'.");
+    }
+    return found.length == 0 ? Optional.empty() : Optional.of((char) found[0]);
+  }
+
+  /** False if the first line has no separator and none was named. */
+  boolean knowsSeparator() {
+    return knowsSeparator;
+  }
+
+  /** Returns the next row; null at the end of the input. */
+  @Nullable Row next() {
+    long line = 0;
+    try {
+      for (text.beginRecord(); parser.nextToken() != null; text.beginRecord()) {
+        line = text.lastLine();
+        List<String> cells = new ArrayList<>();
+        while (parser.nextToken() == JsonToken.VALUE_STRING) {
+          cells.add(parser.getString());
+        }
+        if (!cells.stream().allMatch(InputText::isBlank)) {
+          return new Row(line, cells);
+        }
+      }
+      return null;
+    } catch (JacksonException e) {
+      throw new InputException(
+          Math.max(line, firstLine),
+          "the row is not valid CSV: " + e.getOriginalMessage(),
+          "Enclose a cell in quotation marks, and double the quotation marks inside it.");
+    }
+  }
+}

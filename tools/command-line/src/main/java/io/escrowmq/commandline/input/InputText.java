@@ -1,0 +1,228 @@
+package io.escrowmq.commandline.input;
+
+import io.escrowmq.server.files.TextFileReader;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.Reader;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.nio.charset.Charset;
+import java.nio.charset.CharsetDecoder;
+import java.util.Arrays;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decodes a stream strictly, and counts its lines. Unlike {@link java.io.InputStreamReader}, this
+ * reader returns all text before an invalid byte, so that the error names the right line. Lines end
+ * with LF, CRLF or CR. Not thread-safe.
+ */
+final class InputText extends Reader {
+
+  /** Enough for a body of 4 MiB in Base64, or with every second character escaped. */
+  static final int MAX_RECORD_LENGTH = 10_000_000;
+
+  private static final int BUFFER_SIZE = 16 * 1024;
+  private static final char BYTE_ORDER_MARK = '\uFEFF';
+
+  private final InputStream in;
+  private final Optional<Charset> declared;
+  private final ByteBuffer bytes = ByteBuffer.allocate(BUFFER_SIZE).flip();
+  private CharBuffer chars = CharBuffer.allocate(0);
+  private @Nullable CharsetDecoder decoder;
+  private boolean ended;
+  private long line = 1;
+  private char previous;
+  private long recordLine = 1;
+  private int recordLength;
+
+  /**
+   * Creates a reader.
+   *
+   * @param declared the encoding, unless a byte-order mark names one; empty to detect UTF-8 or
+   *     UTF-16
+   */
+  InputText(InputStream in, Optional<Charset> declared) {
+    this.in = in;
+    this.declared = declared;
+  }
+
+  /** Starts to count the length of the next record. */
+  void beginRecord() {
+    recordLine = line;
+    recordLength = 0;
+  }
+
+  /** Returns the number of the line to which the next character belongs. */
+  long line() {
+    return line;
+  }
+
+  /** Returns the number of the line of the last character that was read. */
+  long lastLine() {
+    return previous == '\n' || previous == '\r' ? line - 1 : line;
+  }
+
+  /** Returns the next line that is not blank, without its end; null at the end of the input. */
+  @Nullable String nextLine() {
+    StringBuilder text = new StringBuilder();
+    beginRecord();
+    while (fill()) {
+      char next = take();
+      if (next != '\n' && next != '\r') {
+        text.append(next);
+      } else if (isBlank(text)) {
+        text.setLength(0);
+        beginRecord();
+      } else {
+        return text.toString();
+      }
+    }
+    return isBlank(text) ? null : text.toString();
+  }
+
+  /** Returns the number of the line that {@link #nextLine} has returned. */
+  long returnedLine() {
+    return recordLine;
+  }
+
+  /** Skips blank lines, and returns the beginning of the next line without consuming it. */
+  String peekLine() {
+    StringBuilder start = new StringBuilder();
+    while (fill()) {
+      char next = chars.get(chars.position());
+      boolean endsLine = next == '\n' || next == '\r';
+      if (endsLine ? !isBlank(start) : start.length() == BUFFER_SIZE * 4) {
+        break;
+      }
+      start.append(take());
+      if (endsLine) {
+        start.setLength(0);
+        beginRecord();
+      }
+    }
+    chars = CharBuffer.wrap(start.toString() + chars);
+    beginRecord();
+    return start.toString();
+  }
+
+  /** Whether the text has only spaces, including the invisible ones. */
+  static boolean isBlank(CharSequence text) {
+    return text.chars()
+        .allMatch(
+            it ->
+                Character.isWhitespace(it)
+                    || Character.isSpaceChar(it)
+                    || it == BYTE_ORDER_MARK
+                    || it == '\u200B'
+                    || it == '\u001A');
+  }
+
+  /** Removes the spaces around a name or key. */
+  static String strip(String text) {
+    int start = 0;
+    int end = text.length();
+    while (start < end && isBlank(text.subSequence(start, start + 1))) {
+      start++;
+    }
+    while (end > start && isBlank(text.subSequence(end - 1, end))) {
+      end--;
+    }
+    return text.substring(start, end);
+  }
+
+  /** Returns at most one line, so that a parser's buffer never runs ahead by whole records. */
+  @Override
+  public int read(char[] into, int offset, int length) {
+    if (length > 0 && !fill()) {
+      return -1;
+    }
+    int count = 0;
+    while (count < length && chars.hasRemaining()) {
+      char next = take();
+      into[offset + count++] = next;
+      if (next == '\n' || next == '\r') {
+        break;
+      }
+    }
+    return count;
+  }
+
+  private char take() {
+    char next = chars.get();
+    if (next == 0) {
+      throw new InputException(
+          line,
+          "the input has a zero byte, so it is not text in this encoding",
+          "Save a spreadsheet as CSV, unpack an archive, or name the encoding with --encoding.");
+    }
+    if (++recordLength > MAX_RECORD_LENGTH) {
+      throw new InputException(
+          recordLine,
+          "the record is longer than " + MAX_RECORD_LENGTH + " characters",
+          "Check for a missing quotation mark or line break. A body has at most 4 MiB.");
+    }
+    if (next == '\r' || (next == '\n' && previous != '\r')) {
+      line++;
+    }
+    previous = next;
+    return next;
+  }
+
+  /** Makes a character available; false at the end of the input. */
+  private boolean fill() {
+    while (!chars.hasRemaining()) {
+      boolean first = decoder == null;
+      CharsetDecoder current = decoder == null ? newDecoder() : decoder;
+      decoder = current;
+      chars = CharBuffer.allocate(bytes.remaining() + 2);
+      boolean invalid = current.decode(bytes, chars, ended).isError();
+      chars.flip();
+      if (chars.hasRemaining()) {
+        chars.position(first && chars.get(0) == BYTE_ORDER_MARK ? 1 : 0);
+      } else if (invalid) {
+        throw new InputException(
+            line,
+            "the input has bytes that are not " + current.charset(),
+            "Save the file as UTF-8, or name its encoding, for example --encoding windows-1252.");
+      } else if (ended) {
+        return false;
+      } else {
+        readBytes();
+      }
+    }
+    return true;
+  }
+
+  private CharsetDecoder newDecoder() {
+    while (!ended && bytes.remaining() < 3 && !hasLineEnd()) {
+      readBytes();
+    }
+    byte[] start = Arrays.copyOf(bytes.array(), Math.min(3, bytes.remaining()));
+    Charset detected = TextFileReader.charset(start);
+    byte[] mark = String.valueOf(BYTE_ORDER_MARK).getBytes(detected);
+    boolean marked = Arrays.equals(mark, Arrays.copyOf(start, mark.length));
+    return (marked ? detected : declared.orElse(detected)).newDecoder();
+  }
+
+  /** A typed line of one character must not wait for a third byte. */
+  private boolean hasLineEnd() {
+    return bytes.remaining() == 2 && bytes.get(1) == '\n';
+  }
+
+  private void readBytes() {
+    bytes.compact();
+    try {
+      int count = in.read(bytes.array(), bytes.position(), bytes.remaining());
+      ended = count < 0;
+      bytes.position(bytes.position() + Math.max(0, count)).flip();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** The stream belongs to the caller. */
+  @Override
+  public void close() {}
+}

@@ -1,0 +1,57 @@
+package io.escrowmq.commandline.input;
+
+import io.escrowmq.commandline.input.InputOptions.Format;
+import java.io.InputStream;
+import java.util.Optional;
+
+/** Reads the messages of a file or stream, one at a time. Not thread-safe. */
+public final class MessageReader {
+
+  private final RecordParser parser;
+  private final String topic;
+  private final MetadataOptions metadata;
+
+  /**
+   * Creates a reader. May read the first line, to detect the format.
+   *
+   * @param in the input, which the caller closes
+   * @throws InputException if the beginning of the input is malformed
+   */
+  public MessageReader(
+      InputStream in, InputOptions options, String topic, MetadataOptions metadata) {
+    InputText text = new InputText(in, Optional.ofNullable(options.encoding));
+    Format format =
+        options
+            .namedFormat()
+            .orElseGet(() -> isOwnOutput(text.peekLine()) ? Format.JSONL : Format.LINES);
+    options.check(format);
+    this.parser =
+        switch (format) {
+          case LINES -> new LineParser(text, options.keySeparator());
+          case JSONL -> new JsonLinesParser(text, options);
+          case CSV -> new CsvRecordParser(text, options);
+        };
+    this.topic = topic;
+    this.metadata = metadata;
+  }
+
+  /** Whether tail or consume wrote the line. Sending such a line as a body would wrap a message. */
+  private static boolean isOwnOutput(String line) {
+    return line.matches(
+        "(?s)\\{\"topic\":\"[^\"]+\",\"queue\":\\d+,\"offset\":\\d+,\"uniqueId\":.*");
+  }
+
+  /**
+   * Returns the next message; empty at the end of the input.
+   *
+   * @throws InputException if the next record is malformed
+   */
+  public Optional<InputMessage> next() {
+    return Optional.ofNullable(parser.next()).map(draft -> draft.finish(topic, metadata));
+  }
+
+  /** Says how records become messages, once the first message has been read. */
+  public String interpretation() {
+    return parser.interpretation();
+  }
+}

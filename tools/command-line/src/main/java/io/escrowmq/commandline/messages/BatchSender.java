@@ -1,0 +1,111 @@
+package io.escrowmq.commandline.messages;
+
+import io.escrowmq.commandline.common.CliException;
+import io.escrowmq.commandline.common.ExitCode;
+import io.escrowmq.commandline.rest.AdminApiClient;
+import io.escrowmq.commandline.text.ProgressBar;
+import io.escrowmq.commandline.text.RestFields;
+import java.util.ArrayList;
+import java.util.List;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.util.RawValue;
+
+/**
+ * Gathers messages into requests, and sends one request at a time, so that the messages stay in
+ * order. The server stores each numbered message once, so every request can be repeated. Not
+ * thread-safe.
+ */
+final class BatchSender {
+
+  private static final int MAX_MESSAGES = 1_000;
+  private static final int MAX_CHARACTERS = 1 << 20;
+
+  private final AdminApiClient client;
+  private final RequestRetrier retrier;
+  private final String path;
+  private final SendLedger ledger;
+  private final ProgressBar progress;
+  private final List<PendingMessage> pending = new ArrayList<>();
+  private int characters;
+
+  BatchSender(
+      AdminApiClient client,
+      RequestRetrier retrier,
+      String topic,
+      SendLedger ledger,
+      ProgressBar progress) {
+    this.client = client;
+    this.retrier = retrier;
+    this.path = "/api/v1/topics/" + AdminApiClient.encode(topic) + "/messages";
+    this.ledger = ledger;
+    this.progress = progress;
+  }
+
+  /** Checks the connection, the user's role and the topic, with a request that has no message. */
+  void checkTopic() {
+    JsonNode _ = retrier.call(this::post, this::notice);
+  }
+
+  void add(PendingMessage message) {
+    if (pending.size() == MAX_MESSAGES || characters + message.json().length() > MAX_CHARACTERS) {
+      flush();
+    }
+    pending.add(message);
+    characters += message.json().length();
+  }
+
+  /** Sends the gathered messages. The timeout for retries starts anew whenever some are stored. */
+  void flush() {
+    while (!pending.isEmpty()) {
+      int _ = retrier.call(this::sendPending, this::notice);
+      progress.set(ledger.stored(), ledger.total());
+      progress.refresh();
+    }
+    characters = 0;
+  }
+
+  /** Returns the number of messages that were stored, and fails if that number would be 0. */
+  private int sendPending() {
+    if (!ledger.beginRequest(pending.size())) {
+      throw new CliException(ExitCode.FAILED, "interrupted", "");
+    }
+    JsonNode answer;
+    try {
+      answer = post();
+    } catch (CliException e) {
+      boolean refused = e.httpStatus() / 100 == 4;
+      ledger.endRequest(refused ? 0 : pending.size());
+      throw e;
+    }
+    int count = answer.path("stored").asInt();
+    List<PendingMessage> stored = pending.subList(0, count);
+    ledger.addStored(stored, answer.path("repeated").asInt());
+    ledger.endRequest(answer.path("uncertain").asInt());
+    stored.clear();
+    if (count == 0) {
+      JsonNode failure = answer.path("failure");
+      throw CliException.ofResponse(
+          failure.path("status").asInt(0),
+          failure.path("code").asString(""),
+          "the message in line %s failed: %s"
+              .formatted(pending.getFirst().line(), failure.path("detail").asString("")),
+          failure.path("hint").asString(""));
+    }
+    return count;
+  }
+
+  private JsonNode post() {
+    return client.send(
+        "POST",
+        path,
+        RestFields.of(
+            "idempotencyKey", ledger.key(),
+            "first", ledger.stored(),
+            "messages", pending.stream().map(message -> new RawValue(message.json())).toList()));
+  }
+
+  private void notice(String line) {
+    progress.endIfShown();
+    client.err().println(line);
+  }
+}

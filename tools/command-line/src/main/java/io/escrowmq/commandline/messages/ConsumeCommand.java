@@ -1,0 +1,163 @@
+package io.escrowmq.commandline.messages;
+
+import io.escrowmq.commandline.common.CliException;
+import io.escrowmq.commandline.common.ExitCode;
+import io.escrowmq.commandline.rest.AdminApiClient;
+import io.escrowmq.commandline.text.DurationConverter;
+import io.escrowmq.commandline.text.RestFields;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
+
+/** {@code mq message consume}. */
+@Command(
+    name = "consume",
+    description = {
+      "Reads a topic as a consumer group, until Ctrl-C. A new group starts at the oldest message.",
+      "A message is acknowledged only after it was written, and synced if the output is a file."
+          + " The group then does not get it again."
+    })
+public final class ConsumeCommand implements Callable<Integer> {
+
+  private static final int FIRST_BATCH_SIZE = 8;
+  private static final int MAX_BATCH_SIZE = 256;
+  private static final int TARGET_BATCH_BYTES = 8 << 20;
+
+  @Mixin private AdminApiClient client = new AdminApiClient();
+  @Mixin private ReadOptions options = new ReadOptions();
+  @Mixin private RequestRetrier retrier = new RequestRetrier();
+
+  @Parameters(paramLabel = "TOPIC")
+  private String topic = "";
+
+  @Option(
+      names = "--group",
+      paramLabel = "GROUP",
+      required = true,
+      description = "The consumer group")
+  private String group = "";
+
+  @Option(
+      names = "--join",
+      description = "Consume although the group has connected members; they must use POP")
+  private boolean join;
+
+  @Option(
+      names = "--ordered",
+      description = "Keep each queue's order also after a failure and beside other consumers")
+  private boolean ordered;
+
+  @Option(
+      names = "--lease",
+      paramLabel = "DURATION",
+      defaultValue = "1m",
+      converter = DurationConverter.class,
+      description = "Time until unacknowledged messages are delivered again (${DEFAULT-VALUE})")
+  private String lease = "PT1M";
+
+  private int batchSize = FIRST_BATCH_SIZE;
+  private long consumed;
+
+  @Override
+  public Integer call() throws IOException {
+    try (MessageOutput output = options.open(client, topic)) {
+      new ReadLoop(client, options)
+          .run((broker, max) -> read(output, broker, max), () -> client.err().println(summary()));
+    } catch (CliException e) {
+      throw consumed == 0
+          ? e
+          : new CliException(
+              e.exitCode(),
+              String.valueOf(e.getMessage()),
+              (e.hint() + "\n    Until then: " + summary()).strip());
+    }
+    return ExitCode.OK;
+  }
+
+  private String summary() {
+    return "consumed %s %s of %s as group %s"
+        .formatted(consumed, consumed == 1 ? "message" : "messages", topic, group);
+  }
+
+  private ReadLoop.Batch read(MessageOutput output, String broker, long max) {
+    Map<String, Object> request =
+        RestFields.of(
+            "topic", topic,
+            "max", Math.min(max, batchSize),
+            "leaseMs", Duration.parse(lease).toMillis(),
+            "ordered", ordered,
+            "join", join);
+    JsonNode received = post("receive", broker, request);
+    JsonNode messages = received.path("messages");
+    if (messages.isEmpty()) {
+      return new ReadLoop.Batch(0, true);
+    }
+    Map<String, Object> receipts = Map.of("topic", topic, "receipts", received.path("receipts"));
+    try {
+      output.write(messages, broker);
+      output.sync();
+    } catch (IOException e) {
+      throw new CliException(
+          ExitCode.FAILED,
+          "cannot write the output (" + e.getMessage() + ")",
+          "The last %s messages were not acknowledged, and the group gets them again %s."
+              .formatted(messages.size(), release(broker, receipts)));
+    }
+    acknowledge(broker, receipts, messages.size());
+    consumed += messages.size();
+    int largest =
+        messages
+            .valueStream()
+            .mapToInt(it -> it.path("bodyBase64").asString().length())
+            .max()
+            .orElse(0);
+    batchSize = Math.clamp(TARGET_BATCH_BYTES / (largest + 1), 1, MAX_BATCH_SIZE);
+    return new ReadLoop.Batch(messages.size(), false);
+  }
+
+  /** Returns when the group gets the messages again. */
+  private String release(String broker, Map<String, Object> receipts) {
+    try {
+      JsonNode _ = client.send("POST", path("release", broker), receipts);
+      return "at once";
+    } catch (CliException e) {
+      return "when their lease ends (releasing them failed: " + e.getMessage() + ")";
+    }
+  }
+
+  private void acknowledge(String broker, Map<String, Object> receipts, int count) {
+    JsonNode outcomes;
+    try {
+      outcomes = post("ack", broker, receipts).path("outcomes");
+    } catch (CliException e) {
+      throw new CliException(
+          e.exitCode(),
+          "the last %s messages were written, but acknowledging them failed: %s"
+              .formatted(count, e.getMessage()),
+          ("The group may get them again. " + e.hint()).strip());
+    }
+    long late = outcomes.valueStream().filter(it -> !it.asString().equals("DONE")).count();
+    if (late > 0) {
+      client
+          .err()
+          .println(
+              "mq: %s messages were written after their lease had ended, so the group gets them again; raise --lease"
+                  .formatted(late));
+    }
+  }
+
+  private JsonNode post(String action, String broker, Map<String, Object> request) {
+    return retrier.call(
+        () -> client.send("POST", path(action, broker), request), client.err()::println);
+  }
+
+  private String path(String action, String broker) {
+    return ReadLoop.at("/api/v1/groups/" + AdminApiClient.encode(group) + "/" + action, broker);
+  }
+}

@@ -1,0 +1,139 @@
+package io.escrowmq.commandline.messages;
+
+import io.escrowmq.commandline.common.CliException;
+import io.escrowmq.commandline.rest.AdminApiClient;
+import io.escrowmq.spi.storage.TimeSource;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * Reads from every broker in turn until an option or Ctrl-C stops the command. Ctrl-C lets the
+ * current batch finish, so that no written message stays unacknowledged.
+ */
+final class ReadLoop {
+
+  private static final long POLL_INTERVAL_NANOS = Duration.ofMillis(200).toNanos();
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
+
+  /** Reads and writes one batch. */
+  interface BatchReader {
+
+    /**
+     * Reads from one broker.
+     *
+     * @param broker empty for the only broker, or for the broker that the options name
+     * @param max at least 1
+     */
+    Batch read(String broker, long max) throws IOException;
+  }
+
+  /**
+   * The result of a read.
+   *
+   * @param atEnd whether the broker has no further message at the moment
+   */
+  record Batch(int messages, boolean atEnd) {}
+
+  private final AdminApiClient client;
+  private final ReadOptions options;
+  private final CountDownLatch ended = new CountDownLatch(1);
+  private List<String> brokers = List.of("");
+  private volatile boolean stopping;
+  private long count;
+
+  ReadLoop(AdminApiClient client, ReadOptions options) {
+    this.client = client;
+    this.options = options;
+  }
+
+  /** Adds the broker to the path of a request. */
+  static String at(String path, String broker) {
+    return broker.isEmpty() ? path : path + "?broker=" + AdminApiClient.encode(broker);
+  }
+
+  /**
+   * Runs the loop.
+   *
+   * @param atStop runs after the last batch, unless a batch failed
+   */
+  void run(BatchReader reader, Runnable atStop) throws IOException {
+    try (ShutdownHook _ = new ShutdownHook(this::stop);
+        AdminApiClient.Connection _ = client.keepConnection()) {
+      try {
+        loop(reader);
+        atStop.run();
+      } finally {
+        ended.countDown();
+      }
+    }
+  }
+
+  private void loop(BatchReader reader) throws IOException {
+    TimeSource time = TimeSource.system();
+    long lastMessageNanos = time.nanos();
+    while (!isDone()) {
+      long before = count;
+      boolean atEnd = readRound(reader);
+      lastMessageNanos = count > before ? time.nanos() : lastMessageNanos;
+      if (atEnd && (options.exitAtEnd || isIdle(time.nanos() - lastMessageNanos))) {
+        return;
+      }
+      if (atEnd && !isDone()) {
+        LockSupport.parkNanos(POLL_INTERVAL_NANOS);
+      }
+    }
+  }
+
+  private boolean isDone() {
+    return stopping || count >= options.limit;
+  }
+
+  private boolean isIdle(long nanos) {
+    return options.idleTimeout != null
+        && Duration.ofNanos(nanos).compareTo(Duration.parse(options.idleTimeout)) >= 0;
+  }
+
+  /** Returns whether every broker is at its end. */
+  private boolean readRound(BatchReader reader) throws IOException {
+    boolean atEnd = true;
+    try {
+      for (int i = 0; i < brokers.size() && !isDone(); i++) {
+        Batch batch = reader.read(brokers.get(i), options.limit - count);
+        count += batch.messages();
+        atEnd &= batch.atEnd();
+      }
+      return atEnd;
+    } catch (CliException e) {
+      if (!e.errorCode().equals("BROKER_NEEDED")) {
+        throw e;
+      }
+      brokers = allBrokers(e);
+      return false;
+    }
+  }
+
+  /** Listing the brokers needs a role, which a consumer may lack; the refusal names them too. */
+  private List<String> allBrokers(CliException refusal) {
+    try {
+      JsonNode all = client.get("/api/v1/cluster").path("brokers");
+      return all.valueStream().map(broker -> broker.path("name").asString()).toList();
+    } catch (CliException e) {
+      refusal.addSuppressed(e);
+      throw refusal;
+    }
+  }
+
+  private void stop() {
+    stopping = true;
+    try {
+      boolean _ = ended.await(STOP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

@@ -1,0 +1,68 @@
+package io.escrowmq.commandline.messages;
+
+import io.escrowmq.commandline.common.CliException;
+import io.escrowmq.commandline.common.ExitCode;
+import io.escrowmq.commandline.text.DurationConverter;
+import io.escrowmq.spi.storage.TimeSource;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import picocli.CommandLine.Option;
+
+/**
+ * Repeats requests while the server restarts, fails over or throttles. A server that has never
+ * answered is not retried, because its address is more likely wrong. Not thread-safe.
+ */
+final class RequestRetrier {
+
+  private static final int TOO_MANY_REQUESTS = 429;
+  private static final Set<Integer> UNAVAILABLE = Set.of(408, 502, 503, 504);
+  private static final long FIRST_PAUSE_NANOS = Duration.ofMillis(50).toNanos();
+  private static final long MAX_PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
+
+  @Option(
+      names = "--retry-for",
+      paramLabel = "DURATION",
+      defaultValue = "30s",
+      converter = DurationConverter.class,
+      description = "How long to retry while the server is unavailable (${DEFAULT-VALUE})")
+  String timeout = "PT30S";
+
+  private boolean answered;
+
+  /**
+   * Runs a request until it succeeds, fails for good, or the timeout has passed.
+   *
+   * @param notices receives one line when the server becomes unavailable
+   */
+  <T> T call(Supplier<T> request, Consumer<String> notices) {
+    TimeSource time = TimeSource.system();
+    long firstFailureNanos = 0;
+    for (long pause = FIRST_PAUSE_NANOS; ; pause = Math.min(2 * pause, MAX_PAUSE_NANOS)) {
+      try {
+        T result = request.get();
+        answered = true;
+        return result;
+      } catch (CliException e) {
+        boolean first = pause == FIRST_PAUSE_NANOS;
+        firstFailureNanos = first ? time.nanos() : firstFailureNanos;
+        Duration failing = Duration.ofNanos(time.nanos() - firstFailureNanos);
+        if (!isTemporary(e) || failing.compareTo(Duration.parse(timeout)) >= 0) {
+          throw e;
+        }
+        if (first && e.httpStatus() != TOO_MANY_REQUESTS) {
+          notices.accept("mq: " + e.getMessage() + "; retrying");
+        }
+        LockSupport.parkNanos(pause);
+      }
+    }
+  }
+
+  private boolean isTemporary(CliException e) {
+    return e.httpStatus() == TOO_MANY_REQUESTS
+        || UNAVAILABLE.contains(e.httpStatus())
+        || (answered && e.exitCode() == ExitCode.NO_CONNECTION);
+  }
+}

@@ -1,0 +1,43 @@
+package io.escrowmq.commandline.messages;
+
+import io.escrowmq.commandline.common.CliException;
+import io.escrowmq.commandline.common.ExitCode;
+import java.util.HexFormat;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The place at which a send stopped.
+ *
+ * @param key the idempotency key of the run
+ * @param stored the number of messages, counted from the first, that are stored
+ * @param uncertain the number of the following messages that may be stored
+ * @param checksum of the destination and the stored messages, to detect another input
+ */
+record ResumeToken(String key, long stored, long uncertain, long checksum) {
+
+  /** A key needs no quoting in a shell, and does not look like an option. */
+  static final String KEY = "\\w[\\w.-]{0,199}";
+
+  private static final Pattern TEXT =
+      Pattern.compile("(" + KEY + "):(\\d{1,10}):(\\d{1,10}):([0-9a-f]{8})");
+
+  static ResumeToken parse(String text) {
+    Matcher parts = TEXT.matcher(text);
+    if (!parts.matches()) {
+      throw new CliException(
+          ExitCode.USAGE,
+          "'" + text + "' is not a value of --resume",
+          "Copy the whole value from the output of the run that stopped.");
+    }
+    return new ResumeToken(
+        parts.group(1),
+        Long.parseLong(parts.group(2)),
+        Long.parseLong(parts.group(3)),
+        Long.parseLong(parts.group(4), 16));
+  }
+
+  String text() {
+    return key + ":" + stored + ":" + uncertain + ":" + HexFormat.of().toHexDigits((int) checksum);
+  }
+}

@@ -1,0 +1,144 @@
+package io.escrowmq.commandline.messages;
+
+import io.escrowmq.commandline.common.CliException;
+import io.escrowmq.commandline.common.CommandEnvironment.StandardStream;
+import io.escrowmq.commandline.common.ExitCode;
+import io.escrowmq.commandline.rest.AdminApiClient;
+import io.escrowmq.commandline.text.RestFields;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
+
+/** {@code mq message tail}. */
+@Command(
+    name = "tail",
+    description = {
+      "Follows a topic and prints its new messages, until Ctrl-C.",
+      "Joins no group and moves no offset."
+    })
+public final class TailCommand implements Callable<Integer> {
+
+  private static final int MAX_PAGE_SIZE = 500;
+
+  /** The place at which to start. */
+  static final class StartOptions {
+
+    @Option(names = "--from-beginning", description = "Start at the oldest message")
+    boolean fromBeginning;
+
+    @Option(
+        names = "--from",
+        paramLabel = "TIME",
+        description = "Start at this store time, for example 2026-11-23T08:30:00Z")
+    @Nullable String from;
+
+    @Option(
+        names = {"-n", "--last"},
+        paramLabel = "N",
+        description = "Start with the newest N messages of each broker, up to 500")
+    @Nullable Integer last;
+
+    @Option(names = "--queue", paramLabel = "N", description = "Only this queue")
+    @Nullable Integer queue;
+
+    @Option(
+        names = "--offset",
+        paramLabel = "N",
+        description = "With --queue: start at this offset")
+    @Nullable Long offset;
+
+    /** Returns the fields of a broker's first request. */
+    Map<String, Object> fields(boolean exitAtEnd) {
+      long given =
+          Stream.of(from, last, offset).filter(Objects::nonNull).count() + (fromBeginning ? 1 : 0);
+      if (given > 1 || (given == 0 && exitAtEnd)) {
+        throw new CliException(
+            ExitCode.USAGE,
+            given > 1
+                ? "there are several places to start"
+                : "--exit-at-end needs a place to start",
+            "Use one of --from-beginning, --from, --last and --offset.");
+      }
+      if (offset == null) {
+        return given == 0 ? RestFields.of("last", 0) : RestFields.of("from", from, "last", last);
+      }
+      if (queue == null) {
+        throw new CliException(ExitCode.USAGE, "--offset needs a queue", "Add --queue N.");
+      }
+      return RestFields.of("offsets", Map.of(queue, offset));
+    }
+  }
+
+  @Mixin private AdminApiClient client = new AdminApiClient();
+  @Mixin private StartOptions start = new StartOptions();
+  @Mixin private ReadOptions options = new ReadOptions();
+  @Mixin private RequestRetrier retrier = new RequestRetrier();
+
+  @Parameters(paramLabel = "TOPIC")
+  private String topic = "";
+
+  /** The next offsets, by broker. */
+  private final Map<String, JsonNode> offsets = new HashMap<>();
+
+  private boolean incomplete;
+
+  @Override
+  public Integer call() throws IOException {
+    Map<String, Object> first = start.fields(options.exitAtEnd);
+    try (MessageOutput output = options.open(client, topic)) {
+      try {
+        new ReadLoop(client, options)
+            .run((broker, max) -> read(output, first, broker, max), () -> {});
+      } catch (IOException e) {
+        // A reader such as head ends the command by closing its pipe.
+        if (!output.isStream()) {
+          throw e;
+        }
+      }
+    }
+    return incomplete ? ExitCode.INCOMPLETE : ExitCode.OK;
+  }
+
+  private ReadLoop.Batch read(
+      MessageOutput output, Map<String, Object> first, String broker, long max) throws IOException {
+    Map<String, Object> request =
+        RestFields.of("queue", start.queue, "limit", Math.min(max, MAX_PAGE_SIZE));
+    request.putAll(offsets.containsKey(broker) ? Map.of("offsets", offsets.get(broker)) : first);
+    String path = ReadLoop.at("/api/v1/topics/" + AdminApiClient.encode(topic) + "/tail", broker);
+    JsonNode page = retrier.call(() -> client.send("POST", path, request), client.err()::println);
+    if (offsets.isEmpty()
+        && !options.exitAtEnd
+        && client.environment().isTerminal(StandardStream.ERR)) {
+      client.err().println("following " + topic + "; Ctrl-C stops");
+    }
+    offsets.put(broker, page.path("offsets"));
+    page.path("jumps").forEach(jump -> warn(jump, broker));
+    incomplete |= page.has("leftOut");
+    output.write(page.path("messages"), broker);
+    return new ReadLoop.Batch(page.path("messages").size(), page.path("atEnd").asBoolean());
+  }
+
+  private void warn(JsonNode jump, String broker) {
+    boolean deleted = jump.path("from").asLong() < jump.path("to").asLong();
+    incomplete |= deleted;
+    client
+        .err()
+        .println(
+            "mq: queue %s%s has no offset %s, because %s; continuing at %s"
+                .formatted(
+                    jump.path("queue"),
+                    broker.isEmpty() ? "" : " of " + broker,
+                    jump.path("from"),
+                    deleted ? "its messages were deleted" : "it is shorter",
+                    jump.path("to")));
+  }
+}
