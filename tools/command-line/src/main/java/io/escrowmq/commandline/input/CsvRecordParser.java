@@ -102,7 +102,7 @@ final class CsvRecordParser implements RecordParser {
       throw new InputException(
           line,
           "the header " + InputException.quote(String.join(",", names)) + " has no column 'body'",
-          COLUMNS_HINT);
+          COLUMNS_HINT + " " + HEADER_HINT);
     }
     for (String name : names) {
       if (!isProperty(name) && field(name).isEmpty()) {
@@ -154,7 +154,6 @@ final class CsvRecordParser implements RecordParser {
   }
 
   private MessageDraft asDescription(MessageDraft draft, List<String> cells) {
-    boolean hasBody = false;
     for (int column = 0; column < names.size(); column++) {
       String name = names.get(column);
       String cell = cells.get(column);
@@ -164,12 +163,10 @@ final class CsvRecordParser implements RecordParser {
       if (isProperty(name)) {
         draft.property(name.substring(PROPERTY.length()), cell);
       } else {
-        MessageField field = field(name).orElseThrow();
-        hasBody |= field.isBody();
-        draft.set(field, cell);
+        draft.set(field(name).orElseThrow(), cell);
       }
     }
-    return hasBody ? draft : draft.set(MessageField.BODY, "");
+    return draft;
   }
 
   @Override

@@ -27,6 +27,9 @@ final class MessageDraft {
   private static final int MAX_BODY_BYTES = 4 << 20;
   private static final JsonMapper JSON = new JsonMapper();
 
+  /** Marks the deletion of a key in a compacted topic, which needs no body. */
+  private static final String TOMBSTONE = "TOMBSTONE";
+
   private final long line;
   private final Map<MessageField, String> texts = new EnumMap<>(MessageField.class);
   private final List<String> keys = new ArrayList<>();
@@ -73,19 +76,12 @@ final class MessageDraft {
   /** Adds the options' metadata, and validates the message. */
   InputMessage finish(String topic, MetadataOptions options) {
     checkOrigin(topic);
-    checkBody();
     keys.addAll(Objects.requireNonNullElse(options.keys, List.of()));
-    Map<String, String> common = options.allProperties();
-    merge(MessageField.ORDERING_KEY, common.remove(PropertyNames.ORDERING_KEY), "--ordering-key");
-    merge(MessageField.ORDERING_KEY, properties.remove(PropertyNames.ORDERING_KEY), "a property");
-    merge(MessageField.TAG, options.tag, "--tag");
-    merge(MessageField.DELIVER_AT, options.deliverAt, "--deliver-at");
-    common.forEach(
-        (name, value) -> {
-          if (!value.equals(properties.computeIfAbsent(name, _ -> value))) {
-            throw conflict("--property " + name);
-          }
-        });
+    addOptions(options);
+    if ("true".equals(properties.get(TOMBSTONE)) && !texts.containsKey(MessageField.BODY_BASE64)) {
+      texts.putIfAbsent(MessageField.BODY, "");
+    }
+    checkBody();
     checkMetadata();
     String json =
         JSON.writeValueAsString(
@@ -102,6 +98,20 @@ final class MessageDraft {
       throw invalid("the record has half of a surrogate pair", "Send binary data as bodyBase64.");
     }
     return new InputMessage(line, json);
+  }
+
+  private void addOptions(MetadataOptions options) {
+    Map<String, String> common = options.allProperties();
+    merge(MessageField.ORDERING_KEY, common.remove(PropertyNames.ORDERING_KEY), "--ordering-key");
+    merge(MessageField.ORDERING_KEY, properties.remove(PropertyNames.ORDERING_KEY), "a property");
+    merge(MessageField.TAG, options.tag, "--tag");
+    merge(MessageField.DELIVER_AT, options.deliverAt, "--deliver-at");
+    common.forEach(
+        (name, value) -> {
+          if (!value.equals(properties.computeIfAbsent(name, _ -> value))) {
+            throw conflict("--property " + name);
+          }
+        });
   }
 
   private void merge(MessageField field, @Nullable String value, String source) {
@@ -138,7 +148,7 @@ final class MessageDraft {
       throw invalid("the record has both body and bodyBase64", "Use one of them.");
     }
     if (body == null && base64 == null) {
-      throw invalid("the record has no body (an empty one is \"\")", MessageField.HINT);
+      throw invalid("the record has no body", MessageField.HINT);
     }
     int bytes = base64 == null ? String.valueOf(body).getBytes(UTF_8).length : length(base64);
     if (bytes > MAX_BODY_BYTES && !texts.containsKey(MessageField.PACKED)) {

@@ -109,6 +109,13 @@ final class MessageReaderTest {
   }
 
   @Test
+  void aTombstoneNeedsNoBody() {
+    assertThat(json("key,body,property.TOMBSTONE\nk,,true\n", CSV))
+        .isEqualTo(json("{'key':'k','body':null,'properties':{'TOMBSTONE':true}}", JSONL))
+        .containsExactly("{'keys':['k'],'properties':{'TOMBSTONE':'true'},'body':''}");
+  }
+
+  @Test
   void aDoubtfulRecordIsRefusedWithItsLineAndCause() {
     refused("line 2: the line has no key", "a:1\nb\n", "--key-separator=:");
     refused("line 2: the record is not valid JSON", "{'body':1}\n{'body':\n", JSONL);
@@ -119,6 +126,7 @@ final class MessageReaderTest {
     refused("Duplicate", "{'body':1,'body':2}", JSONL);
     refused("'TAGS'", "{'body':1,'properties':{'TAGS':'x'}}", JSONL);
     refused("deliverAt", "body,deliverAt\na,01/02/2027\n", CSV);
+    refused("line 3: the record has no body", "key,body\nk,a\nTotal,\n", CSV);
     refused("no column 'body'", "id,sum\n1,2\n", CSV);
     refused("line 4: the row has 3 cells", "key,body\nk,'a\nb'\nk,1,50\n", CSV);
     refused("line 2: the row is not valid CSV", "key,body\nk,'a\nb\n", CSV);
@@ -156,7 +164,7 @@ final class MessageReaderTest {
       for (int i = 0; i < 8; i++) {
         int[] body =
             random
-                .ints(random.nextInt(i == 4 ? 9000 : 20), 0, letters.length)
+                .ints(1 + random.nextInt(i == 4 ? 9000 : 20), 0, letters.length)
                 .map(it -> letters[it])
                 .toArray();
         bodies.add(new String(body, 0, body.length));
