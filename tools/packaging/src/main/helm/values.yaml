@@ -19,7 +19,7 @@ image:
   pullSecrets: []
 
 auth:
-  # Secret with the administrator's secret: at least 8 characters, without a line break.
+  # Secret with the administrator's secret: at least 8 characters.
   existingSecret: ""
   secretKey: admin-secret
   adminUser: admin
@@ -29,6 +29,15 @@ tls:
   existingSecret: ""
   # Its key with the issuer's certificate, by which servers trust each other. Empty if Java trusts the issuer.
   caKey: ca.crt
+
+# Encrypts users' secrets in the store. Without it, they are stored as plain text.
+encryption:
+  # Secret with the key file of docs/operating/encryption.md. The servers follow changes without a restart.
+  existingSecret: ""
+  keysKey: keys
+
+# Further Secrets, such as an authority's certificate or a password. Each is mounted at /etc/escrowmq/secrets/NAME.
+extraSecrets: []
 
 # Accepts a missing auth.existingSecret or tls.existingSecret, for a trial.
 allowInsecure: false
@@ -53,6 +62,11 @@ persistence:
   size: ""
   # Default: the cluster's default class.
   storageClass: ""
+  # Of each claim. Kubernetes does not let an upgrade change them.
+  labels: {}
+  annotations: {}
+# Limit of each emptyDir: /tmp, and the data directory in the mode database. At least 1Gi; default: none.
+emptyDirSizeLimit: ""
 
 # Further settings of docs/operating/settings.md, by their full names: escrowmq.storage.retention.max-age: 7d
 settings: {}
@@ -97,7 +111,7 @@ shutdown:
   graceSeconds: 20
   # With several servers: a pod hands over its shards before it stops, and waits up to 5 minutes for a healthy cluster.
   drain: true
-# With several servers: pause of a rolling update after each pod, in which the pod gets its shards back.
+# With several servers: pause of a rolling update after each pod, in which the pod gets its shards back. Older Kubernetes versions skip it.
 minReadySeconds: 60
 # RollingUpdate, or OnDelete to restart each pod yourself.
 updateStrategy: RollingUpdate
@@ -113,6 +127,8 @@ topologySpreadConstraints: []
 nodeSelector: {}
 tolerations: []
 priorityClassName: ""
+# Of all objects and pods, but not of claims.
+commonLabels: {}
 podLabels: {}
 podAnnotations: {}
 # Default: a ServiceAccount of the release, without rights.
@@ -129,13 +145,18 @@ extraEnv: []
 extraVolumes: []
 extraVolumeMounts: []
 
-# Limits incoming connections. Both lists contain NetworkPolicy peers (podSelector, namespaceSelector, ipBlock).
+# Limits connections. clients and operators contain NetworkPolicy peers (podSelector, namespaceSelector, ipBlock).
 networkPolicy:
   enabled: false
   # May use the ports of the messaging protocols.
   clients: []
   # May use ports.admin: console, REST API and metrics.
   operators: []
+  # Also limits outgoing connections: to the other servers, to DNS, and to the destinations of the rules.
+  egress:
+    enabled: false
+    # NetworkPolicy egress rules (to, ports), for example for the database or an identity provider.
+    rules: []
 
 # For the Prometheus Operator.
 metrics:

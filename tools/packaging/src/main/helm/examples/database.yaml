@@ -8,7 +8,10 @@ auth:
   existingSecret: escrowmq-admin
 tls:
   existingSecret: escrowmq-tls
+encryption:
+  existingSecret: escrowmq-encryption
 database:
-  url: jdbc:postgresql://db:5432/bank?currentSchema=mq
+  url: jdbc:postgresql://db:5432/bank?currentSchema=mq&sslmode=verify-full&sslrootcert=/etc/escrowmq/secrets/database-ca/ca.crt
   username: escrowmq
   existingSecret: escrowmq-database
+extraSecrets: [database-ca]

@@ -6,6 +6,8 @@ auth:
   existingSecret: escrowmq-admin
 tls:
   existingSecret: escrowmq-tls
+encryption:
+  existingSecret: escrowmq-encryption
 replication:
   existingSecret: escrowmq-members
 persistence:

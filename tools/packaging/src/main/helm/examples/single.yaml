@@ -6,5 +6,7 @@ auth:
   existingSecret: escrowmq-admin
 tls:
   existingSecret: escrowmq-tls
+encryption:
+  existingSecret: escrowmq-encryption
 persistence:
   size: 50Gi

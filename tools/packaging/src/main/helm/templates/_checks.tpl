@@ -29,10 +29,10 @@ shards ({{ $shards }}) is less than replicas ({{ $replicas }}), and a server wit
 database.url is missing. Set it to the JDBC URL of the database.
 {{- else if hasPrefix "jdbc:h2:" .database.url }}
 database.url names H2, which servers cannot share. Use a database server, or the mode single.
-{{- else if regexMatch "(?i)password=" .database.url }}
+{{- else if regexMatch "(?i)password=|//[^/?]*:[^/?]*@" .database.url }}
 database.url contains a password, which would be readable in a ConfigMap. Put it into a Secret, and set database.existingSecret.
 {{- end }}
-{{- if or .persistence.size .persistence.storageClass }}
+{{- if or .persistence.size .persistence.storageClass .persistence.labels .persistence.annotations }}
 persistence is set, but servers of the mode database have no volumes. Remove persistence.
 {{- end }}
 {{- else if or .database.url .database.username .database.existingSecret }}
@@ -112,8 +112,24 @@ affinity.podAntiAffinity would replace the rule of podAntiAffinity. Set podAntiA
 {{- if or (eq (toString .podSecurityContext.runAsUser) "0") (eq (toString .podSecurityContext.runAsNonRoot) "false") }}
 podSecurityContext asks for root, but the container always runs as another user. Remove runAsUser and runAsNonRoot.
 {{- end }}
-{{- range $name, $_ := pick .podLabels "app.kubernetes.io/name" "app.kubernetes.io/instance" "app.kubernetes.io/version" "app.kubernetes.io/managed-by" }}
-podLabels has {{ $name }}, which the chart sets. Remove this label.
+{{- $own := list "app.kubernetes.io/name" "app.kubernetes.io/instance" "app.kubernetes.io/version" "app.kubernetes.io/managed-by" }}
+{{- range keys .commonLabels | sortAlpha }}
+{{- if has . (append $own "app.kubernetes.io/component") }}
+commonLabels has {{ . }}, which the chart sets. Remove this label.
+{{- end }}
+{{- end }}
+{{- $own = concat $own (keys .commonLabels) }}
+{{- range $value, $labels := dict "podLabels" .podLabels "metrics.serviceMonitor.labels" .metrics.serviceMonitor.labels "metrics.prometheusRule.labels" .metrics.prometheusRule.labels }}
+{{- range keys $labels | sortAlpha }}
+{{- if has . $own }}
+{{ $value }} has {{ . }}, which the chart or commonLabels sets. Remove this label.
+{{- end }}
+{{- end }}
+{{- end }}
+{{- range .extraVolumes }}
+{{- if regexMatch "^(data|tmp|settings|auth|tls|encryption|replication|database|secret-[0-9]+)$" .name }}
+extraVolumes has {{ .name }}, which is the name of a volume of the chart. Choose another name.
+{{- end }}
 {{- end }}
 {{- end }}
 {{- end }}
@@ -136,8 +152,15 @@ externalAccess has values, but is not enabled. Set externalAccess.enabled, or re
 {{- with .Values.networkPolicy }}
 {{- if and .enabled (not .clients) }}
 networkPolicy.clients is empty, so no application could connect. List their peers; "- podSelector: {}" is the whole namespace.
-{{- else if and (not .enabled) (or .clients .operators) }}
-networkPolicy has peers, but is not enabled. Set networkPolicy.enabled, or remove the peers.
+{{- else if and (not .enabled) (or .clients .operators .egress.enabled) }}
+networkPolicy has values, but is not enabled. Set networkPolicy.enabled, or remove the values.
+{{- end }}
+{{- if and .egress.rules (not .egress.enabled) }}
+networkPolicy.egress has rules, but is not enabled. Set networkPolicy.egress.enabled, or remove the rules.
+{{- else if and .egress.enabled (not .egress.rules) (eq $.Values.mode "database") }}
+networkPolicy.egress.rules is empty, so the servers could not reach the database. Add a rule for the database.
+{{- else if and .egress.enabled (not .egress.rules) $.Values.externalAccess.enabled (ne $.Values.mode "single") }}
+networkPolicy.egress.rules is empty, but the servers reach each other through the load balancers. Add a rule for their addresses.
 {{- end }}
 {{- if and .enabled $.Values.metrics.serviceMonitor.enabled (not .operators) }}
 networkPolicy.operators is empty, so Prometheus could not read the metrics. Add the peer of Prometheus.
@@ -169,7 +192,7 @@ networkPolicy.operators is empty, so Prometheus could not read the metrics. Add 
 {{- range $name, $value := .Values.settings }}
 {{- if not (regexMatch "^(escrowmq|server|management|logging|spring)\\." $name) }}
 settings has {{ $name }}, which the server would ignore. Write the full name, such as escrowmq.{{ $name }}.
-{{- else if and (regexMatch "(password|secret)$" $name) (not (regexMatch "^\\$\\{[^}]+\\}$" (toString $value))) }}
+{{- else if and (regexMatch "(?i)(password|secret|token|api-?key|authorization)$" $name) (not (regexMatch "^\\$\\{[^}]+\\}$" (toString $value))) }}
 settings has {{ $name }}, which would be readable in a ConfigMap. Set it to ${NAME}, and take NAME from a Secret in extraEnv.
 {{- else if and (eq $name "escrowmq.storage.type") (eq $.Values.mode "single") (not (has $value (list "commitlog" "rocksdb"))) }}
 escrowmq.storage.type is {{ $value }}, but the mode single has commitlog or rocksdb. Remove the setting, and set mode.

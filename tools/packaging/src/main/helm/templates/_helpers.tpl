@@ -11,6 +11,9 @@ app.kubernetes.io/instance: {{ .Release.Name | quote }}
 {{ include "escrowmq.selector" . }}
 app.kubernetes.io/version: {{ .Chart.AppVersion | replace "+" "_" | quote }}
 app.kubernetes.io/managed-by: {{ .Release.Service }}
+{{- with .Values.commonLabels }}
+{{ toYaml . }}
+{{- end }}
 {{- end }}
 
 {{- define "escrowmq.replicas" -}}
@@ -89,6 +92,9 @@ escrowmq.security.enabled: {{ not (empty $values.auth.existingSecret) }}
 {{- if $values.auth.existingSecret }}
 escrowmq.security.admin-user: {{ quote $values.auth.adminUser }}
 escrowmq.security.admin-secret-file: /etc/escrowmq/auth/{{ $values.auth.secretKey }}
+{{- end }}
+{{- if $values.encryption.existingSecret }}
+escrowmq.security.encryption-key-file: /etc/escrowmq/encryption/{{ $values.encryption.keysKey }}
 {{- end }}
 {{- if $values.tls.existingSecret }}
 escrowmq.remoting.tls: enforced

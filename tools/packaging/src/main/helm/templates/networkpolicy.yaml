@@ -10,7 +10,25 @@ spec:
   podSelector:
     matchLabels:
       {{- include "escrowmq.selector" . | nindent 6 }}
+  {{- if .Values.networkPolicy.egress.enabled }}
+  policyTypes: [Ingress, Egress]
+  egress:
+    - to:
+        - podSelector:
+            matchLabels:
+              {{- include "escrowmq.selector" . | nindent 14 }}
+    # DNS at any address, because clusters run it in different places. The pods of OpenShift's DNS listen on 5353.
+    - ports:
+        {{- range list 53 5353 }}
+        - {port: {{ . }}, protocol: UDP}
+        - {port: {{ . }}, protocol: TCP}
+        {{- end }}
+    {{- with .Values.networkPolicy.egress.rules }}
+    {{- toYaml . | nindent 4 }}
+    {{- end }}
+  {{- else }}
   policyTypes: [Ingress]
+  {{- end }}
   ingress:
     - from:
         - podSelector:

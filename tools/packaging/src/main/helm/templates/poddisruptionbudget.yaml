@@ -8,6 +8,10 @@ metadata:
     {{- include "escrowmq.labels" . | nindent 4 }}
 spec:
   maxUnavailable: 1
+  {{- if and (eq .Values.mode "database") (semverCompare ">=1.27.0-0" .Capabilities.KubeVersion.Version) }}
+  # No server is ready while the database is down, which must not block the maintenance of nodes.
+  unhealthyPodEvictionPolicy: AlwaysAllow
+  {{- end }}
   selector:
     matchLabels:
       {{- include "escrowmq.selector" . | nindent 6 }}

@@ -5,9 +5,10 @@
 {{- $drain := and $several $values.shutdown.drain }}
 {{- $scheme := empty $values.tls.existingSecret | ternary "HTTP" "HTTPS" }}
 {{- $secrets := list }}
-{{- range list "auth" "tls" "replication" "database" }}
+{{- range list "auth" "tls" "encryption" "replication" "database" }}
 {{- if (get $values .).existingSecret }}{{ $secrets = append $secrets . }}{{ end }}
 {{- end }}
+{{- $emptyDir := empty $values.emptyDirSizeLimit | ternary dict (dict "sizeLimit" $values.emptyDirSizeLimit) | toJson }}
 # Stateless servers are a StatefulSet too, because clients connect to each server by a name that its certificate contains.
 apiVersion: apps/v1
 kind: StatefulSet
@@ -105,7 +106,8 @@ spec:
             - name: JDK_JAVA_OPTIONS
               value: {{ concat $options $values.javaOptions | join " " | quote }}
             {{- with $values.auth.existingSecret }}
-            # For the command line client: in the preStop hook, and with kubectl exec.
+            # For the command line client: in the preStop hook, and with kubectl exec. A variable keeps the secret
+            # that the server read at its start; the mounted file would change before the restart that needs the drain.
             - name: MQ_USER
               value: {{ quote $values.auth.adminUser }}
             - name: MQ_SECRET
@@ -145,6 +147,8 @@ spec:
           resources:
             {{- toYaml $values.resources | nindent 12 }}
           securityContext:
+            runAsNonRoot: true
+            privileged: false
             readOnlyRootFilesystem: true
             allowPrivilegeEscalation: false
             capabilities:
@@ -157,12 +161,15 @@ spec:
             {{- range $secrets }}
             - {name: {{ . }}, mountPath: /etc/escrowmq/{{ . }}, readOnly: true}
             {{- end }}
+            {{- range $index, $secret := $values.extraSecrets }}
+            - {name: secret-{{ $index }}, mountPath: /etc/escrowmq/secrets/{{ $secret }}, readOnly: true}
+            {{- end }}
             {{- with $values.extraVolumeMounts }}
             {{- toYaml . | nindent 12 }}
             {{- end }}
       volumes:
         - name: tmp
-          emptyDir: {}
+          emptyDir: {{ $emptyDir }}
         - name: settings
           configMap: {name: {{ $name }}}
         {{- range $secrets }}
@@ -170,17 +177,28 @@ spec:
           # 288 is mode 0440: readable through fsGroup.
           secret: {secretName: {{ (get $values .).existingSecret | quote }}, defaultMode: 288}
         {{- end }}
+        {{- range $index, $secret := $values.extraSecrets }}
+        - name: secret-{{ $index }}
+          secret: {secretName: {{ quote $secret }}, defaultMode: 288}
+        {{- end }}
         {{- if eq $values.mode "database" }}
         - name: data
-          emptyDir: {}
+          emptyDir: {{ $emptyDir }}
         {{- end }}
         {{- with $values.extraVolumes }}
         {{- toYaml . | nindent 8 }}
         {{- end }}
   {{- if ne $values.mode "database" }}
   volumeClaimTemplates:
-    - metadata:
+    - apiVersion: v1
+      kind: PersistentVolumeClaim
+      metadata:
         name: data
+        {{- range $key := list "labels" "annotations" }}
+        {{- with get $values.persistence $key }}
+        {{- dict $key . | toYaml | nindent 8 }}
+        {{- end }}
+        {{- end }}
       spec:
         accessModes: [ReadWriteOnce]
         {{- with $values.persistence.storageClass }}

@@ -294,3 +294,11 @@ groups:
         annotations:
           summary: "the certificate of {{ $labels.port }} of {{ $labels.instance }} ends in {{ $value | humanizeDuration }}"
           runbook: docs/operating/alerts.md#escrowmqcertificateends
+      - alert: EscrowMQEncryptionKeys
+        expr: escrowmq_broker_key_file_unusable > 0 or escrowmq_broker_secrets_unreadable > 0
+        for: 5m
+        labels:
+          severity: ticket
+        annotations:
+          summary: "{{ $labels.instance }} cannot use its key file, or cannot decrypt the secrets of some users"
+          runbook: docs/operating/alerts.md#escrowmqencryptionkeys

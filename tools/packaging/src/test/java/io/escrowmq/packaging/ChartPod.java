@@ -19,13 +19,20 @@ final class ChartPod implements AutoCloseable {
 
   static final String SECRET = "chart-secret";
 
+  /** With the line break that {@code kubectl create secret --from-file} keeps. */
+  static final String SECRET_FILE = SECRET + "\n";
+
   private final Map<String, String> environment = new HashMap<>();
+  private final String name;
+  private final String settings;
   private final JsonNode container;
   private final Path folder;
   private final Path log;
   private final Process process;
 
   ChartPod(String name, JsonNode container, String settings, Path folder) throws IOException {
+    this.name = name;
+    this.settings = settings;
     this.container = container;
     this.folder = folder;
     this.log = folder.resolve(name + ".log");
@@ -34,7 +41,7 @@ final class ChartPod implements AutoCloseable {
       String value =
           variable
               .path("value")
-              .asString(variable.at("/valueFrom").has("fieldRef") ? name : SECRET);
+              .asString(variable.at("/valueFrom").has("fieldRef") ? name : SECRET_FILE);
       environment.put(
           variable.path("name").asString(),
           value
@@ -45,11 +52,12 @@ final class ChartPod implements AutoCloseable {
     command.addAll(List.of("-Xmx256m", "-XX:TieredStopAtLevel=1", "-jar", jar()));
     container
         .path("args")
-        .forEach(argument ->
-            command.add(
-                argument
-                    .asString()
-                    .replace("/etc/escrowmq/settings/escrowmq.yaml", file.toString())));
+        .forEach(
+            argument ->
+                command.add(
+                    argument
+                        .asString()
+                        .replace("/etc/escrowmq/settings/escrowmq.yaml", file.toString())));
     ProcessBuilder builder =
         new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile());
     builder.environment().putAll(environment);
@@ -65,6 +73,17 @@ final class ChartPod implements AutoCloseable {
     String printed = Files.readString(log);
     assertThat(process.isAlive()).as(printed).isTrue();
     return printed.contains("EscrowMQ ready");
+  }
+
+  /** Stops the server, and starts another one that lacks a setting. */
+  ChartPod restartWithout(String setting) throws IOException {
+    close();
+    return new ChartPod(name, container, settings.replace(setting, "# " + setting), folder);
+  }
+
+  /** Returns the server's output if the server has ended, and otherwise an empty text. */
+  String lastOutput() throws IOException {
+    return process.isAlive() ? "" : Files.readString(log);
   }
 
   /** Runs the preStop hook. */

@@ -52,13 +52,17 @@ final class HelmChartIT {
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
   private static final List<String> PORTS =
       List.of("admin", "nameServer", "broker", "grpc", "http", "mqtt", "replication");
+  private static final String KEY = "AAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8=\n";
+  private static final String KEY_ID = "3f72e6f9b3f1627f";
   private static final int PORT_RANGE = 5;
   private static final int PORTS_PER_POD = PORTS.size() * PORT_RANGE;
   private static final String EVERYTHING =
       "externalAccess.enabled=true,externalAccess.domain=mq.example,heap=1g,networkPolicy.enabled=true,"
           + "networkPolicy.clients[0].ipBlock.cidr=10.0.0.0/8,networkPolicy.operators[0].podSelector.matchLabels.a=b,"
           + "metrics.serviceMonitor.enabled=true,metrics.serviceMonitor.existingSecret=look,"
-          + "metrics.prometheusRule.enabled=true,image.pullSecrets[0]=pull,nodeSelector.disk=ssd";
+          + "metrics.prometheusRule.enabled=true,image.pullSecrets[0]=pull,nodeSelector.disk=ssd,"
+          + "networkPolicy.egress.enabled=true,networkPolicy.egress.rules[0].ports[0].port=5432,"
+          + "commonLabels.team=payments,extraSecrets[0]=ldap.bank,emptyDirSizeLimit=1Gi";
 
   private final List<ChartPod> pods = new ArrayList<>();
   @TempDir private Path directory;
@@ -87,8 +91,16 @@ final class HelmChartIT {
           directory.resolve("chart.tgz").toString(),
           "-f",
           example(mode));
-      objects.addAll(render(mode, EVERYTHING));
+      String claims = mode.equals("database") ? "" : ",persistence.labels.backup=daily";
+      objects.addAll(render(mode, EVERYTHING + claims));
     }
+    assertThat(objects.valueStream().map(object -> object.at("/metadata/labels/team").asString("")))
+        .containsOnly("payments");
+    JsonNode pod = find(objects, "StatefulSet").at("/spec/template/spec");
+    assertThat(pod.path("volumes").findValuesAsString("secretName"))
+        .containsExactly("escrowmq-admin", "escrowmq-tls", "escrowmq-encryption", "ldap.bank");
+    assertThat(pod.at("/containers/0/volumeMounts").findValuesAsString("mountPath"))
+        .contains("/etc/escrowmq/encryption", "/etc/escrowmq/secrets/ldap.bank");
     // Shows that the validation finds mistakes.
     objects.add(
         JSON.readTree("{\"apiVersion\":\"v1\",\"kind\":\"Service\",\"spec\":{\"prots\":1}}"));
@@ -118,6 +130,8 @@ final class HelmChartIT {
           single     | extraEnv[0].name=ESCROWMQ_GRPC_PORT   | is determined by the chart
           replicated | replicas=2                            | Set replicas to 3 or 5
           replicated | ports.http=8082                       | Port 8082 is needed for both
+          single     | networkPolicy.egress.enabled=true     | Set networkPolicy.enabled
+          single     | commonLabels.a=b,podLabels.a=c        | podLabels has a
           database   | persistence.size=1Gi                  | Remove persistence
           database   | database.url=jdbc:mariadb:?password=x | set database.existingSecret
           """)
@@ -155,6 +169,10 @@ final class HelmChartIT {
       useServers();
       Commands.Run drain = pods.getLast().preStop();
       assertThat(drain.code()).as(drain.printed()).isZero();
+      // This server would own no shard at its start, and must still be refused.
+      pods.add(pods.removeLast().restartWithout("escrowmq.security.encryption-key-file"));
+      assertThat(await().atMost(TIMEOUT).until(pods.getLast()::lastOutput, text -> !text.isEmpty()))
+          .contains("Users' secrets cannot be decrypted", KEY_ID);
       stopServers();
     }
   }
@@ -223,19 +241,31 @@ final class HelmChartIT {
       for (ChartPod pod : pods) {
         post(client, pod, "/api/v1/messages" + broker, "{\"topic\":\"orders\",\"body\":\"one\"}");
       }
+      send(client, pods.getFirst(), "PUT", "/api/v1/users/app", "{\"secret\":\"s\"}");
+      JsonNode keys =
+          JSON.readTree(send(client, pods.getLast(), "GET", "/api/v1/encryption-keys", ""));
+      assertThat(keys.path("keys").findValuesAsString("id")).containsExactly(KEY_ID);
     }
   }
 
   private void post(HttpClient client, ChartPod pod, String path, String body) throws Exception {
+    send(client, pod, "POST", path, body);
+  }
+
+  private String send(HttpClient client, ChartPod pod, String method, String path, String body)
+      throws Exception {
     byte[] login = ("admin:" + ChartPod.SECRET).getBytes(StandardCharsets.UTF_8);
     HttpRequest request =
         request(pod, "https", path)
             .header("Authorization", "Basic " + Base64.getEncoder().encodeToString(login))
             .header("Content-Type", "application/json")
-            .POST(BodyPublishers.ofString(body))
+            .method(method, BodyPublishers.ofString(body))
             .build();
     HttpResponse<String> response = client.send(request, BodyHandlers.ofString());
-    assertThat(response.statusCode()).as(response.body()).isEqualTo(201);
+    assertThat(response.statusCode())
+        .as(response.body())
+        .isEqualTo(method.equals("GET") ? 200 : 201);
+    return response.body();
   }
 
   private static HttpRequest.Builder request(ChartPod pod, String scheme, String path) {
@@ -271,8 +301,10 @@ final class HelmChartIT {
     require("openssl");
     for (String secret : List.of("auth/admin-secret", "database/password")) {
       Files.createDirectories(directory.resolve(secret).getParent());
-      Files.writeString(directory.resolve(secret), ChartPod.SECRET);
+      Files.writeString(directory.resolve(secret), ChartPod.SECRET_FILE);
     }
+    Files.writeString(
+        Files.createDirectories(directory.resolve("encryption")).resolve("keys"), KEY);
     for (String secret : List.of("tls", "replication")) {
       Path folder = Files.createDirectories(directory.resolve(secret));
       String request = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -noenc ";

@@ -31,7 +31,11 @@ record ServerLogin(CommandEnvironment environment, Optional<ServerContext> conte
 
   private Optional<String> secret(String user) {
     Optional<ServerContext> own = context.filter(it -> user.equals(it.user()));
-    return environment.variable("MQ_SECRET").or(() -> own.map(it -> secretOf(it, user)));
+    // A variable from a Kubernetes Secret keeps the line break of the file that it was made from.
+    return environment
+        .variable("MQ_SECRET")
+        .map(secret -> secret.replaceFirst("\\R+\\z", ""))
+        .or(() -> own.map(it -> secretOf(it, user)));
   }
 
   private static String secretOf(ServerContext context, String user) {
