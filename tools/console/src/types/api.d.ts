@@ -10,6 +10,11 @@ interface Session {
   command?: string;
 }
 
+interface LoginMethods {
+  ldap: boolean;
+  oidc: boolean;
+}
+
 interface Finding {
   code: string;
   severity: 'ACT' | 'LOOK';

@@ -24,6 +24,22 @@ auth:
   secretKey: admin-secret
   adminUser: admin
 
+# The log-in of operators: docs/operating/login.md. Its other settings go into settings.
+ldap:
+  # Secret with the password of escrowmq.security.ldap.bind-dn.
+  existingSecret: ""
+  # Empty for anonymous searches.
+  passwordKey: bind-password
+  # Its key with the certificate of the directory's authority. Empty if Java trusts the authority.
+  caKey: ""
+oidc:
+  # Secret with the secret of escrowmq.security.oidc.client-id.
+  existingSecret: ""
+  # Empty for a public client.
+  secretKey: client-secret
+  # Its key with the certificate of the provider's authority. Empty if Java trusts the authority.
+  caKey: ""
+
 tls:
   # Secret with tls.crt and tls.key (PKCS#8), for every port of clients and operators.
   existingSecret: ""

@@ -468,6 +468,82 @@
 # Names, separated by commas, by which browsers and proxies may call the REST API of a server without users, and whose pages may change something; *.name means every name below it. localhost, IP addresses and the advertised name are always allowed.
 #escrowmq.security.allowed-hosts: ''
 
+# ---- security ldap ----
+
+# Directory with whose passwords operators log in, for example ldaps://ldap.bank.example. Several servers, separated by commas, are tried in order. Default: none.
+#escrowmq.security.ldap.url:
+# Switches connections to ldap:// URLs to TLS before anything else is sent.
+#escrowmq.security.ldap.start-tls: false
+# PEM file with the authorities that may sign the directory's certificate. Default: Java's trust store.
+#escrowmq.security.ldap.tls-authority:
+# Allows a connection without TLS to another machine, for a trial.
+#escrowmq.security.ldap.allow-plaintext: false
+# Account that searches for people and groups. Default: anonymous searches.
+#escrowmq.security.ldap.bind-dn:
+# Password of bind-dn; better in a file than here. Default: see bind-password-file.
+#escrowmq.security.ldap.bind-password:
+# File whose first line is the password of bind-dn; only the server should be able to read it. Default: none.
+#escrowmq.security.ldap.bind-password-file:
+# Entry below which people are searched, for example ou=staff,dc=bank,dc=example. Required with url. Default: none.
+#escrowmq.security.ldap.user-base:
+# Filter that finds a person's entry; {0} is the name that the person typed. Default: the name is the uid, sAMAccountName or userPrincipalName.
+#escrowmq.security.ldap.user-filter:
+# Attribute that names a person in audit records and for the four-eyes rule. It must be unique, and people must not be able to change it. Default: sAMAccountName, else uid.
+#escrowmq.security.ldap.name-attribute:
+# Entry below which groups are searched. Default: no search: the person's attribute memberOf lists the groups.
+#escrowmq.security.ldap.group-base:
+# Filter that finds a person's groups below group-base; {0} is the person's distinguished name, {1} the value of name-attribute. Default: the person is a member, uniqueMember or memberUid.
+#escrowmq.security.ldap.group-filter:
+# Distinguished names of the groups whose members have the role LOOK, separated by semicolons. Default: none.
+#escrowmq.security.ldap.roles.look:
+# Distinguished names of the groups whose members have the role OPERATE, separated by semicolons. Default: none.
+#escrowmq.security.ldap.roles.operate:
+# Distinguished names of the groups whose members have the role SETTLE, separated by semicolons. Default: none.
+#escrowmq.security.ldap.roles.settle:
+# Distinguished names of the groups whose members have the role ADMIN, separated by semicolons. Default: none.
+#escrowmq.security.ldap.roles.admin:
+# Confirms that each person has the same name in the directory and at the OpenID provider. The four-eyes rule requires this if both grant SETTLE or ADMIN.
+#escrowmq.security.ldap.same-names-as-oidc: false
+# How long a checked password and the person's groups are used before the directory is asked again.
+#escrowmq.security.ldap.recheck-interval: 1m
+# Time limit for connecting to the directory, and for each response.
+#escrowmq.security.ldap.timeout: 5s
+
+# ---- security oidc ----
+
+# OpenID provider at which operators log in, exactly as in the claim iss of its tokens, for example https://login.bank.example/realms/staff. Default: none.
+#escrowmq.security.oidc.issuer:
+# PEM file with the authorities that may sign the provider's certificate. Default: Java's trust store.
+#escrowmq.security.oidc.tls-authority:
+# Allows an http:// provider on another machine, for a trial.
+#escrowmq.security.oidc.allow-plaintext: false
+# Id under which EscrowMQ is registered at the provider. Required with issuer. Default: none.
+#escrowmq.security.oidc.client-id:
+# The client's secret; better in a file than here. Default: see client-secret-file.
+#escrowmq.security.oidc.client-secret:
+# File whose first line is the client's secret; only the server should be able to read it. Default: none: a public client.
+#escrowmq.security.oidc.client-secret-file:
+# Value that the claim aud of an access token must contain. Default: the value of client-id.
+#escrowmq.security.oidc.audience:
+# Scopes that a log-in requests, separated by commas.
+#escrowmq.security.oidc.scopes: openid,profile
+# Claim that names a person in audit records and for the four-eyes rule. It must be unique, and people must not be able to change it. Required with the four-eyes rule. Default: preferred_username.
+#escrowmq.security.oidc.name-claim:
+# Claim of the access token that lists a person's groups; dots lead into nested claims, as in realm_access.roles.
+#escrowmq.security.oidc.groups-claim: groups
+# Groups whose members have the role LOOK, separated by semicolons. Default: none.
+#escrowmq.security.oidc.roles.look:
+# Groups whose members have the role OPERATE, separated by semicolons. Default: none.
+#escrowmq.security.oidc.roles.operate:
+# Groups whose members have the role SETTLE, separated by semicolons. Default: none.
+#escrowmq.security.oidc.roles.settle:
+# Groups whose members have the role ADMIN, separated by semicolons. Default: none.
+#escrowmq.security.oidc.roles.admin:
+# How long a session uses an access token, and so its groups, before it refreshes the token.
+#escrowmq.security.oidc.recheck-interval: 1m
+# Time limit for connecting to the provider, and for each response.
+#escrowmq.security.oidc.timeout: 5s
+
 # ---- REST API, health and metrics ----
 
 # Port; 0 picks a free one.

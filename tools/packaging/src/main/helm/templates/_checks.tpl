@@ -49,6 +49,14 @@ auth.existingSecret is missing, so every pod could read and write every message.
 {{- if not (or .tls.existingSecret .allowInsecure) }}
 tls.existingSecret is missing, so messages and secrets would cross the network unencrypted. Name a Secret with tls.crt and tls.key, or set allowInsecure for a trial.
 {{- end }}
+{{- range $name, $setting := dict "ldap" "escrowmq.security.ldap.url" "oidc" "escrowmq.security.oidc.issuer" }}
+{{- $login := get $.Values $name }}
+{{- if and $login.caKey (not $login.existingSecret) }}
+{{ $name }}.caKey is set without a Secret. Set {{ $name }}.existingSecret.
+{{- else if and $login.existingSecret (not (hasKey $.Values.settings $setting)) }}
+{{ $name }}.existingSecret is set, but settings has no {{ $setting }}. Add the settings of docs/operating/login.md.
+{{- end }}
+{{- end }}
 {{- if ne .mode "replicated" }}
 {{- if .replication.existingSecret }}
 replication.existingSecret is set, but the mode {{ .mode }} does not replicate. Set mode to replicated, or remove replication.

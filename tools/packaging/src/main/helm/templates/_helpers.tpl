@@ -96,6 +96,22 @@ escrowmq.security.admin-secret-file: /etc/escrowmq/auth/{{ $values.auth.secretKe
 {{- if $values.encryption.existingSecret }}
 escrowmq.security.encryption-key-file: /etc/escrowmq/encryption/{{ $values.encryption.keysKey }}
 {{- end }}
+{{- if $values.ldap.existingSecret }}
+{{- with $values.ldap.passwordKey }}
+escrowmq.security.ldap.bind-password-file: /etc/escrowmq/ldap/{{ . }}
+{{- end }}
+{{- with $values.ldap.caKey }}
+escrowmq.security.ldap.tls-authority: /etc/escrowmq/ldap/{{ . }}
+{{- end }}
+{{- end }}
+{{- if $values.oidc.existingSecret }}
+{{- with $values.oidc.secretKey }}
+escrowmq.security.oidc.client-secret-file: /etc/escrowmq/oidc/{{ . }}
+{{- end }}
+{{- with $values.oidc.caKey }}
+escrowmq.security.oidc.tls-authority: /etc/escrowmq/oidc/{{ . }}
+{{- end }}
+{{- end }}
 {{- if $values.tls.existingSecret }}
 escrowmq.remoting.tls: enforced
 escrowmq.remoting.tls-certificate: /etc/escrowmq/tls/tls.crt

@@ -5,7 +5,7 @@
 {{- $drain := and $several $values.shutdown.drain }}
 {{- $scheme := empty $values.tls.existingSecret | ternary "HTTP" "HTTPS" }}
 {{- $secrets := list }}
-{{- range list "auth" "tls" "encryption" "replication" "database" }}
+{{- range list "auth" "ldap" "oidc" "tls" "encryption" "replication" "database" }}
 {{- if (get $values .).existingSecret }}{{ $secrets = append $secrets . }}{{ end }}
 {{- end }}
 {{- $emptyDir := empty $values.emptyDirSizeLimit | ternary dict (dict "sizeLimit" $values.emptyDirSizeLimit) | toJson }}

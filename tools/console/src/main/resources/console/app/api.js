@@ -19,6 +19,9 @@ const OF_ALL = /^(topics|users)\b/;
 /** The session: `null` if logged out, `undefined` until known. */
 export const session = store(/** @type {Session | null | undefined} */ (undefined));
 
+/** Why the last login failed, or why the server ended the session. */
+export const loginProblem = store(/** @type {ApiError | undefined} */ (undefined));
+
 /** When the server became unreachable; `null` if reachable. */
 export const lostSince = store(/** @type {string | null} */ (null));
 
@@ -95,10 +98,14 @@ export async function request(method, path, {query, body, signal} = {}) {
   if (answer.ok) {
     return answer.status === 204 ? null : answer.json();
   }
+  const error = new ApiError(answer.status, await answer.json().catch(() => ({})));
+  if (error.code === 'SESSION_ENDED') {
+    loginProblem.set(new ApiError(error.status, {code: error.code, detail: error.message}));
+  }
   if (answer.status === 401) {
     session.set(null);
   }
-  throw new ApiError(answer.status, await answer.json().catch(() => ({})));
+  throw error;
 }
 
 /**

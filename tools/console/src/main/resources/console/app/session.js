@@ -1,5 +1,6 @@
 // @ts-check
 import {ApiError, lostSince, request, session} from './api.js';
+import {noteLogOut} from './oidc.js';
 
 const RETRY_MS = 3000;
 
@@ -50,6 +51,7 @@ export async function logIn(user, secret) {
 }
 
 export async function logOut() {
+  noteLogOut();
   await request('DELETE', 'session');
   session.set(null);
 }

@@ -1,6 +1,7 @@
 package io.escrowmq.tx;
 
 import io.escrowmq.spi.protocol.TransactionServices.Ended;
+import io.escrowmq.spi.protocol.security.ExternalNames;
 import io.escrowmq.spi.protocol.transactions.TransactionDesk.Proposal;
 import io.escrowmq.spi.protocol.transactions.TransactionDesk.Verdict;
 import io.escrowmq.spi.protocol.transactions.TransactionEntry.Decision;
@@ -215,7 +216,7 @@ public final class OperatorDecisions {
     if (!pending.get().confirmedBy().isEmpty()) {
       return new Step.Complete<>(new Vote.Agreed(pending.get()));
     }
-    if (proposal.operator().equals(voter.identity())) {
+    if (ExternalNames.mayBeSamePerson(proposal.operator(), voter.identity())) {
       return new Step.Complete<>(new Vote.Waiting(new Verdict.SecondOperatorNeeded(proposal)));
     }
     // Stores both names before deciding, so that a later reader of the row sees that both operators

@@ -1,19 +1,56 @@
 package io.escrowmq.server.sessions;
 
+import io.escrowmq.http.api.HttpProblemException;
 import io.escrowmq.spi.protocol.security.Principal;
-import io.escrowmq.spi.protocol.security.Secret;
+import org.jspecify.annotations.Nullable;
 
-/**
- * The session of a logged-in user.
- *
- * @param user the user at the time of the login
- * @param secret the secret of the login, which is needed to forward requests to other servers
- * @param csrf the token that modifying requests must present, and that pages of other sites cannot
- *     know
- */
-public record LoginSession(Principal user, Secret secret, String csrf) {
+/** The session of a logged-in user. Thread-safe. */
+public final class LoginSession {
 
-  /** Omits the secret and the token. */
+  private final Principal user;
+  private final SessionCredentials credentials;
+  private final String csrf;
+  private @Nullable HttpProblemException refusal;
+
+  LoginSession(Principal user, SessionCredentials credentials, String csrf) {
+    this.user = user;
+    this.credentials = credentials;
+    this.csrf = csrf;
+  }
+
+  /** Returns the user at the time of the login. */
+  public Principal user() {
+    return user;
+  }
+
+  /**
+   * Returns the token that modifying requests must present, and that pages of other sites cannot
+   * know.
+   */
+  public String csrf() {
+    return csrf;
+  }
+
+  /**
+   * Verifies the credentials for one request at a time, and never again after a refusal. Parallel
+   * requests would otherwise lock a directory account with an outdated password, or use a refresh
+   * token twice.
+   *
+   * @throws HttpProblemException if the login is no longer valid, or cannot be checked
+   */
+  public synchronized SessionCredentials.Verified verify() {
+    if (refusal != null) {
+      throw refusal;
+    }
+    try {
+      return credentials.verify();
+    } catch (HttpProblemException e) {
+      refusal = e;
+      throw e;
+    }
+  }
+
+  /** Omits the credentials and the token. */
   @Override
   public String toString() {
     return "session of " + user;

@@ -1,6 +1,7 @@
 package io.escrowmq.server.sessions;
 
 import io.escrowmq.server.settings.EscrowSettings;
+import io.escrowmq.spi.protocol.http.BasicLogin;
 import io.escrowmq.spi.protocol.security.Authority;
 import io.escrowmq.spi.protocol.security.Principal;
 import io.escrowmq.spi.protocol.security.Secret;
@@ -82,22 +83,29 @@ public final class LoginSessionStore {
   }
 
   /** Opens a session for a user whose secret has been verified. */
-  public synchronized Opened open(Principal user, Secret secret) {
+  public Opened open(Principal user, Secret secret) {
+    var verified = new SessionCredentials.Verified(user, BasicLogin.header(user.name(), secret));
+    return open(user, () -> verified);
+  }
+
+  /** Opens a session for a user whose credentials have been verified. */
+  public synchronized Opened open(Principal user, SessionCredentials credentials) {
     long now = time.nanos();
     sessions.values().removeIf(storedSession -> isExpired(storedSession, now));
     List<String> own = new ArrayList<>();
-    sessions.forEach((hash, storedSession) -> {
-      if (storedSession.isOf(user.name())) {
-        own.add(hash);
-      }
-    });
+    sessions.forEach(
+        (hash, storedSession) -> {
+          if (storedSession.isOf(user.name())) {
+            own.add(hash);
+          }
+        });
     if (own.size() >= MAX_SESSIONS_PER_USER) {
       sessions.remove(own.getFirst());
     } else if (sessions.size() >= MAX_SESSIONS) {
       sessions.remove(sessions.keySet().iterator().next());
     }
     String id = token();
-    LoginSession session = new LoginSession(user, secret, token());
+    LoginSession session = new LoginSession(user, credentials, token());
     sessions.put(hash(id), new StoredSession(session, now, now));
     return new Opened(id, session);
   }
@@ -105,7 +113,8 @@ public final class LoginSessionStore {
   /**
    * Returns the session with this id and marks it as used; empty if the session has ended.
    *
-   * @param authority decides whether the session's user may still log in
+   * @param authority decides whether a local user may still log in; for other users, see {@link
+   *     LoginSession#verify}
    */
   public synchronized Optional<LoginSession> use(String id, Authority authority) {
     String hash = hash(id);
@@ -115,7 +124,9 @@ public final class LoginSessionStore {
     }
     long now = time.nanos();
     Principal proven = storedSession.session().user();
-    boolean known = authority.principal(proven.name()).filter(proven::isSameLogin).isPresent();
+    boolean known =
+        proven.isExternal()
+            || authority.principal(proven.name()).filter(proven::isSameLogin).isPresent();
     if (!known || isExpired(storedSession, now)) {
       sessions.remove(hash);
       return Optional.empty();

@@ -3,6 +3,8 @@ package io.escrowmq.commandline;
 import io.escrowmq.commandline.common.CommandEnvironment;
 import io.escrowmq.commandline.common.ParentCommand;
 import io.escrowmq.commandline.context.ContextCommand;
+import io.escrowmq.commandline.login.LoginCommand;
+import io.escrowmq.commandline.login.LogoutCommand;
 import io.escrowmq.commandline.machine.InstalledDefaults;
 import io.escrowmq.commandline.quotas.QuotaCommand;
 import java.io.PrintWriter;
@@ -30,6 +32,8 @@ import picocli.CommandLine.ScopeType;
       StreamsCommand.class,
       DeviceCommand.class,
       ClusterCommand.class,
+      LoginCommand.class,
+      LogoutCommand.class,
       UserCommand.class,
       AclCommand.class,
       QuotaCommand.class,

@@ -128,6 +128,7 @@ final class HelmChartIT {
           single     | tls.existingSecret=                   | set allowInsecure for a trial
           single     | heap=2g                               | Lower heap, or raise the limit
           single     | extraEnv[0].name=ESCROWMQ_GRPC_PORT   | is determined by the chart
+          single     | ldap.existingSecret=directory         | settings has no escrowmq.security.ldap.url
           replicated | replicas=2                            | Set replicas to 3 or 5
           replicated | ports.http=8082                       | Port 8082 is needed for both
           single     | networkPolicy.egress.enabled=true     | Set networkPolicy.enabled
@@ -139,6 +140,23 @@ final class HelmChartIT {
     Commands.Run run = template(mode, values);
     assertThat(run.code()).isOne();
     assertThat(run.printed()).contains(remedy);
+  }
+
+  @Test
+  void mountsTheSecretsOfTheLogin() throws Exception {
+    ArrayNode objects =
+        render(
+            "single",
+            "ldap.existingSecret=directory,ldap.caKey=ca.crt,oidc.existingSecret=provider,"
+                + "settings.escrowmq\\.security\\.ldap\\.url=ldaps://ldap.invalid,"
+                + "settings.escrowmq\\.security\\.oidc\\.issuer=https://login.invalid");
+    assertThat(find(objects, "ConfigMap").at("/data/escrowmq.yaml").asString())
+        .contains(
+            "escrowmq.security.ldap.bind-password-file: /etc/escrowmq/ldap/bind-password",
+            "escrowmq.security.ldap.tls-authority: /etc/escrowmq/ldap/ca.crt",
+            "escrowmq.security.oidc.client-secret-file: /etc/escrowmq/oidc/client-secret");
+    assertThat(find(objects, "StatefulSet").toString())
+        .contains("/etc/escrowmq/ldap", "/etc/escrowmq/oidc", "\"directory\"", "\"provider\"");
   }
 
   @Test

@@ -17,7 +17,9 @@ public record AccessSettings(
     @Nullable Path encryptionKeyFile,
     @DefaultValue("30m") Duration sessionIdle,
     @DefaultValue("400d") Duration auditRetention,
-    @DefaultValue("") String allowedHosts) {
+    @DefaultValue("") String allowedHosts,
+    @DefaultValue LdapSettings ldap,
+    @DefaultValue OidcSettings oidc) {
   public AccessSettings {
     RangeValidator.of(EscrowSettings.PREFIX + ".security.")
         .positive("session-idle", sessionIdle)

@@ -23,10 +23,12 @@ import org.springframework.boot.origin.TextResourceOrigin;
  */
 final class RawSettingValues {
 
-  private static final Set<String> SECRETS = Set.of("password", "admin-secret");
+  private static final Set<String> SECRETS =
+      Set.of("password", "admin-secret", "bind-password", "client-secret");
 
   /** Never shown; the URL of a database may have a password in it. */
-  private static final Set<String> HIDDEN = Set.of("endpoint", "password", "admin-secret", "url");
+  private static final Set<String> HIDDEN =
+      Set.of("endpoint", "password", "admin-secret", "bind-password", "client-secret", "url");
 
   /** Matches a value that consists entirely of a reference to another setting or variable. */
   private static final Pattern REFERENCE = Pattern.compile("\\$\\{[^{}]+}");

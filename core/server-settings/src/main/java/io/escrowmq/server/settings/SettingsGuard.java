@@ -136,6 +136,9 @@ final class SettingsGuard implements EnvironmentPostProcessor, Ordered {
             .map(key -> EscrowSettings.PREFIX + "." + key)
             .toArray(String[]::new));
     problems.check(() -> SecuritySettingsFactory.check(settings), SECURITY, FOUR_EYES);
+    problems.check(
+        () -> LoginSettingsCheck.check(settings.security(), settings.transactions().fourEyes()),
+        SECURITY);
     problems.check(() -> IntakeSettingsFactory.from(settings.intake()), INTAKE);
     problems.check(() -> CollectorCredentials.read(settings.tracing()), TracingSettings.PREFIX);
     List<Path> secrets = new ArrayList<>(settings.tracing().secretFiles());
@@ -143,7 +146,11 @@ final class SettingsGuard implements EnvironmentPostProcessor, Ordered {
     if (checks != null) {
       problems.check(() -> secrets.addAll(ChecksFile.read(checks).secretFiles()), CHECKS);
     }
-    Stream.of(settings.security().adminSecretFile(), settings.security().encryptionKeyFile())
+    Stream.of(
+            settings.security().adminSecretFile(),
+            settings.security().encryptionKeyFile(),
+            settings.security().ldap().bindPasswordFile(),
+            settings.security().oidc().clientSecretFile())
         .filter(Objects::nonNull)
         .forEach(secrets::add);
     settings.protocols().values().stream()

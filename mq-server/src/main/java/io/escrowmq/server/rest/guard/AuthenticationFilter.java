@@ -81,8 +81,8 @@ final class AuthenticationFilter extends OncePerRequestFilter {
           "The server is not ready, and cannot authenticate requests yet",
           "Try again when the server is ready.");
     }
-    if (path.equals(SessionController.PATH) && request.getMethod().equals("POST")) {
-      return request; // the login request itself
+    if (SessionController.LOGIN_ROUTES.contains(request.getMethod() + " " + path)) {
+      return request;
     }
     HttpServletRequest authenticated =
         login.authenticate(request, response, running.services().authority());

@@ -36,7 +36,10 @@ final class LoginAttemptTracker {
 
   LoginAttemptTracker(PrometheusRegistry registry) {
     registry.register(
-        counter("escrowmq_rest_logins_refused", "Logins with a wrong name or secret.", refused));
+        counter(
+            "escrowmq_rest_logins_refused",
+            "Logins with a wrong name or secret, or with an invalid token.",
+            refused));
     registry.register(
         counter(
             "escrowmq_rest_logins_delayed",
@@ -80,6 +83,11 @@ final class LoginAttemptTracker {
       refused.increment();
       logFailure(user, request.getRemoteAddr());
     }
+  }
+
+  /** Counts an invalid bearer token. Tokens are not throttled, because they cannot be guessed. */
+  void recordInvalidToken() {
+    refused.increment();
   }
 
   private synchronized void logFailure(String user, String from) {

@@ -1,12 +1,16 @@
 package io.escrowmq.server.rest.guard;
 
+import io.escrowmq.server.login.LdapLogin;
+import io.escrowmq.server.login.LoginProviders;
 import io.escrowmq.server.rest.ApiException;
 import io.escrowmq.server.rest.RestCaller;
 import io.escrowmq.server.sessions.LoginSession;
 import io.escrowmq.server.sessions.LoginSessionStore;
+import io.escrowmq.server.sessions.SessionCredentials;
 import io.escrowmq.spi.protocol.http.BasicLogin;
 import io.escrowmq.spi.protocol.security.Authority;
 import io.escrowmq.spi.protocol.security.Principal;
+import io.escrowmq.spi.protocol.security.Secret;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletRequestWrapper;
 import jakarta.servlet.http.HttpServletResponse;
@@ -21,18 +25,24 @@ import org.springframework.http.HttpStatus;
 import org.springframework.stereotype.Component;
 
 /**
- * Authenticates a request by name and secret (HTTP Basic) or by a session cookie. A modifying
- * request that uses the cookie must also carry a CSRF header, which pages of other sites cannot
- * send.
+ * Authenticates a request by name and secret (HTTP Basic), by a bearer token or by a session
+ * cookie. A modifying request that uses the cookie must also carry a CSRF header, which pages of
+ * other sites cannot send.
  */
 @Component
-record RestAuthenticator(LoginAttemptTracker logins, LoginSessionStore sessions) {
+record RestAuthenticator(
+    LoginAttemptTracker logins, LoginSessionStore sessions, LoginProviders providers) {
 
   /** The request attribute with the request's session. */
   static final String SESSION = "io.escrowmq.session";
 
   /** The header with the CSRF token. */
   static final String CSRF = "X-CSRF-Token";
+
+  private static final String BEARER = "Bearer ";
+
+  /** Not "Basic", which would make a browser show its own login dialog. */
+  private static final String SESSION_CHALLENGE = "Session realm=\"EscrowMQ\"";
 
   private static final Set<String> SAFE_METHODS = Set.of("GET", "HEAD", "OPTIONS", "TRACE");
 
@@ -44,40 +54,103 @@ record RestAuthenticator(LoginAttemptTracker logins, LoginSessionStore sessions)
    */
   HttpServletRequest authenticate(
       HttpServletRequest request, HttpServletResponse response, Authority authority) {
-    String basic = request.getHeader(HttpHeaders.AUTHORIZATION);
-    Optional<String> id = basic == null ? SessionCookie.of(request) : Optional.empty();
-    if (id.isEmpty()) {
-      return withPrincipal(user(BasicLogin.of(basic), request, response, authority), request);
+    String header = request.getHeader(HttpHeaders.AUTHORIZATION);
+    Optional<String> id = header == null ? SessionCookie.of(request) : Optional.empty();
+    if (id.isPresent()) {
+      return withSession(id.get(), request, response, authority);
     }
+    return withPrincipal(
+        header != null && header.regionMatches(true, 0, BEARER, 0, BEARER.length())
+            ? bearer(header.substring(BEARER.length()).strip(), response)
+            : user(BasicLogin.of(header), request, response, authority),
+        request);
+  }
+
+  private HttpServletRequest withSession(
+      String id, HttpServletRequest request, HttpServletResponse response, Authority authority) {
     LoginSession session =
         sessions
-            .use(id.get(), authority)
-            .orElseThrow(() -> {
-              // Not "Basic", which would make a browser show its own login dialog.
-              response.setHeader(HttpHeaders.WWW_AUTHENTICATE, "Session realm=\"EscrowMQ\"");
-              return new ApiException(
-                  HttpStatus.UNAUTHORIZED,
-                  "NOT_AUTHENTICATED",
-                  "This session has ended",
-                  "Log in again: POST /api/v1/session.");
-            });
+            .use(id, authority)
+            .orElseThrow(() -> sessionEnded(response, "NOT_AUTHENTICATED", ""));
     requireCsrfToken(request, session);
-    Principal now = authority.principal(session.user().name()).orElse(session.user());
+    SessionCredentials.Verified verified;
+    try {
+      verified = session.verify();
+    } catch (ApiException e) {
+      sessions.end(id);
+      throw sessionEnded(response, "SESSION_ENDED", ". " + e.detail());
+    }
+    Principal now = authority.principal(verified.user().name()).orElse(verified.user());
     request.setAttribute(SESSION, session);
-    return withPrincipal(
-        now, new BasicAuthRequest(request, BasicLogin.header(now.name(), session.secret())));
+    return withPrincipal(now, new AuthorizedRequest(request, verified.authorization()));
+  }
+
+  private static ApiException sessionEnded(HttpServletResponse response, String code, String why) {
+    response.setHeader(HttpHeaders.WWW_AUTHENTICATE, SESSION_CHALLENGE);
+    return new ApiException(
+        HttpStatus.UNAUTHORIZED,
+        code,
+        "This session has ended" + why,
+        "Log in again: in the console, with './mq login', or with POST /api/v1/session.");
+  }
+
+  private Principal bearer(String token, HttpServletResponse response) {
+    try {
+      return providers
+          .oidc()
+          .orElseThrow(
+              () ->
+                  new ApiException(
+                      HttpStatus.UNAUTHORIZED,
+                      "NOT_AUTHENTICATED",
+                      "This server accepts no bearer tokens, because it has no OpenID provider",
+                      "Send a name and a secret, or set escrowmq.security.oidc.issuer."))
+          .authenticate(token);
+    } catch (ApiException e) {
+      if (e.statusCode() == HttpStatus.UNAUTHORIZED.value()) {
+        logins.recordInvalidToken();
+        response.setHeader(
+            HttpHeaders.WWW_AUTHENTICATE, "Bearer realm=\"EscrowMQ\", error=\"invalid_token\"");
+      }
+      throw e;
+    }
   }
 
   /**
-   * Returns the user if the secret is correct and there were not too many failed attempts.
+   * Opens a session for a name and a secret.
    *
-   * @throws ApiException otherwise; the headers for the rejection are already set on the response
+   * @throws ApiException as {@link #user} does
    */
-  Principal user(
-      BasicLogin login,
+  LoginSessionStore.Opened openSession(
+      BasicLogin typed,
       HttpServletRequest request,
       HttpServletResponse response,
       Authority authority) {
+    Principal user = user(typed, request, response, authority);
+    SessionCookie.of(request).ifPresent(sessions::end);
+    return user.isExternal()
+        ? sessions.open(
+            user,
+            providers.ldap().orElseThrow().credentials(LdapLogin.normalized(typed).orElseThrow()))
+        : sessions.open(user, new Secret(typed.secret().orElseThrow()));
+  }
+
+  /**
+   * Returns the user if the secret is correct and there were not too many failed attempts. The
+   * directory is not asked about the name of a local user, who therefore does not depend on it.
+   *
+   * @throws ApiException otherwise; the headers for the rejection are already set on the response
+   */
+  private Principal user(
+      BasicLogin typed,
+      HttpServletRequest request,
+      HttpServletResponse response,
+      Authority authority) {
+    Optional<BasicLogin> external =
+        providers.ldap().isPresent() && authority.principal(typed.name()).isEmpty()
+            ? LdapLogin.normalized(typed)
+            : Optional.empty();
+    BasicLogin login = external.orElse(typed);
     Duration pause = logins.retryDelay(request, login);
     if (pause.isPositive()) {
       long seconds = pause.toSeconds() + 1;
@@ -88,16 +161,22 @@ record RestAuthenticator(LoginAttemptTracker logins, LoginSessionStore sessions)
           "Too many failed logins with this name from this address",
           "Correct the name and the secret, and try again in " + seconds + " s.");
     }
-    Optional<Principal> user = login.user(authority);
+    Optional<Principal> user =
+        external.isPresent()
+            ? providers.ldap().orElseThrow().authenticate(login)
+            : login.user(authority);
     logins.recordAttempt(request, login, user.isPresent());
-    return user.orElseThrow(() -> {
-      response.setHeader(HttpHeaders.WWW_AUTHENTICATE, challenge(request));
-      return new ApiException(
-          HttpStatus.UNAUTHORIZED,
-          "NOT_AUTHENTICATED",
-          "This server requires authentication: the name or the secret is missing or wrong",
-          "Send HTTP Basic authentication (command line: MQ_USER and MQ_SECRET).");
-    });
+    return user.orElseThrow(
+        () -> {
+          response.setHeader(HttpHeaders.WWW_AUTHENTICATE, challenge(request));
+          return new ApiException(
+              HttpStatus.UNAUTHORIZED,
+              "NOT_AUTHENTICATED",
+              "This server requires authentication: the name or the secret is missing or wrong",
+              "Send HTTP Basic authentication"
+                  + (providers.oidc().isPresent() ? " or a bearer token" : "")
+                  + " (command line: './mq login', or MQ_USER and MQ_SECRET).");
+        });
   }
 
   /**
@@ -109,7 +188,7 @@ record RestAuthenticator(LoginAttemptTracker logins, LoginSessionStore sessions)
     boolean fromScript =
         (mode != null && !mode.equals("navigate")) || request.getHeader("X-Requested-With") != null;
     return fromScript || request.getServletPath().equals(SessionController.PATH)
-        ? "Session realm=\"EscrowMQ\""
+        ? SESSION_CHALLENGE
         : "Basic realm=\"EscrowMQ\", charset=\"UTF-8\"";
   }
 
@@ -137,14 +216,14 @@ record RestAuthenticator(LoginAttemptTracker logins, LoginSessionStore sessions)
   }
 
   /**
-   * Presents the request as if it used Basic authentication, so that it can be forwarded to another
-   * server.
+   * Presents the request with the session's credentials, so that it can be forwarded to another
+   * server, which checks the credentials itself.
    */
-  private static final class BasicAuthRequest extends HttpServletRequestWrapper {
+  private static final class AuthorizedRequest extends HttpServletRequestWrapper {
 
     private final String authorization;
 
-    BasicAuthRequest(HttpServletRequest request, String authorization) {
+    AuthorizedRequest(HttpServletRequest request, String authorization) {
       super(request);
       this.authorization = authorization;
     }

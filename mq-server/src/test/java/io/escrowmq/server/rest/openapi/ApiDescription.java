@@ -107,7 +107,11 @@ final class ApiDescription {
         "servers",
         List.of(ordered("url", "/")),
         "security",
-        List.of(ordered("basic", List.of()), ordered("session", List.of()), ordered()),
+        List.of(
+            ordered("basic", List.of()),
+            ordered("bearer", List.of()),
+            ordered("session", List.of()),
+            ordered()),
         "paths",
         paths,
         "components",
@@ -122,6 +126,8 @@ final class ApiDescription {
             ordered(
                 "basic",
                 ordered("type", "http", "scheme", "basic"),
+                "bearer",
+                ordered("type", "http", "scheme", "bearer", "bearerFormat", "JWT"),
                 "session",
                 ordered("type", "apiKey", "in", "cookie", "name", "escrowmq_session"))));
   }

@@ -39,7 +39,11 @@ public record Caller(
   public Optional<Principal> now(Authority authority) {
     return user.flatMap(
         proven ->
-            authority.principal(proven.login()).filter(current -> current.isSameLogin(proven)));
+            proven.isExternal()
+                ? user
+                : authority
+                    .principal(proven.login())
+                    .filter(current -> current.isSameLogin(proven)));
   }
 
   /** Returns the user's name, or an empty string if the caller is unauthenticated. */

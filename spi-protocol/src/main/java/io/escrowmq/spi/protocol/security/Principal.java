@@ -36,7 +36,8 @@ public final class Principal {
   private enum Origin {
     STORE,
     SETTINGS,
-    CERTIFICATE
+    CERTIFICATE,
+    EXTERNAL
   }
 
   /** Creates a principal for a user with this access control list. */
@@ -60,6 +61,25 @@ public final class Principal {
   public static Principal ofConfigured(User user, Acl acl) {
     return new Principal(
         user, EntryList.of(acl.custom()), EntryList.of(acl.defaults()), Origin.SETTINGS);
+  }
+
+  /**
+   * Creates the principal of an operator whom a directory or an identity provider has
+   * authenticated. The principal is valid for one request, and has roles but no ACL entries.
+   *
+   * @param name the result of {@link ExternalNames#of}
+   */
+  public static Principal ofExternal(String name, Set<Role> roles) {
+    if (!ExternalNames.isExternal(name)) {
+      throw new IllegalArgumentException(name + " could be the name of a local user");
+    }
+    User user = new User(name, Secret.NONE, User.Type.NORMAL, User.Status.ENABLED, roles);
+    return new Principal(user, EntryList.of(List.of()), EntryList.of(List.of()), Origin.EXTERNAL);
+  }
+
+  /** Whether this principal is from {@link #ofExternal}, and so unknown to an {@link Authority}. */
+  public boolean isExternal() {
+    return origin == Origin.EXTERNAL;
   }
 
   /** Returns a copy that also has the entries for device paths of another principal. */
@@ -326,6 +346,9 @@ public final class Principal {
             .formatted(name(), wanted, need.resource().text(), from.getHostAddress());
     if (denial != null) {
       return summary + ": its entry for " + denial.resources().text() + " denies it";
+    }
+    if (isExternal()) {
+      return summary + ": its groups grant only the roles " + roles;
     }
     return summary
         + ": no entry of its access control list allows it. An administrator can add one: "

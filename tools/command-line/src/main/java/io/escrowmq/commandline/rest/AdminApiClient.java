@@ -86,6 +86,8 @@ public final class AdminApiClient {
 
   @Mixin ContextOption contextOption = new ContextOption();
 
+  @Mixin TokenOption token = new TokenOption();
+
   @Spec(Target.MIXEE)
   CommandSpec command;
 
@@ -106,7 +108,12 @@ public final class AdminApiClient {
 
   /** Whether credentials identify the user. */
   public boolean namesUser() {
-    return login().namesUser();
+    return hasOwnCredentials() || sessions().find(base()).isPresent();
+  }
+
+  /** Whether a token or a user is given, which takes precedence over a saved session. */
+  public boolean hasOwnCredentials() {
+    return token.isGiven(environment()) || login().namesUser();
   }
 
   /** Returns the broker that {@code --broker} or the context names. */
@@ -171,7 +178,7 @@ public final class AdminApiClient {
    * @throws CliException also if the response is truncated
    */
   public HttpHeaders download(String path, Map<String, Object> query, BodyConsumer target) {
-    HttpRequest.Builder request = request(path + queryString(query)).GET();
+    HttpRequest.Builder request = request(path + queryString(query), credentialHeaders()).GET();
     try (HttpClient client = client()) {
       HttpResponse<InputStream> response =
           client.send(request.build(), BodyHandlers.ofInputStream());
@@ -199,12 +206,18 @@ public final class AdminApiClient {
    * @throws CliException with the exit code for the server's error or the network failure
    */
   public JsonNode send(String method, String path, @Nullable Object body) {
+    return exchange(method, path, body, credentialHeaders()).body();
+  }
+
+  /** Like {@link #send}, but with these headers in place of the credentials. */
+  public Reply exchange(
+      String method, String path, @Nullable Object body, Map<String, String> headers) {
     BodyPublisher publisher =
         body == null
             ? BodyPublishers.noBody()
             : BodyPublishers.ofString(JSON.writeValueAsString(body));
     HttpRequest.Builder request =
-        request(path)
+        request(path, headers)
             .header("Content-Type", "application/json")
             .header("Accept", "application/json, application/problem+json")
             .method(method, publisher);
@@ -212,7 +225,7 @@ public final class AdminApiClient {
       HttpResponse<String> response = exchange(request.build());
       JsonNode answer = parseResponse(response.statusCode(), response.body());
       answer.path("leftOut").stringValueOpt().ifPresent(this::warnOmitted);
-      return answer;
+      return new Reply(answer, response.headers());
     } catch (IOException e) {
       throw connectionFailure(e);
     } catch (InterruptedException e) {
@@ -247,6 +260,29 @@ public final class AdminApiClient {
     void close();
   }
 
+  /** A successful response. */
+  public record Reply(JsonNode body, HttpHeaders headers) {
+
+    /** Returns the value of a cookie that the response must set. */
+    public String cookie(String name) {
+      return headers.allValues("Set-Cookie").stream()
+          .filter(cookie -> cookie.startsWith(name + "="))
+          .map(cookie -> cookie.substring(name.length() + 1).split(";", 2)[0])
+          .findFirst()
+          .orElseThrow(
+              () ->
+                  new CliException(
+                      ExitCode.FAILED,
+                      "the response lacks the cookie " + name,
+                      "Make the proxy in front of the server pass on cookies."));
+    }
+  }
+
+  /** Returns the sessions that {@code login} has saved. */
+  public SavedSessions sessions() {
+    return new SavedSessions(environment());
+  }
+
   private void warnOmitted(String reason) {
     err().println("mq: the result is incomplete: " + reason);
   }
@@ -267,7 +303,7 @@ public final class AdminApiClient {
     }
   }
 
-  private HttpRequest.Builder request(String path) {
+  private HttpRequest.Builder request(String path, Map<String, String> headers) {
     String named =
         broker().map(it -> (path.contains("?") ? "&" : "?") + "broker=" + encode(it)).orElse("");
     String base = base();
@@ -283,7 +319,7 @@ public final class AdminApiClient {
                   + " its IP address."
               : "Use a URL such as http://127.0.0.1:8080.");
     }
-    authorization().ifPresent(user -> request.header("Authorization", user));
+    headers.forEach(request::header);
     return request;
   }
 
@@ -335,6 +371,16 @@ public final class AdminApiClient {
                 + " belongs to another account: run this command as that account, or specify"
                 + " the server with --server URL."
             : "Start a server with './mq server', or specify another one with --server URL.");
+  }
+
+  /** Returns the headers of a token, else of a user's secret, else of a saved session. */
+  private Map<String, String> credentialHeaders() {
+    return token
+        .header(environment())
+        .or(this::authorization)
+        .map(header -> Map.of("Authorization", header))
+        .or(() -> sessions().find(base()).map(SavedSessions.Session::headers))
+        .orElse(Map.of());
   }
 
   private Optional<String> authorization() {

@@ -157,9 +157,10 @@ final class Browser implements AutoCloseable {
   /** Texts that people could not read on this page, in light and in dark, each with its fault. */
   List<?> unreadable() {
     return Stream.of("light", "dark")
-        .map(theme ->
-            driver.executeScript(
-                "document.documentElement.dataset.theme = '" + theme + "';" + UNREADABLE))
+        .map(
+            theme ->
+                driver.executeScript(
+                    "document.documentElement.dataset.theme = '" + theme + "';" + UNREADABLE))
         .flatMap(faults -> ((List<?>) Objects.requireNonNull(faults)).stream())
         .toList();
   }
@@ -221,8 +222,10 @@ final class Browser implements AutoCloseable {
 
   /** Waits until the page says all of this. */
   void sees(String... texts) {
+    // One call, because the browser may be on its way to another document.
+    Object before = driver.executeScript("return document.body?.innerText");
     patiently(
-        "see " + List.of(texts) + " in: " + text(),
+        "see " + List.of(texts) + " in: " + before,
         () -> {
           String said = text();
           return Stream.of(texts).allMatch(said::contains);

@@ -1,0 +1,44 @@
+package io.escrowmq.server.settings;
+
+import io.escrowmq.spi.protocol.security.Role;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The groups that grant each role. Semicolons separate the groups, because distinguished names
+ * contain commas.
+ */
+public record RoleGroups(
+    @Nullable String look,
+    @Nullable String operate,
+    @Nullable String settle,
+    @Nullable String admin) {
+
+  /** Returns the groups that grant the role directly. */
+  public List<String> of(Role role) {
+    String groups =
+        switch (role) {
+          case LOOK -> look;
+          case OPERATE -> operate;
+          case SETTLE -> settle;
+          case ADMIN -> admin;
+        };
+    return groups == null
+        ? List.of()
+        : Arrays.stream(groups.split(";", -1))
+            .map(String::strip)
+            .filter(group -> !group.isEmpty())
+            .toList();
+  }
+
+  /** Whether no group grants any role. */
+  boolean isEmpty() {
+    return of(Role.LOOK).isEmpty() && of(Role.OPERATE).isEmpty() && !grantsSettle();
+  }
+
+  /** Whether a group may decide transactions. */
+  boolean grantsSettle() {
+    return !of(Role.SETTLE).isEmpty() || !of(Role.ADMIN).isEmpty();
+  }
+}

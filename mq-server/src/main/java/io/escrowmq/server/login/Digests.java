@@ -1,0 +1,26 @@
+package io.escrowmq.server.login;
+
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Base64;
+
+/** Encodes random values and hashes for URLs and cookies. */
+final class Digests {
+
+  private Digests() {}
+
+  /** Returns the SHA-256 hash of the text, as RFC 7636 encodes a code challenge. */
+  static String sha256(String text) {
+    try {
+      return encode(
+          MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8)));
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("the Java runtime lacks the required algorithm SHA-256", e);
+    }
+  }
+
+  static String encode(byte[] bytes) {
+    return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
+  }
+}

@@ -1,0 +1,142 @@
+package io.escrowmq.server.login;
+
+import io.escrowmq.server.rest.ApiException;
+import io.escrowmq.server.sessions.SessionCredentials;
+import io.escrowmq.server.settings.LdapSettings;
+import io.escrowmq.spi.protocol.http.BasicLogin;
+import io.escrowmq.spi.protocol.security.ExternalNames;
+import io.escrowmq.spi.protocol.security.Principal;
+import io.escrowmq.spi.protocol.security.Secret;
+import io.escrowmq.spi.protocol.security.User;
+import io.escrowmq.spi.storage.TimeSource;
+import io.escrowmq.tx.RandomBytesSource;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.springframework.http.HttpStatus;
+
+/**
+ * Authenticates operators by their passwords in an LDAP directory. An accepted password is
+ * remembered, as a salted hash, for the recheck interval. Thread-safe.
+ */
+public final class LdapLogin {
+
+  /** Bounds the connections that unauthenticated requests can open to the directory. */
+  private static final int MAX_CONCURRENT_CHECKS = 16;
+
+  private static final int MAX_REMEMBERED_LOGINS = 2_000;
+  private static final int SALT_BYTES = 32;
+
+  private final LdapDirectory directory;
+  private final ProviderMonitor monitor;
+  private final Duration recheckInterval;
+  private final Duration timeout;
+  private final TimeSource time;
+  private final String salt;
+  private final Semaphore checks = new Semaphore(MAX_CONCURRENT_CHECKS);
+
+  /** By the hash of name and password, oldest first. */
+  private final Map<String, CheckedLogin> remembered = new LinkedHashMap<>();
+
+  private record CheckedLogin(Principal person, long atNanos) {}
+
+  LdapLogin(
+      LdapSettings settings, ProviderMonitor monitor, TimeSource time, RandomBytesSource random) {
+    this.directory = new LdapDirectory(settings, monitor);
+    this.monitor = monitor;
+    this.recheckInterval = settings.recheckInterval();
+    this.timeout = settings.timeout();
+    this.time = time;
+    this.salt = Digests.encode(random.bytes(SALT_BYTES));
+  }
+
+  /**
+   * Returns the login with the external name of the typed name, so that all its spellings are
+   * throttled together. The name may begin with {@code sso/} or with a Windows domain ({@code
+   * BANK\ann}). Empty if the name cannot be that of an account.
+   */
+  public static Optional<BasicLogin> normalized(BasicLogin typed) {
+    String account = ExternalNames.account(typed.name());
+    return ExternalNames.of(account.substring(account.lastIndexOf('\\') + 1))
+        .filter(name -> !name.contains(":")) // HTTP Basic could not forward such a name
+        .map(name -> new BasicLogin(name, typed.secret()));
+  }
+
+  /**
+   * Returns the person's principal, or empty if the name or the password is wrong. Blocks.
+   *
+   * @param login a result of {@link #normalized}
+   * @throws ApiException if the person has no role (403), or the directory fails (503)
+   */
+  public Optional<Principal> authenticate(BasicLogin login) {
+    String password = login.secret().orElse("");
+    // A directory may accept a bind with an empty password as anonymous (RFC 4513, 5.1.2), and may
+    // read a password only up to a NUL.
+    if (password.isEmpty()
+        || password.contains("\0")
+        || password.length() > User.MAX_SECRET_LENGTH) {
+      return Optional.empty();
+    }
+    String key = Digests.sha256(salt + login.name() + "\n" + password);
+    return recall(key)
+        .or(
+            () -> {
+              Optional<Principal> person = check(ExternalNames.account(login.name()), password);
+              person.ifPresent(accepted -> remember(key, accepted));
+              return person;
+            });
+  }
+
+  /** Returns the credentials of a session, which check this login again and again. */
+  public SessionCredentials credentials(BasicLogin login) {
+    String header = BasicLogin.header(login.name(), new Secret(login.secret().orElse("")));
+    return () ->
+        new SessionCredentials.Verified(
+            authenticate(login)
+                .orElseThrow(
+                    () ->
+                        new ApiException(
+                            HttpStatus.UNAUTHORIZED,
+                            "NOT_AUTHENTICATED",
+                            "The directory no longer accepts the account or its password",
+                            "Log in again.")),
+            header);
+  }
+
+  private Optional<Principal> check(String account, String password) {
+    try {
+      if (!checks.tryAcquire(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
+        throw monitor.failed(
+            "The directory is too slow",
+            new TimeoutException(MAX_CONCURRENT_CHECKS + " other logins are waiting for it"));
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw monitor.failed("A login was interrupted", e);
+    }
+    try {
+      return directory.authenticate(account, password);
+    } finally {
+      checks.release();
+    }
+  }
+
+  private synchronized Optional<Principal> recall(String key) {
+    long now = time.nanos();
+    return Optional.ofNullable(remembered.get(key))
+        .filter(login -> now - login.atNanos() < recheckInterval.toNanos())
+        .map(CheckedLogin::person);
+  }
+
+  private synchronized void remember(String key, Principal person) {
+    remembered.remove(key);
+    if (remembered.size() >= MAX_REMEMBERED_LOGINS) {
+      remembered.remove(remembered.keySet().iterator().next());
+    }
+    remembered.put(key, new CheckedLogin(person, time.nanos()));
+  }
+}

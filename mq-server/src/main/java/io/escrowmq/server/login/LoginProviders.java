@@ -1,0 +1,45 @@
+package io.escrowmq.server.login;
+
+import io.escrowmq.server.settings.AccessSettings;
+import io.escrowmq.server.settings.EscrowSettings;
+import io.escrowmq.spi.storage.TimeSource;
+import io.escrowmq.tx.RandomBytesSource;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.springframework.stereotype.Component;
+
+/**
+ * The directory and the OpenID provider of the settings. Neither is contacted before the first
+ * log-in, so the server starts while they are down. Thread-safe.
+ */
+@Component
+public final class LoginProviders {
+
+  private final @Nullable LdapLogin ldap;
+  private final @Nullable OidcLogin oidc;
+
+  LoginProviders(EscrowSettings settings, PrometheusRegistry metrics) {
+    AccessSettings security = settings.security();
+    TimeSource time = TimeSource.system();
+    RandomBytesSource random = RandomBytesSource.system();
+    this.ldap =
+        security.ldap().enabled()
+            ? new LdapLogin(security.ldap(), ProviderMonitor.ofLdap(metrics, time), time, random)
+            : null;
+    this.oidc =
+        security.oidc().enabled()
+            ? new OidcLogin(security.oidc(), ProviderMonitor.ofOidc(metrics, time), time, random)
+            : null;
+  }
+
+  /** Returns the log-in by LDAP, if configured. */
+  public Optional<LdapLogin> ldap() {
+    return Optional.ofNullable(ldap);
+  }
+
+  /** Returns the log-in by OpenID Connect, if configured. */
+  public Optional<OidcLogin> oidc() {
+    return Optional.ofNullable(oidc);
+  }
+}

@@ -1,0 +1,160 @@
+package io.escrowmq.commandline.login;
+
+import io.escrowmq.commandline.common.CliException;
+import io.escrowmq.commandline.common.ExitCode;
+import io.escrowmq.commandline.rest.AdminApiClient;
+import io.escrowmq.commandline.rest.SavedSessions;
+import io.escrowmq.server.files.TextFileReader;
+import java.io.Console;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/**
+ * Opens a session as the console does. The server talks to the OpenID provider and keeps the
+ * tokens, so this machine needs neither a client of its own nor the provider's certificate.
+ */
+@Command(
+    name = "login",
+    description =
+        "Logs in, in a browser at the server's OpenID provider or with --user and a password."
+            + " Later commands use the session until it ends.")
+public final class LoginCommand implements Callable<Integer> {
+
+  static final String SESSION = "/api/v1/session";
+  private static final String FLOW_COOKIE = "escrowmq_login";
+
+  @Mixin AdminApiClient server = new AdminApiClient();
+
+  @Option(
+      names = "--user",
+      paramLabel = "NAME",
+      description = "Log in with the password of this LDAP account or local user")
+  @Nullable String user;
+
+  @Option(
+      names = "--secret-file",
+      paramLabel = "FILE",
+      description = "With --user: read the password from this file instead of the terminal")
+  @Nullable Path secretFile;
+
+  @Option(
+      names = "--port",
+      paramLabel = "PORT",
+      description = "Port on 127.0.0.1 to which the provider sends the browser; default: any")
+  int port;
+
+  @Override
+  public Integer call() {
+    if (user == null ? secretFile != null : port != 0) {
+      throw new CliException(
+          ExitCode.USAGE,
+          "--secret-file needs --user, and --port cannot be combined with --user",
+          "Use --user for a password, or neither --user nor --secret-file for a browser.");
+    }
+    AdminApiClient.Reply reply = user == null ? inBrowser() : withPassword(user);
+    JsonNode session = reply.body();
+    if (!session.path("asked").asBoolean(false)) {
+      return server.print(session, server.base() + " does not authenticate users: nothing to do");
+    }
+    server
+        .sessions()
+        .save(
+            server.base(),
+            new SavedSessions.Session(
+                reply.cookie(SavedSessions.COOKIE), session.path("csrf").asString()));
+    if (server.hasOwnCredentials()) {
+      server
+          .err()
+          .println("mq: the session is unused while a token, MQ_USER or the context names a user");
+    }
+    String roles =
+        session
+            .path("roles")
+            .valueStream()
+            .map(JsonNode::asString)
+            .collect(Collectors.joining(", "));
+    return server.print(
+        ((ObjectNode) session).without("csrf"),
+        "Logged in at %s as %s; roles: %s"
+            .formatted(
+                server.base(), session.path("user").asString(), roles.isEmpty() ? "none" : roles));
+  }
+
+  private AdminApiClient.Reply withPassword(String name) {
+    return server.exchange("POST", SESSION, Map.of("user", name, "secret", secret(name)), Map.of());
+  }
+
+  private AdminApiClient.Reply inBrowser() {
+    if (!server
+        .exchange("GET", SESSION + "/methods", null, Map.of())
+        .body()
+        .path("oidc")
+        .asBoolean()) {
+      throw new CliException(
+          ExitCode.USAGE,
+          server.base() + " has no OpenID provider",
+          "Log in with a password: './mq login --user NAME'.");
+    }
+    try (RedirectListener listener = RedirectListener.open(port)) {
+      String redirectUri = listener.uri();
+      AdminApiClient.Reply started =
+          server.exchange(
+              "POST", SESSION + "/oidc/start", Map.of("redirectUri", redirectUri), Map.of());
+      String url = started.body().path("url").asString();
+      server.err().println("Open this address in a browser, and log in:");
+      server.err().println("  " + url);
+      server
+          .err()
+          .println(
+              "If the browser runs on another machine, it then fails to open "
+                  + redirectUri
+                  + ": paste its whole address here.");
+      ProviderResponse response =
+          listener.await(ProviderResponse.parse(url).state(), server.environment().in());
+      if (response.code().isEmpty()) {
+        throw new CliException(
+            ExitCode.NO_PERMISSION, "the provider refused the login: " + response.error(), "");
+      }
+      return server.exchange(
+          "POST",
+          SESSION + "/oidc/finish",
+          Map.of("redirectUri", redirectUri, "state", response.state(), "code", response.code()),
+          Map.of("Cookie", FLOW_COOKIE + "=" + started.cookie(FLOW_COOKIE)));
+    }
+  }
+
+  @SuppressWarnings("SystemConsoleNull") // the signature allows null
+  private String secret(String name) {
+    if (secretFile != null) {
+      try {
+        return TextFileReader.firstLine(secretFile);
+      } catch (IOException e) {
+        throw new CliException(
+            ExitCode.USAGE,
+            "cannot read a password from " + secretFile + " (" + e + ")",
+            "Specify a readable text file.");
+      }
+    }
+    Console console = System.console();
+    char[] typed =
+        console != null && console.isTerminal()
+            ? console.readPassword("Password of %s: ", name)
+            : null;
+    if (typed == null) {
+      throw new CliException(
+          ExitCode.USAGE,
+          "no password was typed on a terminal",
+          "Pass the password in a file: --secret-file FILE.");
+    }
+    return new String(typed);
+  }
+}
