@@ -300,5 +300,57 @@
         </plugins>
       </build>
     </profile>
+    <profile>
+      <!-- For ./mq test on MySQL: runs the same tests on that database, and no other execution. -->
+      <id>mysql</id>
+      <properties>
+        <test.groups />
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>default-it</id>
+                <phase>none</phase>
+              </execution>
+              <execution>
+                <id>over-tls</id>
+                <phase>none</phase>
+              </execution>
+              <execution>
+                <id>on-rocksdb</id>
+                <phase>none</phase>
+              </execution>
+              <execution>
+                <id>on-h2</id>
+                <phase>none</phase>
+              </execution>
+              <execution>
+                <id>on-postgresql</id>
+                <phase>none</phase>
+              </execution>
+              <execution>
+                <id>on-mysql</id>
+                <goals>
+                  <goal>integration-test</goal>
+                </goals>
+                <configuration>
+                  <reportNameSuffix>mysql</reportNameSuffix>
+                  <excludes>
+                    <exclude>**/TlsIT.java</exclude>
+                  </excludes>
+                  <systemPropertyVariables>
+                    <escrowmq.test.settings>--escrowmq.storage.type=jdbc --escrowmq.storage.jdbc.url={mysql} ${escrowmq.test.settings}</escrowmq.test.settings>
+                  </systemPropertyVariables>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
   </profiles>
 </project>

@@ -65,7 +65,7 @@ replication:
 
 # Only in the mode database.
 database:
-  # For example jdbc:postgresql://db:5432/bank?currentSchema=mq
+  # For example jdbc:postgresql://db:5432/bank?currentSchema=mq or jdbc:mysql://db:3306/mq
   url: ""
   username: ""
   # Secret with the password.

@@ -12,6 +12,7 @@ final class StorageCommandTest {
   @CsvSource({
     "postgresql, create table mq_message (",
     "mariadb, create table if not exists mq_message (",
+    "mysql, collate = utf8mb4_0900_bin",
     "h2, create table mq_message ("
   })
   void theTablesArePrintedForAdministrators(String vendor, String statement) {

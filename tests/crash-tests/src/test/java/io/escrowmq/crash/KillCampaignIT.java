@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.escrowmq.crash.KillCampaign.Clients;
 import io.escrowmq.dev.mariadb.DevMariaDb;
+import io.escrowmq.dev.mariadb.DevMySql;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
@@ -57,6 +58,20 @@ final class KillCampaignIT {
               "--escrowmq.storage.type=jdbc",
               "--escrowmq.storage.jdbc.url=" + database.url("kills"));
       assertThat(new KillCampaign(directory, storage, 10, seed(), Clients.REMOTING).run())
+          .isEmpty();
+    }
+  }
+
+  @Test
+  @Tag("mysql")
+  void aHundredKillsUnderMixedLoadLoseNothingOnMySql() throws Exception {
+    try (DevMySql database = DevMySql.start()) {
+      List<String> storage =
+          List.of(
+              "--escrowmq.storage.type=jdbc",
+              "--escrowmq.storage.jdbc.url=" + database.url("kills"));
+      int kills = Integer.getInteger("escrowmq.rounds", 100);
+      assertThat(new KillCampaign(directory, storage, kills, seed(), Clients.REMOTING).run())
           .isEmpty();
     }
   }

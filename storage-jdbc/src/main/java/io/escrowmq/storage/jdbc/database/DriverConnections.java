@@ -21,6 +21,7 @@ public final class DriverConnections {
   // The driver has no error codes for these failures.
   private static final String NO_TLS = "ssl not enabled in the server";
   private static final String NO_RSA_KEY = "RSA public key is not available";
+  private static final String UNTRUSTED = "Self signed certificates";
 
   private DriverConnections() {}
 
@@ -40,6 +41,13 @@ public final class DriverConnections {
             "MySQL's caching_sha2_password needs TLS or the server's RSA key: put sslMode=REQUIRED,"
                 + " serverRSAPublicKeyFile=FILE or allowPublicKeyRetrieval=true in the URL",
             "28000",
+            e);
+      }
+      if (mentions(e, UNTRUSTED)) {
+        throw new SQLException(
+            "the database's certificate is not trusted: name its authority in the URL with"
+                + " serverSslCert=FILE, or use sslMode=REQUIRED to encrypt without verification",
+            e.getSQLState(),
             e);
       }
       throw e;

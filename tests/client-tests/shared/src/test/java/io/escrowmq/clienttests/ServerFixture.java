@@ -1,6 +1,7 @@
 package io.escrowmq.clienttests;
 
 import io.escrowmq.dev.mariadb.DevMariaDb;
+import io.escrowmq.dev.mariadb.DevMySql;
 import io.escrowmq.dev.postgres.DevPostgres;
 import io.escrowmq.server.process.ServerProcess;
 import java.nio.file.Path;
@@ -16,8 +17,8 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * #own(String...)} gives a class a server that it may kill.
  *
  * <p>The server is the jar named by the system property {@code escrowmq.server.jar}, as a child
- * process, with its data and its log under {@code target/servers}. With {@code escrowmq.test.address}
- * the shared one is whatever name server answers there.
+ * process, with its data and its log under {@code target/servers}. With {@code
+ * escrowmq.test.address} the shared one is whatever name server answers there.
  */
 final class ServerFixture implements BeforeAllCallback, AfterAllCallback {
   private static final String ADDRESS = "escrowmq.test.address";
@@ -28,8 +29,8 @@ final class ServerFixture implements BeforeAllCallback, AfterAllCallback {
 
   /**
    * More settings of the server, separated by blanks, for example another storage engine. {@code
-   * {data}} stands for the server's own folder, {@code {postgres}} and {@code {mariadb}} for a schema
-   * of its own.
+   * {data}} stands for the server's own folder, {@code {postgres}}, {@code {mariadb}} and {@code
+   * {mysql}} for a schema of its own.
    */
   private static final String MORE_SETTINGS = "escrowmq.test.settings";
 
@@ -98,6 +99,9 @@ final class ServerFixture implements BeforeAllCallback, AfterAllCallback {
     if (setting.contains("{mariadb}")) {
       return setting.replace("{mariadb}", MariaDb.SERVER.url(schemaOf(data)));
     }
+    if (setting.contains("{mysql}")) {
+      return setting.replace("{mysql}", MySql.SERVER.url(schemaOf(data)));
+    }
     return setting.replace("{data}", data.toString());
   }
 
@@ -114,6 +118,11 @@ final class ServerFixture implements BeforeAllCallback, AfterAllCallback {
   /** The same with MariaDB, which the machine must have. */
   private static final class MariaDb {
     static final DevMariaDb SERVER = DevMariaDb.start();
+  }
+
+  /** The same with MySQL. */
+  private static final class MySql {
+    static final DevMySql SERVER = DevMySql.start();
   }
 
   @Override

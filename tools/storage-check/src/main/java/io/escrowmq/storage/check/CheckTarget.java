@@ -87,8 +87,8 @@ record CheckTarget(Map<String, String> given) {
     JdbcUrl url = options().url();
     if (url.text().startsWith("jdbc:h2:")) {
       throw new IllegalArgumentException(
-          "H2 is for development and needs no check: --url must begin with jdbc:postgresql:"
-              + " or jdbc:mariadb:");
+          "H2 is for development and needs no check: --url must begin with jdbc:postgresql:,"
+              + " jdbc:mysql: or jdbc:mariadb:");
     }
     // With a second schema in the search path, the engine would use the tables of a store in that
     // schema.
@@ -106,6 +106,7 @@ record CheckTarget(Map<String, String> given) {
     return JdbcOptions.of(given);
   }
 
+  /** Whether the database speaks the protocol of MariaDB and MySQL. */
   boolean isMariaDb() {
     return options().url().text().startsWith("jdbc:mariadb:");
   }

@@ -49,7 +49,7 @@ record CheckedSchema(CheckSqlSession database, String name) {
                   new CheckFailure(
                       ExitCode.USAGE,
                       "the URL names no database",
-                      "Name an empty one, as in jdbc:mariadb://db:3306/mq_check.")));
+                      "Name an empty one, as in jdbc:mysql://db:3306/mq_check.")));
     }
     String typed = target.schema().strip();
     String name =

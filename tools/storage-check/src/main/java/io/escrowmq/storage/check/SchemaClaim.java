@@ -111,7 +111,7 @@ final class SchemaClaim implements AutoCloseable {
       throw new CheckFailure(
           ExitCode.CONFLICT,
           schema + " is not empty: it has " + CheckedSchema.abbreviated(found),
-          "Nothing was changed. Create an empty schema (on MariaDB, an empty database) for"
+          "Nothing was changed. Create an empty schema (on MySQL and MariaDB, an empty database) for"
               + " the check, and name it in --url.");
     }
   }

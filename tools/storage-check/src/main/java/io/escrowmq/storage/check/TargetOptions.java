@@ -15,7 +15,7 @@ final class TargetOptions {
       paramLabel = "URL",
       description =
           "The empty schema: jdbc:postgresql://HOST:PORT/DATABASE?currentSchema=SCHEMA, or the"
-              + " empty database: jdbc:mariadb://HOST:PORT/DATABASE.")
+              + " empty database: jdbc:mysql://HOST:PORT/DATABASE (also TiDB and OceanBase), or the same with jdbc:mariadb:.")
   private String url;
 
   @Option(names = "--user", paramLabel = "NAME", description = "Database user (as in the URL).")
