@@ -70,6 +70,16 @@ final class MySqlDialect implements SqlDialect {
     return common.deleteAtMost(rows, table, key, condition);
   }
 
+  /**
+   * Avoids {@code max}. MySQL 8.0.33 evaluates a condition on a derived table with an aggregate
+   * wrongly when a prepared statement is executed again: it rejects the right number, and accepts
+   * that of the first execution.
+   */
+  @Override
+  public String nextGroupNumber() {
+    return "select group_no + 1 as next_no from mq_group order by group_no desc limit 1";
+  }
+
   @Override
   public Optional<String> clockMs() {
     return common.clockMs();

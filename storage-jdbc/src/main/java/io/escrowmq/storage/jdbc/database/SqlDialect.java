@@ -54,6 +54,13 @@ public sealed interface SqlDialect
         .formatted(table, key, condition, rows);
   }
 
+  /**
+   * Returns a query for the number that follows the newest group, as the column {@code next_no}.
+   */
+  default String nextGroupNumber() {
+    return "select max(group_no) + 1 as next_no from mq_group";
+  }
+
   /** Executes the statement for every row, and returns the number of changed rows. */
   int execute(Handle handle, BulkStatement bulkStatement, List<@Nullable Object[]> rows)
       throws SQLException;

@@ -1,5 +1,6 @@
 package io.escrowmq.storage.jdbc.writing;
 
+import io.escrowmq.storage.jdbc.database.SqlDialect;
 import io.escrowmq.storage.jdbc.database.SqlFailure;
 import io.escrowmq.storage.jdbc.database.StoreTakenOverException;
 import java.sql.ResultSet;
@@ -20,7 +21,7 @@ import org.jdbi.v3.core.JdbiException;
  * a former owner whose next number was written and deleted during a long pause, nor a writer whose
  * tables were replaced by older ones.
  */
-record GroupLog(Handle handle) {
+record GroupLog(Handle handle, SqlDialect dialect) {
 
   /** The epoch of the first row, and of the row with which an owner releases the store. */
   static final long NO_OWNER = 0;
@@ -50,7 +51,7 @@ record GroupLog(Handle handle) {
       INSERT
           + "select next_no, "
           + COUNTERS
-          + " from (select max(group_no) + 1 as next_no from mq_group) g where next_no = :groupNo";
+          + " from (<nextGroupNumber>) g where next_no = :groupNo";
 
   /** Uses two bounds, so that previously deleted rows are not scanned again. */
   private static final String TRIM = "delete from mq_group where group_no > ? and group_no <= ?";
@@ -112,6 +113,7 @@ record GroupLog(Handle handle) {
       int added =
           handle
               .createUpdate(WRITE_IF_NEXT)
+              .define("nextGroupNumber", dialect.nextGroupNumber())
               .bind("groupNo", counters.lastGroup)
               .bind("epoch", epoch)
               .bind("position", counters.lastPosition)

@@ -50,7 +50,7 @@ public final class WriterSession {
     this.rewindDetector = claim.rewindDetector();
     this.queueHeadCache = queueHeadCache;
     this.bucketRegistry = bucketRegistry;
-    this.groups = new GroupLog(handle);
+    this.groups = new GroupLog(handle, dialect);
     this.initial = initial;
     this.counters = counters;
   }
@@ -106,7 +106,7 @@ public final class WriterSession {
     Handle handle = claim.connectionFactory().open("writer");
     try {
       SqlDialect dialect = claim.connectionFactory().dialect();
-      GroupLog groups = new GroupLog(handle);
+      GroupLog groups = new GroupLog(handle, dialect);
       claim.begin(handle, groups);
       dialect.prepareWriter(handle);
       CommitDurability durability = CommitDurability.of(dialect, handle);
@@ -318,27 +318,29 @@ public final class WriterSession {
   /** Commits a group that changes nothing. */
   private void mark(long epoch) throws SQLException {
     boolean _ =
-        withRetries(_ -> {
-          StoreCounters same = counters.copy();
-          same.lastGroup++;
-          groups.add(epoch, same);
-          commitDurably(same);
-          return false;
-        });
+        withRetries(
+            _ -> {
+              StoreCounters same = counters.copy();
+              same.lastGroup++;
+              groups.add(epoch, same);
+              commitDurably(same);
+              return false;
+            });
   }
 
   /** Runs work that ends its own transaction, and retries it after each serialization failure. */
   public boolean withRetries(WriterJob.Work work) throws SQLException {
-    return SerializationFailures.withRetries(() -> {
-      try {
-        return work.run(this);
-      } catch (SQLException | JdbiException e) {
-        if (SqlFailure.of(e) == SqlFailure.RETRY) {
-          rollback();
-        }
-        throw e;
-      }
-    });
+    return SerializationFailures.withRetries(
+        () -> {
+          try {
+            return work.run(this);
+          } catch (SQLException | JdbiException e) {
+            if (SqlFailure.of(e) == SqlFailure.RETRY) {
+              rollback();
+            }
+            throw e;
+          }
+        });
   }
 
   /** Closes the connection, which releases the store. */
@@ -353,11 +355,12 @@ public final class WriterSession {
   private static Map<QueueId, Long> publish(
       Map<QueueId, QueueHead> found, QueueHeadCache queueHeadCache) {
     Map<QueueId, Long> grown = new HashMap<>();
-    found.forEach((queue, head) -> {
-      if (head.next() > queueHeadCache.bounds(queue).max()) {
-        grown.put(queue, head.next());
-      }
-    });
+    found.forEach(
+        (queue, head) -> {
+          if (head.next() > queueHeadCache.bounds(queue).max()) {
+            grown.put(queue, head.next());
+          }
+        });
     queueHeadCache.publish(found);
     return grown;
   }
