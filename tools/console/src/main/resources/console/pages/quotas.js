@@ -33,7 +33,7 @@ function Usage() {
   const list = /** @type {Listing<QuotaUsage>} */ (
     useList('quotas/usage', 'usage', {query: {search: query.search}, every: REFRESH_MS}));
   return html`
-    <h2>${t('quota.usage')}</h2>
+    <h2 class="below-table">${t('quota.usage')}</h2>
     <${Filters} names=${['search']} />
     <${Listed} list=${list} empty=${html`<${Nothing} names=${['search']} title=${t('quota.usage.none')} />`}>
       ${table({
@@ -79,7 +79,7 @@ export function Quotas() {
           ...KINDS.map(({field, kind}) => ({
             title: t(`quota.kind.${kind}`), numeric: true, cell: (/** @type {Quota} */ it) => amount(kind, it.limits[field]),
           })),
-          {title: t('quota.actions'), control: true, cell: actions},
+          {title: t('quota.actions'), control: true, numeric: true, cell: actions},
         ],
       })}
     <//>

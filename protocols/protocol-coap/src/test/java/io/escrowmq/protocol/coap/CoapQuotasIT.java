@@ -53,13 +53,13 @@ final class CoapQuotasIT {
   void aQuotaIsKeptWithinFivePercent() throws IOException {
     limit(Map.of(QuotaKind.MESSAGES_IN, 50L, QuotaKind.MESSAGES_OUT, 40L));
     Sensor sensor = server.sensor();
-    SteadyRate sent = new SteadyRate(150, 300);
+    SteadyRate sent = new SteadyRate(150, 1_500);
     while (!sent.isComplete()) {
       assertThat(sensor.ask(CoAP.Code.POST, "t/meters/7", "x").getCode())
           .isEqualTo(CoAP.ResponseCode.CHANGED);
       sent.count();
     }
-    SteadyRate received = new SteadyRate(120, 300);
+    SteadyRate received = new SteadyRate(120, 1_200);
     while (!received.isComplete()) {
       Response message = sensor.ask(CoAP.Code.POST, "g/readers/meters?wait=10", "");
       assertThat(sensor.acknowledge(message).getCode()).isEqualTo(CoAP.ResponseCode.DELETED);

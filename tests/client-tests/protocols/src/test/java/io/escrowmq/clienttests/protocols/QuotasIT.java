@@ -37,6 +37,10 @@ final class QuotasIT {
 
   private static final int IN = 40;
   private static final int OUT = 20;
+
+  /** After a stall a client may use one second's quota at once, which must be well below 5 %. */
+  private static final int SECONDS = 40;
+
   private static final Duration DEADLINE = Duration.ofMinutes(3);
 
   private final List<ProtocolUnderTest> protocols =
@@ -78,8 +82,8 @@ final class QuotasIT {
   private boolean keepsRates(ProtocolUnderTest protocol) throws Exception {
     String name = "rate-" + protocol.id();
     Login login = user(name, "{\"messagesIn\":%s,\"messagesOut\":%s}".formatted(IN, OUT));
-    SteadyRate sent = new SteadyRate(3 * IN, 10 * IN);
-    SteadyRate received = new SteadyRate(4 * OUT, 12 * OUT);
+    SteadyRate sent = new SteadyRate(3 * IN, SECONDS * IN);
+    SteadyRate received = new SteadyRate(4 * OUT, SECONDS * OUT);
     try (Sender sender = protocol.sender(server, login);
         AutoCloseable _ =
             protocol.receiver(
@@ -99,8 +103,8 @@ final class QuotasIT {
   void recordBatchesAndMqttSubscriptionsKeepTheQuotaOfATopic() throws Exception {
     Login login = user("batches", "{\"connections\":-1}");
     put("topics/batches", "{\"messagesIn\":100,\"messagesOut\":50}");
-    SteadyRate sent = new SteadyRate(300, 900);
-    SteadyRate received = new SteadyRate(150, 450);
+    SteadyRate sent = new SteadyRate(300, SECONDS * 100);
+    SteadyRate received = new SteadyRate(150, SECONDS * 50);
     try (Sender sender = new LightProtocol().sender(server, login);
         ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
         MqttTestClient device =
