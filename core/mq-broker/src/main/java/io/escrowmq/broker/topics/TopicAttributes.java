@@ -5,10 +5,8 @@ import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.TopicConfig;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,25 +20,6 @@ public final class TopicAttributes {
 
   /** The topic's retention in whole hours, or -1 for the store's retention. */
   public static final String RESERVE_TIME = "reserve.time";
-
-  /** The topic's maximum size on one broker in bytes, or -1 for none. */
-  public static final String RETENTION_BYTES = "retention.bytes";
-
-  /** DELETE, or COMPACTION to keep only the newest message of each key. */
-  public static final String CLEANUP_POLICY = "cleanup.policy";
-
-  /** A {@link CompactionPolicy.KeySource}. */
-  public static final String COMPACTION_KEY = "compaction.key";
-
-  /** See {@link CompactionPolicy#minLag}. The name is Kafka's. */
-  public static final String MIN_COMPACTION_LAG_MS = "min.compaction.lag.ms";
-
-  /** See {@link CompactionPolicy#tombstoneRetention}. The name is Kafka's. */
-  public static final String DELETE_RETENTION_MS = "delete.retention.ms";
-
-  private static final String COMPACTION = "COMPACTION";
-  private static final Duration DEFAULT_COMPACTION_LAG = Duration.ofMinutes(10);
-  private static final Duration DEFAULT_TOMBSTONE_RETENTION = Duration.ofDays(1);
 
   private static final String NORMAL = "NORMAL";
   private static final String FIFO = "FIFO";
@@ -83,38 +62,6 @@ public final class TopicAttributes {
     return hours == null || hours == NO_LIMIT
         ? Optional.empty()
         : Optional.of(Duration.ofHours(hours));
-  }
-
-  static OptionalLong retentionBytes(TopicConfig topic) {
-    return number(topic, RETENTION_BYTES).filter(bytes -> bytes > 0).stream()
-        .mapToLong(Long::longValue)
-        .findFirst();
-  }
-
-  /** Returns the topic's compaction settings, if the topic is compacted. */
-  public static Optional<CompactionPolicy> compaction(TopicConfig topic) {
-    if (!COMPACTION.equals(topic.attributes().get(CLEANUP_POLICY))) {
-      return Optional.empty();
-    }
-    return Optional.of(
-        new CompactionPolicy(
-            Arrays.stream(CompactionPolicy.KeySource.values())
-                .filter(source -> source.name().equals(topic.attributes().get(COMPACTION_KEY)))
-                .findFirst()
-                .orElse(CompactionPolicy.KeySource.ANY),
-            millis(topic, MIN_COMPACTION_LAG_MS).orElse(DEFAULT_COMPACTION_LAG),
-            millis(topic, DELETE_RETENTION_MS).orElse(DEFAULT_TOMBSTONE_RETENTION)));
-  }
-
-  private static Optional<Duration> millis(TopicConfig topic, String attribute) {
-    return number(topic, attribute).filter(ms -> ms >= 0).map(Duration::ofMillis);
-  }
-
-  private static Optional<Long> number(TopicConfig topic, String attribute) {
-    return Optional.ofNullable(topic.attributes().get(attribute))
-        .map(String::strip)
-        .filter(text -> text.matches("-?[0-9]{1,18}"))
-        .map(Long::valueOf);
   }
 
   /**
