@@ -127,9 +127,8 @@ final class CheckBackSender {
     // A ticket dated in the future was issued before the clock was set back.
     inFlight
         .values()
-        .removeIf(
-            ticket ->
-                !ticket.recording() && Math.abs(nowMs - ticket.sinceMs()) > IN_FLIGHT_TIMEOUT_MS);
+        .removeIf(ticket ->
+            !ticket.recording() && Math.abs(nowMs - ticket.sinceMs()) > IN_FLIGHT_TIMEOUT_MS);
   }
 
   /** Returns a future that completes when all actions started since the last call have finished. */
@@ -269,11 +268,10 @@ final class CheckBackSender {
       throw e;
     }
     track(
-        action.whenComplete(
-            (_, _) -> {
-              inFlight.remove(handle, ticket);
-              inFlight.remove(handle, ticket.whileRecording());
-            }));
+        action.whenComplete((_, _) -> {
+          inFlight.remove(handle, ticket);
+          inFlight.remove(handle, ticket.whileRecording());
+        }));
     return VisitResult.HANDLED;
   }
 
@@ -285,17 +283,16 @@ final class CheckBackSender {
     TransactionSpans spans = context.events().spans();
     List<TracedMessage> traced = spans.messagesOf(park.handle());
     return write(park.batch())
-        .thenAccept(
-            receipt -> {
-              outdated.accept(park.handle());
-              if (receipt.applied()) {
-                context.events().parked(park);
-                spans.record(
-                    new MessageSpan.Parked(park.attributes().producerGroup(), park.reason().name()),
-                    traced,
-                    nowMs);
-              }
-            });
+        .thenAccept(receipt -> {
+          outdated.accept(park.handle());
+          if (receipt.applied()) {
+            context.events().parked(park);
+            spans.record(
+                new MessageSpan.Parked(park.attributes().producerGroup(), park.reason().name()),
+                traced,
+                nowMs);
+          }
+        });
   }
 
   private CompletionStage<Void> rollBack(TransactionStateMachine.CheckStep.GiveUp giveUp) {
@@ -315,14 +312,12 @@ final class CheckBackSender {
       long nowMs) {
     CheckChannel.CheckRequest checkRequest = buildRequest(sendCheckBack, held);
     return sendAndTrace(checkRequest, nowMs)
-        .exceptionally(
-            e -> {
-              context
-                  .events()
-                  .checkError(
-                      "A check-back to group " + checkRequest.producerGroup() + " failed", e);
-              return new CheckChannel.CheckSendResult.NotWritten();
-            })
+        .exceptionally(e -> {
+          context
+              .events()
+              .checkError("A check-back to group " + checkRequest.producerGroup() + " failed", e);
+          return new CheckChannel.CheckSendResult.NotWritten();
+        })
         .thenCompose(result -> onSendResult(sendCheckBack, checkRequest, result, ticket, nowMs));
   }
 
@@ -335,17 +330,16 @@ final class CheckBackSender {
     if (traced.isEmpty()) {
       return sent;
     }
-    return sent.thenApply(
-        result -> {
-          if (result instanceof CheckChannel.CheckSendResult.Written
-              || result instanceof CheckChannel.CheckSendResult.Later) {
-            spans.record(
-                new MessageSpan.CheckedBack(checkRequest.producerGroup(), checkRequest.attempt()),
-                traced,
-                nowMs);
-          }
-          return result;
-        });
+    return sent.thenApply(result -> {
+      if (result instanceof CheckChannel.CheckSendResult.Written
+          || result instanceof CheckChannel.CheckSendResult.Later) {
+        spans.record(
+            new MessageSpan.CheckedBack(checkRequest.producerGroup(), checkRequest.attempt()),
+            traced,
+            nowMs);
+      }
+      return result;
+    });
   }
 
   private CompletionStage<Void> onSendResult(
@@ -395,17 +389,16 @@ final class CheckBackSender {
     WriteBatch batch =
         context.transactionStateMachine().afterCheckSent(sendCheckBack, next, after, nowMs);
     return write(batch)
-        .whenComplete(
-            (receipt, error) -> {
-              outdated.accept(sendCheckBack.handle());
-              if (error != null) {
-                // The write may or may not have succeeded, so the same attempt number may be sent
-                // twice.
-                scheduleAt(checkRequest, nowMs + RETRY_PAUSE_MS);
-              } else if (receipt.applied()) {
-                scheduleAt(checkRequest, TransactionStateMachine.wakeAtMs(batch));
-              }
-            })
+        .whenComplete((receipt, error) -> {
+          outdated.accept(sendCheckBack.handle());
+          if (error != null) {
+            // The write may or may not have succeeded, so the same attempt number may be sent
+            // twice.
+            scheduleAt(checkRequest, nowMs + RETRY_PAUSE_MS);
+          } else if (receipt.applied()) {
+            scheduleAt(checkRequest, TransactionStateMachine.wakeAtMs(batch));
+          }
+        })
         .thenAccept(_ -> {});
   }
 
@@ -435,13 +428,12 @@ final class CheckBackSender {
   private void track(CompletionStage<?> stage) {
     CompletableFuture<?> over =
         stage
-            .<@Nullable Object>handle(
-                (value, error) -> {
-                  if (error != null) {
-                    context.events().checkError("A check-back could not be recorded", error);
-                  }
-                  return value;
-                })
+            .<@Nullable Object>handle((value, error) -> {
+              if (error != null) {
+                context.events().checkError("A check-back could not be recorded", error);
+              }
+              return value;
+            })
             .toCompletableFuture();
     if (!over.isDone()) {
       running.add(over);

@@ -141,17 +141,15 @@ public final class MultiMessageCoordinator {
 
   public CompletionStage<View> view(String transactionId, String producerGroup) {
     TxHandle transaction = handle(transactionId);
-    return loop.read(
-        () ->
-            switch (reader.read(transaction)) {
-              case TransactionState.Nothing _ -> throw MultiMessageErrors.notFound(transactionId);
-              case TransactionState.Decided it ->
-                  new View(
-                      (it.decision() == Decision.COMMIT ? State.COMMITTED : State.ROLLED_BACK)
-                          .name(),
-                      List.of());
-              case TransactionState.Open open -> view(transaction, open, producerGroup);
-            });
+    return loop.read(() ->
+        switch (reader.read(transaction)) {
+          case TransactionState.Nothing _ -> throw MultiMessageErrors.notFound(transactionId);
+          case TransactionState.Decided it ->
+              new View(
+                  (it.decision() == Decision.COMMIT ? State.COMMITTED : State.ROLLED_BACK).name(),
+                  List.of());
+          case TransactionState.Open open -> view(transaction, open, producerGroup);
+        });
   }
 
   /**
@@ -166,21 +164,20 @@ public final class MultiMessageCoordinator {
       return CompletableFuture.completedFuture(new TransactionServices.Ended.WrongGroup());
     }
     return end(request)
-        .thenApply(
-            ended ->
-                switch (ended) {
-                  case Ended.Decided it ->
-                      new TransactionServices.Ended.Decided(it.decision(), it.repeated());
-                  case Ended.Conflict it -> new TransactionServices.Ended.Conflict(it.recorded());
-                  case Ended.Incomplete it ->
-                      throw new IllegalStateException(
-                          ("the store has lost messages of transaction %s with the sequence"
-                                  + " numbers %s: verify the store")
-                              .formatted(request.handle(), it.missing()));
-                  case Ended.OtherMessages _, Ended.StillOpen _ ->
-                      throw new IllegalStateException(
-                          "unexpected result of a decision on all messages: " + ended);
-                });
+        .thenApply(ended ->
+            switch (ended) {
+              case Ended.Decided it ->
+                  new TransactionServices.Ended.Decided(it.decision(), it.repeated());
+              case Ended.Conflict it -> new TransactionServices.Ended.Conflict(it.recorded());
+              case Ended.Incomplete it ->
+                  throw new IllegalStateException(
+                      ("the store has lost messages of transaction %s with the sequence"
+                              + " numbers %s: verify the store")
+                          .formatted(request.handle(), it.missing()));
+              case Ended.OtherMessages _, Ended.StillOpen _ ->
+                  throw new IllegalStateException(
+                      "unexpected result of a decision on all messages: " + ended);
+            });
   }
 
   private static void checkKey(String key) {
@@ -381,13 +378,12 @@ public final class MultiMessageCoordinator {
     return new View(
         attributes.parked().isPresent() ? State.PARKED.name() : "OPEN",
         rows.read(transaction).members().entrySet().stream()
-            .map(
-                it ->
-                    new JointServices.Held(
-                        it.getKey(),
-                        it.getValue().queue().topic(),
-                        it.getValue().queue().queue(),
-                        it.getValue().deliverAtMs()))
+            .map(it ->
+                new JointServices.Held(
+                    it.getKey(),
+                    it.getValue().queue().topic(),
+                    it.getValue().queue().queue(),
+                    it.getValue().deliverAtMs()))
             .toList());
   }
 

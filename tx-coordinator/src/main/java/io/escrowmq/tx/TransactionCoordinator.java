@@ -156,25 +156,22 @@ public final class TransactionCoordinator implements AutoCloseable {
 
   /** Holds a half message. A repeated call for the same message returns the first hold. */
   public CompletionStage<HalfOutcome> prepare(HalfMessage half) {
-    return GuardedStages.guarded(
-        () -> {
-          TxHandle handle =
-              half.uniqueKey().isEmpty()
-                  ? handleGenerator.fresh()
-                  : handleGenerator.of(half, half.uniqueKey().get(), 0);
-          // Nearly all half messages are new, so the hold is written without reading first.
-          TransactionStateMachine.Held held =
-              transactionStateMachine.hold(half, handle, time.nowMs());
-          return storage
-              .write(held.batch())
-              .thenCompose(
-                  receipt -> {
-                    Outcome outcome = receipt.outcome(0);
-                    return isTaken(outcome)
-                        ? loop.run(() -> lookUp(half, handle), (lookup, _) -> hold(half, lookup))
-                        : CompletableFuture.completedFuture(prepared(held, outcome));
-                  });
-        });
+    return GuardedStages.guarded(() -> {
+      TxHandle handle =
+          half.uniqueKey().isEmpty()
+              ? handleGenerator.fresh()
+              : handleGenerator.of(half, half.uniqueKey().get(), 0);
+      // Nearly all half messages are new, so the hold is written without reading first.
+      TransactionStateMachine.Held held = transactionStateMachine.hold(half, handle, time.nowMs());
+      return storage
+          .write(held.batch())
+          .thenCompose(receipt -> {
+            Outcome outcome = receipt.outcome(0);
+            return isTaken(outcome)
+                ? loop.run(() -> lookUp(half, handle), (lookup, _) -> hold(half, lookup))
+                : CompletableFuture.completedFuture(prepared(held, outcome));
+          });
+    });
   }
 
   public MultiMessageCoordinator multiMessage() {
@@ -194,40 +191,36 @@ public final class TransactionCoordinator implements AutoCloseable {
    * decision.
    */
   public CompletionStage<Ended> end(DecisionRequest request) {
-    return GuardedStages.guarded(
-        () -> {
-          // An operator's decision bypasses the cache: operators identify a message by its keys,
-          // which
-          // must be read for the audit record.
-          Optional<TransactionState.Open> hint =
-              request.decider().kind() == DecisionMaker.Kind.OPERATOR
-                      || effects.events().spans().needsLoad(request.handle())
-                  ? Optional.empty()
-                  : recentHandleCache
-                      .find(request.handle())
-                      .filter(open -> !decisionAuthorizer.needsMessage(request, open));
-          hint.ifPresent(open -> decisionAuthorizer.authorize(request, open));
-          if (request.decider().answersForGroup()) {
-            effects.events().answered();
-          }
-          if (request.decision().isEmpty()) {
-            return approved(request, hint.isPresent())
-                .thenApply(
-                    _ -> {
-                      scheduler.answeredUnknown(request.handle());
-                      return new Ended.StillOpen();
-                    });
-          }
-          return hint.isPresent()
-              ? decide(request, hint.get())
-              : loop.read(() -> readToDecide(request))
-                  .thenCompose(
-                      known ->
-                          known instanceof TransactionState.Open open
-                                  && MultiMessageBatches.isAnchor(open)
-                              ? multiMessage.endAll(request, open)
-                              : decide(request, known));
-        });
+    return GuardedStages.guarded(() -> {
+      // An operator's decision bypasses the cache: operators identify a message by its keys,
+      // which
+      // must be read for the audit record.
+      Optional<TransactionState.Open> hint =
+          request.decider().kind() == DecisionMaker.Kind.OPERATOR
+                  || effects.events().spans().needsLoad(request.handle())
+              ? Optional.empty()
+              : recentHandleCache
+                  .find(request.handle())
+                  .filter(open -> !decisionAuthorizer.needsMessage(request, open));
+      hint.ifPresent(open -> decisionAuthorizer.authorize(request, open));
+      if (request.decider().answersForGroup()) {
+        effects.events().answered();
+      }
+      if (request.decision().isEmpty()) {
+        return approved(request, hint.isPresent())
+            .thenApply(_ -> {
+              scheduler.answeredUnknown(request.handle());
+              return new Ended.StillOpen();
+            });
+      }
+      return hint.isPresent()
+          ? decide(request, hint.get())
+          : loop.read(() -> readToDecide(request))
+              .thenCompose(known ->
+                  known instanceof TransactionState.Open open && MultiMessageBatches.isAnchor(open)
+                      ? multiMessage.endAll(request, open)
+                      : decide(request, known));
+    });
   }
 
   private TransactionState readToDecide(DecisionRequest request) {

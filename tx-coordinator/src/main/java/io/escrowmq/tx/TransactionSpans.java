@@ -109,12 +109,10 @@ final class TransactionSpans {
     recent
         .find(entry.transaction())
         .filter(known -> !added.isEmpty() && known.size() < MAX_MESSAGES)
-        .ifPresent(
-            known -> {
-              recent.remove(entry.transaction());
-              recent.put(
-                  entry.transaction(), Stream.concat(known.stream(), added.stream()).toList());
-            });
+        .ifPresent(known -> {
+          recent.remove(entry.transaction());
+          recent.put(entry.transaction(), Stream.concat(known.stream(), added.stream()).toList());
+        });
     record(new MessageSpan.Held(entry.producerGroup()), added, arrivedMs);
   }
 

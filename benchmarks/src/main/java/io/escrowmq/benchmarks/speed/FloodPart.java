@@ -185,17 +185,16 @@ record FloodPart(SpeedRun run) {
             "%na quiet client at %,d messages/s of %d B, in ms from the due moment; the quota is %,d messages/s%n",
             QUIET_RATE, run.options().bodyBytes(), run.options().number("quota"));
     run.setup().print(row, "", "p50", "p99", "p99.9", "errors", "flood msg/s");
-    results.forEach(
-        (measured, result) ->
-            run.setup()
-                .print(
-                    "  %-32s %9.2f %9.2f %9.2f %9d %,12.0f%n",
-                    measured.name(),
-                    result.millis(50),
-                    result.millis(99),
-                    result.millis(99.9),
-                    result.errors(),
-                    result.floodMessages() * 1e9 / (double) result.nanos()));
+    results.forEach((measured, result) ->
+        run.setup()
+            .print(
+                "  %-32s %9.2f %9.2f %9.2f %9d %,12.0f%n",
+                measured.name(),
+                result.millis(50),
+                result.millis(99),
+                result.millis(99.9),
+                result.errors(),
+                result.floodMessages() * 1e9 / (double) result.nanos()));
   }
 
   private void printRatio(Map<Case, Result> results, Case measured, Case reference, String goal) {
@@ -222,13 +221,12 @@ record FloodPart(SpeedRun run) {
 
     @Override
     public boolean trySend(Consumer<@Nullable Throwable> completion) {
-      return sender.trySend(
-          failure -> {
-            if (failure != null) {
-              errors.incrementAndGet();
-            }
-            completion.accept(null);
-          });
+      return sender.trySend(failure -> {
+        if (failure != null) {
+          errors.incrementAndGet();
+        }
+        completion.accept(null);
+      });
     }
 
     @Override

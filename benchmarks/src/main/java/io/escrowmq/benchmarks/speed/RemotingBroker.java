@@ -239,10 +239,9 @@ final class RemotingBroker implements MeasuredBroker {
   @Override
   public List<ProcessHandle> processes() {
     return servers.pids().stream()
-        .map(
-            pid ->
-                ProcessHandle.of(pid)
-                    .orElseThrow(() -> new IllegalStateException(name() + " has exited")))
+        .map(pid ->
+            ProcessHandle.of(pid)
+                .orElseThrow(() -> new IllegalStateException(name() + " has exited")))
         .toList();
   }
 

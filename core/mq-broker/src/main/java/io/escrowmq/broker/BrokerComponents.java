@@ -336,12 +336,11 @@ final class BrokerComponents {
     Registration waiting = log.onAppend((queue, _) -> appended(queue));
     Registration readers = core.storage().maintenance().readBy(core.unread());
     AppendPoller poll = new AppendPoller(log, brokerRuntime, this::watchedQueues, this::appended);
-    registrations.set(
-        () -> {
-          waiting.close();
-          readers.close();
-          poll.close();
-        });
+    registrations.set(() -> {
+      waiting.close();
+      readers.close();
+      poll.close();
+    });
     if (!core.storage().capabilities().contains(Capability.PUSH_NOTIFICATIONS)) {
       brokerRuntime.workers().execute(poll);
     }

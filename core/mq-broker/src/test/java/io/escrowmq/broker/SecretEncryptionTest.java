@@ -136,11 +136,10 @@ final class SecretEncryptionTest {
     use(OLD);
     users().create(ANN);
     users().create(user("bert"));
-    fixture.storage.meanwhile(
-        () -> {
-          fixture.storage.meanwhile(() -> {});
-          write(new Mutation.Delete("users", Bytes.utf8("bert")));
-        });
+    fixture.storage.meanwhile(() -> {
+      fixture.storage.meanwhile(() -> {});
+      write(new Mutation.Delete("users", Bytes.utf8("bert")));
+    });
     use(NEW, OLD);
     use(NEW, OLD);
     assertThat(usage()).isEqualTo(Map.of(NEW_ID, 1));

@@ -104,15 +104,14 @@ final class SpansTest {
     await()
         .atMost(Duration.ofMinutes(1))
         .pollInterval(Duration.ofMillis(5))
-        .until(
-            () -> {
-              fixture
-                  .broker
-                  .groups()
-                  .heartbeat(connection, BrokerFixture.producer("client", "producers"));
-              fixture.pass(Duration.ofSeconds(1));
-              return spans.getLast().step() instanceof Parked;
-            });
+        .until(() -> {
+          fixture
+              .broker
+              .groups()
+              .heartbeat(connection, BrokerFixture.producer("client", "producers"));
+          fixture.pass(Duration.ofSeconds(1));
+          return spans.getLast().step() instanceof Parked;
+        });
     end(receipt, Decision.ROLLBACK);
 
     assertThat(spans)

@@ -115,14 +115,13 @@ public final class EscrowCluster implements RunningServer {
     SharedStore store =
         new NodeBootstrap(settings, context)
             .open(engine.id(), () -> engine.share(settings.storage(), context, cluster.shards()))
-            .orElseThrow(
-                () ->
-                    new NodeStartException(
-                        "Servers cannot share this store",
-                        "escrowmq.cluster.shards=" + cluster.shards(),
-                        "a store of the engine " + engine.id() + " can be used by only one server",
-                        "Choose escrowmq.storage.type=jdbc, or set escrowmq.cluster.shards=0.",
-                        null));
+            .orElseThrow(() ->
+                new NodeStartException(
+                    "Servers cannot share this store",
+                    "escrowmq.cluster.shards=" + cluster.shards(),
+                    "a store of the engine " + engine.id() + " can be used by only one server",
+                    "Choose escrowmq.storage.type=jdbc, or set escrowmq.cluster.shards=0.",
+                    null));
     EscrowCluster server = new EscrowCluster(settings, cluster, environment, store);
     boolean complete = false;
     try {
@@ -172,10 +171,9 @@ public final class EscrowCluster implements RunningServer {
     if (!store.placesShards()) {
       keyUsage(store.leases().shards().stream().filter(ShardState::isServed), KeyUsage.SAMPLE_ROWS)
           .missingKey()
-          .ifPresent(
-              missing -> {
-                throw NodeBootstrap.missingKey(missing);
-              });
+          .ifPresent(missing -> {
+            throw NodeBootstrap.missingKey(missing);
+          });
     }
   }
 
@@ -380,10 +378,8 @@ public final class EscrowCluster implements RunningServer {
   public NodeHealth health() {
     ClusterView view = leaseManager.view();
     Map<String, Boolean> listening = new LinkedHashMap<>();
-    nameServerProtocols.forEach(
-        protocol ->
-            listening.put(
-                protocol.id(), !closing.get() && !protocol.server().endpoints().isEmpty()));
+    nameServerProtocols.forEach(protocol ->
+        listening.put(protocol.id(), !closing.get() && !protocol.server().endpoints().isEmpty()));
     if (closing.get()) {
       return new NodeHealth(
           false, "the server is shutting down", "Start it again.", StorageHealth.UP, listening);

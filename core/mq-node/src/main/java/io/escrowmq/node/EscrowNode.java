@@ -145,12 +145,11 @@ public final class EscrowNode implements RunningServer {
   @Override
   public Map<String, InetSocketAddress> endpoints() {
     Map<String, InetSocketAddress> all = new LinkedHashMap<>();
-    protocols.forEach(
-        protocol ->
-            protocol
-                .server()
-                .endpoints()
-                .forEach((role, address) -> all.put(role + protocol.nameSuffix(), address)));
+    protocols.forEach(protocol ->
+        protocol
+            .server()
+            .endpoints()
+            .forEach((role, address) -> all.put(role + protocol.nameSuffix(), address)));
     return all;
   }
 
@@ -163,10 +162,8 @@ public final class EscrowNode implements RunningServer {
   public NodeHealth health() {
     StorageHealth store = storage.maintenance().health();
     Map<String, Boolean> listening = new LinkedHashMap<>();
-    protocols.forEach(
-        protocol ->
-            listening.put(
-                protocol.id(), !closing.get() && !protocol.server().endpoints().isEmpty()));
+    protocols.forEach(protocol ->
+        listening.put(protocol.id(), !closing.get() && !protocol.server().endpoints().isEmpty()));
     if (closing.get()) {
       return new NodeHealth(
           false, "the node is shutting down", "Start it again.", store, listening);
@@ -256,15 +253,13 @@ public final class EscrowNode implements RunningServer {
   private void inParallel(
       String stepName, ShutdownDeadline deadline, Consumer<ProtocolServer> action) {
     protocols.stream()
-        .map(
-            protocol ->
-                ShutdownStep.start(
-                    protocol.id() + " " + stepName, () -> action.accept(protocol.server())))
+        .map(protocol ->
+            ShutdownStep.start(
+                protocol.id() + " " + stepName, () -> action.accept(protocol.server())))
         .toList()
-        .forEach(
-            step -> {
-              boolean _ = step.await(deadline.stepTimeout());
-            });
+        .forEach(step -> {
+          boolean _ = step.await(deadline.stepTimeout());
+        });
   }
 
   private void drainBroker(ShutdownDeadline deadline) {

@@ -37,12 +37,11 @@ public record KeyUsage(
     Optional<EncryptionKeyException> file =
         reading
             .problem()
-            .map(
-                it ->
-                    new EncryptionKeyException(
-                        "the key file %s cannot be used: %s"
-                            .formatted(reading.file().orElse(""), it.getMessage()),
-                        it.remedy()));
+            .map(it ->
+                new EncryptionKeyException(
+                    "the key file %s cannot be used: %s"
+                        .formatted(reading.file().orElse(""), it.getMessage()),
+                    it.remedy()));
     return Stream.concat(file.stream(), missingKey().stream()).toList();
   }
 

@@ -157,10 +157,9 @@ final class LdapDirectory {
     String filter =
         PLACEHOLDER
             .matcher(or(settings.groupFilter(), DEFAULT_GROUP_FILTER))
-            .replaceAll(
-                found ->
-                    Matcher.quoteReplacement(
-                        LdapEncoder.filterEncode(found.group(1).equals("0") ? dn : account)));
+            .replaceAll(found ->
+                Matcher.quoteReplacement(
+                    LdapEncoder.filterEncode(found.group(1).equals("0") ? dn : account)));
     ContextMapper<String> names = group -> ((DirContextOperations) group).getNameInNamespace();
     return searches.search(
         LdapUtils.newLdapName(base), filter, SearchControls.SUBTREE_SCOPE, new String[0], names);

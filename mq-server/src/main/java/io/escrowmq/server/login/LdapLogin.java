@@ -83,12 +83,11 @@ public final class LdapLogin {
     }
     String key = Digests.sha256(salt + login.name() + "\n" + password);
     return recall(key)
-        .or(
-            () -> {
-              Optional<Principal> person = check(ExternalNames.account(login.name()), password);
-              person.ifPresent(accepted -> remember(key, accepted));
-              return person;
-            });
+        .or(() -> {
+          Optional<Principal> person = check(ExternalNames.account(login.name()), password);
+          person.ifPresent(accepted -> remember(key, accepted));
+          return person;
+        });
   }
 
   /** Returns the credentials of a session, which check this login again and again. */
@@ -97,13 +96,12 @@ public final class LdapLogin {
     return () ->
         new SessionCredentials.Verified(
             authenticate(login)
-                .orElseThrow(
-                    () ->
-                        new ApiException(
-                            HttpStatus.UNAUTHORIZED,
-                            "NOT_AUTHENTICATED",
-                            "The directory no longer accepts the account or its password",
-                            "Log in again.")),
+                .orElseThrow(() ->
+                    new ApiException(
+                        HttpStatus.UNAUTHORIZED,
+                        "NOT_AUTHENTICATED",
+                        "The directory no longer accepts the account or its password",
+                        "Log in again.")),
             header);
   }
 

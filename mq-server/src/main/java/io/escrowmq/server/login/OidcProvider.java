@@ -79,12 +79,10 @@ final class OidcProvider {
     this.tokenEndpoint =
         RestClient.builder()
             .requestFactory(requests)
-            .configureMessageConverters(
-                converters -> {
-                  converters.addCustomConverter(new FormHttpMessageConverter());
-                  converters.addCustomConverter(
-                      new OAuth2AccessTokenResponseHttpMessageConverter());
-                })
+            .configureMessageConverters(converters -> {
+              converters.addCustomConverter(new FormHttpMessageConverter());
+              converters.addCustomConverter(new OAuth2AccessTokenResponseHttpMessageConverter());
+            })
             .defaultStatusHandler(new OAuth2ErrorResponseErrorHandler())
             .build();
   }

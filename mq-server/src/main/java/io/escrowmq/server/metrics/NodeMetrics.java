@@ -58,11 +58,10 @@ final class NodeMetrics implements MultiCollector {
     values.put("escrowmq_up", 0L);
     lifecycle
         .node()
-        .ifPresent(
-            node -> {
-              values.put("escrowmq_up", node.health().canSend() ? 1L : 0L);
-              statistics(node).forEach((name, value) -> add(values, name, value));
-            });
+        .ifPresent(node -> {
+          values.put("escrowmq_up", node.health().canSend() ? 1L : 0L);
+          statistics(node).forEach((name, value) -> add(values, name, value));
+        });
     spans.ifPresent(it -> it.statistics().forEach((name, value) -> add(values, name, value)));
     List<LatencyHistogram> histograms =
         Arrays.stream(LatencyHistogram.Kind.values())
@@ -74,19 +73,17 @@ final class NodeMetrics implements MultiCollector {
     histograms.forEach(histogram -> histogram.addTo(snapshots));
     certificates
         .states()
-        .forEach(
-            it ->
-                gaugeCollector.max(
-                    "escrowmq_certificate_end_timestamp_seconds",
-                    Labels.of("port", it.port(), "file", it.file()),
-                    it.ends().getEpochSecond()));
+        .forEach(it ->
+            gaugeCollector.max(
+                "escrowmq_certificate_end_timestamp_seconds",
+                Labels.of("port", it.port(), "file", it.file()),
+                it.ends().getEpochSecond()));
     lifecycle
         .node()
-        .ifPresent(
-            node -> {
-              ReplicaLagMetrics.add(node, gaugeCollector);
-              groups(node).addTo(snapshots, help);
-            });
+        .ifPresent(node -> {
+          ReplicaLagMetrics.add(node, gaugeCollector);
+          groups(node).addTo(snapshots, help);
+        });
     gaugeCollector.addTo(snapshots, help);
     return snapshots.build();
   }

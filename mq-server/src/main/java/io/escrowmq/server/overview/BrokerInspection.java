@@ -99,13 +99,12 @@ public final class BrokerInspection {
   private void certificate(CertificateState state) {
     state
         .warning()
-        .ifPresent(
-            warning ->
-                add(
-                    Code.CERTIFICATE,
-                    new FindingSubject(null, state.port(), null),
-                    warning + ". " + CertificateState.REMEDY,
-                    new DetailsLink("cluster", "doctor")));
+        .ifPresent(warning ->
+            add(
+                Code.CERTIFICATE,
+                new FindingSubject(null, state.port(), null),
+                warning + ". " + CertificateState.REMEDY,
+                new DetailsLink("cluster", "doctor")));
   }
 
   private long transactions(Map<String, Long> statistics) {
@@ -339,18 +338,17 @@ public final class BrokerInspection {
         .filter(it -> it.lastDay() > 0)
         .sorted(Comparator.comparingLong(it -> -it.lastDay()))
         .limit(MAX_FINDINGS_PER_CODE)
-        .forEach(
-            it ->
-                add(
-                    Code.DEAD_LETTERS,
-                    new FindingSubject(it.lastDay(), it.group(), it.sinceMs()),
-                    it.group()
-                        + " dead-lettered "
-                        + countOf(it.lastDay(), "message")
-                        + " in the last 24 hours",
-                    new DetailsLink(
-                        "dead-letters/" + DetailsLink.urlEncode(it.group()),
-                        "dead-letter show " + DetailsLink.shellQuote(it.group()))));
+        .forEach(it ->
+            add(
+                Code.DEAD_LETTERS,
+                new FindingSubject(it.lastDay(), it.group(), it.sinceMs()),
+                it.group()
+                    + " dead-lettered "
+                    + countOf(it.lastDay(), "message")
+                    + " in the last 24 hours",
+                new DetailsLink(
+                    "dead-letters/" + DetailsLink.urlEncode(it.group()),
+                    "dead-letter show " + DetailsLink.shellQuote(it.group()))));
     return counts.stream().mapToLong(DeadLetterCount::all).sum();
   }
 
@@ -362,13 +360,12 @@ public final class BrokerInspection {
           .sorted(Comparator.comparingLong(it -> -it.count()))
           .limit(MAX_FINDINGS_PER_CODE)
           .map(DeviceProblem::of)
-          .forEach(
-              it ->
-                  add(
-                      it.code(),
-                      new FindingSubject(it.count(), it.subject(), null),
-                      it.text(),
-                      it.link()));
+          .forEach(it ->
+              add(
+                  it.code(),
+                  new FindingSubject(it.count(), it.subject(), null),
+                  it.text(),
+                  it.link()));
     }
   }
 

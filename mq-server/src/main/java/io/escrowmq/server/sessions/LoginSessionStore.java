@@ -93,12 +93,11 @@ public final class LoginSessionStore {
     long now = time.nanos();
     sessions.values().removeIf(storedSession -> isExpired(storedSession, now));
     List<String> own = new ArrayList<>();
-    sessions.forEach(
-        (hash, storedSession) -> {
-          if (storedSession.isOf(user.name())) {
-            own.add(hash);
-          }
-        });
+    sessions.forEach((hash, storedSession) -> {
+      if (storedSession.isOf(user.name())) {
+        own.add(hash);
+      }
+    });
     if (own.size() >= MAX_SESSIONS_PER_USER) {
       sessions.remove(own.getFirst());
     } else if (sessions.size() >= MAX_SESSIONS) {

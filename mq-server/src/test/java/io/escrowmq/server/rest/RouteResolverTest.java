@@ -56,15 +56,14 @@ final class RouteResolverTest {
     CONTEXT
         .getBean(RequestMappingHandlerMapping.class)
         .getHandlerMethods()
-        .forEach(
-            (route, handler) -> {
-              RouteTarget routeTarget = Route.of(handler).answeredBy();
-              if (routeTarget != RouteTarget.ONE_BROKER) {
-                String method = route.getMethodsCondition().getMethods().iterator().next().name();
-                found.add(
-                    method + " " + route.getPatternValues().iterator().next() + " " + routeTarget);
-              }
-            });
+        .forEach((route, handler) -> {
+          RouteTarget routeTarget = Route.of(handler).answeredBy();
+          if (routeTarget != RouteTarget.ONE_BROKER) {
+            String method = route.getMethodsCondition().getMethods().iterator().next().name();
+            found.add(
+                method + " " + route.getPatternValues().iterator().next() + " " + routeTarget);
+          }
+        });
     assertThat(found)
         .containsExactlyInAnyOrder(
             "GET /api/v1/backups/{id} THIS_SERVER",

@@ -101,9 +101,8 @@ final class TracingSettingsTest {
   void aFileWithoutACertificateIsRefused(@TempDir Path directory) throws IOException {
     Path file = Files.writeString(directory.resolve("ca.crt"), "");
 
-    assertThatThrownBy(
-            () ->
-                CollectorCredentials.read(bind("endpoint=https://collector tls-authority=" + file)))
+    assertThatThrownBy(() ->
+            CollectorCredentials.read(bind("endpoint=https://collector tls-authority=" + file)))
         .hasMessageContaining("tls-authority=" + file);
   }
 

@@ -219,19 +219,17 @@ final class JdbcSharedStore implements SharedStore, ShardLeases, ServerRegister 
         "select shard, server, epoch, address, until_ms > %s as live from mq_lease order by shard"
             .formatted(clockMs);
     List<ShardState> shards =
-        shared.read(
-            handle ->
-                handle
-                    .select(leases)
-                    .map(
-                        (row, _) ->
-                            new ShardState(
-                                row.getInt("shard"),
-                                row.getString("server"),
-                                row.getLong("epoch"),
-                                row.getString("address"),
-                                row.getBoolean("live")))
-                    .list());
+        shared.read(handle ->
+            handle
+                .select(leases)
+                .map((row, _) ->
+                    new ShardState(
+                        row.getInt("shard"),
+                        row.getString("server"),
+                        row.getLong("epoch"),
+                        row.getString("address"),
+                        row.getBoolean("live")))
+                .list());
     observer.observeAsync(
         shards.stream().filter(ShardState::isServed).map(ShardState::shard).toList());
     return shards;
@@ -242,18 +240,16 @@ final class JdbcSharedStore implements SharedStore, ShardLeases, ServerRegister 
     String live =
         "select server, address, http_address, takes_shards from mq_server where until_ms > %s order by server"
             .formatted(clockMs);
-    return shared.read(
-        handle ->
-            handle
-                .select(live)
-                .map(
-                    (row, _) ->
-                        new ServerState(
-                            row.getString("server"),
-                            row.getString("address"),
-                            row.getString("http_address"),
-                            row.getBoolean("takes_shards")))
-                .list());
+    return shared.read(handle ->
+        handle
+            .select(live)
+            .map((row, _) ->
+                new ServerState(
+                    row.getString("server"),
+                    row.getString("address"),
+                    row.getString("http_address"),
+                    row.getBoolean("takes_shards")))
+            .list());
   }
 
   @Override
@@ -314,12 +310,11 @@ final class JdbcSharedStore implements SharedStore, ShardLeases, ServerRegister 
                 + " where shard = ? and epoch = ? and (server = ''%2$s)")
             .formatted(clockMs, mayTakeOver ? " or until_ms <= " + clockMs : "");
     return shared
-        .read(
-            handle ->
-                handle
-                    .select("select epoch from mq_lease where shard = ?", shard)
-                    .mapTo(long.class)
-                    .findFirst())
+        .read(handle ->
+            handle
+                .select("select epoch from mq_lease where shard = ?", shard)
+                .mapTo(long.class)
+                .findFirst())
         .filter(epoch -> update(take, server, timeToLive.toMillis(), shard, epoch) == 1)
         .map(epoch -> new ShardLease(shard, server, epoch + 1));
   }

@@ -87,20 +87,17 @@ final class EncryptedSecretsIT {
       keys("two", NEW, OLD);
       await()
           .atMost(TIMEOUT)
-          .untilAsserted(
-              () ->
-                  assertThat(run("three", "cluster", "status").out())
-                      .contains("has only " + OLD_ID));
+          .untilAsserted(() ->
+              assertThat(run("three", "cluster", "status").out()).contains("has only " + OLD_ID));
       assertThat(run("three", "user", "keys").out()).contains("missing");
 
       keys("three", NEW, OLD);
       for (String name : names) {
         await()
             .atMost(TIMEOUT)
-            .untilAsserted(
-                () ->
-                    assertThat(run(name, "user", "keys").out())
-                        .containsPattern(OLD_ID + " +2 +unused"));
+            .untilAsserted(() ->
+                assertThat(run(name, "user", "keys").out())
+                    .containsPattern(OLD_ID + " +2 +unused"));
       }
       for (String name : names) {
         keys(name, NEW);

@@ -255,12 +255,11 @@ final class MessageCommandsIT {
 
     ByteArrayOutputStream seen = new ByteArrayOutputStream();
     CompletableFuture<CliRun> tail =
-        inBackground(
-            () ->
-                mq(
-                    InputStream.nullInputStream(),
-                    seen,
-                    "message tail live --last 1 --limit 2 --format body"));
+        inBackground(() ->
+            mq(
+                InputStream.nullInputStream(),
+                seen,
+                "message tail live --last 1 --limit 2 --format body"));
     await().until(() -> seen.size() > 0);
     CompletableFuture<CliRun> send;
     try (PipedOutputStream pipe = new PipedOutputStream()) {

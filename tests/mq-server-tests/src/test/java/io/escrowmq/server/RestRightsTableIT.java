@@ -48,7 +48,8 @@ final class RestRightsTableIT {
 
   private static final String RECEIPTS =
       """
-      {"topic":"secret","receipts":[{"queue":0,"offset":0,"popTimeMs":1,"generation":1}]}""";
+      {"topic":"secret","receipts":[{"queue":0,"offset":0,"popTimeMs":1,"generation":1}]}\
+      """;
 
   /** What a route needs to be understood. */
   private static final Map<String, String> BODIES =

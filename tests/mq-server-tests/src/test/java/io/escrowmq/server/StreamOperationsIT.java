@@ -132,16 +132,15 @@ final class StreamOperationsIT {
   }
 
   private static void reaches(String application, String state, long parked, long lag) {
-    soon(
-        () -> {
-          JsonNode it = shown(application).path("application");
-          assertThat(
-                  List.of(
-                      it.path("state").asString(""),
-                      it.path("parkedTasks").asLong(-1),
-                      it.path("lag").asLong(-1)))
-              .isEqualTo(List.of(state, parked, lag));
-        });
+    soon(() -> {
+      JsonNode it = shown(application).path("application");
+      assertThat(
+              List.of(
+                  it.path("state").asString(""),
+                  it.path("parkedTasks").asLong(-1),
+                  it.path("lag").asLong(-1)))
+          .isEqualTo(List.of(state, parked, lag));
+    });
   }
 
   private static List<String> findings(String broker, String subject, Duration later) {
@@ -203,11 +202,8 @@ final class StreamOperationsIT {
       reaches("reads", "PARKED", 1, 2);
       unreadable.clear();
       assertThat(done("streams resume reads")).contains(FIRST).doesNotContain(SECOND);
-      soon(
-          () ->
-              assertThat(streams.scan(counts, 9))
-                  .containsEntry("bad", 1L)
-                  .containsEntry("good", 2L));
+      soon(() ->
+          assertThat(streams.scan(counts, 9)).containsEntry("bad", 1L).containsEntry("good", 2L));
       reaches("reads", "RUNNING", 0, 0);
       assertThat(shown("reads").at("/application/failed").asInt()).isOne();
       assertThat(done("streams resume reads")).contains("no task is parked");
@@ -223,19 +219,17 @@ final class StreamOperationsIT {
     uncountable.add("bad");
     sendToBoth("sums-in", "bad");
     try (Streams streams = run(topology)) {
-      soon(
-          () -> {
-            List<JsonNode> waiting =
-                shown("sums")
-                    .path("tasks")
-                    .valueStream()
-                    .filter(it -> it.path("lag").asLong() > 0)
-                    .toList();
-            assertThat(waiting).hasSize(1);
-            assertThat(waiting.getFirst().path("lag").asLong()).isEqualTo(2);
-            assertThat(waiting.getFirst().at("/progress/parked/step").asString(""))
-                .isEqualTo("words");
-          });
+      soon(() -> {
+        List<JsonNode> waiting =
+            shown("sums")
+                .path("tasks")
+                .valueStream()
+                .filter(it -> it.path("lag").asLong() > 0)
+                .toList();
+        assertThat(waiting).hasSize(1);
+        assertThat(waiting.getFirst().path("lag").asLong()).isEqualTo(2);
+        assertThat(waiting.getFirst().at("/progress/parked/step").asString("")).isEqualTo("words");
+      });
       assertThat(shown("sums").path("tasks")).hasSize(2 + 32);
       refused("streams reset sums --yes", ExitCode.CONFLICT, "Stop its instances first");
       uncountable.clear();
@@ -264,10 +258,9 @@ final class StreamOperationsIT {
 
   private static void itsGroupHasOnlyTopicsAndStaysAsItIs() {
     for (String broker : List.of(FIRST, SECOND)) {
-      soon(
-          () ->
-              assertThat(done("group describe sums --broker=" + broker))
-                  .contains("1 messages behind", "streams show sums"));
+      soon(() ->
+          assertThat(done("group describe sums --broker=" + broker))
+              .contains("1 messages behind", "streams show sums"));
       assertThat(broker(broker).operations().groups().progress().of("sums").keySet())
           .allMatch(queue -> queue.topic().equals("sums-in"));
     }
@@ -294,11 +287,10 @@ final class StreamOperationsIT {
     String servers =
         server.context().getBean(ServerAddresses.class).of(cluster()).get("nameServer");
     try (Streams streams = Streams.connect(servers).idleAfter(Duration.ofDays(1)).start(topology)) {
-      soon(
-          () ->
-              assertThat(done("streams show meters"))
-                  .containsPattern("meters +stalled")
-                  .contains("queue meters-in@0 on " + SECOND, "1970-01-01T00:00:05Z"));
+      soon(() ->
+          assertThat(done("streams show meters"))
+              .containsPattern("meters +stalled")
+              .contains("queue meters-in@0 on " + SECOND, "1970-01-01T00:00:05Z"));
       assertThat(findings(SECOND, "meters", Duration.ZERO)).containsExactly("STREAM_STALLED");
       assertThat(shown("meters").at("/application/watermarkAgeMs").asLong())
           .isGreaterThan(Duration.ofDays(365).toMillis());
@@ -306,21 +298,16 @@ final class StreamOperationsIT {
       SampleSend.send(broker(SECOND), "meters-in", "k", now).join();
       reaches("meters", "RUNNING", 0, 0);
       SampleSend.send(broker(SECOND), "meters-in", "k", "6000").join();
-      soon(
-          () ->
-              assertThat(done("streams show meters"))
-                  .containsPattern("meters +dropping")
-                  .contains("1970-01-01T00:00:06Z"));
+      soon(() ->
+          assertThat(done("streams show meters"))
+              .containsPattern("meters +dropping")
+              .contains("1970-01-01T00:00:06Z"));
       assertThat(
               Stream.of(FIRST, SECOND)
                   .flatMap(it -> findings(it, "meters", Duration.ZERO).stream()))
           .containsExactly("STREAM_DROPPING");
-      soon(
-          () ->
-              assertThat(streams.lastError())
-                  .get()
-                  .asString()
-                  .contains("offset 2 of topic meters-in"));
+      soon(() ->
+          assertThat(streams.lastError()).get().asString().contains("offset 2 of topic meters-in"));
     }
     soon(() -> assertThat(done("streams reset meters --yes")).contains("forgot"));
   }
@@ -334,17 +321,15 @@ final class StreamOperationsIT {
         .reduce("texts", String::concat);
     SampleSend.send(broker(FIRST), "hoard-in", "k", "x".repeat(2_000)).join();
     try (Streams _ = run(topology)) {
-      soon(
-          () ->
-              assertThat(done("streams show hoard"))
-                  .containsPattern("hoard +refused")
-                  .contains("escrowmq.streams.max-state-size"));
-      soon(
-          () ->
-              assertThat(
-                      Stream.of(FIRST, SECOND)
-                          .flatMap(it -> findings(it, "hoard", Duration.ZERO).stream()))
-                  .contains("STREAM_REFUSED"));
+      soon(() ->
+          assertThat(done("streams show hoard"))
+              .containsPattern("hoard +refused")
+              .contains("escrowmq.streams.max-state-size"));
+      soon(() ->
+          assertThat(
+                  Stream.of(FIRST, SECOND)
+                      .flatMap(it -> findings(it, "hoard", Duration.ZERO).stream()))
+              .contains("STREAM_REFUSED"));
     }
     soon(() -> assertThat(done("streams reset hoard --yes")).contains("forgot", FIRST, SECOND));
     assertThat(done("streams list")).doesNotContain("hoard");

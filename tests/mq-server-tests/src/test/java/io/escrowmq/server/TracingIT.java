@@ -205,9 +205,8 @@ final class TracingIT {
     assertThat(loaded).anyMatch(line -> line.contains(" io.escrowmq.tx.TransactionSpans "));
     assertThat(
             loaded.stream()
-                .filter(
-                    line ->
-                        line.contains(" io.opentelemetry.") || line.contains(".TracedMessage ")))
+                .filter(line ->
+                    line.contains(" io.opentelemetry.") || line.contains(".TracedMessage ")))
         .isEmpty();
   }
 

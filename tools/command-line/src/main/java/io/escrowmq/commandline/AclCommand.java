@@ -111,12 +111,11 @@ final class AclCommand extends ParentCommand {
       @Mixin ReasonOption reasonOption) {
     JsonNode before = adminApiClient.get(path(user)).path("entries");
     List<Object> left = new ArrayList<>();
-    before.forEach(
-        entry -> {
-          if (!isAbout(entry, resource)) {
-            left.add(entry);
-          }
-        });
+    before.forEach(entry -> {
+      if (!isAbout(entry, resource)) {
+        left.add(entry);
+      }
+    });
     if (left.size() == before.size()) {
       throw new CliException(
           ExitCode.NOT_FOUND,

@@ -44,11 +44,10 @@ final class ApplicationTableCommands {
     int ddl(
         @Mixin ScriptPrinter scriptPrinter,
         @Option(names = "--vendor", required = true, description = VENDOR) String name) {
-      return scriptPrinter.print(
-          () -> {
-            String _ = vendor(this, name);
-            return Journal.ddl();
-          });
+      return scriptPrinter.print(() -> {
+        String _ = vendor(this, name);
+        return Journal.ddl();
+      });
     }
   }
 

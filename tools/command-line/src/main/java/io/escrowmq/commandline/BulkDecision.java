@@ -198,11 +198,10 @@ final class BulkDecision {
     refused
         .valueStream()
         .limit(MAX_REJECTIONS_SHOWN)
-        .forEach(
-            it -> {
-              String detail = TerminalText.singleLine(it.path("detail").asString());
-              out.println("  " + it.path("handle").asString() + "  " + detail);
-            });
+        .forEach(it -> {
+          String detail = TerminalText.singleLine(it.path("detail").asString());
+          out.println("  " + it.path("handle").asString() + "  " + detail);
+        });
     if (refused.size() > MAX_REJECTIONS_SHOWN) {
       out.println("  ... use --json to see all of them");
     }

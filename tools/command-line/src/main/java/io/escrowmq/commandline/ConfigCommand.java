@@ -109,10 +109,8 @@ final class ConfigCommand extends ParentCommand {
     if (report.problems().isEmpty()) {
       HostNameDiagnostics.ofThisMachine()
           .findProblems(report.settings())
-          .forEach(
-              trouble ->
-                  out.println(
-                      "\nA server would start, but:\n" + SettingsProblems.describe(trouble)));
+          .forEach(trouble ->
+              out.println("\nA server would start, but:\n" + SettingsProblems.describe(trouble)));
     }
     out.println();
     int wrong = report.problems().size();

@@ -66,13 +66,12 @@ final class GroupCommand extends ParentCommand {
           answer.path("members").forEach(member -> out.println("  " + member.asString()));
           answer
               .path("sharedClientIds")
-              .forEach(
-                  id ->
-                      out.println(
-                          "  "
-                              + id.asString()
-                              + " is the id of several clients, which all receive the same"
-                              + " messages. Give each client its own instance name."));
+              .forEach(id ->
+                  out.println(
+                      "  "
+                          + id.asString()
+                          + " is the id of several clients, which all receive the same"
+                          + " messages. Give each client its own instance name."));
           new ConsoleTable("TOPIC", "QUEUE", "OFFSET", "MAX OFFSET", "LAG")
               .rows(answer.path("queues"), "topic", "queue", "committed", "maxOffset", "lag")
               .print(out);

@@ -56,19 +56,18 @@ final class StorageCommand extends ParentCommand {
 
     @Override
     public Integer call() {
-      return scriptPrinter.print(
-          () -> {
-            if (!SchemaManager.vendors().contains(vendor)) {
-              throw new IllegalArgumentException(
-                  "No table definitions for vendor "
-                      + vendor
-                      + "; supported vendors: "
-                      + SchemaManager.vendors());
-            }
-            return shards > 0
-                ? SchemaManager.sharedScript(vendor, schema, shards)
-                : SchemaManager.script(vendor);
-          });
+      return scriptPrinter.print(() -> {
+        if (!SchemaManager.vendors().contains(vendor)) {
+          throw new IllegalArgumentException(
+              "No table definitions for vendor "
+                  + vendor
+                  + "; supported vendors: "
+                  + SchemaManager.vendors());
+        }
+        return shards > 0
+            ? SchemaManager.sharedScript(vendor, schema, shards)
+            : SchemaManager.script(vendor);
+      });
     }
   }
 

@@ -146,14 +146,13 @@ final class TransactionCommand extends ParentCommand {
     answer
         .path("transaction")
         .properties()
-        .forEach(
-            field -> {
-              if (field.getValue().isObject()) {
-                add(table, "  " + field.getKey() + " ", field.getValue());
-              } else {
-                table.row("  " + field.getKey(), plain(field.getValue()));
-              }
-            });
+        .forEach(field -> {
+          if (field.getValue().isObject()) {
+            add(table, "  " + field.getKey() + " ", field.getValue());
+          } else {
+            table.row("  " + field.getKey(), plain(field.getValue()));
+          }
+        });
     add(table, "  proposal ", answer.path("proposal"));
     return table;
   }

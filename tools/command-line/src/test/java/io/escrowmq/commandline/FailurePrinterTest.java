@@ -39,38 +39,33 @@ final class FailurePrinterTest {
         StorageException.fatal("cannot load RocksDB's native library", "Mount without noexec.");
 
     assertThat(
-            errorsOf(
-                () -> {
-                  throw new ExceptionInInitializerError(noLibrary);
-                }))
+            errorsOf(() -> {
+              throw new ExceptionInInitializerError(noLibrary);
+            }))
         .contains("mq: cannot load RocksDB's native library", "Mount without noexec.");
     assertThat(
-            errorsOf(
-                () -> {
-                  throw new CompletionException(noLibrary);
-                }))
+            errorsOf(() -> {
+              throw new CompletionException(noLibrary);
+            }))
         .contains("Mount without noexec.");
   }
 
   @Test
   void otherFailuresNameTheirRootCauseAndANextStep() {
     assertThat(
-            errorsOf(
-                () -> {
-                  throw new UncheckedIOException(new AccessDeniedException("/backup"));
-                }))
+            errorsOf(() -> {
+              throw new UncheckedIOException(new AccessDeniedException("/backup"));
+            }))
         .contains("AccessDeniedException: /backup", "permissions");
     assertThat(
-            errorsOf(
-                () -> {
-                  throw new OutOfMemoryError("Java heap space");
-                }))
+            errorsOf(() -> {
+              throw new OutOfMemoryError("Java heap space");
+            }))
         .contains("out of memory", "-Xmx");
     assertThat(
-            errorsOf(
-                () -> {
-                  throw new IllegalStateException("a bug");
-                }))
+            errorsOf(() -> {
+              throw new IllegalStateException("a bug");
+            }))
         .contains("IllegalStateException: a bug", FailurePrinter.TRACE_PROPERTY);
   }
 }

@@ -52,12 +52,11 @@ final class ChartPod implements AutoCloseable {
     command.addAll(List.of("-Xmx256m", "-XX:TieredStopAtLevel=1", "-jar", jar()));
     container
         .path("args")
-        .forEach(
-            argument ->
-                command.add(
-                    argument
-                        .asString()
-                        .replace("/etc/escrowmq/settings/escrowmq.yaml", file.toString())));
+        .forEach(argument ->
+            command.add(
+                argument
+                    .asString()
+                    .replace("/etc/escrowmq/settings/escrowmq.yaml", file.toString())));
     ProcessBuilder builder =
         new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile());
     builder.environment().putAll(environment);

@@ -45,11 +45,10 @@ final class InstallationLayoutIT {
     try (Stream<Path> jars = Files.list(installationLayout.folder().resolve("lib/lib"))) {
       assertThat(jars.map(jar -> jar.getFileName().toString().replaceFirst("-\\d.*", "")))
           .isNotEmpty()
-          .allSatisfy(
-              name -> {
-                assertThat(list).contains("\"name\" : \"" + name + "\"");
-                assertThat(licences).contains("| " + name + " ");
-              });
+          .allSatisfy(name -> {
+            assertThat(list).contains("\"name\" : \"" + name + "\"");
+            assertThat(licences).contains("| " + name + " ");
+          });
     }
     assertThat(installationLayout.folder().resolve("licenses/Apache-2.0.txt")).isNotEmptyFile();
     assertThat(licences).contains("The ANTLR Project", "BSD-3-Clause.txt");

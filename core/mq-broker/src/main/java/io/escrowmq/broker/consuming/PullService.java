@@ -115,10 +115,9 @@ public final class PullService implements ConsumeServices {
     PullRequest request = pull.request;
     OptionalLong reset = pendingOffsetResets.take(request.consumerGroup(), request.queue());
     OptionalLong offset = reset.isPresent() ? reset : rewindGuard.correction(request);
-    offset.ifPresent(
-        to ->
-            pull.respondEmpty(
-                PullAnswer.Status.OFFSET_MOVED, to, readContext.log().bounds(request.queue())));
+    offset.ifPresent(to ->
+        pull.respondEmpty(
+            PullAnswer.Status.OFFSET_MOVED, to, readContext.log().bounds(request.queue())));
     return offset.isPresent();
   }
 
@@ -158,28 +157,27 @@ public final class PullService implements ConsumeServices {
   }
 
   private CompletionStage<PullAnswer> pull(PullRequest request, boolean recordBatches) {
-    return BrokerExceptions.translateStage(
-        () -> {
-          readContext.admissionControl().checkOpen();
-          // Create the group first, because this also creates its retry topic, which may be the
-          // topic
-          // being pulled.
-          readContext.checks().ensure(request.consumerGroup());
-          checkQueue(request);
-          checkGroup(request);
-          MessageFilter filter = filterFor(request);
-          commitPiggybackedOffset(request);
-          recordMode(request);
-          long suspendMs =
-              Math.clamp(request.suspendMs(), 0, settings.timings().maxSuspend().toMillis());
-          long deadline = readContext.time().nanos() + TimeUnit.MILLISECONDS.toNanos(suspendMs);
-          PendingPull pull =
-              new PendingPull(request, filter, deadline, recordBatches && !isThrottled(request));
-          if (!respondIfOffsetReset(pull)) {
-            serve(pull);
-          }
-          return pull.answer();
-        });
+    return BrokerExceptions.translateStage(() -> {
+      readContext.admissionControl().checkOpen();
+      // Create the group first, because this also creates its retry topic, which may be the
+      // topic
+      // being pulled.
+      readContext.checks().ensure(request.consumerGroup());
+      checkQueue(request);
+      checkGroup(request);
+      MessageFilter filter = filterFor(request);
+      commitPiggybackedOffset(request);
+      recordMode(request);
+      long suspendMs =
+          Math.clamp(request.suspendMs(), 0, settings.timings().maxSuspend().toMillis());
+      long deadline = readContext.time().nanos() + TimeUnit.MILLISECONDS.toNanos(suspendMs);
+      PendingPull pull =
+          new PendingPull(request, filter, deadline, recordBatches && !isThrottled(request));
+      if (!respondIfOffsetReset(pull)) {
+        serve(pull);
+      }
+      return pull.answer();
+    });
   }
 
   /** A group with a rate limit gets single messages, because whole batches would come in bursts. */

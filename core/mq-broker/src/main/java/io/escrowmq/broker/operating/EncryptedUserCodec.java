@@ -69,9 +69,8 @@ final class EncryptedUserCodec {
     String name = row.key().asUtf8();
     return key.decrypt(nonce, context(header, row.key()), in.rest())
         .map(plaintext -> ByteReader.ofRow("user " + name, plaintext))
-        .map(
-            secret ->
-                UserCodec.user(name, UserCodec.secret(secret, header[1]), header[1], header[2]));
+        .map(secret ->
+            UserCodec.user(name, UserCodec.secret(secret, header[1]), header[1], header[2]));
   }
 
   /** Decodes the attributes, which are not encrypted. No password matches the user's secret. */

@@ -303,11 +303,10 @@ public final class StoredAuthority implements Authority {
           .filter(entry -> !stored.contains(entry))
           .flatMap(entry -> EntryValidator.problemOf(acl.user(), entry).stream())
           .findFirst()
-          .ifPresent(
-              problem -> {
-                throw new BrokerException(
-                    ErrorCode.INVALID_PARAMETER, problem.cause(), problem.remedy());
-              });
+          .ifPresent(problem -> {
+            throw new BrokerException(
+                ErrorCode.INVALID_PARAMETER, problem.cause(), problem.remedy());
+          });
     }
   }
 

@@ -89,10 +89,9 @@ public final class UserTable {
     List<String> keyIds = rows.stream().map(EncryptedUserCodec::keyId).distinct().toList();
     reading
         .refusalOf(keyIds)
-        .ifPresent(
-            refusal -> {
-              throw refusal;
-            });
+        .ifPresent(refusal -> {
+          throw refusal;
+        });
     rewritten = keyIds.stream().allMatch(reading.keys().active().id()::equals);
     return rows.stream().map(this::load).toList();
   }

@@ -133,14 +133,10 @@ public final class PopService implements PopServices, PopLeases, OffsetTable.Off
 
   @Override
   public CompletionStage<PopAnswer> pop(PopRequest request) {
-    return guarded(
-        () -> {
-          readContext
-              .checks()
-              .throttle()
-              .admit(request.consumerGroup(), readContext.checks().groups());
-          return start(request, Kind.POP);
-        });
+    return guarded(() -> {
+      readContext.checks().throttle().admit(request.consumerGroup(), readContext.checks().groups());
+      return start(request, Kind.POP);
+    });
   }
 
   @Override
@@ -150,14 +146,12 @@ public final class PopService implements PopServices, PopLeases, OffsetTable.Off
 
   @Override
   public CompletionStage<Boolean> hasMessages(PopRequest request) {
-    return guarded(
-        () ->
-            start(request, Kind.NOTICE)
-                .thenApply(
-                    answer -> {
-                      answer.close();
-                      return answer.status() == Status.FOUND;
-                    }));
+    return guarded(() ->
+        start(request, Kind.NOTICE)
+            .thenApply(answer -> {
+              answer.close();
+              return answer.status() == Status.FOUND;
+            }));
   }
 
   @Override
@@ -184,60 +178,54 @@ public final class PopService implements PopServices, PopLeases, OffsetTable.Off
       String consumerGroup,
       List<Delivery> deliveries,
       BiFunction<PopQueue.Round, List<Delivery>, List<Delivery.Outcome>> operation) {
-    return guarded(
-        () -> {
-          Map<QueueId, List<Delivery>> byQueue = new LinkedHashMap<>();
-          for (Delivery delivery : deliveries) {
-            if (isKnownQueue(consumerGroup, delivery)) {
-              byQueue.computeIfAbsent(delivery.queue(), _ -> new ArrayList<>()).add(delivery);
-            }
-          }
-          Map<Delivery, Delivery.Outcome> outcomes = new ConcurrentHashMap<>();
-          CompletableFuture<?>[] done =
-              byQueue.entrySet().stream()
-                  .map(
-                      some ->
-                          queues
-                              .of(consumerGroup, some.getKey())
-                              .submit(round -> operation.apply(round, some.getValue()))
-                              .thenAccept(
-                                  results -> {
-                                    for (int i = 0; i < results.size(); i++) {
-                                      outcomes.put(some.getValue().get(i), results.get(i));
-                                    }
-                                  })
-                              .toCompletableFuture())
-                  .toArray(CompletableFuture[]::new);
-          return CompletableFuture.allOf(done)
-              .thenApply(
-                  _ ->
-                      deliveries.stream()
-                          .map(it -> outcomes.getOrDefault(it, Delivery.Outcome.UNKNOWN))
-                          .toList());
-        });
+    return guarded(() -> {
+      Map<QueueId, List<Delivery>> byQueue = new LinkedHashMap<>();
+      for (Delivery delivery : deliveries) {
+        if (isKnownQueue(consumerGroup, delivery)) {
+          byQueue.computeIfAbsent(delivery.queue(), _ -> new ArrayList<>()).add(delivery);
+        }
+      }
+      Map<Delivery, Delivery.Outcome> outcomes = new ConcurrentHashMap<>();
+      CompletableFuture<?>[] done =
+          byQueue.entrySet().stream()
+              .map(some ->
+                  queues
+                      .of(consumerGroup, some.getKey())
+                      .submit(round -> operation.apply(round, some.getValue()))
+                      .thenAccept(results -> {
+                        for (int i = 0; i < results.size(); i++) {
+                          outcomes.put(some.getValue().get(i), results.get(i));
+                        }
+                      })
+                      .toCompletableFuture())
+              .toArray(CompletableFuture[]::new);
+      return CompletableFuture.allOf(done)
+          .thenApply(_ ->
+              deliveries.stream()
+                  .map(it -> outcomes.getOrDefault(it, Delivery.Outcome.UNKNOWN))
+                  .toList());
+    });
   }
 
   @Override
   public CompletionStage<Changed> changeInvisible(
       String consumerGroup, Delivery delivery, long invisibleMs) {
-    return guarded(
-        () -> {
-          if (invisibleMs < 0) {
-            throw invalid(
-                "the invisible time must not be negative: " + invisibleMs + " ms",
-                "Use 0 or more.");
-          }
-          if (!isKnownQueue(consumerGroup, delivery)) {
-            return CompletableFuture.completedFuture(
-                new Changed(
-                    Delivery.Outcome.UNKNOWN,
-                    new PopLease(delivery.popTimeMs(), 0, delivery.generation())));
-          }
-          PopLease lease = newLease(Math.min(invisibleMs, MAX_INVISIBLE_MS));
-          return queues
-              .of(consumerGroup, delivery.queue())
-              .submit(round -> round.changeInvisible(delivery, lease));
-        });
+    return guarded(() -> {
+      if (invisibleMs < 0) {
+        throw invalid(
+            "the invisible time must not be negative: " + invisibleMs + " ms", "Use 0 or more.");
+      }
+      if (!isKnownQueue(consumerGroup, delivery)) {
+        return CompletableFuture.completedFuture(
+            new Changed(
+                Delivery.Outcome.UNKNOWN,
+                new PopLease(delivery.popTimeMs(), 0, delivery.generation())));
+      }
+      PopLease lease = newLease(Math.min(invisibleMs, MAX_INVISIBLE_MS));
+      return queues
+          .of(consumerGroup, delivery.queue())
+          .submit(round -> round.changeInvisible(delivery, lease));
+    });
   }
 
   @Override
@@ -254,11 +242,10 @@ public final class PopService implements PopServices, PopLeases, OffsetTable.Off
 
   @Override
   public CompletionStage<Delivery.Outcome> giveUp(String consumerGroup, Delivery delivery) {
-    return guarded(
-        () ->
-            isKnownQueue(consumerGroup, delivery)
-                ? queues.of(consumerGroup, delivery.queue()).submit(round -> round.giveUp(delivery))
-                : CompletableFuture.completedFuture(Delivery.Outcome.UNKNOWN));
+    return guarded(() ->
+        isKnownQueue(consumerGroup, delivery)
+            ? queues.of(consumerGroup, delivery.queue()).submit(round -> round.giveUp(delivery))
+            : CompletableFuture.completedFuture(Delivery.Outcome.UNKNOWN));
   }
 
   private boolean isKnownQueue(String group, Delivery delivery) {
@@ -383,13 +370,12 @@ public final class PopService implements PopServices, PopLeases, OffsetTable.Off
               request.ordered(),
               request.attemptId());
       queue
-          .submit(
-              round ->
-                  switch (pop.kind) {
-                    case POP -> round.pop(queuePopRequest);
-                    case PEEK -> round.peek(queuePopRequest);
-                    case NOTICE -> round.checkAvailable(queuePopRequest);
-                  })
+          .submit(round ->
+              switch (pop.kind) {
+                case POP -> round.pop(queuePopRequest);
+                case PEEK -> round.peek(queuePopRequest);
+                case NOTICE -> round.checkAvailable(queuePopRequest);
+              })
           .whenComplete(this::onQueueResult);
     }
 

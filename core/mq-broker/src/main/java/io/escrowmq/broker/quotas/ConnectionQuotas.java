@@ -74,21 +74,20 @@ final class ConnectionQuotas {
   synchronized List<QuotaUsage> usage() {
     List<QuotaUsage> usage = new ArrayList<>();
     if (!configured.isEmpty()) {
-      byUser.forEach(
-          (user, count) -> {
-            long limit = limitOf(user);
-            if (limit != QuotaLimits.UNLIMITED) {
-              usage.add(
-                  new QuotaUsage(
-                      QuotaEntity.user(user),
-                      QuotaKind.CONNECTIONS,
-                      limit,
-                      count.open,
-                      0,
-                      0,
-                      count.refused));
-            }
-          });
+      byUser.forEach((user, count) -> {
+        long limit = limitOf(user);
+        if (limit != QuotaLimits.UNLIMITED) {
+          usage.add(
+              new QuotaUsage(
+                  QuotaEntity.user(user),
+                  QuotaKind.CONNECTIONS,
+                  limit,
+                  count.open,
+                  0,
+                  0,
+                  count.refused));
+        }
+      });
     }
     return usage;
   }

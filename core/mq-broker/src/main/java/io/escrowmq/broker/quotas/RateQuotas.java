@@ -87,12 +87,11 @@ final class RateQuotas {
   synchronized void configure(Map<QuotaEntity, QuotaLimits> quotas) {
     QuotaLimits defaults = quotas.getOrDefault(QuotaEntity.defaultOf(type), QuotaLimits.NONE);
     Map<String, QuotaLimits> byName = new HashMap<>();
-    quotas.forEach(
-        (entity, limits) -> {
-          if (entity.type() == type) {
-            byName.put(entity.name(), limits.withDefaults(defaults));
-          }
-        });
+    quotas.forEach((entity, limits) -> {
+      if (entity.type() == type) {
+        byName.put(entity.name(), limits.withDefaults(defaults));
+      }
+    });
     configured = byName.values().stream().anyMatch(this::isLimited) ? byName : null;
     active.forEach((name, quota) -> quota.setLimits(limitsOf(name, byName)));
     active.keySet().removeIf(name -> !isLimited(limitsOf(name, byName)));

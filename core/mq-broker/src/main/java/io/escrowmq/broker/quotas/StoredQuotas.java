@@ -156,9 +156,8 @@ public final class StoredQuotas implements QuotaAdmin {
     Map<String, Object> fields = new TreeMap<>();
     limits
         .values()
-        .forEach(
-            (kind, value) ->
-                fields.put(kind.label(), value == QuotaLimits.UNLIMITED ? "unlimited" : value));
+        .forEach((kind, value) ->
+            fields.put(kind.label(), value == QuotaLimits.UNLIMITED ? "unlimited" : value));
     return fields;
   }
 

@@ -65,12 +65,11 @@ final class Throttle implements AutoCloseable {
       RateQuota quota, long messages, long bytes, Supplier<CompletionStage<T>> send) {
     CompletionStage<T> result = BrokerExceptions.translateStage(send);
     var _ =
-        result.whenComplete(
-            (_, failure) -> {
-              if (failure != null && BrokerExceptions.of(failure).code() == ErrorCode.THROTTLED) {
-                quota.refund(messages, bytes);
-              }
-            });
+        result.whenComplete((_, failure) -> {
+          if (failure != null && BrokerExceptions.of(failure).code() == ErrorCode.THROTTLED) {
+            quota.refund(messages, bytes);
+          }
+        });
     return result;
   }
 

@@ -88,11 +88,10 @@ public final class BrokerAdmissionControl {
    * failure completes the returned stage with a {@link BrokerException}.
    */
   public <T> CompletionStage<T> serve(Supplier<CompletionStage<T>> request) {
-    return BrokerExceptions.translateStage(
-        () -> {
-          checkOpen();
-          return track(() -> BrokerExceptions.unwrapped(request.get()));
-        });
+    return BrokerExceptions.translateStage(() -> {
+      checkOpen();
+      return track(() -> BrokerExceptions.unwrapped(request.get()));
+    });
   }
 
   public void release(long bytes) {

@@ -131,18 +131,16 @@ public final class SendService implements SendServices {
 
   @Override
   public CompletionStage<SendReceipt> sendByHand(SendRequest request) {
-    return BrokerExceptions.translateStage(
-        () -> {
-          SendRequest named = withUniqueKey(request);
-          String key =
-              MessageProperties.find(named.propertiesText(), MessageProperties.UNIQUE_KEY)
-                  .orElse("");
-          Map<String, ?> details = Map.of("key", key, "bytes", request.body().remaining());
-          return send(
-              named,
-              Optional.of(
-                  dependencies.audit().record("message.send", request.topic(), Map.of(), details)));
-        });
+    return BrokerExceptions.translateStage(() -> {
+      SendRequest named = withUniqueKey(request);
+      String key =
+          MessageProperties.find(named.propertiesText(), MessageProperties.UNIQUE_KEY).orElse("");
+      Map<String, ?> details = Map.of("key", key, "bytes", request.body().remaining());
+      return send(
+          named,
+          Optional.of(
+              dependencies.audit().record("message.send", request.topic(), Map.of(), details)));
+    });
   }
 
   @Override
@@ -196,27 +194,25 @@ public final class SendService implements SendServices {
   }
 
   private CompletionStage<SendReceipt> sendRepeatable(SendRequest request, boolean repeated) {
-    return BrokerExceptions.translateStage(
-        () -> {
-          dependencies.admissionControl().checkOpen();
-          admission.checkSize(request);
-          PropertyScan scan =
-              PropertyScan.sentBy(request.producerGroup(), request.propertiesText());
-          String key = SendDeduplicator.requireKey(scan.uniqueKey);
-          if (scan.isTransactional()) {
-            return send(
-                request); // the handle is derived from the message, so a retry is held only once
-                          // anyway
-          }
-          if (scan.hasDelay()) { // a held message is not in the index, so deduplicate by hold id
-            return BrokerExceptions.unwrapped(
-                sendOnce(request, new SendKey("", key, UNIQUE_KEY_NUMBER))
-                    .thenApply(SentOnce::receiptOrRefusal));
-          }
-          return dependencies
-              .admissionControl()
-              .track(() -> dependencies.deduplicator().send(request, key, repeated, this::send));
-        });
+    return BrokerExceptions.translateStage(() -> {
+      dependencies.admissionControl().checkOpen();
+      admission.checkSize(request);
+      PropertyScan scan = PropertyScan.sentBy(request.producerGroup(), request.propertiesText());
+      String key = SendDeduplicator.requireKey(scan.uniqueKey);
+      if (scan.isTransactional()) {
+        return send(
+            request); // the handle is derived from the message, so a retry is held only once
+        // anyway
+      }
+      if (scan.hasDelay()) { // a held message is not in the index, so deduplicate by hold id
+        return BrokerExceptions.unwrapped(
+            sendOnce(request, new SendKey("", key, UNIQUE_KEY_NUMBER))
+                .thenApply(SentOnce::receiptOrRefusal));
+      }
+      return dependencies
+          .admissionControl()
+          .track(() -> dependencies.deduplicator().send(request, key, repeated, this::send));
+    });
   }
 
   @Override
@@ -231,29 +227,27 @@ public final class SendService implements SendServices {
 
   @Override
   public CompletionStage<SendReceipt> reply(SendRequest request) {
-    return BrokerExceptions.translateStage(
-        () -> {
-          dependencies.admissionControl().checkOpen();
-          admission.checkSize(request);
-          return dependencies.replies().forward(request);
-        });
+    return BrokerExceptions.translateStage(() -> {
+      dependencies.admissionControl().checkOpen();
+      admission.checkSize(request);
+      return dependencies.replies().forward(request);
+    });
   }
 
   @Override
   public CompletionStage<String> recall(String topic, String recallHandle) {
     return dependencies
         .admissionControl()
-        .serve(
-            () -> {
-              RecallHandle handle = RecallHandle.decode(recallHandle);
-              if (!handle.topic().equals(topic)) {
-                throw new BrokerException(
-                    ErrorCode.ILLEGAL_OPERATION,
-                    "the recall handle is for topic " + handle.topic() + ", not " + topic,
-                    "Recall with the topic that the message was sent to.");
-              }
-              return dependencies.delayed().recall(handle);
-            });
+        .serve(() -> {
+          RecallHandle handle = RecallHandle.decode(recallHandle);
+          if (!handle.topic().equals(topic)) {
+            throw new BrokerException(
+                ErrorCode.ILLEGAL_OPERATION,
+                "the recall handle is for topic " + handle.topic() + ", not " + topic,
+                "Recall with the topic that the message was sent to.");
+          }
+          return dependencies.delayed().recall(handle);
+        });
   }
 
   @Override
@@ -286,11 +280,10 @@ public final class SendService implements SendServices {
       return dependencies
           .transactions()
           .prepare(admitted)
-          .thenApply(
-              receipt -> {
-                dependencies.counters().sent(queue.topic(), 1, sizeBytes);
-                return receipt;
-              });
+          .thenApply(receipt -> {
+            dependencies.counters().sent(queue.topic(), 1, sizeBytes);
+            return receipt;
+          });
     }
     Message message = admitted.encode();
     return admitted.isDelayed()
@@ -326,19 +319,18 @@ public final class SendService implements SendServices {
         dependencies
             .delayed()
             .hold(queue, message, key, deliverAtMs, record)
-            .thenApply(
-                id -> {
-                  dependencies.counters().sent(queue.topic(), 1, size);
-                  // A held message has no position yet, so use a placeholder derived from the hold
-                  // id,
-                  // which keeps message ids distinct.
-                  return new SendReceipt(
-                      queue.queue(),
-                      0,
-                      List.of(id.low() >>> 1),
-                      key,
-                      new RecallHandle(queue.topic(), settings.name(), deliverAtMs, key).encode());
-                }));
+            .thenApply(id -> {
+              dependencies.counters().sent(queue.topic(), 1, size);
+              // A held message has no position yet, so use a placeholder derived from the hold
+              // id,
+              // which keeps message ids distinct.
+              return new SendReceipt(
+                  queue.queue(),
+                  0,
+                  List.of(id.low() >>> 1),
+                  key,
+                  new RecallHandle(queue.topic(), settings.name(), deliverAtMs, key).encode());
+            }));
   }
 
   private int maxReconsumeTimes(SendRequest request) {

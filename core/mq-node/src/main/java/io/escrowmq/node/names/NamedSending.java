@@ -72,11 +72,10 @@ final class NamedSending implements SendServices {
     return broker
         .sending()
         .sendOnce(toInternal(request), key)
-        .thenApply(
-            once ->
-                once instanceof SentOnce.Stored(SendReceipt receipt, boolean repeated)
-                    ? new SentOnce.Stored(toExternal(receipt), repeated)
-                    : once);
+        .thenApply(once ->
+            once instanceof SentOnce.Stored(SendReceipt receipt, boolean repeated)
+                ? new SentOnce.Stored(toExternal(receipt), repeated)
+                : once);
   }
 
   @Override

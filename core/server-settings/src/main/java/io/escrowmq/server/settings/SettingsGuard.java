@@ -168,12 +168,11 @@ final class SettingsGuard implements EnvironmentPostProcessor, Ordered {
     secrets.stream()
         .distinct()
         .filter(OwnerOnlyPermissions::isWorldReadable)
-        .forEach(
-            file ->
-                log.warn(
-                    file
-                        + " contains a secret but is readable by every account on this machine;"
-                        + " restrict it with chmod 600"));
+        .forEach(file ->
+            log.warn(
+                file
+                    + " contains a secret but is readable by every account on this machine;"
+                    + " restrict it with chmod 600"));
   }
 
   private static void checkDirectory(ConfigurableEnvironment environment, Path intended) {

@@ -70,11 +70,10 @@ public final class DevGalera implements AutoCloseable {
   public static DevGalera start() {
     Path library =
         ServerBinaries.galera()
-            .orElseThrow(
-                () ->
-                    new IllegalStateException(
-                        "libgalera_smm.so was not found; install it, for example: apt-get"
-                            + " install galera-4 rsync"));
+            .orElseThrow(() ->
+                new IllegalStateException(
+                    "libgalera_smm.so was not found; install it, for example: apt-get"
+                        + " install galera-4 rsync"));
     DevGalera cluster = new DevGalera(library);
     cluster.nodes.getFirst().server.install();
     cluster.start(0, "--wsrep-new-cluster");

@@ -102,10 +102,9 @@ record ServerBinaries(String product, Path server, List<String> installer) {
             .map(folder -> Path.of(folder, name))
             .filter(Files::isExecutable)
             .findFirst();
-    return found.orElseThrow(
-        () ->
-            new IllegalStateException(
-                "%s was not found on the PATH or in %s; %s"
-                    .formatted(name, String.join(", ", FOLDERS), remedy)));
+    return found.orElseThrow(() ->
+        new IllegalStateException(
+            "%s was not found on the PATH or in %s; %s"
+                .formatted(name, String.join(", ", FOLDERS), remedy)));
   }
 }

@@ -98,13 +98,12 @@ record RestAuthenticator(
     try {
       return providers
           .oidc()
-          .orElseThrow(
-              () ->
-                  new ApiException(
-                      HttpStatus.UNAUTHORIZED,
-                      "NOT_AUTHENTICATED",
-                      "This server accepts no bearer tokens, because it has no OpenID provider",
-                      "Send a name and a secret, or set escrowmq.security.oidc.issuer."))
+          .orElseThrow(() ->
+              new ApiException(
+                  HttpStatus.UNAUTHORIZED,
+                  "NOT_AUTHENTICATED",
+                  "This server accepts no bearer tokens, because it has no OpenID provider",
+                  "Send a name and a secret, or set escrowmq.security.oidc.issuer."))
           .authenticate(token);
     } catch (ApiException e) {
       if (e.statusCode() == HttpStatus.UNAUTHORIZED.value()) {
@@ -166,17 +165,16 @@ record RestAuthenticator(
             ? providers.ldap().orElseThrow().authenticate(login)
             : login.user(authority);
     logins.recordAttempt(request, login, user.isPresent());
-    return user.orElseThrow(
-        () -> {
-          response.setHeader(HttpHeaders.WWW_AUTHENTICATE, challenge(request));
-          return new ApiException(
-              HttpStatus.UNAUTHORIZED,
-              "NOT_AUTHENTICATED",
-              "This server requires authentication: the name or the secret is missing or wrong",
-              "Send HTTP Basic authentication"
-                  + (providers.oidc().isPresent() ? " or a bearer token" : "")
-                  + " (command line: './mq login', or MQ_USER and MQ_SECRET).");
-        });
+    return user.orElseThrow(() -> {
+      response.setHeader(HttpHeaders.WWW_AUTHENTICATE, challenge(request));
+      return new ApiException(
+          HttpStatus.UNAUTHORIZED,
+          "NOT_AUTHENTICATED",
+          "This server requires authentication: the name or the secret is missing or wrong",
+          "Send HTTP Basic authentication"
+              + (providers.oidc().isPresent() ? " or a bearer token" : "")
+              + " (command line: './mq login', or MQ_USER and MQ_SECRET).");
+    });
   }
 
   /**

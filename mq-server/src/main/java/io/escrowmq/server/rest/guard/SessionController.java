@@ -197,12 +197,11 @@ record SessionController(
   private OidcLogin oidc() {
     return providers
         .oidc()
-        .orElseThrow(
-            () ->
-                ApiException.conflict(
-                    "NO_OPENID_PROVIDER",
-                    "This server has no OpenID provider",
-                    "Log in with a name and a secret, or set escrowmq.security.oidc.issuer."));
+        .orElseThrow(() ->
+            ApiException.conflict(
+                "NO_OPENID_PROVIDER",
+                "This server has no OpenID provider",
+                "Log in with a name and a secret, or set escrowmq.security.oidc.issuer."));
   }
 
   private static String redirectUri(@Nullable String text) {

@@ -114,13 +114,12 @@ record ConsumeController(BrokerResolver brokers, RestCaller caller) {
               .map(message -> WholeMessage.of(message, message.reconsumeTimes() + 1))
               .toList(),
           answer.messages().stream()
-              .map(
-                  message ->
-                      new DeliveryReceipt(
-                          message.queue(),
-                          message.queueOffset(),
-                          answer.lease().popTimeMs(),
-                          answer.lease().generation()))
+              .map(message ->
+                  new DeliveryReceipt(
+                      message.queue(),
+                      message.queueOffset(),
+                      answer.lease().popTimeMs(),
+                      answer.lease().generation()))
               .toList());
     }
   }

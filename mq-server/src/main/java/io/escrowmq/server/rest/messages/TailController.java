@@ -101,14 +101,13 @@ record TailController(BrokerResolver brokers) {
     } else if (input.offsets() != null) {
       input
           .offsets()
-          .forEach(
-              (queue, offset) -> {
-                if (offset == null) {
-                  throw MessageRequestValidator.invalid("'offsets' must not contain null");
-                }
-                MessageRequestValidator.checkQueueAndOffset(queue, offset);
-                start.put(queue, offset);
-              });
+          .forEach((queue, offset) -> {
+            if (offset == null) {
+              throw MessageRequestValidator.invalid("'offsets' must not contain null");
+            }
+            MessageRequestValidator.checkQueueAndOffset(queue, offset);
+            start.put(queue, offset);
+          });
     }
     return start;
   }

@@ -93,10 +93,8 @@ record TopicBrowser(BrokerServices broker) {
         offsets.look(new QueueId(topic, queue), offset, 1).stream()
             .filter(message -> message.queueOffset() == offset)
             .findFirst()
-            .orElseThrow(
-                () ->
-                    NotFoundErrors.message(
-                        "offset " + offset + " in queue " + queue + " of " + topic));
+            .orElseThrow(() ->
+                NotFoundErrors.message("offset " + offset + " in queue " + queue + " of " + topic));
     Withheld.requireShown(found);
     return found;
   }

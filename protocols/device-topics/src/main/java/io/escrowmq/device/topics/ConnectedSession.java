@@ -197,12 +197,11 @@ final class ConnectedSession {
     sessionContext.readySessions().countWaiting(bytes);
     sessionContext
         .sessionWriter()
-        .whenDurable(
-            () -> {
-              waitingBytes -= bytes;
-              sessionContext.readySessions().countWaiting(-bytes);
-              action.run();
-              wake();
-            });
+        .whenDurable(() -> {
+          waitingBytes -= bytes;
+          sessionContext.readySessions().countWaiting(-bytes);
+          action.run();
+          wake();
+        });
   }
 }

@@ -103,25 +103,24 @@ public final class DeviceTopics implements AutoCloseable {
       ConnectRequest request, DeviceConnection deviceConnection) {
     return sessionContext
         .sessionTaskQueue()
-        .submit(
-            future -> {
-              sessionEventLoop.requireReady();
-              if (request.will().isPresent()) {
-                ClientIdentity clientIdentity = request.clientIdentity();
-                DeviceMessage will = request.will().get().message();
-                // Validates the will here, because an error cannot be reported to the client when
-                // the
-                // will is due.
-                SendRequest _ = sessionContext.requestOf(clientIdentity, 0, will);
-                sessionContext.rights().requireToPublish(clientIdentity.caller(), will.path());
-              }
-              sessionEventLoop.sessionLifecycle.attach(
-                  request,
-                  deviceConnection,
-                  (session, resumed) ->
-                      new SessionHandle(sessionEventLoop, session, subscriptionValidator, resumed),
-                  future);
-            });
+        .submit(future -> {
+          sessionEventLoop.requireReady();
+          if (request.will().isPresent()) {
+            ClientIdentity clientIdentity = request.clientIdentity();
+            DeviceMessage will = request.will().get().message();
+            // Validates the will here, because an error cannot be reported to the client when
+            // the
+            // will is due.
+            SendRequest _ = sessionContext.requestOf(clientIdentity, 0, will);
+            sessionContext.rights().requireToPublish(clientIdentity.caller(), will.path());
+          }
+          sessionEventLoop.sessionLifecycle.attach(
+              request,
+              deviceConnection,
+              (session, resumed) ->
+                  new SessionHandle(sessionEventLoop, session, subscriptionValidator, resumed),
+              future);
+        });
   }
 
   /** Stores a message from a client without a session. Never blocks. */

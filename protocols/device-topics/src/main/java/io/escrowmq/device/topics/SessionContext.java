@@ -125,29 +125,25 @@ record SessionContext(
     return target
         .publish(
             clientIdentity.caller(), new DeviceSend(request, message.retain(), rows, mayExpire))
-        .thenApply(
-            stored -> {
-              if (stored) {
-                counters.count(Event.MESSAGES_STORED);
-              }
-              return stored;
-            });
+        .thenApply(stored -> {
+          if (stored) {
+            counters.count(Event.MESSAGES_STORED);
+          }
+          return stored;
+        });
   }
 
   CompletionStage<SendServices.SentOnce> publishOnce(
       ClientIdentity clientIdentity, DeviceMessage message, SendServices.SendKey key) {
     return CompletableFuture.completedFuture(message)
-        .thenCompose(
-            it ->
-                services.publishOnce(
-                    clientIdentity.caller(), requestOf(clientIdentity, 0, it), key))
-        .thenApply(
-            sent -> {
-              if (sent instanceof SendServices.SentOnce.Stored stored && !stored.repeated()) {
-                counters.count(Event.MESSAGES_STORED);
-              }
-              return sent;
-            });
+        .thenCompose(it ->
+            services.publishOnce(clientIdentity.caller(), requestOf(clientIdentity, 0, it), key))
+        .thenApply(sent -> {
+          if (sent instanceof SendServices.SentOnce.Stored stored && !stored.repeated()) {
+            counters.count(Event.MESSAGES_STORED);
+          }
+          return sent;
+        });
   }
 
   /**

@@ -95,18 +95,14 @@ final class SessionDispatcher {
     SpanRecorder spans = sessionContext.services().spans();
     if (spans.isEnabled()) {
       TracedMessage.of(message)
-          .ifPresent(
-              traced -> {
-                String clientId = session.identity.clientIdentity().clientId();
-                MessageSpan.Step step =
-                    new MessageSpan.Delivered("", clientId, message.queueOffset(), 1);
-                spans.record(
-                    new MessageSpan(
-                        step,
-                        List.of(traced),
-                        message.storeTimeMs(),
-                        sessionContext.time().nowMs()));
-              });
+          .ifPresent(traced -> {
+            String clientId = session.identity.clientIdentity().clientId();
+            MessageSpan.Step step =
+                new MessageSpan.Delivered("", clientId, message.queueOffset(), 1);
+            spans.record(
+                new MessageSpan(
+                    step, List.of(traced), message.storeTimeMs(), sessionContext.time().nowMs()));
+          });
     }
   }
 
@@ -324,10 +320,9 @@ final class SessionDispatcher {
           .map(newer -> DeviceMessageCodec.of(newer, it.path()))
           .filter(newer -> newer.deviceMessage().qos() == 0 && !isExpired(newer))
           .map(newer -> outgoing(session, newer, 0, true, storedDelivery.filterIds()))
-          .ifPresent(
-              newer -> {
-                boolean _ = send(session, newer, null, () -> {});
-              });
+          .ifPresent(newer -> {
+            boolean _ = send(session, newer, null, () -> {});
+          });
     }
   }
 
@@ -344,16 +339,15 @@ final class SessionDispatcher {
         };
     return found
         .filter(it -> mayRead(session, it.deviceMessage().path()))
-        .map(
-            it ->
-                new OutboundPublish(
-                    it.deviceMessage(),
-                    storedDelivery.qos(),
-                    storedDelivery.retain(),
-                    storedDelivery.filterIds(),
-                    sessionContext.messageClock().secondsLeft(it),
-                    storedDelivery.packetId(),
-                    true))
+        .map(it ->
+            new OutboundPublish(
+                it.deviceMessage(),
+                storedDelivery.qos(),
+                storedDelivery.retain(),
+                storedDelivery.filterIds(),
+                sessionContext.messageClock().secondsLeft(it),
+                storedDelivery.packetId(),
+                true))
         .filter(session.deviceConnection::fits);
   }
 

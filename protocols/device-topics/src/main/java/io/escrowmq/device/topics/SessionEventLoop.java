@@ -151,12 +151,11 @@ final class SessionEventLoop {
     sessionLifecycle
         .sessionRegistry
         .after(Optional.empty())
-        .forEach(
-            entry -> {
-              if (entry.getValue() instanceof SessionRegistry.Connected connected) {
-                connected.session().shares.forEach(shared -> shared.close(true));
-              }
-            });
+        .forEach(entry -> {
+          if (entry.getValue() instanceof SessionRegistry.Connected connected) {
+            connected.session().shares.forEach(shared -> shared.close(true));
+          }
+        });
     sessionContext.sessionWriter().whenDurable(() -> saved.complete(true));
   }
 

@@ -197,39 +197,32 @@ public final class SessionHandle {
                 sessionEventLoop
                     .sessionContext
                     .sessionTaskQueue()
-                    .submit(
-                        future -> {
-                          requireAttached();
-                          future.complete(
-                              sessionEventLoop.subscriptions.checkLimits(
-                                  session, requests, refusals));
-                        }))
-        .thenCompose(
-            refusals ->
-                change(
-                    () -> {
-                      Map<String, SubscriptionBacklog> backlogs = new HashMap<>();
-                      return IntStream.range(0, requests.size())
-                          .mapToObj(
-                              i ->
-                                  refusals
-                                      .get(i)
-                                      .map(SubscribeRequest.Result::refused)
-                                      .orElseGet(
-                                          () ->
-                                              sessionEventLoop.subscriptions.subscribe(
-                                                  session, requests.get(i), backlogs)))
-                          .toList();
-                    }));
+                    .submit(future -> {
+                      requireAttached();
+                      future.complete(
+                          sessionEventLoop.subscriptions.checkLimits(session, requests, refusals));
+                    }))
+        .thenCompose(refusals ->
+            change(() -> {
+              Map<String, SubscriptionBacklog> backlogs = new HashMap<>();
+              return IntStream.range(0, requests.size())
+                  .mapToObj(i ->
+                      refusals
+                          .get(i)
+                          .map(SubscribeRequest.Result::refused)
+                          .orElseGet(() ->
+                              sessionEventLoop.subscriptions.subscribe(
+                                  session, requests.get(i), backlogs)))
+                  .toList();
+            }));
   }
 
   /** Removes filters by their text, and returns for each filter whether it existed. */
   public CompletionStage<List<Boolean>> unsubscribe(List<String> filters) {
-    return change(
-        () ->
-            filters.stream()
-                .map(it -> sessionEventLoop.subscriptions.unsubscribe(session, it))
-                .toList());
+    return change(() ->
+        filters.stream()
+            .map(it -> sessionEventLoop.subscriptions.unsubscribe(session, it))
+            .toList());
   }
 
   private void requireAttached() {
@@ -242,13 +235,11 @@ public final class SessionHandle {
     return sessionEventLoop
         .sessionContext
         .sessionTaskQueue()
-        .submit(
-            future -> {
-              requireAttached();
-              T result = change.get();
-              session.emitWhenDurable(
-                  ConnectedSession.MIN_PACKET_BYTES, () -> future.complete(result));
-            });
+        .submit(future -> {
+          requireAttached();
+          T result = change.get();
+          session.emitWhenDurable(ConnectedSession.MIN_PACKET_BYTES, () -> future.complete(result));
+        });
   }
 
   /** Records that the client has acknowledged a QoS 1 message. */
@@ -266,14 +257,13 @@ public final class SessionHandle {
    * @param accepted false if the client rejects the message and expects no release
    */
   public void received(int packetId, boolean accepted) {
-    submit(
-        () -> {
-          if (accepted) {
-            sessionEventLoop.sessionDispatcher.received(session, packetId);
-          } else {
-            sessionEventLoop.sessionDispatcher.acknowledged(session, packetId, 2);
-          }
-        });
+    submit(() -> {
+      if (accepted) {
+        sessionEventLoop.sessionDispatcher.received(session, packetId);
+      } else {
+        sessionEventLoop.sessionDispatcher.acknowledged(session, packetId, 2);
+      }
+    });
   }
 
   /** Records that the client has released the packet id of a QoS 2 message. */
@@ -303,13 +293,12 @@ public final class SessionHandle {
     sessionEventLoop
         .sessionContext
         .sessionTaskQueue()
-        .executeLater(
-            () -> {
-              pendingTasks.decrementAndGet();
-              if (session.isAttached()) {
-                task.run();
-              }
-            });
+        .executeLater(() -> {
+          pendingTasks.decrementAndGet();
+          if (session.isAttached()) {
+            task.run();
+          }
+        });
   }
 
   /**

@@ -118,10 +118,9 @@ final class SessionLifecycle {
         .sessionWriter()
         .failure()
         .filter(_ -> writes)
-        .ifPresent(
-            reason -> {
-              throw BrokerFailures.notServing("sessions cannot be written: " + reason);
-            });
+        .ifPresent(reason -> {
+          throw BrokerFailures.notServing("sessions cannot be written: " + reason);
+        });
     return writes;
   }
 
@@ -237,12 +236,11 @@ final class SessionLifecycle {
       // Once the deletion is durable, all writes of the session's connection are visible. Rows that
       // a crash leaves behind are deleted at the next startup.
       Bytes received = Bytes.wrap(key.childKey(entry.incarnation()).toArray());
-      sessionWriter.whenDurable(
-          () ->
-              sessionWriter.scan(
-                  DeviceTable.RECEIVED,
-                  received,
-                  row -> sessionWriter.delete(DeviceTable.RECEIVED, row.key())));
+      sessionWriter.whenDurable(() ->
+          sessionWriter.scan(
+              DeviceTable.RECEIVED,
+              received,
+              row -> sessionWriter.delete(DeviceTable.RECEIVED, row.key())));
     }
   }
 

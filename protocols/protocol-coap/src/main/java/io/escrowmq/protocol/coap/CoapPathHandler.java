@@ -110,11 +110,10 @@ record CoapPathHandler(CoapContext coapContext) {
             .retained(clientIdentity.caller(), path)
             .map(message -> withinQuota(clientIdentity, message))
             .map(message -> CoapResponses.of(CoAP.ResponseCode.CONTENT, message))
-            .orElseGet(
-                () ->
-                    CoapResponses.text(
-                        CoAP.ResponseCode.NOT_FOUND,
-                        "The path has no retained message. Use PUT to store one."));
+            .orElseGet(() ->
+                CoapResponses.text(
+                    CoAP.ResponseCode.NOT_FOUND,
+                    "The path has no retained message. Use PUT to store one."));
     // Disables caching, because the retained message may be replaced at any time.
     response.getOptions().setMaxAge(0);
     return response;

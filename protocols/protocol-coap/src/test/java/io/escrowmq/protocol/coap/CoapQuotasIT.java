@@ -39,12 +39,11 @@ final class CoapQuotasIT {
             List.of(
                 sensor.ask(CoAP.Code.POST, "t/meters/7", "x"),
                 sensor.ask(CoAP.Code.GET, "t/meters/7", "")))
-        .allSatisfy(
-            refusal -> {
-              assertThat(refusal.getCode()).isEqualTo(CoAP.ResponseCode.TOO_MANY_REQUESTS);
-              assertThat(refusal.getOptions().hasMaxAge()).isTrue();
-              assertThat(refusal.getPayloadString()).contains("quota");
-            });
+        .allSatisfy(refusal -> {
+          assertThat(refusal.getCode()).isEqualTo(CoAP.ResponseCode.TOO_MANY_REQUESTS);
+          assertThat(refusal.getOptions().hasMaxAge()).isTrue();
+          assertThat(refusal.getPayloadString()).contains("quota");
+        });
     assertThat(server.stored("meters")).hasSize(1);
   }
 

@@ -322,10 +322,8 @@ final class RoutesIT {
         .containsExactly("false", "true", "false");
     assertThat(
             Stream.of(withUsers, usual)
-                .map(
-                    plan ->
-                        provider.isProtected(
-                            provider.listeners().options(ListenerPlace.FIRST, plan))))
+                .map(plan ->
+                    provider.isProtected(provider.listeners().options(ListenerPlace.FIRST, plan))))
         .containsExactly(true, false);
   }
 

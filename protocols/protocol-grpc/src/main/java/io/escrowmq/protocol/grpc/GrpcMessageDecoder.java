@@ -74,19 +74,18 @@ final class GrpcMessageDecoder {
     Map<String, String> properties = new LinkedHashMap<>();
     message
         .getUserPropertiesMap()
-        .forEach(
-            (name, value) -> {
-              boolean reserved =
-                  PropertyNames.isReserved(name) && !name.equals(PropertyNames.IDEMPOTENCY_KEY);
-              if (name.isBlank() || reserved || hasControl(name)) {
-                throw new CallException(
-                    Code.ILLEGAL_MESSAGE_PROPERTY_KEY,
-                    "a property cannot have the name '"
-                        + CONTROL.matcher(name).replaceAll("?")
-                        + "': it is empty, has a control character, or is reserved by the server");
-              }
-              put(properties, name, value);
-            });
+        .forEach((name, value) -> {
+          boolean reserved =
+              PropertyNames.isReserved(name) && !name.equals(PropertyNames.IDEMPOTENCY_KEY);
+          if (name.isBlank() || reserved || hasControl(name)) {
+            throw new CallException(
+                Code.ILLEGAL_MESSAGE_PROPERTY_KEY,
+                "a property cannot have the name '"
+                    + CONTROL.matcher(name).replaceAll("?")
+                    + "': it is empty, has a control character, or is reserved by the server");
+          }
+          put(properties, name, value);
+        });
     return properties;
   }
 

@@ -44,12 +44,11 @@ final class GrpcMessageEncoder {
     Map<String, String> properties = MessageProperties.parse(message.propertiesText());
     Message.Builder builder =
         Message.newBuilder().setTopic(ResourceNames.resource(message.topic()));
-    properties.forEach(
-        (name, value) -> {
-          if (!PropertyNames.isReserved(name)) {
-            builder.putUserProperties(name, value);
-          }
-        });
+    properties.forEach((name, value) -> {
+      if (!PropertyNames.isReserved(name)) {
+        builder.putUserProperties(name, value);
+      }
+    });
     SystemProperties.Builder system = builder.getSystemPropertiesBuilder();
     describe(system, message, properties);
     builder.setBody(body(system, message, memory));

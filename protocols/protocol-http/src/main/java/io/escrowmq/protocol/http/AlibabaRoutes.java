@@ -150,18 +150,17 @@ final class AlibabaRoutes {
         halfMessagePoller
             .await(query, wait, () -> caller.isOpen() && !response.isDone())
             .thenApply(found -> responses.half(found, services.identity().name()))
-            .whenComplete(
-                (given, failure) -> {
-                  if (given != null) {
-                    response.complete(given);
-                  } else {
-                    response.completeExceptionally(
-                        failure == null
-                            ? new IllegalStateException(
-                                "the operation completed with neither a result nor an error")
-                            : failure);
-                  }
-                });
+            .whenComplete((given, failure) -> {
+              if (given != null) {
+                response.complete(given);
+              } else {
+                response.completeExceptionally(
+                    failure == null
+                        ? new IllegalStateException(
+                            "the operation completed with neither a result nor an error")
+                        : failure);
+              }
+            });
     return response;
   }
 

@@ -189,14 +189,12 @@ final class RequestRouter {
     String header = head.headers().get(HttpHeaderNames.AUTHORIZATION, "");
     return connection
         .cachedUser(header, authority)
-        .orElseGet(
-            () -> {
-              BasicLogin login = BasicLogin.of(header);
-              Principal user =
-                  login(login.name(), login.user(authority), connection.remoteAddress());
-              connection.loggedIn(header, user);
-              return user;
-            });
+        .orElseGet(() -> {
+          BasicLogin login = BasicLogin.of(header);
+          Principal user = login(login.name(), login.user(authority), connection.remoteAddress());
+          connection.loggedIn(header, user);
+          return user;
+        });
   }
 
   /**

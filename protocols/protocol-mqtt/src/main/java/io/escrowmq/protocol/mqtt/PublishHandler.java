@@ -124,9 +124,8 @@ final class PublishHandler {
         store(message, id)
             .thenApply(
                 _ -> message.qos() == 0 ? NO_RESPONSE : PacketWriter.publishAck(message.qos(), id))
-            .exceptionallyCompose(
-                failure ->
-                    onRejected(message.path(), message.qos(), id, BrokerFailures.of(failure))));
+            .exceptionallyCompose(failure ->
+                onRejected(message.path(), message.qos(), id, BrokerFailures.of(failure))));
   }
 
   private CompletionStage<Boolean> store(DeviceMessage message, int packetId) {
@@ -197,16 +196,15 @@ final class PublishHandler {
     pendingResponses.add(future);
     mqttContext.traffic().requests().began();
     var _ =
-        future.whenComplete(
-            (_, failure) -> {
-              if (failure != null) {
-                failed = true;
-              }
-              if (!scheduled.getAndSet(true)) {
-                connection.runOnEventLoop(this::sendResponses);
-              }
-              mqttContext.traffic().requests().ended();
-            });
+        future.whenComplete((_, failure) -> {
+          if (failure != null) {
+            failed = true;
+          }
+          if (!scheduled.getAndSet(true)) {
+            connection.runOnEventLoop(this::sendResponses);
+          }
+          mqttContext.traffic().requests().ended();
+        });
   }
 
   private void sendResponses() {

@@ -338,18 +338,17 @@ final class RemotingConnection extends SimpleChannelInboundHandler<RemotingFrame
       // in-flight count.
       response = CompletableFuture.failedFuture(e);
     }
-    response.whenComplete(
-        (result, failure) -> {
-          if (request instanceof Unparsed && failure instanceof ProtocolException unreadable) {
-            rejectMalformed(command, unreadable);
-          } else {
-            respond(command, result, failure);
-          }
-          end(pull, bodyBytes);
-          if (result != null && result.closesConnection()) {
-            channel.eventLoop().execute(this::closeGracefully);
-          }
-        });
+    response.whenComplete((result, failure) -> {
+      if (request instanceof Unparsed && failure instanceof ProtocolException unreadable) {
+        rejectMalformed(command, unreadable);
+      } else {
+        respond(command, result, failure);
+      }
+      end(pull, bodyBytes);
+      if (result != null && result.closesConnection()) {
+        channel.eventLoop().execute(this::closeGracefully);
+      }
+    });
   }
 
   private void begin(boolean pull, int bodyBytes) {

@@ -102,20 +102,19 @@ final class ConnectionTest {
         WireClient client = fixture.client(HeaderEncoding.BINARY)) {
       Set<Integer> asked = new HashSet<>();
       CompletableFuture<Set<Integer>> answered =
-          CompletableFuture.supplyAsync(
-              () -> {
-                Set<Integer> numbers = new HashSet<>();
-                try {
-                  for (int i = 0; i < count; i++) {
-                    Received answer = client.receive();
-                    assertThat(answer.code()).isZero();
-                    numbers.add(answer.command().opaque());
-                  }
-                } catch (IOException e) {
-                  throw new java.io.UncheckedIOException(e);
-                }
-                return numbers;
-              });
+          CompletableFuture.supplyAsync(() -> {
+            Set<Integer> numbers = new HashSet<>();
+            try {
+              for (int i = 0; i < count; i++) {
+                Received answer = client.receive();
+                assertThat(answer.code()).isZero();
+                numbers.add(answer.command().opaque());
+              }
+            } catch (IOException e) {
+              throw new java.io.UncheckedIOException(e);
+            }
+            return numbers;
+          });
       for (int i = 0; i < count; i++) {
         asked.add(client.tell(310, false, send("T"), new byte[100]));
       }
@@ -152,16 +151,15 @@ final class ConnectionTest {
         WireClient client = fixture.client()) {
       fixture.broker.othersSend = othersSend;
       Thread.ofVirtual()
-          .start(
-              () -> {
-                try {
-                  for (int i = 0; i < count; i++) {
-                    client.tell(310, false, send("slow"), new byte[64 * 1024]);
-                  }
-                } catch (IOException e) {
-                  throw new java.io.UncheckedIOException(e);
-                }
-              });
+          .start(() -> {
+            try {
+              for (int i = 0; i < count; i++) {
+                client.tell(310, false, send("slow"), new byte[64 * 1024]);
+              }
+            } catch (IOException e) {
+              throw new java.io.UncheckedIOException(e);
+            }
+          });
       await()
           .atMost(WireClient.PATIENCE)
           .until(() -> fixture.statistic("reading-pauses-total") > 0);
@@ -497,12 +495,11 @@ final class ConnectionTest {
     bad.put("vip-port", "maybe");
     bad.put("tls-certificate", "only.pem");
     bad.put("event-loops", "0");
-    bad.forEach(
-        (key, value) ->
-            assertThatThrownBy(() -> new ServerFixture(Map.of(key, value)))
-                .isInstanceOfSatisfying(
-                    BrokerException.class,
-                    e -> assertThat(e.code()).isEqualTo(ErrorCode.INVALID_PARAMETER)));
+    bad.forEach((key, value) ->
+        assertThatThrownBy(() -> new ServerFixture(Map.of(key, value)))
+            .isInstanceOfSatisfying(
+                BrokerException.class,
+                e -> assertThat(e.code()).isEqualTo(ErrorCode.INVALID_PARAMETER)));
   }
 
   @Test

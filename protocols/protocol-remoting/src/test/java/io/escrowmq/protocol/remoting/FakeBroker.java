@@ -523,12 +523,11 @@ final class FakeBroker
   public synchronized void connectionClosed(ClientConnection connection) {
     left.add(connection.id());
     List<String> gone = new ArrayList<>();
-    clients.forEach(
-        (id, its) -> {
-          if (its.id().equals(connection.id())) {
-            gone.add(id);
-          }
-        });
+    clients.forEach((id, its) -> {
+      if (its.id().equals(connection.id())) {
+        gone.add(id);
+      }
+    });
     gone.forEach(clients::remove);
     members.values().forEach(group -> group.removeAll(gone));
   }
@@ -597,15 +596,12 @@ final class FakeBroker
     List<Message> found =
         byPosition.values().stream()
             .filter(message -> message.topic().equals(query.topic()))
-            .filter(
-                message ->
-                    query.field() == MessageIndex.Field.UNIQUE_ID
-                        ? message.uniqueKey().filter(query.value()::equals).isPresent()
-                        : message.keys().contains(query.value()))
-            .filter(
-                message ->
-                    message.storeTimeMs() >= query.fromMs()
-                        && message.storeTimeMs() <= query.toMs())
+            .filter(message ->
+                query.field() == MessageIndex.Field.UNIQUE_ID
+                    ? message.uniqueKey().filter(query.value()::equals).isPresent()
+                    : message.keys().contains(query.value()))
+            .filter(message ->
+                message.storeTimeMs() >= query.fromMs() && message.storeTimeMs() <= query.toMs())
             .limit(query.limit())
             .toList();
     return new MessageIndex.Answer(found, Optional.empty());

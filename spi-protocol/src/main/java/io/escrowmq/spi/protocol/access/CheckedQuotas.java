@@ -30,11 +30,10 @@ record CheckedQuotas(QuotaAdmin quotas, PermissionChecker permissionChecker) imp
   public void put(QuotaEntity entity, QuotaLimits limits) {
     permissionChecker.requireRole(Role.ADMIN, "change quotas");
     boolean _ =
-        permissionChecker.asAuthor(
-            () -> {
-              quotas.put(entity, limits);
-              return true;
-            });
+        permissionChecker.asAuthor(() -> {
+          quotas.put(entity, limits);
+          return true;
+        });
   }
 
   @Override

@@ -103,9 +103,8 @@ record CheckedSending(BrokerServices broker, PermissionChecker permissionChecker
       permissionChecker.require(need);
     }
     origins(request)
-        .forEach(
-            origin ->
-                permissionChecker.requireNotDenied(Resource.topic(origin), PermissionChecker.PUB));
+        .forEach(origin ->
+            permissionChecker.requireNotDenied(Resource.topic(origin), PermissionChecker.PUB));
     CheckedSagas.requireStepTopics(broker, permissionChecker, request);
   }
 
@@ -257,10 +256,9 @@ record CheckedSending(BrokerServices broker, PermissionChecker permissionChecker
    */
   private void requireToConsume(SendBackRequest request) {
     Optional<Message> found = broker.offsets().at(request.position());
-    found.ifPresent(
-        message ->
-            permissionChecker.requireWithoutNamingTopic(
-                message, PermissionChecker.SUB, "send back the message at this address"));
+    found.ifPresent(message ->
+        permissionChecker.requireWithoutNamingTopic(
+            message, PermissionChecker.SUB, "send back the message at this address"));
   }
 
   /**

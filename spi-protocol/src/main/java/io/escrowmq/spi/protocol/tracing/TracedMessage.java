@@ -25,13 +25,9 @@ public record TracedMessage(TraceContext context, QueueId queue, String id, int 
   /** Returns the facts, or empty unless the message has a valid context with the sampled flag. */
   public static Optional<TracedMessage> of(Message message) {
     return sampledContext(message.propertiesText())
-        .map(
-            context ->
-                new TracedMessage(
-                    context,
-                    message.queueId(),
-                    message.uniqueKey().orElse(""),
-                    message.bodyLength()));
+        .map(context ->
+            new TracedMessage(
+                context, message.queueId(), message.uniqueKey().orElse(""), message.bodyLength()));
   }
 
   /** Returns the context in a message's properties, if it is valid and has the sampled flag. */

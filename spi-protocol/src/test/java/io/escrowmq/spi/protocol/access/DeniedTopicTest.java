@@ -194,14 +194,13 @@ final class DeniedTopicTest {
       }
     }
     return Arrays.stream(record.getClass().getRecordComponents())
-        .anyMatch(
-            part -> {
-              try {
-                Object value = part.getAccessor().invoke(record);
-                return value != null && tells(value);
-              } catch (ReflectiveOperationException e) {
-                throw new LinkageError("cannot look into " + record.getClass(), e);
-              }
-            });
+        .anyMatch(part -> {
+          try {
+            Object value = part.getAccessor().invoke(record);
+            return value != null && tells(value);
+          } catch (ReflectiveOperationException e) {
+            throw new LinkageError("cannot look into " + record.getClass(), e);
+          }
+        });
   }
 }

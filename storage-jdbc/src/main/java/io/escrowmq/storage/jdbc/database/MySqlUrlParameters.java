@@ -196,13 +196,12 @@ final class MySqlUrlParameters {
 
   private Optional<Boolean> flag(String name) {
     return Optional.ofNullable(tls.get(name.toLowerCase(Locale.ROOT)))
-        .map(
-            value ->
-                switch (value) {
-                  case "true", "yes", "1", "" -> true;
-                  case "false", "no", "0" -> false;
-                  default -> throw refused(name + " must be true or false");
-                });
+        .map(value ->
+            switch (value) {
+              case "true", "yes", "1", "" -> true;
+              case "false", "no", "0" -> false;
+              default -> throw refused(name + " must be true or false");
+            });
   }
 
   /**
@@ -211,10 +210,8 @@ final class MySqlUrlParameters {
   private static String decoded(String value) {
     return ESCAPES
         .matcher(value)
-        .replaceAll(
-            escapes ->
-                Matcher.quoteReplacement(
-                    URLDecoder.decode(escapes.group(), StandardCharsets.UTF_8)));
+        .replaceAll(escapes ->
+            Matcher.quoteReplacement(URLDecoder.decode(escapes.group(), StandardCharsets.UTF_8)));
   }
 
   private static IllegalArgumentException refused(String reason) {

@@ -318,29 +318,27 @@ public final class WriterSession {
   /** Commits a group that changes nothing. */
   private void mark(long epoch) throws SQLException {
     boolean _ =
-        withRetries(
-            _ -> {
-              StoreCounters same = counters.copy();
-              same.lastGroup++;
-              groups.add(epoch, same);
-              commitDurably(same);
-              return false;
-            });
+        withRetries(_ -> {
+          StoreCounters same = counters.copy();
+          same.lastGroup++;
+          groups.add(epoch, same);
+          commitDurably(same);
+          return false;
+        });
   }
 
   /** Runs work that ends its own transaction, and retries it after each serialization failure. */
   public boolean withRetries(WriterJob.Work work) throws SQLException {
-    return SerializationFailures.withRetries(
-        () -> {
-          try {
-            return work.run(this);
-          } catch (SQLException | JdbiException e) {
-            if (SqlFailure.of(e) == SqlFailure.RETRY) {
-              rollback();
-            }
-            throw e;
-          }
-        });
+    return SerializationFailures.withRetries(() -> {
+      try {
+        return work.run(this);
+      } catch (SQLException | JdbiException e) {
+        if (SqlFailure.of(e) == SqlFailure.RETRY) {
+          rollback();
+        }
+        throw e;
+      }
+    });
   }
 
   /** Closes the connection, which releases the store. */
@@ -355,12 +353,11 @@ public final class WriterSession {
   private static Map<QueueId, Long> publish(
       Map<QueueId, QueueHead> found, QueueHeadCache queueHeadCache) {
     Map<QueueId, Long> grown = new HashMap<>();
-    found.forEach(
-        (queue, head) -> {
-          if (head.next() > queueHeadCache.bounds(queue).max()) {
-            grown.put(queue, head.next());
-          }
-        });
+    found.forEach((queue, head) -> {
+      if (head.next() > queueHeadCache.bounds(queue).max()) {
+        grown.put(queue, head.next());
+      }
+    });
     queueHeadCache.publish(found);
     return grown;
   }

@@ -62,10 +62,9 @@ class JdbcUrlTest {
           catchThrowable(
               () -> new JdbcStorageProvider().open(settings, StorageContext.system()).close());
       Throwable another =
-          catchThrowable(
-              () ->
-                  new JournalCheck(new JournalCheck.JournalLocation(url, null, null, "t", "k", "s"))
-                      .close());
+          catchThrowable(() ->
+              new JournalCheck(new JournalCheck.JournalLocation(url, null, null, "t", "k", "s"))
+                  .close());
 
       assertThat(refusal).isNotNull();
       assertThat(trace(refusal) + trace(another) + log.lines())

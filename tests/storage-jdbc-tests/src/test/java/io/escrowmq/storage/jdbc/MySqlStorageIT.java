@@ -263,11 +263,9 @@ class MySqlStorageIT {
       String preferred = other.url(database).replace("&useSSL=false", "");
       Path elsewhere = directory.resolve("other");
       open(elsewhere, Map.of("url", preferred)).close();
-      assertThatThrownBy(
-              () ->
-                  open(
-                      elsewhere,
-                      Map.of("url", preferred + "&sslMode=REQUIRED", "own-timeout-ms", "0")))
+      assertThatThrownBy(() ->
+              open(
+                  elsewhere, Map.of("url", preferred + "&sslMode=REQUIRED", "own-timeout-ms", "0")))
           .hasMessageContaining("ssl not enabled");
 
       other.execute("set global read_only = on");

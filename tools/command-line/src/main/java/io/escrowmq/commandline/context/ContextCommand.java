@@ -90,12 +90,11 @@ public final class ContextCommand extends ParentCommand {
     SavedContexts saved = ContextFile.readIn(environment());
     String name =
         selected(saved)
-            .orElseThrow(
-                () ->
-                    new CliException(
-                        ExitCode.NOT_FOUND,
-                        "there is no current context",
-                        "Choose one with './mq context use NAME'."));
+            .orElseThrow(() ->
+                new CliException(
+                    ExitCode.NOT_FOUND,
+                    "there is no current context",
+                    "Choose one with './mq context use NAME'."));
     print(saved.require(name).name());
     return ExitCode.OK;
   }
@@ -161,11 +160,10 @@ public final class ContextCommand extends ParentCommand {
 
   private ContextFile file() {
     return ContextFile.in(environment())
-        .orElseThrow(
-            () ->
-                new CliException(
-                    ExitCode.USAGE,
-                    "there is no folder for the contexts",
-                    "Set HOME or XDG_CONFIG_HOME to an absolute path."));
+        .orElseThrow(() ->
+            new CliException(
+                ExitCode.USAGE,
+                "there is no folder for the contexts",
+                "Set HOME or XDG_CONFIG_HOME to an absolute path."));
   }
 }

@@ -88,11 +88,10 @@ final class ContextOptions {
   private @Nullable String promptedSecret(@Nullable String newUser) {
     return prompt
         ? SecretPrompt.ask(String.valueOf(newUser))
-            .orElseThrow(
-                () ->
-                    usage(
-                        "no secret was entered on a terminal",
-                        "Without a terminal, name a file with the secret: --secret-file FILE."))
+            .orElseThrow(() ->
+                usage(
+                    "no secret was entered on a terminal",
+                    "Without a terminal, name a file with the secret: --secret-file FILE."))
         : null;
   }
 

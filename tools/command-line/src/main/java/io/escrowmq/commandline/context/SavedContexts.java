@@ -28,13 +28,12 @@ public record SavedContexts(int version, @Nullable String current, List<ServerCo
   public ServerContext require(String name) {
     List<String> names = contexts.stream().map(ServerContext::name).toList();
     return find(name)
-        .orElseThrow(
-            () ->
-                new CliException(
-                    ExitCode.NOT_FOUND,
-                    "there is no context " + name,
-                    (names.isEmpty() ? "" : "Your contexts are " + String.join(", ", names) + ". ")
-                        + "Save one with './mq context set NAME --server URL'."));
+        .orElseThrow(() ->
+            new CliException(
+                ExitCode.NOT_FOUND,
+                "there is no context " + name,
+                (names.isEmpty() ? "" : "Your contexts are " + String.join(", ", names) + ". ")
+                    + "Save one with './mq context set NAME --server URL'."));
   }
 
   /** Returns a copy in which the context is added or replaced. */

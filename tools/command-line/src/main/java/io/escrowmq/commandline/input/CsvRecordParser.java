@@ -82,18 +82,16 @@ final class CsvRecordParser implements RecordParser {
     if (key != null) {
       keyColumn =
           IntStream.range(0, names.size())
-              .filter(
-                  column ->
-                      names.contains(key)
-                          ? names.get(column).equals(key)
-                          : MessageField.plain(names.get(column)).equals(MessageField.plain(key)))
+              .filter(column ->
+                  names.contains(key)
+                      ? names.get(column).equals(key)
+                      : MessageField.plain(names.get(column)).equals(MessageField.plain(key)))
               .findFirst()
-              .orElseThrow(
-                  () ->
-                      new InputException(
-                          line,
-                          "the header has no column " + InputException.quote(key),
-                          "Correct --key-field. " + HEADER_HINT));
+              .orElseThrow(() ->
+                  new InputException(
+                      line,
+                      "the header has no column " + InputException.quote(key),
+                      "Correct --key-field. " + HEADER_HINT));
     }
   }
 

@@ -110,13 +110,12 @@ final class InputText extends Reader {
   /** Whether the text has only spaces, including the invisible ones. */
   static boolean isBlank(CharSequence text) {
     return text.chars()
-        .allMatch(
-            it ->
-                Character.isWhitespace(it)
-                    || Character.isSpaceChar(it)
-                    || it == BYTE_ORDER_MARK
-                    || it == '\u200B'
-                    || it == '\u001A');
+        .allMatch(it ->
+            Character.isWhitespace(it)
+                || Character.isSpaceChar(it)
+                || it == BYTE_ORDER_MARK
+                || it == '\u200B'
+                || it == '\u001A');
   }
 
   /** Removes the spaces around a name or key. */

@@ -119,22 +119,20 @@ final class JsonLinesParser implements RecordParser {
     return JsonMember.allIn(json).stream()
         .filter(member -> member.name().equals(name) && member.isSimple())
         .findFirst()
-        .orElseThrow(
-            () ->
-                draft.invalid(
-                    "the record has no text or number in the field " + InputException.quote(name),
-                    "Give every record that field, or correct --key-field."))
+        .orElseThrow(() ->
+            draft.invalid(
+                "the record has no text or number in the field " + InputException.quote(name),
+                "Give every record that field, or correct --key-field."))
         .text();
   }
 
   private static void set(MessageDraft draft, JsonMember member) {
     MessageField field =
         MessageField.named(member.name())
-            .orElseThrow(
-                () ->
-                    draft.invalid(
-                        "a message has no field " + InputException.quote(member.name()),
-                        MessageField.HINT));
+            .orElseThrow(() ->
+                draft.invalid(
+                    "a message has no field " + InputException.quote(member.name()),
+                    MessageField.HINT));
     if (member.isNull()) {
       return;
     }

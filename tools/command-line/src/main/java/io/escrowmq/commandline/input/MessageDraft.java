@@ -106,12 +106,11 @@ final class MessageDraft {
     merge(MessageField.ORDERING_KEY, properties.remove(PropertyNames.ORDERING_KEY), "a property");
     merge(MessageField.TAG, options.tag, "--tag");
     merge(MessageField.DELIVER_AT, options.deliverAt, "--deliver-at");
-    common.forEach(
-        (name, value) -> {
-          if (!value.equals(properties.computeIfAbsent(name, _ -> value))) {
-            throw conflict("--property " + name);
-          }
-        });
+    common.forEach((name, value) -> {
+      if (!value.equals(properties.computeIfAbsent(name, _ -> value))) {
+        throw conflict("--property " + name);
+      }
+    });
   }
 
   private void merge(MessageField field, @Nullable String value, String source) {

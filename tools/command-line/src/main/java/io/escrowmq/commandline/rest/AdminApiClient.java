@@ -269,12 +269,11 @@ public final class AdminApiClient {
           .filter(cookie -> cookie.startsWith(name + "="))
           .map(cookie -> cookie.substring(name.length() + 1).split(";", 2)[0])
           .findFirst()
-          .orElseThrow(
-              () ->
-                  new CliException(
-                      ExitCode.FAILED,
-                      "the response lacks the cookie " + name,
-                      "Make the proxy in front of the server pass on cookies."));
+          .orElseThrow(() ->
+              new CliException(
+                  ExitCode.FAILED,
+                  "the response lacks the cookie " + name,
+                  "Make the proxy in front of the server pass on cookies."));
     }
   }
 

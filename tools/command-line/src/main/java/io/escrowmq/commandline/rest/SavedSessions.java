@@ -72,12 +72,11 @@ public record SavedSessions(CommandEnvironment environment) {
   public void save(String server, Session session) {
     Path folder =
         folder()
-            .orElseThrow(
-                () ->
-                    new CliException(
-                        ExitCode.FAILED,
-                        "there is no folder in which to save the session",
-                        "Set HOME or XDG_STATE_HOME."));
+            .orElseThrow(() ->
+                new CliException(
+                    ExitCode.FAILED,
+                    "there is no folder in which to save the session",
+                    "Set HOME or XDG_STATE_HOME."));
     try {
       OwnerOnlyPermissions.create(folder);
       Path draft = Files.createTempFile(folder, "new", ".tmp"); // readable by its owner only

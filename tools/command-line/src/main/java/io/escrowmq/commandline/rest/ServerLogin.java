@@ -42,14 +42,13 @@ record ServerLogin(CommandEnvironment environment, Optional<ServerContext> conte
     return context
         .readSecret()
         .or(() -> SecretPrompt.ask(user))
-        .orElseThrow(
-            () ->
-                new CliException(
-                    ExitCode.NO_PERMISSION,
-                    "context " + context.name() + " has no secret for " + user,
-                    "Set MQ_SECRET, or add the secret with './mq context set "
-                        + context.name()
-                        + " --secret-file FILE'."));
+        .orElseThrow(() ->
+            new CliException(
+                ExitCode.NO_PERMISSION,
+                "context " + context.name() + " has no secret for " + user,
+                "Set MQ_SECRET, or add the secret with './mq context set "
+                    + context.name()
+                    + " --secret-file FILE'."));
   }
 
   private static String basic(String user, String secret) {

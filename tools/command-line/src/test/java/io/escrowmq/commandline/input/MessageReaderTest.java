@@ -63,20 +63,19 @@ final class MessageReaderTest {
             "--format=lines", "\n\nZoë\n\n二\n",
             "--format=jsonl", "\n\n{\"body\":\"Zoë\"}\n\n{\"body\":\"二\"}",
             "--format=csv", "\nBody\nZoë\n\n\"二\"\n");
-    files.forEach(
-        (format, text) -> {
-          for (Charset charset : List.of(UTF_8, UTF_16LE, UTF_16BE)) {
-            for (String end : List.of("\n", "\r\n", "\r")) {
-              for (String mark : List.of("", "\uFEFF")) {
-                assertThat(read((mark + text.replace("\n", end)).getBytes(charset), format))
-                    .as("%s in %s, line end %s", format, charset, end.chars().boxed().toList())
-                    .containsExactly(
-                        new InputMessage(3, "{\"body\":\"Zoë\"}"),
-                        new InputMessage(5, "{\"body\":\"二\"}"));
-              }
-            }
+    files.forEach((format, text) -> {
+      for (Charset charset : List.of(UTF_8, UTF_16LE, UTF_16BE)) {
+        for (String end : List.of("\n", "\r\n", "\r")) {
+          for (String mark : List.of("", "\uFEFF")) {
+            assertThat(read((mark + text.replace("\n", end)).getBytes(charset), format))
+                .as("%s in %s, line end %s", format, charset, end.chars().boxed().toList())
+                .containsExactly(
+                    new InputMessage(3, "{\"body\":\"Zoë\"}"),
+                    new InputMessage(5, "{\"body\":\"二\"}"));
           }
-        });
+        }
+      }
+    });
   }
 
   @Test
@@ -176,15 +175,14 @@ final class MessageReaderTest {
               .map(it -> ",\"" + it.replace("\"", "\"\"") + "\",k\n")
               .collect(Collectors.joining("", "tag,body,key\n", ""));
       Map.of(JSONL, String.join("\n", lines), CSV, csv)
-          .forEach(
-              (format, text) -> {
-                byte[] bytes = text.getBytes(UTF_8);
-                assertThat(read(bytes, format))
-                    .map(it -> JSON.readTree(it.json()).path("body").asString())
-                    .isEqualTo(bodies);
-                bytes[random.nextInt(60)] = (byte) random.nextInt(256);
-                check(bytes);
-              });
+          .forEach((format, text) -> {
+            byte[] bytes = text.getBytes(UTF_8);
+            assertThat(read(bytes, format))
+                .map(it -> JSON.readTree(it.json()).path("body").asString())
+                .isEqualTo(bodies);
+            bytes[random.nextInt(60)] = (byte) random.nextInt(256);
+            check(bytes);
+          });
     }
   }
 

@@ -138,11 +138,10 @@ final class CheckReport {
     if (!reasons.isEmpty()) {
       print("");
       print("Failed:");
-      reasons.forEach(
-          (reason, tests) -> {
-            tests.forEach(test -> print("  %s", test.title()));
-            print("      -> %s", reason);
-          });
+      reasons.forEach((reason, tests) -> {
+        tests.forEach(test -> print("  %s", test.title()));
+        print("      -> %s", reason);
+      });
     }
   }
 
@@ -151,12 +150,11 @@ final class CheckReport {
     if (!reasons.isEmpty()) {
       print("");
       print("Left out, because they say nothing about your database:");
-      reasons.forEach(
-          (reason, tests) -> {
-            String suites =
-                tests.stream().map(Entry::suite).distinct().collect(Collectors.joining(", "));
-            print("  %2d in %s: %s", tests.size(), suites, reason);
-          });
+      reasons.forEach((reason, tests) -> {
+        String suites =
+            tests.stream().map(Entry::suite).distinct().collect(Collectors.joining(", "));
+        print("  %2d in %s: %s", tests.size(), suites, reason);
+      });
     }
   }
 

@@ -123,12 +123,11 @@ final class CheckRun {
             .daemon()
             .name("check-tests")
             .uncaughtExceptionHandler((_, failure) -> onUncaughtFailure(failure, stores))
-            .start(
-                () -> {
-                  try (contractKitRunner) {
-                    work(contractKitRunner, cases, tables, stores, outputCapture);
-                  }
-                });
+            .start(() -> {
+              try (contractKitRunner) {
+                work(contractKitRunner, cases, tables, stores, outputCapture);
+              }
+            });
     watch(tests, stores);
     String state = cleanUp(claim, tables, stores);
     int planned = cases.size() + (plan.suites().contains(SuiteNames.RATES) ? 1 : 0);
@@ -250,13 +249,12 @@ final class CheckRun {
   private static String survives(Set<Mishap> mishaps) {
     return mishaps.stream()
         .sorted()
-        .map(
-            mishap ->
-                switch (mishap) {
-                  case SERVER_KILL -> "a kill of the server";
-                  case POWER_CUT -> "a power cut";
-                  case NODE_LOSS -> "the loss of a machine";
-                })
+        .map(mishap ->
+            switch (mishap) {
+              case SERVER_KILL -> "a kill of the server";
+              case POWER_CUT -> "a power cut";
+              case NODE_LOSS -> "the loss of a machine";
+            })
         .collect(Collectors.joining(", ", "", " (as far as the database tells)"));
   }
 

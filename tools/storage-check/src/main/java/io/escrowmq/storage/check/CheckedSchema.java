@@ -44,12 +44,11 @@ record CheckedSchema(CheckSqlSession database, String name) {
     if (target.isMariaDb()) {
       return new CheckedSchema(
           checkSqlSession,
-          current.orElseThrow(
-              () ->
-                  new CheckFailure(
-                      ExitCode.USAGE,
-                      "the URL names no database",
-                      "Name an empty one, as in jdbc:mysql://db:3306/mq_check.")));
+          current.orElseThrow(() ->
+              new CheckFailure(
+                  ExitCode.USAGE,
+                  "the URL names no database",
+                  "Name an empty one, as in jdbc:mysql://db:3306/mq_check.")));
     }
     String typed = target.schema().strip();
     String name =

@@ -150,11 +150,10 @@ final class PostgresCheckIT {
     await()
         .atMost(Duration.ofMinutes(3))
         .pollInterval(Duration.ofMillis(50))
-        .until(
-            () -> {
-              ProcessHandle.current().children().map(PostgresCheckIT::arguments).forEach(seen::add);
-              return checking.isDone();
-            });
+        .until(() -> {
+          ProcessHandle.current().children().map(PostgresCheckIT::arguments).forEach(seen::add);
+          return checking.isDone();
+        });
 
     assertThat(checking.join().out()).containsPattern("Crash +2 passed");
     assertThat(seen).anyMatch(line -> line.contains("CrashChild"));

@@ -128,12 +128,11 @@ public final class MetadataHeaders {
     Map<String, String> headers =
         new TreeMap<>(
             TraceContext.of(properties::get).map(TraceContext::properties).orElse(Map.of()));
-    properties.forEach(
-        (name, value) -> {
-          if (ATTRIBUTE.matcher(name).matches() && !name.equals(CLOUD_EVENTS_CONTENT_TYPE)) {
-            headers.put(name, CloudEventHeaderCodec.encode(name, value));
-          }
-        });
+    properties.forEach((name, value) -> {
+      if (ATTRIBUTE.matcher(name).matches() && !name.equals(CLOUD_EVENTS_CONTENT_TYPE)) {
+        headers.put(name, CloudEventHeaderCodec.encode(name, value));
+      }
+    });
     return headers;
   }
 }

@@ -157,10 +157,9 @@ final class Browser implements AutoCloseable {
   /** Texts that people could not read on this page, in light and in dark, each with its fault. */
   List<?> unreadable() {
     return Stream.of("light", "dark")
-        .map(
-            theme ->
-                driver.executeScript(
-                    "document.documentElement.dataset.theme = '" + theme + "';" + UNREADABLE))
+        .map(theme ->
+            driver.executeScript(
+                "document.documentElement.dataset.theme = '" + theme + "';" + UNREADABLE))
         .flatMap(faults -> ((List<?>) Objects.requireNonNull(faults)).stream())
         .toList();
   }

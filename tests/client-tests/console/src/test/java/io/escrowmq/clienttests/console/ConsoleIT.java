@@ -264,12 +264,11 @@ final class ConsoleIT {
     browser.onAPhone(
         Duration.ofDays(1),
         () ->
-            PAGES.forEach(
-                (page, text) -> {
-                  browser.open(page);
-                  browser.sees(text);
-                  assertThat(browser.unreadable()).as(page).isEmpty();
-                }));
+            PAGES.forEach((page, text) -> {
+              browser.open(page);
+              browser.sees(text);
+              assertThat(browser.unreadable()).as(page).isEmpty();
+            }));
   }
 
   @Test

@@ -64,11 +64,10 @@ final class LoginClusterIT {
     RestUser admin = RestUser.basic(first.http(), "admin", "admin-secret");
     await("each server to serve one broker")
         .atMost(Duration.ofMinutes(3))
-        .untilAsserted(
-            () ->
-                assertThat(admin.get(200, "/cluster"))
-                    .contains("\"server\":\"first/", "\"server\":\"second/")
-                    .doesNotContain("\"served\":false"));
+        .untilAsserted(() ->
+            assertThat(admin.get(200, "/cluster"))
+                .contains("\"server\":\"first/", "\"server\":\"second/")
+                .doesNotContain("\"served\":false"));
   }
 
   @AfterAll
@@ -260,13 +259,12 @@ final class LoginClusterIT {
       RestUser.basic(server.http(), "ann", password("ann")).get(503, "/session");
       RestUser.bearer(server.http(), provider.token("ann", "operator")).get(503, "/session");
       await()
-          .untilAsserted(
-              () ->
-                  assertThat(
-                          Files.readAllLines(server.log()).stream()
-                              .filter(it -> it.contains("Logins at")))
-                      .hasSize(2)
-                      .allSatisfy(line -> assertThat(line).containsPattern(cause)));
+          .untilAsserted(() ->
+              assertThat(
+                      Files.readAllLines(server.log()).stream()
+                          .filter(it -> it.contains("Logins at")))
+                  .hasSize(2)
+                  .allSatisfy(line -> assertThat(line).containsPattern(cause)));
     }
   }
 

@@ -114,13 +114,12 @@ final class QuotasIT {
       assertThat(device.expect(ServerPacket.CONNACK).code()).isZero();
       assertThat(device.subscribe("batches/#", 1).code()).isEqualTo(1);
       Future<?> receiving =
-          threads.submit(
-              () -> {
-                while (!received.isComplete()) {
-                  var _ = device.take();
-                  received.count();
-                }
-              });
+          threads.submit(() -> {
+            while (!received.isComplete()) {
+              var _ = device.take();
+              received.count();
+            }
+          });
       while (!sent.isComplete()) {
         sender.sendBatch(Collections.nCopies(20, message("batches")));
         IntStream.range(0, 20).forEach(_ -> sent.count());
@@ -146,11 +145,10 @@ final class QuotasIT {
     }
     await()
         .atMost(DEADLINE)
-        .until(
-            () ->
-                !rest.call("GET", "/api/v1/quotas/usage?search=single", "")
-                    .body()
-                    .contains("connections"));
+        .until(() ->
+            !rest.call("GET", "/api/v1/quotas/usage?search=single", "")
+                .body()
+                .contains("connections"));
     sendOnce(new RemotingProtocol(), login);
     assertThat(server.messages("single")).isEqualTo(2);
   }
