@@ -10,6 +10,7 @@ import io.escrowmq.broker.runtime.TableScan;
 import io.escrowmq.broker.sagas.SagaEngine;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.broker.settings.TopicNames;
+import io.escrowmq.broker.topics.CleanupPolicy;
 import io.escrowmq.broker.topics.TopicAttributes;
 import io.escrowmq.broker.topics.TopicManager;
 import io.escrowmq.spi.protocol.RetentionReport;
@@ -19,6 +20,7 @@ import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.QueueReaders;
 import io.escrowmq.spi.storage.RetentionClock;
+import io.escrowmq.spi.storage.RetentionPolicy;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.spi.storage.WriteBatch;
@@ -29,6 +31,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -48,7 +51,8 @@ public record UnreadMessageTracker(
     Function<Set<QueueId>, Map<QueueId, Long>> readByDevices,
     BrokerSettings settings,
     BrokerCounters counters,
-    TimeSource time)
+    TimeSource time,
+    TopicSizes sizes)
     implements QueueReaders, RetentionReport {
 
   private static final Logger LOG = LoggerFactory.getLogger(UnreadMessageTracker.class);
@@ -56,7 +60,7 @@ public record UnreadMessageTracker(
 
   /**
    * A message counts as at risk once it reaches this percentage of its maximum age. The same
-   * percentage applies to the store's maximum size.
+   * percentage applies to the maximum sizes of the store and of topics.
    */
   private static final int AT_RISK_PERCENT = 75;
 
@@ -77,10 +81,11 @@ public record UnreadMessageTracker(
       } else {
         readers
             .readUntil(queue)
-            .ifPresent(offset -> {
-              read.put(queue, offset);
-              ofGroups.add(queue);
-            });
+            .ifPresent(
+                offset -> {
+                  read.put(queue, offset);
+                  ofGroups.add(queue);
+                });
       }
     }
     readByDevices(ofGroups).forEach((queue, offset) -> read.merge(queue, offset, Math::min));
@@ -111,20 +116,22 @@ public record UnreadMessageTracker(
                     .collect(Collectors.toSet()))
             .keySet();
     List<Unread> lost = new ArrayList<>();
-    messages.forEach((queue, deleted) -> {
-      String topic = queue.topic();
-      Map<String, Map<QueueId, Long>> groups = readers.of(topic);
-      groups.forEach((group, offsets) ->
-          lost.add(lost(group, queue, deleted, offsets.getOrDefault(queue, 0L))));
-      if (groups.isEmpty()
-          && !readers.isBroadcast(topic)
-          && !isInternal(topic)
-          && !ofDevices.contains(queue)) {
-        String owner = TopicNames.isDeadLetter(topic) ? TopicNames.groupOf(topic) : "";
-        long handled = ResendRetention.countResent(storage.tables(), queue, deleted);
-        lost.add(lost(owner, queue, deleted, deleted.min() + handled));
-      }
-    });
+    messages.forEach(
+        (queue, deleted) -> {
+          String topic = queue.topic();
+          Map<String, Map<QueueId, Long>> groups = readers.of(topic);
+          groups.forEach(
+              (group, offsets) ->
+                  lost.add(lost(group, queue, deleted, offsets.getOrDefault(queue, 0L))));
+          if (groups.isEmpty()
+              && !readers.isBroadcast(topic)
+              && !isInternal(topic)
+              && !ofDevices.contains(queue)) {
+            String owner = TopicNames.isDeadLetter(topic) ? TopicNames.groupOf(topic) : "";
+            long handled = ResendRetention.countResent(storage.tables(), queue, deleted);
+            lost.add(lost(owner, queue, deleted, deleted.min() + handled));
+          }
+        });
     lost.removeIf(unread -> unread.messages() <= 0);
     if (!lost.isEmpty()) {
       recordLosses(lost);
@@ -198,60 +205,71 @@ public record UnreadMessageTracker(
 
   @Override
   public List<Unread> deleted() {
-    return BrokerExceptions.translate(() ->
-        TableScan.all(storage.tables(), UnreadDeletionRows.TABLE).stream()
-            .map(UnreadDeletionRows::decode)
-            .filter(lost -> topics.find(lost.topic()) != null)
-            .filter(lost ->
-                lost.consumerGroup().isEmpty() || registry.table().contains(lost.consumerGroup()))
-            .toList());
+    return BrokerExceptions.translate(
+        () ->
+            TableScan.all(storage.tables(), UnreadDeletionRows.TABLE).stream()
+                .map(UnreadDeletionRows::decode)
+                .filter(lost -> topics.find(lost.topic()) != null)
+                .filter(
+                    lost ->
+                        lost.consumerGroup().isEmpty()
+                            || registry.table().contains(lost.consumerGroup()))
+                .toList());
   }
 
   @Override
   public List<Unread> endangered() {
-    return BrokerExceptions.translate(() -> {
-      Map<String, TopicConfig> byName =
-          topics.list().stream().collect(Collectors.toMap(TopicConfig::name, it -> it));
-      TopicReaders readers = TopicReaders.of(byName.keySet(), registry, offsets);
-      RiskThreshold riskThreshold =
-          new RiskThreshold(
-              isNearlyTooLarge(), storedBefore(settings.retention().store().maxAge()));
-      List<Unread> found = new ArrayList<>();
-      for (TopicConfig topic : byName.values()) {
-        readers
-            .of(topic.name())
-            .forEach((group, offsets) -> {
-              long messages = endangered(topic, offsets, riskThreshold);
-              if (messages > 0) {
-                found.add(new Unread(group, topic.name(), messages, 0));
-              }
-            });
-      }
-      return found;
-    });
+    return BrokerExceptions.translate(
+        () -> {
+          Map<String, TopicConfig> byName =
+              topics.list().stream().collect(Collectors.toMap(TopicConfig::name, it -> it));
+          TopicReaders readers = TopicReaders.of(byName.keySet(), registry, offsets);
+          boolean storeTooLarge = isNearlyTooLarge();
+          List<Unread> found = new ArrayList<>();
+          for (TopicConfig topic : byName.values()) {
+            readers
+                .of(topic.name())
+                .forEach(
+                    (group, offsets) -> {
+                      long messages =
+                          endangered(topic, offsets, riskThreshold(topic, storeTooLarge));
+                      if (messages > 0) {
+                        found.add(new Unread(group, topic.name(), messages, 0));
+                      }
+                    });
+          }
+          return found;
+        });
   }
 
   /**
    * The criteria by which unread messages are at risk of deletion.
    *
-   * @param tooLarge whether the store is approaching its maximum size
+   * @param tooLarge whether the topic or the store is approaching a size limit that applies
    * @param beforeMs messages stored before this time are approaching their maximum age
    */
   private record RiskThreshold(boolean tooLarge, long beforeMs) {}
 
+  private RiskThreshold riskThreshold(TopicConfig topic, boolean storeTooLarge) {
+    CleanupPolicy policy = CleanupPolicy.of(topic);
+    RetentionPolicy store = settings.retention().store();
+    boolean topicTooLarge =
+        sizes.lastBytes(topic.name()).orElse(0)
+            > policy.maxBytes().orElse(Long.MAX_VALUE) / 100 * AT_RISK_PERCENT;
+    return new RiskThreshold(
+        topicTooLarge || (storeTooLarge && !policy.outlivesStore(store)),
+        policy.effectiveMaxAge(store).map(this::storedBefore).orElse(0L));
+  }
+
   private long endangered(
       TopicConfig topic, Map<QueueId, Long> offsets, RiskThreshold riskThreshold) {
-    long beforeMs =
-        TopicAttributes.reserveTime(topic)
-            .map(retention -> Math.max(riskThreshold.beforeMs(), storedBefore(retention)))
-            .orElse(riskThreshold.beforeMs());
     long messages = 0;
     for (int number = 0; number < topic.readQueues(); number++) {
       QueueId queue = new QueueId(topic.name(), number);
       QueueBounds bounds = storage.log().bounds(queue);
       long from = Math.max(bounds.min(), offsets.getOrDefault(queue, 0L));
       if (from < bounds.max()) {
-        long old = storage.log().offsetAt(queue, Math.max(0, beforeMs));
+        long old = TopicRetention.firstOffsetSince(storage.log(), queue, riskThreshold.beforeMs());
         long oldest = bounds.min() + bounds.size() * (100 - AT_RISK_PERCENT) / 100;
         messages += Math.max(0, (riskThreshold.tooLarge() ? Math.max(old, oldest) : old) - from);
       }
@@ -271,19 +289,52 @@ public record UnreadMessageTracker(
 
   @Override
   public Optional<Duration> keptFor(String topic) {
-    Duration ofStore = settings.retention().store().maxAge();
-    return Optional.ofNullable(topics.find(topic))
-        .flatMap(TopicAttributes::reserveTime)
-        .filter(own -> own.compareTo(ofStore) < 0)
-        .or(() -> Optional.of(ofStore));
+    return policyOf(topic).effectiveMaxAge(settings.retention().store());
+  }
+
+  private CleanupPolicy policyOf(String topic) {
+    TopicConfig config = topics.find(topic);
+    return CleanupPolicy.of(config == null ? TopicConfig.of(topic, 1) : config);
+  }
+
+  @Override
+  public OptionalLong sizeBytes(String topic) {
+    return policyOf(topic).maxBytes().isPresent() ? sizes.lastBytes(topic) : OptionalLong.empty();
+  }
+
+  @Override
+  public Optional<Preview> preview(TopicConfig changed) {
+    String topic = changed.name();
+    TopicAttributes.check(changed, topics.find(topic));
+    CleanupPolicy earlier = policyOf(topic);
+    CleanupPolicy policy = CleanupPolicy.of(changed);
+    return BrokerExceptions.translate(
+        () -> {
+          RetentionPreviewer previewer = new RetentionPreviewer(storage.log(), topic, earlier);
+          policy
+              .effectiveMaxAge(settings.retention().store())
+              .ifPresent(age -> previewer.deleteBefore(clock.storedBefore(age)));
+          policy.maxBytes().ifPresent(maxBytes -> previewer.limitSize(sizes, maxBytes));
+          if (!policy.keySource().equals(earlier.keySource())) {
+            policy.compaction().ifPresent(previewer::compact);
+          }
+          return Optional.of(
+              previewer.result(TopicReaders.of(Set.of(topic), registry, offsets).of(topic)));
+        });
+  }
+
+  /** Enforces the topics' own limits on age and size once. */
+  public void applyTopicRetention() {
+    new TopicRetention(storage, topics, clock, this, settings.retention().store(), sizes).run();
   }
 
   @Override
   public Duration unseen() {
-    return BrokerExceptions.translate(() -> {
-      Duration retention = settings.retention().store().maxAge();
-      long demandedMs = time.nowMs() - retention.toMillis();
-      return Duration.ofMillis(Math.max(0, demandedMs - clock.storedBefore(retention)));
-    });
+    return BrokerExceptions.translate(
+        () -> {
+          Duration retention = settings.retention().store().maxAge();
+          long demandedMs = time.nowMs() - retention.toMillis();
+          return Duration.ofMillis(Math.max(0, demandedMs - clock.storedBefore(retention)));
+        });
   }
 }

@@ -35,4 +35,25 @@ public record CleanupPolicy(
   public Optional<Duration> effectiveMaxAge(RetentionPolicy store) {
     return maxAge.isPresent() || compaction.isPresent() ? maxAge : Optional.of(store.maxAge());
   }
+
+  /** Whether the topic has any rule of its own. */
+  public boolean isCustom() {
+    return maxAge.isPresent() || maxBytes.isPresent() || compaction.isPresent();
+  }
+
+  /**
+   * Whether a change from the earlier policy to this one can delete messages that the earlier
+   * policy would have kept, or changes whether keys matter.
+   */
+  public boolean needsConfirmationAfter(CleanupPolicy earlier, RetentionPolicy store) {
+    Duration age = effectiveMaxAge(store).orElse(TopicAttributes.FOREVER);
+    return age.compareTo(earlier.effectiveMaxAge(store).orElse(TopicAttributes.FOREVER)) < 0
+        || maxBytes.orElse(Long.MAX_VALUE) < earlier.maxBytes.orElse(Long.MAX_VALUE)
+        || !keySource().equals(earlier.keySource());
+  }
+
+  /** Returns the source of the compaction key; empty if the topic is not compacted. */
+  public Optional<CompactionPolicy.KeySource> keySource() {
+    return compaction.map(CompactionPolicy::keySource);
+  }
 }

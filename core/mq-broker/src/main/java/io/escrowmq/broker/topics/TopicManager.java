@@ -146,7 +146,7 @@ public final class TopicManager implements TopicServices {
           "permission " + topic.permission() + " has unknown bits",
           "Use the sum of 2 (write), 4 (read) and 1 (inherit).");
     }
-    TopicAttributes.check(topic);
+    TopicAttributes.check(topic, topics.find(topic.name()));
     TopicConfig before = change(topic);
     if (before != null && before.readQueues() > topic.readQueues()) {
       warnOfHidden(before, topic.readQueues());
@@ -329,13 +329,15 @@ public final class TopicManager implements TopicServices {
     CompletableFuture<TopicConfig> first = mine.join();
     storage
         .write(WriteBatch.of(putOf(topic)))
-        .whenComplete((_, failure) -> {
-          if (failure == null) {
-            mine.succeeded(() -> publish(topic, mine));
-          } else {
-            mine.failed(() -> creations.remove(topic.name(), mine), BrokerExceptions.of(failure));
-          }
-        });
+        .whenComplete(
+            (_, failure) -> {
+              if (failure == null) {
+                mine.succeeded(() -> publish(topic, mine));
+              } else {
+                mine.failed(
+                    () -> creations.remove(topic.name(), mine), BrokerExceptions.of(failure));
+              }
+            });
     return first;
   }
 
@@ -357,11 +359,12 @@ public final class TopicManager implements TopicServices {
             ? names.route(TopicNames.TEMPLATE)
             : Optional.ofNullable(topics.find(template))
                 .filter(found -> (found.permission() & TopicConfig.INHERIT) != 0);
-    return templateConfig.orElseThrow(() ->
-        new BrokerException(
-            ErrorCode.TOPIC_NOT_FOUND,
-            "topic " + topic + " does not exist and auto-creation is off",
-            "Create the topic, or enable auto-creation."));
+    return templateConfig.orElseThrow(
+        () ->
+            new BrokerException(
+                ErrorCode.TOPIC_NOT_FOUND,
+                "topic " + topic + " does not exist and auto-creation is off",
+                "Create the topic, or enable auto-creation."));
   }
 
   /**
