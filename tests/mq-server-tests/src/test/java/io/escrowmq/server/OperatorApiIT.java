@@ -124,15 +124,16 @@ final class OperatorApiIT {
     String handle = SampleSend.half(broker, "parkers", "parked", "p");
     Awaitility.await()
         .atMost(Duration.ofMinutes(1))
-        .untilAsserted(() -> {
-          JsonNode overview = server.json("/api/v1/overview");
-          assertThat(finding(overview, "TRANSACTIONS_PARKED", "parkers").toString())
-              .contains(
-                  "\"text\":\"parkers has 1 parked transaction: ",
-                  "\"page\":\"transactions?state=PARKED&group=parkers\"",
-                  "\"command\":\"./mq tx list --state parked --group parkers\"");
-          assertThat(overview.at("/counts/transactions").asInt()).isEqualTo(1);
-        });
+        .untilAsserted(
+            () -> {
+              JsonNode overview = server.json("/api/v1/overview");
+              assertThat(finding(overview, "TRANSACTIONS_PARKED", "parkers").toString())
+                  .contains(
+                      "\"text\":\"parkers has 1 parked transaction: ",
+                      "\"page\":\"transactions?state=PARKED&group=parkers\"",
+                      "\"command\":\"./mq tx list --state parked --group parkers\"");
+              assertThat(overview.at("/counts/transactions").asInt()).isEqualTo(1);
+            });
     String why = "{\"reason\":\"its application is back\",\"operator\":\"ann@desk-7\"}";
     HttpResponse<String> rearmed =
         server.request("POST", "/api/v1/transactions/" + handle + "/rearm", why);
@@ -166,10 +167,11 @@ final class OperatorApiIT {
     assertThat(inDays(1).findings())
         .anyMatch(it -> it.code() == Code.GROUP_WITHOUT_MEMBER && "leavers".equals(it.subject()));
     assertThat(inDays(8).findings())
-        .anyMatch(it ->
-            it.code() == Code.GROUP_ABANDONED
-                && "leavers".equals(it.subject())
-                && it.command().equals("./mq group delete leavers --broker b"));
+        .anyMatch(
+            it ->
+                it.code() == Code.GROUP_ABANDONED
+                    && "leavers".equals(it.subject())
+                    && it.command().equals("./mq group delete leavers --broker b"));
   }
 
   private static Overview inDays(int days) {
@@ -533,7 +535,8 @@ final class OperatorApiIT {
     assertThat(CliRun.of("topic", "show", "kept", data).out()).contains("Retention: forever");
 
     CliRun shorter =
-        CliRun.of("topic", "update", "kept", "--retention=30d", "--retention-size=1GB", "--yes", data);
+        CliRun.of(
+            "topic", "update", "kept", "--retention=30d", "--retention-size=1GB", "--yes", data);
     assertThat(shorter.out()).contains("Deletes 0 messages", "retention: 30d, at most 1GB");
     assertThat(CliRun.of("topic", "update", "kept", "--retention=60d", data).code()).isZero();
     assertThat(CliRun.of("topic", "list", data).out()).contains("60d, at most 1GB");
@@ -544,6 +547,7 @@ final class OperatorApiIT {
     String asInEarlierReleases = "{\"attributes\":{\"reserve.time\":\"2\"}}";
     CliRun.of("topic", "update", "kept", "--retention-size=none", data);
     assertThat(server.request("PUT", path, asInEarlierReleases).statusCode()).isEqualTo(200);
-    assertThat(server.request("DELETE", "/api/v1/groups/kept-reader", "").statusCode()).isLessThan(300);
+    assertThat(server.request("DELETE", "/api/v1/groups/kept-reader", "").statusCode())
+        .isLessThan(300);
   }
 }

@@ -1,5 +1,6 @@
 package io.escrowmq.migration;
 
+import io.escrowmq.broker.topics.TopicAttributes;
 import io.escrowmq.migration.MigrationPlan.Queue;
 import io.escrowmq.migration.SourceNames.Kind;
 import io.escrowmq.migration.SourceSnapshot.BrokerSnapshot;
@@ -186,6 +187,7 @@ final class MigrationPlanner {
       }
       MigrationPlan.Topic topic = new MigrationPlan.Topic(candidate.config(), queues);
       check(topic);
+      checkAttributes(topic.config());
       topics.add(topic);
     }
     List<GroupConfig> groups = groups(topics);
@@ -247,16 +249,17 @@ final class MigrationPlanner {
   private void index(BrokerSnapshot broker) {
     broker
         .offsets()
-        .forEach((position, offset) -> {
-          if (isChosenGroup(position.group())) {
-            committed
-                .computeIfAbsent(position.topic(), _ -> new HashMap<>())
-                .computeIfAbsent(position.group(), _ -> new HashMap<>())
-                .put(
-                    new SourceQueue(broker.broker().name(), position.topic(), position.queue()),
-                    offset);
-          }
-        });
+        .forEach(
+            (position, offset) -> {
+              if (isChosenGroup(position.group())) {
+                committed
+                    .computeIfAbsent(position.topic(), _ -> new HashMap<>())
+                    .computeIfAbsent(position.group(), _ -> new HashMap<>())
+                    .put(
+                        new SourceQueue(broker.broker().name(), position.topic(), position.queue()),
+                        offset);
+              }
+            });
   }
 
   private boolean isChosenGroup(String group) {
@@ -288,31 +291,50 @@ final class MigrationPlanner {
     }
   }
 
+  /** Attributes are copied as they are, so the plan states their effect on the new server. */
+  private void checkAttributes(TopicConfig topic) {
+    for (TopicAttributes.Problem problem : TopicAttributes.problems(topic)) {
+      notes.add(
+          "topic %s has %s=%s, which has no effect on the new server. Correct it there: %s"
+              .formatted(topic.name(), problem.attribute(), problem.value(), problem.remedy()));
+    }
+    TopicAttributes.reserveTime(topic)
+        .ifPresent(
+            age ->
+                notes.add(
+                    ("topic %s has reserve.time=%s: the new server deletes its messages after that"
+                            + " many hours, regardless of the store's retention")
+                        .formatted(topic.name(), age.toHours())));
+  }
+
   private List<GroupConfig> groups(List<MigrationPlan.Topic> topics) {
     Map<String, GroupConfig> groups = new TreeMap<>();
     for (BrokerSnapshot broker : source.brokers()) {
       broker
           .groups()
-          .forEach((name, group) -> {
-            if (!isChosenGroup(name)) {
-              return;
-            }
-            GroupConfig before = groups.putIfAbsent(name, group);
-            if (before != null && !before.equals(group)) {
-              notes.add(
-                  ("group %s is configured differently on different brokers; the first"
-                          + " broker's configuration is used")
-                      .formatted(name));
-            }
-          });
+          .forEach(
+              (name, group) -> {
+                if (!isChosenGroup(name)) {
+                  return;
+                }
+                GroupConfig before = groups.putIfAbsent(name, group);
+                if (before != null && !before.equals(group)) {
+                  notes.add(
+                      ("group %s is configured differently on different brokers; the first"
+                              + " broker's configuration is used")
+                          .formatted(name));
+                }
+              });
     }
     Map<String, Integer> retryQueues = new HashMap<>();
     topics.forEach(topic -> retryQueues.put(topic.config().name(), topic.config().writeQueues()));
     return groups.values().stream()
-        .map(group ->
-            withRetryQueues(
-                group,
-                retryQueues.getOrDefault(SourceNames.RETRY + group.name(), group.retryQueues())))
+        .map(
+            group ->
+                withRetryQueues(
+                    group,
+                    retryQueues.getOrDefault(
+                        SourceNames.RETRY + group.name(), group.retryQueues())))
         .toList();
   }
 

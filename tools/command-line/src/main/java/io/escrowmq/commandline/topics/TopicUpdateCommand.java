@@ -81,7 +81,10 @@ public final class TopicUpdateCommand implements Callable<Integer> {
   /** A PUT would create a topic whose name is misspelt. The list covers all brokers. */
   private void requireTopic() {
     JsonNode found = adminApiClient.get("/api/v1/topics", RestFields.of("search", topic));
-    if (found.path("topics").valueStream().noneMatch(it -> it.path("name").asString().equals(topic))) {
+    if (found
+        .path("topics")
+        .valueStream()
+        .noneMatch(it -> it.path("name").asString().equals(topic))) {
       throw new CliException(
           ExitCode.NOT_FOUND,
           "topic " + topic + " does not exist",
