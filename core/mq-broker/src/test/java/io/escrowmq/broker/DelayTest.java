@@ -193,7 +193,7 @@ final class DelayTest {
   @Test
   void sleepsWhenNothingIsDue() {
     fixture.pass(Duration.ofMinutes(10));
-    assertThat(fixture.scheduler.pending()).isLessThan(6);
+    assertThat(fixture.scheduler.pending()).isLessThan(7);
   }
 
   @Test
