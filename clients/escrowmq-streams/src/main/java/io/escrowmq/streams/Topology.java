@@ -31,10 +31,11 @@ public sealed interface Topology permits TopologyGraph {
   <V> Stream<V> stream(String topic, Format<V> values);
 
   /**
-   * Returns a table of the newest message for each ordering key of a topic. An empty message
-   * deletes its key.
+   * Returns a table of the newest message for each key of a topic, which may be compacted. The key
+   * is the ordering key, or the property {@code KEYS} if there is none. A message that is empty or
+   * has the property {@code TOMBSTONE=true} deletes its key.
    *
-   * @param keys decodes the ordering key from its UTF-8 bytes
+   * @param keys decodes the key from its UTF-8 bytes
    */
   <K, V> Table<K, V> table(String topic, Format<K> keys, Format<V> values);
 

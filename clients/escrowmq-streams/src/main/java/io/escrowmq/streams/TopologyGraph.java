@@ -6,6 +6,7 @@ import io.escrowmq.stream.coordinator.Open;
 import io.escrowmq.stream.coordinator.Plan;
 import io.escrowmq.stream.coordinator.TaskRow;
 import io.escrowmq.streams.internal.StoredStepRules;
+import io.escrowmq.streams.internal.TableMessages;
 import io.escrowmq.streams.internal.TopologyNode;
 import io.escrowmq.streams.runtime.CompiledTopology;
 import io.escrowmq.streams.runtime.ProcessingContext;
@@ -157,7 +158,8 @@ final class TopologyGraph implements Topology {
     rows.isInput = true;
     rows.ownsRows = true;
     CompiledTopology.Sink<byte[]> source =
-        (body, context) -> {
+        (sent, context) -> {
+          byte[] body = TableMessages.isTombstone(context.message()) ? new byte[0] : sent;
           byte[] row = StandardFormats.input(values, body, context);
           context.repartition(step.name(), key.apply(row, context), body.length == 0 ? body : row);
         };
@@ -195,14 +197,13 @@ final class TopologyGraph implements Topology {
    * Re-encodes the table's key, so that it equals an event's key however the producer formatted it.
    */
   private static <K> StateKey keyOf(ProcessingContext processingContext, Format<K> keys) {
-    if (processingContext.orderingKey().isEmpty()) {
+    String key = TableMessages.keyOf(processingContext.message());
+    if (key.isEmpty()) {
       throw new IllegalArgumentException(
-          "a message of a table has no ordering key; the producer must set the row's key as"
-              + " the ordering key, or table() must take the key from a value that is not empty");
+          "a message of a table has no ordering key and no keys; the producer must set one of"
+              + " them to the row's key, or table() must take the key from a value that is not empty");
     }
-    return new StateKey(
-        keys.encode(
-            StandardFormats.decoded(keys, processingContext.orderingKey().getBytes(UTF_8))));
+    return new StateKey(keys.encode(StandardFormats.decoded(keys, key.getBytes(UTF_8))));
   }
 
   private void read(String topic, InputTopic inputTopic) {
@@ -360,7 +361,7 @@ final class TopologyGraph implements Topology {
                 it.sink(),
                 it.isTable(),
                 timestampSteps.getOrDefault(topic, it.topologyNode()).equals(it.topologyNode()),
-                StandardFormats.isMessage(it.values()))));
+                it.isTable() || StandardFormats.isMessage(it.values()))));
     List<String> inputs = new ArrayList<>(sources.keySet());
     if (poison == OnPoison.DEAD_LETTER) {
       inputs.add("%RETRY%" + application);

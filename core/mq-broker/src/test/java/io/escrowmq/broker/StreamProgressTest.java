@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.escrowmq.codec.ByteReader;
 import io.escrowmq.spi.protocol.StreamServices;
+import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.stream.coordinator.Commit;
 import io.escrowmq.stream.coordinator.Layout;
 import io.escrowmq.stream.coordinator.Open;
@@ -247,5 +249,22 @@ final class StreamProgressTest {
     assertThat(take("cleaner", CLEANER, Take.Wish.STAY).abandoned()).isFalse();
     fixture.pass(Duration.ofSeconds(1));
     assertThat(take("cleaner", CLEANER, Take.Wish.STAY).abandoned()).isTrue();
+  }
+
+  @Test
+  void gapsAreReportedToClientsThatAcceptThemAndRejectOthers() {
+    open("cleaner", CLEANER);
+    List.of("0", "1", "2", "3", "4", "5").forEach(it -> fixture.send("raw", it));
+    fixture.storage.remove(new QueueId("raw", 0), it -> it < 2 || it == 4);
+    var options =
+        new ReadEvents.Options(List.of(), ReadEvents.Options.NO_FRONTIER, List.of(), "", true);
+
+    byte[] response = read("cleaner", options, start("raw")).bytes();
+
+    ReadEvents.Page page = ReadEvents.Answer.read(new ByteReader(response)).pages().getFirst();
+    assertThat(page.events().count()).isEqualTo(3);
+    assertThat(page.gaps()).containsExactly(new ReadEvents.Gap(0, 2), new ReadEvents.Gap(2, 1));
+    assertThatThrownBy(() -> read("cleaner", ReadEvents.Options.NONE, start("raw")))
+        .hasMessageContaining("topic raw is compacted");
   }
 }

@@ -7,7 +7,7 @@ import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.WriteReceipt;
-import io.escrowmq.spi.storage.testkit.ForwardingStorage;
+import io.escrowmq.spi.storage.testkit.SparseStorage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -17,7 +17,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** A store whose writes can be made to fail or to wait, and which may keep arrivals to itself. */
-final class SwitchableStorage extends ForwardingStorage {
+final class SwitchableStorage extends SparseStorage {
 
   private final Set<Capability> capabilities;
   private final List<Runnable> waiting = new ArrayList<>();

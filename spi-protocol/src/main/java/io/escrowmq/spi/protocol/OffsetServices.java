@@ -35,9 +35,9 @@ public interface OffsetServices {
   long offsetAt(QueueId queue, long timeMs, boolean upper);
 
   /**
-   * Reads up to 1 MiB of consecutive messages as owned copies, for browsing. A message that the
-   * caller may not see is returned without its contents; see {@link
-   * io.escrowmq.spi.protocol.messages.Withheld}.
+   * Reads up to 1 MiB of the messages at or after an offset as owned copies, for browsing. Offsets
+   * have gaps in a compacted topic. A message that the caller may not see is returned without its
+   * contents; see {@link io.escrowmq.spi.protocol.messages.Withheld}.
    *
    * @param limit the maximum number of messages, at least 1
    */

@@ -20,12 +20,15 @@ import io.escrowmq.stream.coordinator.VolatileProgress;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -80,6 +83,7 @@ public final class MemoryBroker implements StreamRequests {
 
   private static final class Queue {
     private final List<ReadEvents.Event> events = new ArrayList<>();
+    private final BitSet compacted = new BitSet();
     private int first;
   }
 
@@ -122,6 +126,18 @@ public final class MemoryBroker implements StreamRequests {
   /** Deletes all messages of a topic, as retention would. */
   public void deleteMessages(String topic) {
     requireNonNull(topics.get(topic), topic).forEach(it -> it.first = it.events.size());
+  }
+
+  /**
+   * Removes each message whose queue has a later message with the same key, as compaction would.
+   */
+  public void compact(String topic) {
+    for (Queue queue : requireNonNull(topics.get(topic), topic)) {
+      Set<String> keys = new HashSet<>();
+      for (int i = queue.events.size() - 1; i >= 0; i--) {
+        queue.compacted.set(i, !keys.add(TableMessages.keyOf(queue.events.get(i))));
+      }
+    }
   }
 
   /** Returns all messages that were sent to a topic, in order. */
@@ -304,13 +320,17 @@ public final class MemoryBroker implements StreamRequests {
             cursor.queue());
     int end = queue.events.size();
     int from = (int) cursor.from();
-    boolean there = from >= queue.first && from < end;
-    return new ReadEvents.Page(
-        queue.first,
-        end,
-        there
-            ? PackedEvents.of(queue.events.subList(from, Math.min(end, from + cursor.mostEvents())))
-            : PackedEvents.NONE);
+    List<ReadEvents.Event> events = new ArrayList<>();
+    List<ReadEvents.Gap> gaps = new ArrayList<>();
+    while (from >= queue.first && from < end && events.size() < cursor.mostEvents()) {
+      int offset = queue.compacted.nextClearBit(from);
+      if (offset > from) {
+        gaps.add(new ReadEvents.Gap(events.size(), offset - from));
+      }
+      events.add(queue.events.get(offset));
+      from = offset + 1;
+    }
+    return new ReadEvents.Page(queue.first, end, PackedEvents.of(events), gaps);
   }
 
   @Override

@@ -289,8 +289,8 @@ final class CommitBatchBuilder {
   }
 
   /**
-   * Handles a gap in the offsets. Offsets are contiguous, so messages are missing and results would
-   * be wrong without them.
+   * Handles a position outside the queue's bounds. Messages are missing and results would be wrong
+   * without them.
    */
   private void handleGap(InputQueue inputQueue) {
     ActiveTask task = inputQueue.source.activeTask();

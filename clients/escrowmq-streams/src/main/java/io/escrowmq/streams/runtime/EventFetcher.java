@@ -236,7 +236,8 @@ final class EventFetcher {
                 runnerContext.compiledTopology().inputsWithProperties(),
                 frontierAgeMs,
                 reported.reports(),
-                reported.stall()));
+                reported.stall(),
+                true));
     inFlight =
         new InFlightFetch(
             runnerContext.wakeOnCompletion(runnerContext.broker(broker).events(request)),

@@ -4,34 +4,56 @@ import static java.util.Objects.requireNonNull;
 
 import io.escrowmq.stream.coordinator.PackedEvents;
 import io.escrowmq.stream.coordinator.ReadEvents;
-import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The fetched events of one queue, by offset. Not thread-safe. */
+/**
+ * The fetched events of one queue. Index 0 is the first event that has not been dropped. Offsets
+ * have gaps in a compacted topic. Not thread-safe.
+ */
 final class FetchBuffer {
-
   /** The heap overhead of the objects around the events of one response. */
   private static final int PACK_OVERHEAD_BYTES = 128;
 
-  /** Keyed by the offset of each pack's first event. */
-  private final NavigableMap<Long, PackedEvents> packs = new TreeMap<>();
+  /** Keyed by the number of events that were added before the pack. */
+  private final NavigableMap<Long, Pack> packs = new TreeMap<>();
 
+  private long added;
+  private long dropped;
   private long end;
   private long sizeBytes;
 
   /** The most recently used pack, which usually contains the next event. */
-  private PackedEvents current = PackedEvents.NONE;
-
-  private long currentFirst;
+  private @Nullable Pack current;
 
   /** The most recently decoded event. The merge looks at each event before it is processed. */
   private ReadEvents.@Nullable Event decoded;
 
-  private long decodedOffset;
+  private long decodedNumber;
 
-  /** Creates an empty buffer whose first event will have the given offset. */
+  /**
+   * The events of one response.
+   *
+   * @param skipped for each event, the total length of the gaps before it; empty without gaps
+   */
+  @SuppressWarnings("ArrayRecordComponent")
+  private record Pack(long firstNumber, long fromOffset, PackedEvents events, long[] skipped) {
+    long endNumber() {
+      return firstNumber + events.count();
+    }
+
+    long offsetOf(long number) {
+      int index = (int) (number - firstNumber);
+      return fromOffset + index + (skipped.length == 0 ? 0 : skipped[index]);
+    }
+
+    long sizeBytes() {
+      return events.sizeBytes() + (long) Long.BYTES * skipped.length + PACK_OVERHEAD_BYTES;
+    }
+  }
+
+  /** Creates an empty buffer for the events at or after the given offset. */
   FetchBuffer(long from) {
     end = from;
   }
@@ -41,36 +63,56 @@ final class FetchBuffer {
     return end;
   }
 
+  int count() {
+    return (int) (added - dropped);
+  }
+
   long sizeBytes() {
     return sizeBytes;
   }
 
-  void add(PackedEvents events) {
-    if (events.count() > 0) {
-      packs.put(end, events);
-      end += events.count();
-      sizeBytes += events.sizeBytes() + PACK_OVERHEAD_BYTES;
+  void add(ReadEvents.Page page) {
+    if (page.events().count() == 0) {
+      return;
     }
+    long[] skipped = new long[page.gaps().isEmpty() ? 0 : page.events().count()];
+    page.gaps().forEach(gap -> skipped[gap.index()] = gap.length());
+    for (int i = 1; i < skipped.length; i++) {
+      skipped[i] += skipped[i - 1];
+    }
+    Pack pack = new Pack(added, end, page.events(), skipped);
+    packs.put(added, pack);
+    added = pack.endNumber();
+    end = pack.offsetOf(added - 1) + 1;
+    sizeBytes += pack.sizeBytes();
   }
 
-  ReadEvents.Event get(long offset) {
-    if (decoded != null && offset == decodedOffset) {
-      return decoded;
+  ReadEvents.Event get(int index) {
+    long number = dropped + index;
+    if (decoded == null || number != decodedNumber) {
+      Pack pack = packOf(number);
+      decoded = pack.events().get((int) (number - pack.firstNumber()));
+      decodedNumber = number;
     }
-    if (offset < currentFirst || offset >= currentFirst + current.count()) {
-      Map.Entry<Long, PackedEvents> pack = requireNonNull(packs.floorEntry(offset));
-      currentFirst = pack.getKey();
-      current = pack.getValue();
-    }
-    decoded = current.get((int) (offset - currentFirst));
-    decodedOffset = offset;
     return decoded;
   }
 
-  void dropBefore(long offset) {
-    while (!packs.isEmpty() && packs.firstKey() + packs.firstEntry().getValue().count() <= offset) {
-      sizeBytes -= packs.pollFirstEntry().getValue().sizeBytes() + PACK_OVERHEAD_BYTES;
-      current = PackedEvents.NONE;
+  long offsetOf(int index) {
+    return packOf(dropped + index).offsetOf(dropped + index);
+  }
+
+  private Pack packOf(long number) {
+    if (current == null || number < current.firstNumber() || number >= current.endNumber()) {
+      current = requireNonNull(packs.floorEntry(number)).getValue();
+    }
+    return current;
+  }
+
+  void dropFirst(int count) {
+    dropped += count;
+    while (!packs.isEmpty() && packs.firstEntry().getValue().endNumber() <= dropped) {
+      sizeBytes -= packs.pollFirstEntry().getValue().sizeBytes();
+      current = null;
       decoded = null;
     }
   }

@@ -39,6 +39,9 @@ final class InputQueue {
   private long position;
   private long committed;
 
+  /** The end of the last compacted range that the current batch has skipped, or 0. */
+  private long skippedTo;
+
   /**
    * All events that this task runner, or a former owner of its tasks, wrote to the queue lie before
    * this offset.
@@ -90,9 +93,22 @@ final class InputQueue {
     this.events = new FetchBuffer(position);
   }
 
-  /** Returns the offset of the next event. */
+  /** Returns the offset at which reading continues. */
   long position() {
-    return position + taken;
+    return Math.max(skippedTo, taken == 0 ? position : events.offsetOf(taken - 1) + 1);
+  }
+
+  /**
+   * Moves the position to the next buffered event. Returns true if compaction has removed the
+   * message at the previous position.
+   */
+  boolean skipCompacted() {
+    long offset = events.offsetOf(taken);
+    if (offset == position()) {
+      return false;
+    }
+    skippedTo = offset;
+    return true;
   }
 
   int available() {
@@ -100,7 +116,7 @@ final class InputQueue {
   }
 
   private int waiting() {
-    return (int) (events.end() - position());
+    return events.count() - taken;
   }
 
   /** Returns the number of events that the broker is known to have beyond the buffered events. */
@@ -118,7 +134,7 @@ final class InputQueue {
 
   /** Returns a buffered event that has not been taken, or null if there is none at that index. */
   ReadEvents.@Nullable Event peek(int index) {
-    return index < waiting() ? events.get(position() + index) : null;
+    return index < waiting() ? events.get(taken + index) : null;
   }
 
   /** Returns the newest response up to whose end offset all events have been fetched. */
@@ -189,7 +205,7 @@ final class InputQueue {
    * @param committedBatch the last batch that was committed when the request was sent
    */
   void add(ReadEvents.Page page, UpstreamWatermarks upstreamWatermarks, long committedBatch) {
-    events.add(page.events());
+    events.add(page);
     long next = events.end();
     bounds.first = page.first();
     bounds.end = page.end();
@@ -234,14 +250,16 @@ final class InputQueue {
   }
 
   void undoBatch() {
+    skippedTo = 0;
     taken = 0;
   }
 
   /** Discards the taken events, once the batch can no longer be rolled back. */
   void dropTaken() {
-    position += taken;
+    position = position();
+    events.dropFirst(taken);
     taken = 0;
-    events.dropBefore(position);
+    skippedTo = 0;
   }
 
   void committed(TaskRow row) {

@@ -21,6 +21,10 @@ record SourceEventProcessor(
   boolean run(InputQueue inputQueue, ArrivalPosition arrival) {
     ActiveTask task = inputQueue.source.activeTask();
     ReadEvents.Event event = requireNonNull(inputQueue.peek(0));
+    if (inputQueue.skipCompacted()) {
+      // The count belongs to the removed message.
+      task.current.sentResults = 0;
+    }
     RepartitionedEvent.Origin origin =
         new RepartitionedEvent.Origin(task.name(), runnerContext.home(), inputQueue.position());
     boolean taken = take(task, event, origin, arrival);

@@ -442,7 +442,9 @@ public final class PullService implements ConsumeServices {
     List<Message> records = result.matching();
     long bytes = records.stream().mapToLong(Message::size).sum();
     int messages =
-        pull.filter.matchesAll() ? (int) (result.nextOffset() - pull.nextOffset) : records.size();
+        records.stream().mapToInt(RecordBatch::messageCount).sum()
+            // The first record batch may begin before the requested offset.
+            - (int) Math.max(0, pull.nextOffset - records.getFirst().queueOffset());
     readContext.recordDelivery(
         pull.request.consumerGroup(), pull.request.queue().topic(), messages, bytes);
     DeliverySpans.record(

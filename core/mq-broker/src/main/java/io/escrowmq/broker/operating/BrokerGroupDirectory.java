@@ -159,7 +159,7 @@ public record BrokerGroupDirectory(
           offset == 0
               ? 0
               : queues.look(queue, offset - 1, 1).stream()
-                  .filter(message -> message.queueOffset() == offset - 1)
+                  // After compaction, the next remaining message gives the time.
                   .mapToLong(Message::storeTimeMs)
                   .findFirst()
                   .orElse(0);

@@ -23,7 +23,7 @@ final class PopPlan {
   /** The dead letters to append, by the offset of the original message. */
   final Map<Long, Mutation.Append> deadLetters = new HashMap<>();
 
-  /** The offsets of messages that retention has deleted. */
+  /** The offsets of messages that retention or compaction has deleted. */
   final List<Long> lost = new ArrayList<>();
 
   long cursor;

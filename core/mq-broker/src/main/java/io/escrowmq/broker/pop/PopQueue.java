@@ -177,7 +177,8 @@ final class PopQueue {
     private QueuePopResult toResult(PopQueueState state, PopPlan plan, long now) {
       long remaining = plan.end - plan.cursor + state.dueCount(now);
       boolean unfinished =
-          plan.messages.isEmpty() && (plan.unfinished || !plan.deadLetters.isEmpty());
+          plan.messages.isEmpty()
+              && (plan.unfinished || !plan.deadLetters.isEmpty() || !plan.lost.isEmpty());
       return new QueuePopResult(
           List.copyOf(plan.messages), List.copyOf(plan.sources), remaining, unfinished);
     }

@@ -124,14 +124,30 @@ record QueueReader(String group, QueueId queue, ReadContext readContext, int max
         continue;
       }
       for (Message message : batch.messages()) {
-        take(plan, message, sorted.get(from).attempt(), maxRetries, ordered);
-        bytes += message.size();
-        from++;
+        from = skipCompacted(plan, sorted, from, message.queueOffset());
+        if (from < sorted.size() && sorted.get(from).offset() == message.queueOffset()) {
+          take(plan, message, sorted.get(from).attempt(), maxRetries, ordered);
+          bytes += message.size();
+          from++;
+        }
       }
       if (bytes >= maxBytes) {
         plan.stopped = true;
       }
     }
+  }
+
+  /**
+   * Drops the candidates before the offset that a read returned. Returns the next candidate's
+   * index.
+   */
+  private static int skipCompacted(
+      PopPlan plan, List<RedeliveryCandidate> sorted, int from, long offset) {
+    int next = from;
+    while (next < sorted.size() && sorted.get(next).offset() < offset) {
+      plan.lost.add(sorted.get(next++).offset());
+    }
+    return next;
   }
 
   private static int endOfContiguousRange(List<RedeliveryCandidate> sorted, int from) {

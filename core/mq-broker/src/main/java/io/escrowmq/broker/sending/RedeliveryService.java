@@ -287,7 +287,7 @@ public final class RedeliveryService {
     return new BrokerException(
         ErrorCode.MESSAGE_NOT_FOUND,
         "there is no message at position " + request.position() + " to send back",
-        "The message was deleted by retention, it belongs to another server, or the store"
+        "The message was deleted or compacted, it belongs to another server, or the store"
             + " was moved.");
   }
 }

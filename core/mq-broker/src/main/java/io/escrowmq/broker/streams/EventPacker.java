@@ -41,6 +41,8 @@ final class EventPacker {
   private final boolean withProperties;
   private final boolean retries;
   private final List<PackedEvents> parts = new ArrayList<>();
+  private final List<ReadEvents.Gap> gaps = new ArrayList<>();
+  private long skippedOffsets;
   private int count;
   private int storedBytes;
 
@@ -56,12 +58,12 @@ final class EventPacker {
   PackedEvents read(MessageLog log) {
     long end = log.bounds(queue).max();
     boolean more = true;
-    while (more && hasRoom() && cursor.from() + count < end) {
+    while (more && hasRoom() && nextOffset() < end) {
       ReadLimits some =
           new ReadLimits(
               Math.min(READ_BATCH_SIZE, limits.maxMessages() - count),
               limits.maxBytes() - storedBytes);
-      try (MessageBatch batch = log.readRecordBatches(queue, cursor.from() + count, some)) {
+      try (MessageBatch batch = log.readRecordBatches(queue, nextOffset(), some)) {
         more = !batch.messages().isEmpty() && add(batch.messages());
       }
     }
@@ -77,6 +79,22 @@ final class EventPacker {
     return storedBytes;
   }
 
+  List<ReadEvents.Gap> gaps() {
+    return gaps;
+  }
+
+  private long nextOffset() {
+    return cursor.from() + count + skippedOffsets;
+  }
+
+  private void recordGapBefore(Message record) {
+    long length = record.queueOffset() - nextOffset();
+    if (length > 0) {
+      gaps.add(new ReadEvents.Gap(count, length));
+      skippedOffsets += length;
+    }
+  }
+
   private boolean hasRoom() {
     return count < limits.maxMessages() && storedBytes < limits.maxBytes();
   }
@@ -85,14 +103,18 @@ final class EventPacker {
   boolean add(List<Message> records) {
     List<Message> singles = new ArrayList<>();
     boolean fits = true;
-    for (int i = 0; fits && i < records.size(); i++) {
+    for (int i = 0; i < records.size(); i++) {
       Message record = records.get(i);
       fits = count == 0 || (hasRoom() && record.size() <= limits.maxBytes() - storedBytes);
-      if (fits && record.isRecordBatch()) {
+      if (!fits) {
+        break;
+      }
+      recordGapBefore(record);
+      if (record.isRecordBatch()) {
         pack(singles);
         singles.clear();
         add(RecordBatch.verified(record));
-      } else if (fits) {
+      } else {
         singles.add(record);
         count++;
         storedBytes += record.size();
@@ -104,7 +126,7 @@ final class EventPacker {
 
   private void add(RecordBatch batch) {
     Message envelope = batch.envelope();
-    int from = Math.toIntExact(cursor.from() + count - envelope.queueOffset());
+    int from = Math.toIntExact(nextOffset() - envelope.queueOffset());
     int to = Math.min(batch.count(), from + limits.maxMessages() - count);
     if (withProperties || retries) {
       List<Message> messages = batch.unpack(from, to, limits.maxBytes() - storedBytes);

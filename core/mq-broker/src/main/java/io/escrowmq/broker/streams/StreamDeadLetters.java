@@ -114,7 +114,8 @@ final class StreamDeadLetters {
       QueueId queue = new QueueId(source.topic(), source.number());
       try (MessageBatch batch =
           dependencies.readContext().log().read(queue, deadLetter.offset(), new ReadLimits(1, 1))) {
-        if (!batch.messages().isEmpty()) {
+        if (!batch.messages().isEmpty()
+            && batch.messages().getFirst().queueOffset() == deadLetter.offset()) {
           return batch.messages().getFirst().copy();
         }
       }
@@ -123,7 +124,7 @@ final class StreamDeadLetters {
         ("message %s of %s cannot be moved to the dead-letter topic: the message no longer"
                 + " exists")
             .formatted(deadLetter.offset(), source),
-        "The task will be parked when it detects the gap.");
+        "The task continues if compaction removed the message, and is parked otherwise.");
   }
 
   /** Attributes the event to the topic that caused it, because permissions depend on the topic. */

@@ -38,6 +38,10 @@ record StreamEventReader(
   private static final int MAX_CURSORS =
       StreamLimits.SOURCE_TASKS + Plan.MAX_ELEMENTS * Layout.PARTITIONS;
 
+  private record QueueEvents(PackedEvents packed, List<ReadEvents.Gap> gaps) {
+    static final QueueEvents NONE = new QueueEvents(PackedEvents.NONE, List.of());
+  }
+
   ReadEvents.Answer read(ApplicationState application, ReadEvents request) {
     List<QueueId> queues = queues(application, request.cursors());
     ReadEvents.Options options = request.options();
@@ -132,7 +136,7 @@ record StreamEventReader(
             : OptionalLong.of(
                 storeFrontier.timeMs(
                     hasNewInput(request, queues) ? 0 : Math.max(ageMs, request.waitMs() + 1)));
-    List<PackedEvents> events = events(application, request, queues);
+    List<QueueEvents> events = events(application, request, queues);
     long revision = applicationRegistry.refresh(application);
     long nowMs = dependencies.nowMs();
     List<ReadEvents.Writer> writers =
@@ -143,7 +147,9 @@ record StreamEventReader(
     List<ReadEvents.Page> pages = new ArrayList<>(queues.size());
     for (int i = 0; i < queues.size(); i++) {
       QueueBounds bounds = dependencies.readContext().log().bounds(queues.get(i));
-      pages.add(new ReadEvents.Page(bounds.min(), bounds.max(), events.get(i)));
+      pages.add(
+          new ReadEvents.Page(
+              bounds.min(), bounds.max(), events.get(i).packed(), events.get(i).gaps()));
     }
     return new ReadEvents.Answer(
         nowMs,
@@ -167,10 +173,10 @@ record StreamEventReader(
         && dependencies.readContext().log().bounds(queue).max() > cursor.from();
   }
 
-  private List<PackedEvents> events(
+  private List<QueueEvents> events(
       ApplicationState application, ReadEvents request, List<QueueId> queues) {
-    List<PackedEvents> events =
-        new ArrayList<>(Collections.nCopies(queues.size(), PackedEvents.NONE));
+    List<QueueEvents> events =
+        new ArrayList<>(Collections.nCopies(queues.size(), QueueEvents.NONE));
     int bytes = 0;
     int count = 0;
     // Rotate the first queue; otherwise the last queues would starve behind large messages.
@@ -186,30 +192,37 @@ record StreamEventReader(
             new ReadLimits(
                 Math.min(cursor.mostEvents(), ReadEvents.MAX_EVENTS - count),
                 Math.clamp(cursor.mostBytes(), 1, ReadEvents.MAX_BYTES - bytes));
-        boolean withProperties =
-            !cursor.handedOver() && request.options().withProperties().contains(cursor.name());
-        events.set(i, read(application, cursor, queues.get(i), limits, withProperties));
-        bytes += events.get(i).sizeBytes();
-        count += events.get(i).count();
+
+        events.set(i, read(application, cursor, queues.get(i), limits, request.options()));
+        bytes += events.get(i).packed().sizeBytes();
+        count += events.get(i).packed().count();
       }
     }
     return events;
   }
 
-  private PackedEvents read(
+  private QueueEvents read(
       ApplicationState application,
       ReadEvents.Cursor cursor,
       QueueId queue,
       ReadLimits limits,
-      boolean withProperties) {
+      ReadEvents.Options options) {
+    boolean withProperties =
+        !cursor.handedOver() && options.withProperties().contains(cursor.name());
     EventPacker packer = new EventPacker(queue, cursor, limits, withProperties);
     PackedEvents events = packer.read(dependencies.readContext().log());
+    if (!options.acceptsGaps() && !packer.gaps().isEmpty()) {
+      throw new StreamRejectedException(
+          "topic %s is compacted, and this release of escrowmq-streams cannot read compacted topics"
+              .formatted(queue.topic()),
+          "Upgrade escrowmq-streams in application " + application.name() + ".");
+    }
     if (!cursor.handedOver()) {
       dependencies
           .readContext()
           .recordDelivery(application.name(), queue.topic(), events.count(), packer.storedBytes());
     }
-    return events;
+    return new QueueEvents(events, packer.gaps());
   }
 
   private List<ReadEvents.Standing> taskProgress(ApplicationState application) {

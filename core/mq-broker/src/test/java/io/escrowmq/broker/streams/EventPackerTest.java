@@ -43,6 +43,16 @@ final class EventPackerTest {
     assertThat(read(records, 0, new ReadLimits(1_000, 1 << 20), false)).hasSameSizeAs(unpacked);
   }
 
+  @Test
+  void aRecordBatchMayFollowAGap() {
+    List.of(5, 0, 4, 3).forEach(this::append);
+    var cursor = new ReadEvents.Cursor("in", false, 0, 2, 0, 1, 1);
+    EventPacker packer = new EventPacker(QUEUE, cursor, new ReadLimits(100, 1 << 20), false);
+    packer.add(List.of(records.get(1), records.get(3)));
+    assertThat(packer.events().count()).isEqualTo(4);
+    assertThat(packer.gaps()).containsExactly(new ReadEvents.Gap(0, 3), new ReadEvents.Gap(1, 4));
+  }
+
   /** Appends a batch, or a single message if there are no entries. */
   private void append(int entries) {
     MessageBuilder builder = new MessageBuilder().queue(QUEUE).bornTimeMs(1_000);

@@ -57,21 +57,38 @@ public record ReadEvents(
    * @param frontierAgeMs the maximum age of the response's frontier, or {@link #NO_FRONTIER}
    * @param reports the progress that the member's tasks have made without a commit
    * @param stall the reason why windows or events wait, for operators; otherwise empty
+   * @param acceptsGaps whether the client reads {@link Page#gaps}; otherwise a read across a gap is
+   *     rejected
    */
   public record Options(
-      List<String> withProperties, int frontierAgeMs, List<Report> reports, String stall) {
+      List<String> withProperties,
+      int frontierAgeMs,
+      List<Report> reports,
+      String stall,
+      boolean acceptsGaps) {
     /** Requests no frontier. The response has the broker's clock instead. */
     public static final int NO_FRONTIER = -1;
 
     public static final Options NONE = new Options(List.of(), NO_FRONTIER, List.of(), "");
 
+    /** Creates the options of a client that expects consecutive offsets. */
+    public Options(
+        List<String> withProperties, int frontierAgeMs, List<Report> reports, String stall) {
+      this(withProperties, frontierAgeMs, reports, stall, false);
+    }
+
     void write(ByteWriter out) {
       out.texts(withProperties).number(frontierAgeMs).list(reports, Report::write).text(stall);
+      out.flag(acceptsGaps);
     }
 
     static Options read(ByteReader in) {
       return new Options(
-          in.texts(), in.between(NO_FRONTIER, MAX_WAIT_MS), in.list(Report::read), in.text());
+          in.texts(),
+          in.between(NO_FRONTIER, MAX_WAIT_MS),
+          in.list(Report::read),
+          in.text(),
+          in.hasMore() && in.flag());
     }
   }
 
@@ -191,9 +208,35 @@ public record ReadEvents(
    * @param first the lowest offset that the queue still has
    * @param end the queue's next offset, read after the tasks' progress, so that everything they had
    *     committed lies before it
-   * @param events consecutive events, starting at the cursor
+   * @param events the events at or after the cursor
+   * @param gaps the offsets that compaction has removed before and between the events, in order
    */
-  public record Page(long first, long end, PackedEvents events) {}
+  public record Page(long first, long end, PackedEvents events, List<Gap> gaps) {
+    /** Creates a page of consecutive events that start at the cursor. */
+    public Page(long first, long end, PackedEvents events) {
+      this(first, end, events, List.of());
+    }
+
+    private Page readGaps(ByteReader in) {
+      return new Page(
+          first,
+          end,
+          events,
+          in.list(it -> new Gap(it.between(0, events.count() - 1), it.number())));
+    }
+  }
+
+  /**
+   * A range of offsets without messages.
+   *
+   * @param index the index in the page of the event that follows the gap
+   * @param length the number of offsets
+   */
+  public record Gap(int index, long length) {
+    void write(ByteWriter out) {
+      out.number(index).number(length);
+    }
+  }
 
   /**
    * The committed progress of a task.
@@ -230,33 +273,38 @@ public record ReadEvents(
 
     public byte[] bytes() {
       int size = 1024 + pages.stream().mapToInt(it -> 16 + it.events().sizeBytes()).sum();
-      return new ByteWriter(size)
-          .number(nowMs)
-          .number(servingSinceMs)
-          .number(revision)
-          .list(pages, (it, out) -> it.events().write(out.number(it.first()).number(it.end())))
-          .list(
-              tasks,
-              (it, out) -> {
-                it.name().write(out);
-                it.progress().write(out);
-                out.number(it.end());
-              })
-          .number(frontierMs)
-          .list(writers, Writer::write)
-          .toArray();
+      ByteWriter response =
+          new ByteWriter(size)
+              .number(nowMs)
+              .number(servingSinceMs)
+              .number(revision)
+              .list(pages, (it, out) -> it.events().write(out.number(it.first()).number(it.end())))
+              .list(
+                  tasks,
+                  (it, out) -> {
+                    it.name().write(out);
+                    it.progress().write(out);
+                    out.number(it.end());
+                  })
+              .number(frontierMs)
+              .list(writers, Writer::write);
+      pages.forEach(it -> response.list(it.gaps(), Gap::write));
+      return response.toArray();
     }
 
     public static Answer read(ByteReader in) {
       long nowMs = in.number();
-      return new Answer(
-          nowMs,
-          in.number(),
-          in.number(),
-          in.list(it -> new Page(it.number(), it.number(), PackedEvents.read(it))),
-          in.list(it -> new Standing(TaskName.read(it), TaskRow.Progress.read(it), it.number())),
-          in.hasMore() ? in.number() : nowMs,
-          in.hasMore() ? in.list(Writer::read) : List.of());
+      long servingSinceMs = in.number();
+      long revision = in.number();
+      List<Page> pages = in.list(it -> new Page(it.number(), it.number(), PackedEvents.read(it)));
+      List<Standing> tasks =
+          in.list(it -> new Standing(TaskName.read(it), TaskRow.Progress.read(it), it.number()));
+      long frontierMs = in.hasMore() ? in.number() : nowMs;
+      List<Writer> writers = in.hasMore() ? in.list(Writer::read) : List.of();
+      if (in.hasMore()) {
+        pages = pages.stream().map(it -> it.readGaps(in)).toList();
+      }
+      return new Answer(nowMs, servingSinceMs, revision, pages, tasks, frontierMs, writers);
     }
   }
 

@@ -162,6 +162,11 @@ final class NewestFirstReader<T> {
       while (loaded.isEmpty() && to > from) {
         long start = Math.max(from, to - batchSize);
         long bytes = read(start);
+        if (loaded.isEmpty()) {
+          to = endBeforeGap(start);
+          batchSize = Math.min(batchSize, MAX_FIRST_BATCH_SIZE);
+          continue;
+        }
         to = start;
         long averageBytes = Math.max(1, bytes / Math.max(1, loaded.size()));
         batchSize =
@@ -169,6 +174,30 @@ final class NewestFirstReader<T> {
                 TARGET_BATCH_BYTES / averageBytes, 1, Math.min(MAX_BATCH_SIZE, 2 * batchSize));
       }
       return !loaded.isEmpty();
+    }
+
+    /**
+     * Returns the offset after the last message below a limit. Uses a binary search, because
+     * compaction leaves gaps of any length.
+     */
+    private long endBeforeGap(long limit) {
+      long low = from;
+      long high = limit;
+      while (low < high) {
+        long middle = (low + high) >>> 1;
+        // An empty result means that retention has deleted everything up to the offset.
+        long found =
+            offsets.look(queue, middle, 1).stream()
+                .mapToLong(Message::queueOffset)
+                .findFirst()
+                .orElse(middle);
+        if (found < limit) {
+          low = found + 1;
+        } else {
+          high = middle;
+        }
+      }
+      return low <= offsets.bounds(queue).min() ? from : low;
     }
 
     /**
@@ -195,6 +224,9 @@ final class NewestFirstReader<T> {
           next = first;
         }
         for (Message message : messages) {
+          if (message.queueOffset() >= to) {
+            break;
+          }
           bytes += estimatedBytes(message);
           loaded.addLast(
               new ScannedMessage<>(

@@ -51,12 +51,20 @@ final class QueueMerger {
   /** The buffered messages of one queue, and the sort key of its next message. */
   private final class QueueReader {
     private final int queue;
+
+    /** The end offsets of the page, which all its readers share. */
+    private final QueueOffsets end;
+
     private final Deque<Message> buffer = new ArrayDeque<>(0);
     private long storeTimeMs;
     private long sequence;
     private long position;
 
-    QueueReader(int queue) {
+    /** Whether compaction has removed all messages between the last read offset and the limit. */
+    private boolean exhausted;
+
+    QueueReader(int queue, QueueOffsets end) {
+      this.end = end;
       this.queue = queue;
     }
 
@@ -68,25 +76,39 @@ final class QueueMerger {
               feed.queue(queue),
               offset,
               new ReadLimits(count, Math.max(1, limits.maxBytes() / activeQueues)));
-      buffer.addAll(batch.messages());
+      for (Message message : batch.messages()) {
+        if (message.queueOffset() < until.get(queue)) {
+          buffer.add(message);
+        }
+      }
+      exhausted = buffer.isEmpty() && !batch.messages().isEmpty();
+      if (exhausted) {
+        end.set(queue, until.get(queue));
+      }
       return batch;
     }
 
-    /** Returns the first offset that has not been deleted, and buffers messages from there. */
+    /** Returns the first offset that retention has not deleted, and buffers messages from there. */
     long open(long from) {
       long offset = from;
-      while (offset < until.get(queue) && buffer.isEmpty()) {
+      while (offset < until.get(queue) && buffer.isEmpty() && !exhausted) {
         long min = fill(offset).bounds().min();
-        if (buffer.isEmpty()) {
+        if (buffer.isEmpty() && !exhausted) {
           offset = min > offset ? min : until.get(queue);
         }
       }
       return Math.min(offset, until.get(queue));
     }
 
-    /** Returns false if the message at the offset has just been deleted. */
-    boolean load(long offset) {
-      return !buffer.isEmpty() || !fill(offset).messages().isEmpty();
+    /**
+     * Buffers the next message. Returns false if the message has been deleted, or the queue is
+     * exhausted.
+     */
+    boolean load() {
+      if (buffer.isEmpty()) {
+        fill(end.get(queue));
+      }
+      return !buffer.isEmpty();
     }
 
     void enqueue() {
@@ -103,18 +125,19 @@ final class QueueMerger {
    * offsets. Blocks.
    */
   TopicPageCache.Page read(QueueOffsets from, QueueOffsets target) {
-    QueueOffsets first = open(from);
-    QueueOffsets end = first.copy();
+    QueueOffsets end = from.copy();
+    QueueOffsets first = open(from, end);
+    end.advanceTo(first);
     List<TopicPageCache.Entry> entries = new ArrayList<>();
     long bytes = 0;
     boolean more = !readers.isEmpty();
     while (more && !end.hasReached(target)) {
       QueueReader reader = readers.remove();
-      long offset = end.get(reader.queue);
-      if (!reader.load(offset)) {
+      if (!reader.load()) {
         break;
       }
       Message message = reader.buffer.removeFirst();
+      long offset = message.queueOffset();
       entries.add(
           new TopicPageCache.Entry(
               message,
@@ -134,22 +157,22 @@ final class QueueMerger {
   /** Returns whether the next message of the page can be determined. */
   private boolean advance(QueueReader reader, long offset) {
     if (offset < until.get(reader.queue)) {
-      if (!reader.load(offset)) {
-        return false;
+      if (!reader.load()) {
+        return reader.exhausted && !readers.isEmpty();
       }
       reader.enqueue();
     }
     return !readers.isEmpty();
   }
 
-  private QueueOffsets open(QueueOffsets from) {
+  private QueueOffsets open(QueueOffsets from, QueueOffsets end) {
     int[] active =
         IntStream.range(0, until.queues()).filter(it -> from.get(it) < until.get(it)).toArray();
     activeQueues = active.length;
     QueueOffsets first = from.copy();
     long bytes = 0;
     for (int queue : active) {
-      QueueReader reader = new QueueReader(queue);
+      QueueReader reader = new QueueReader(queue, end);
       first.set(queue, reader.open(from.get(queue)));
       if (!reader.buffer.isEmpty()) {
         reader.enqueue();

@@ -376,6 +376,7 @@ final class SessionDispatcher {
       sessionContext.deviceProblemTracker().recordMissed(session.identity.key(), 1);
     }
     return found.stream()
+        .filter(it -> it.queueOffset() == place.offset()) // otherwise removed by compaction
         .findFirst()
         .flatMap(it -> DevicePaths.pathOf(it).map(path -> DeviceMessageCodec.of(it, path)));
   }

@@ -109,6 +109,7 @@ final class SessionQueueReaders {
         feed.head.set(entry.queue(), entry.offset() + 1);
       }
     }
+    feed.head.advanceTo(page.end());
     return !feed.head.hasReached(ends);
   }
 

@@ -45,8 +45,8 @@ import io.escrowmq.spi.storage.TableRow;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.WriteReceipt;
-import io.escrowmq.spi.storage.testkit.ForwardingStorage;
 import io.escrowmq.spi.storage.testkit.InMemoryStorage;
+import io.escrowmq.spi.storage.testkit.SparseStorage;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -69,6 +69,7 @@ final class MqttFixture implements AutoCloseable {
 
   final MessageBroker broker;
   final InMemoryStorage storage;
+  final SparseStorage sparse;
 
   /** Makes every write of the protocol fail with this, while it is there. */
   volatile @Nullable BrokerException trouble;
@@ -104,7 +105,8 @@ final class MqttFixture implements AutoCloseable {
     this.storage =
         InMemoryStorage.openInline(
             StorageSettings.defaults(Path.of("unused")), new StorageContext(time, Disk.real()));
-    this.broker = MessageBroker.start(settings, new RefusingStorage(), time);
+    this.sparse = new RefusingStorage();
+    this.broker = MessageBroker.start(settings, sparse, time);
     this.cluster = cluster;
     options.putAll(more);
     start();
@@ -285,7 +287,7 @@ final class MqttFixture implements AutoCloseable {
     storage.close();
   }
 
-  private final class RefusingStorage extends ForwardingStorage {
+  private final class RefusingStorage extends SparseStorage {
     RefusingStorage() {
       super(storage);
     }

@@ -88,9 +88,7 @@ final class PopHandleParser {
       throw new ProtocolException(
           Fault.BAD_BODY, "the bit set of a batch acknowledgement is not base64", e);
     }
-    if (bytes.length > MAX_ACKS / Byte.SIZE) {
-      throw tooManyAcks();
-    }
+    // Only the set bits are limited, because a compacted topic has long gaps between offsets.
     return BitSet.valueOf(bytes);
   }
 

@@ -176,17 +176,18 @@ final class TopicAdminHandler {
     return Math.max(topic.readQueues(), topic.writeQueues());
   }
 
-  /** Returns the store time of a message, or 0 if the message does not exist. */
+  /** Returns the store time of the first message at or after an offset, or 0 outside the bounds. */
   static long storeTimeMs(BrokerServices services, QueueId queue, long offset) {
     return storedAtMs(services, queue, offset).orElse(0);
   }
 
-  /** Returns the store time of a message, or empty if the message does not exist. */
+  /**
+   * Returns the store time of the first message at or after an offset, or empty outside the bounds.
+   */
   static OptionalLong storedAtMs(BrokerServices services, QueueId queue, long offset) {
     return offset < 0
         ? OptionalLong.empty()
         : services.offsets().look(queue, offset, 1).stream()
-            .filter(message -> message.queueOffset() == offset)
             .mapToLong(Message::storeTimeMs)
             .findFirst();
   }

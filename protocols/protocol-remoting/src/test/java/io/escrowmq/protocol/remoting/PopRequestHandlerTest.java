@@ -153,13 +153,14 @@ final class PopRequestHandlerTest {
     BitSet bits = new BitSet();
     bits.set(0);
     bits.set(3);
+    bits.set(2_000_000);
     String body =
         "{\"brokerName\":\"b\",\"acks\":[{\"c\":\"cg\",\"t\":\"T\",\"r\":\"0\",\"so\":40,\"q\":1,"
             + "\"rq\":77,\"pt\":9,\"it\":60000,\"b\":\""
             + Base64.getEncoder().encodeToString(bits.toByteArray())
             + "\"}]}";
     assertThat(client.call(200_151, Map.of(), body.getBytes(UTF_8)).code()).isZero();
-    assertThat(popping.named).extracting(Delivery::offset).containsExactly(40L, 43L);
+    assertThat(popping.named).extracting(Delivery::offset).containsExactly(40L, 43L, 2_000_040L);
     assertThat(popping.named).extracting(Delivery::generation).containsOnly(77);
     assertThat(client.call(200_151, Map.of(), "{\"acks\":[]}".getBytes(UTF_8)).code())
         .isEqualTo(208);

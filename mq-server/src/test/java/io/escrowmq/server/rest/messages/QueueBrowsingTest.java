@@ -1,0 +1,95 @@
+package io.escrowmq.server.rest.messages;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.escrowmq.spi.protocol.OffsetServices;
+import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.MessageBuilder;
+import io.escrowmq.spi.storage.MessageIndex;
+import io.escrowmq.spi.storage.QueueBounds;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.TimeSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.junit.jupiter.api.Test;
+
+/** Browses a queue whose offsets have gaps of billions. */
+final class QueueBrowsingTest {
+  private static final QueueId QUEUE = new QueueId("prices", 0);
+  private static final List<Long> OFFSETS =
+      List.of(3_000_000L, 3_000_001L, 3_000_005L, 9_000_000_000L, 9_000_000_002L);
+
+  private final SparseQueue queue = new SparseQueue();
+
+  @Test
+  void newestFirstListsEachMessageOnceWithFewReads() {
+    List<Long> found = new ArrayList<>();
+    Optional<BrowseCursor> cursor = Optional.empty();
+    do {
+      var page =
+          new NewestFirstReader<>(queue, TimeSource.system(), _ -> true, Message::queueOffset)
+              .read(List.of(QUEUE), TimeRange.of(null, null), cursor, 2);
+      found.addAll(page.found());
+      cursor = page.next();
+    } while (cursor.isPresent());
+    assertThat(found).isEqualTo(OFFSETS.reversed());
+  }
+
+  @Test
+  void aLookupInAGapFindsNothing() {
+    assertThatThrownBy(() -> TopicBrowser.existing(queue, "prices", 0, 3_000_002))
+        .hasMessageContaining("offset 3000002");
+  }
+
+  private static final class SparseQueue implements OffsetServices {
+    private int reads;
+
+    @Override
+    public List<Message> look(QueueId queue, long fromOffset, int limit) {
+      assertThat(++reads).as("reads").isLessThan(200);
+      return OFFSETS.stream()
+          .filter(it -> it >= fromOffset)
+          .limit(limit)
+          .map(it ->
+              new MessageBuilder()
+                  .queue(queue)
+                  .body(new byte[1])
+                  .build()
+                  .stamped(it, (1L << 62) + it, 1))
+          .toList();
+    }
+
+    @Override
+    public QueueBounds bounds(QueueId queue) {
+      return new QueueBounds(0, OFFSETS.getLast() + 1);
+    }
+
+    @Override
+    public OptionalLong committed(String group, QueueId queue, boolean zero) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void commit(String group, QueueId queue, long offset) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public long offsetAt(QueueId queue, long timeMs, boolean upper) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public Optional<Message> at(long position) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public MessageIndex.Answer find(MessageIndex.Query query) {
+      throw new UnsupportedOperationException();
+    }
+  }
+}
