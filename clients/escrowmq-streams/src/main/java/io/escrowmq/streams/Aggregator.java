@@ -136,6 +136,17 @@ record Aggregator<V, R>(
     return new Aggregator<>("aggregate", adder, null, read, values);
   }
 
+  static <V, A> Aggregator<V, A> aggregate(
+      A first, BiFunction<A, V, A> add, BinaryOperator<A> merge, Format<A> values) {
+    Aggregator<V, A> adding = aggregate(first, add, values);
+    return new Aggregator<>(
+        "merging aggregate",
+        adding.adder(),
+        reduce("merge", merge, values).merge(),
+        adding.result(),
+        values);
+  }
+
   /**
    * Returns a variant for windows that are merged. If partial accumulators cannot be merged, the
    * variant stores the events instead.

@@ -1,6 +1,8 @@
 package io.escrowmq.streams;
 
 import java.time.Instant;
+import java.util.List;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,4 +40,38 @@ public interface Context<S, R> {
   void wake(Instant due);
 
   void emit(R result);
+
+  /** Cancels the key's timer for this millisecond, if there is one. */
+  default void cancelTimer(Instant due) {
+    throw new UnsupportedOperationException(
+        getClass().getName() + " does not implement cancelTimer()");
+  }
+
+  /** Returns the key's sorted state, which is independent of {@link #state()}. */
+  default <E> SortedState<E> sortedState(Format<E> values) {
+    throw new UnsupportedOperationException(
+        getClass().getName() + " does not implement sortedState()");
+  }
+
+  /**
+   * The values of one key, sorted by a position such as a time. Each value is a row of at most 256
+   * KiB, so a change writes only that value. One event or timer may change at most 1,900 rows.
+   * Valid only during the call that received the context.
+   */
+  interface SortedState<E> {
+    /** Returns a copy of the value at a position, or null if there is none. */
+    @Nullable E get(long position);
+
+    /** Sets the value at a position. Null deletes the value. */
+    void put(long position, @Nullable E value);
+
+    /** Returns copies of the values between two positions, inclusive, in order. */
+    List<E> values(long from, long to);
+
+    /** Returns the highest position with a value that is at most the given position. */
+    OptionalLong floor(long position);
+
+    /** Returns the lowest position with a value that is at least the given position. */
+    OptionalLong ceiling(long position);
+  }
 }

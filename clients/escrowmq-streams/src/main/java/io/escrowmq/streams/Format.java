@@ -64,6 +64,16 @@ public interface Format<V> {
     return new StandardFormats.OfMessages<>(values);
   }
 
+  /**
+   * Returns the format for input messages with their id and times in addition to the metadata of
+   * {@link #message}. {@code to} sends the message, which gets a new id and new times.
+   *
+   * @param values the format of the body
+   */
+  static <V> Format<InputMessage<V>> input(Format<V> values) {
+    return new StandardFormats.OfInputs<>(new StandardFormats.OfMessages<>(values));
+  }
+
   /** Returns a format made of two functions, for example those of another serialization library. */
   static <V> Format<V> of(Function<V, byte[]> encode, Function<byte[], V> decode) {
     return new StandardFormats.OfFunctions<>(encode, decode);

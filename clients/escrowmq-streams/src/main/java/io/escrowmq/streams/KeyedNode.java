@@ -2,11 +2,14 @@ package io.escrowmq.streams;
 
 import static java.util.Objects.requireNonNull;
 
+import io.escrowmq.streams.internal.EventTimeSource;
 import io.escrowmq.streams.internal.TopologyNode;
 import io.escrowmq.streams.runtime.CompiledTopology;
 import io.escrowmq.streams.runtime.StateStore;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.function.BiFunction;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -16,7 +19,7 @@ final class KeyedNode<K, V> extends AbstractAggregates<K, V> implements Keyed<K,
   final TopologyNode node;
   final RepartitionStep<V> step;
   final Format<K> keys;
-  final Lateness lateness;
+  final Lateness<V> lateness;
 
   /** Selects the events that delete their key from an aggregate. */
   private final @Nullable Predicate<V> deletes;
@@ -24,10 +27,23 @@ final class KeyedNode<K, V> extends AbstractAggregates<K, V> implements Keyed<K,
   /**
    * The handling of out-of-order events.
    *
-   * @param topic the topic for late events, or empty for none
+   * @param topic the topic for late events, or null for none
+   * @param inOrder whether events are sorted by event time
+   * @param ties the order of events with the same time, or null for arrival order
    */
-  record Lateness(long graceMs, String topic) {
-    static final Lateness DEFAULT = new Lateness(WindowRules.DEFAULT_GRACE_MS, "");
+  record Lateness<V>(
+      long graceMs, @Nullable LateTopic<V> topic, boolean inOrder, @Nullable Comparator<V> ties) {
+    static <V> Lateness<V> defaults() {
+      return new Lateness<>(WindowRules.DEFAULT_GRACE_MS, null, false, null);
+    }
+  }
+
+  /** The destination of late events. */
+  record LateTopic<V>(String name, Format<V> format) {
+    /** Returns null for an empty name. */
+    static <V> @Nullable LateTopic<V> of(String name, Format<V> format) {
+      return name.isEmpty() ? null : new LateTopic<>(name, requireNonNull(format, "the format"));
+    }
   }
 
   KeyedNode(
@@ -35,7 +51,7 @@ final class KeyedNode<K, V> extends AbstractAggregates<K, V> implements Keyed<K,
       TopologyNode node,
       RepartitionStep<V> step,
       Format<K> keys,
-      Lateness lateness,
+      Lateness<V> lateness,
       @Nullable Predicate<V> deletes) {
 
     this.graph = graph;
@@ -52,14 +68,14 @@ final class KeyedNode<K, V> extends AbstractAggregates<K, V> implements Keyed<K,
   }
 
   /** Returns a sink that counts a late event and sends it to the topic, if there is one. */
-  CompiledTopology.Sink<V> whenLate(String topic, TopologyNode parent) {
-    if (!topic.isEmpty()) {
-      graph.node("late to " + graph.output(topic), parent);
+  CompiledTopology.Sink<V> whenLate(@Nullable LateTopic<V> topic, TopologyNode parent) {
+    if (topic != null) {
+      graph.node("late to " + graph.output(topic.name()), parent);
     }
     return (value, processingContext) -> {
-      processingContext.late(topic.isEmpty());
-      if (!topic.isEmpty()) {
-        StandardFormats.send(topic, values(), value, processingContext);
+      processingContext.late(topic == null);
+      if (topic != null) {
+        StandardFormats.send(topic.name(), topic.format(), value, processingContext);
       }
     };
   }
@@ -69,9 +85,18 @@ final class KeyedNode<K, V> extends AbstractAggregates<K, V> implements Keyed<K,
    * stream-stream join applies them.
    */
   private void requireDefaultLateness(String instead) {
-    if (!lateness.equals(Lateness.DEFAULT)) {
+    requireArrivalOrder();
+    if (!lateness.equals(Lateness.defaults())) {
       throw new IllegalArgumentException(
           "grace() and late() on a keyed stream apply only to a join of two streams; " + instead);
+    }
+  }
+
+  /** Rejects {@link #inOrder} before a step that would silently ignore it. */
+  void requireArrivalOrder() {
+    if (lateness.inOrder()) {
+      throw new IllegalArgumentException(
+          "inOrder() applies only to a processor; call it directly before process()");
     }
   }
 
@@ -124,24 +149,44 @@ final class KeyedNode<K, V> extends AbstractAggregates<K, V> implements Keyed<K,
   public Windowed<K, V> window(Windows windows) {
     requireDefaultLateness("for windows, use Windows.grace() and Windowed.late()");
     requireNoDeletions();
-    return new WindowedNode<>(this, (WindowRules) windows, false, "", 0);
+    return new WindowedNode<>(this, (WindowRules) windows, false, null, 0);
   }
 
   @Override
   public Keyed<K, V> grace(Duration time) {
-    return new KeyedNode<>(
-        graph,
-        node,
-        step,
-        keys,
-        new Lateness(WindowRules.millis("the grace period", time, 0), lateness.topic()),
-        deletes);
+    return with(
+        new Lateness<>(graceMs(time), lateness.topic(), lateness.inOrder(), lateness.ties()));
   }
 
   @Override
   public Keyed<K, V> late(String topic) {
-    return new KeyedNode<>(
-        graph, node, step, keys, new Lateness(lateness.graceMs(), topic), deletes);
+    return late(topic, values());
+  }
+
+  @Override
+  public Keyed<K, V> late(String topic, Format<V> format) {
+    return with(
+        new Lateness<>(
+            lateness.graceMs(), LateTopic.of(topic, format), lateness.inOrder(), lateness.ties()));
+  }
+
+  @Override
+  public Keyed<K, V> inOrder(Duration grace) {
+    return with(new Lateness<>(graceMs(grace), lateness.topic(), true, null));
+  }
+
+  @Override
+  public Keyed<K, V> inOrder(Duration grace, Comparator<V> ties) {
+    return with(
+        new Lateness<>(graceMs(grace), lateness.topic(), true, requireNonNull(ties, "ties")));
+  }
+
+  private static long graceMs(Duration grace) {
+    return WindowRules.millis("the grace period", grace, 0);
+  }
+
+  private Keyed<K, V> with(Lateness<V> changed) {
+    return new KeyedNode<>(graph, node, step, keys, changed, deletes);
   }
 
   @Override
@@ -190,6 +235,7 @@ final class KeyedNode<K, V> extends AbstractAggregates<K, V> implements Keyed<K,
     return this.<T, R>joinStream(
         new StreamJoin.Definition(null, StreamJoin.Kind.INNER, JoinWindow.within(within)),
         other,
+        (value, partner) -> true,
         StreamJoin.ofBoth(joiner),
         values);
   }
@@ -201,9 +247,21 @@ final class KeyedNode<K, V> extends AbstractAggregates<K, V> implements Keyed<K,
       JoinWindow window,
       BiFunction<V, T, R> joiner,
       Format<R> values) {
+    return this.<T, R>join(store, other, window, (value, partner) -> true, joiner, values);
+  }
+
+  @Override
+  public <T, R> Stream<R> join(
+      String store,
+      Keyed<K, T> other,
+      JoinWindow window,
+      BiPredicate<V, T> condition,
+      BiFunction<V, T, R> joiner,
+      Format<R> values) {
     return this.<T, R>joinStream(
         new StreamJoin.Definition(store, StreamJoin.Kind.INNER, window),
         other,
+        condition,
         StreamJoin.ofBoth(joiner),
         values);
   }
@@ -214,6 +272,7 @@ final class KeyedNode<K, V> extends AbstractAggregates<K, V> implements Keyed<K,
     return this.<T, R>joinStream(
         new StreamJoin.Definition(null, StreamJoin.Kind.LEFT, JoinWindow.within(within)),
         other,
+        (value, partner) -> true,
         StreamJoin.ofLeft(joiner),
         values);
   }
@@ -225,9 +284,21 @@ final class KeyedNode<K, V> extends AbstractAggregates<K, V> implements Keyed<K,
       JoinWindow window,
       BiFunction<V, @Nullable T, R> joiner,
       Format<R> values) {
+    return this.<T, R>leftJoin(store, other, window, (value, partner) -> true, joiner, values);
+  }
+
+  @Override
+  public <T, R> Stream<R> leftJoin(
+      String store,
+      Keyed<K, T> other,
+      JoinWindow window,
+      BiPredicate<V, T> condition,
+      BiFunction<V, @Nullable T, R> joiner,
+      Format<R> values) {
     return this.<T, R>joinStream(
         new StreamJoin.Definition(store, StreamJoin.Kind.LEFT, window),
         other,
+        condition,
         StreamJoin.ofLeft(joiner),
         values);
   }
@@ -241,6 +312,7 @@ final class KeyedNode<K, V> extends AbstractAggregates<K, V> implements Keyed<K,
     return this.<T, R>joinStream(
         new StreamJoin.Definition(null, StreamJoin.Kind.OUTER, JoinWindow.within(within)),
         other,
+        (value, partner) -> true,
         joiner,
         values);
   }
@@ -252,23 +324,42 @@ final class KeyedNode<K, V> extends AbstractAggregates<K, V> implements Keyed<K,
       JoinWindow window,
       BiFunction<@Nullable V, @Nullable T, R> joiner,
       Format<R> values) {
+    return this.<T, R>outerJoin(store, other, window, (value, partner) -> true, joiner, values);
+  }
+
+  @Override
+  public <T, R> Stream<R> outerJoin(
+      String store,
+      Keyed<K, T> other,
+      JoinWindow window,
+      BiPredicate<V, T> condition,
+      BiFunction<@Nullable V, @Nullable T, R> joiner,
+      Format<R> values) {
     return this.<T, R>joinStream(
-        new StreamJoin.Definition(store, StreamJoin.Kind.OUTER, window), other, joiner, values);
+        new StreamJoin.Definition(store, StreamJoin.Kind.OUTER, window),
+        other,
+        condition,
+        joiner,
+        values);
   }
 
   private <T, R> Stream<R> joinStream(
       StreamJoin.Definition definition,
       Keyed<K, T> other,
+      BiPredicate<V, T> condition,
       BiFunction<@Nullable V, @Nullable T, R> joiner,
       Format<R> values) {
-    return new StreamJoin<V, T, R>(this, (KeyedNode<K, T>) other, definition, joiner, values)
+    return new StreamJoin<V, T, R>(
+            this, (KeyedNode<K, T>) other, definition, condition, joiner, values)
         .results();
   }
 
   @Override
   public <S, R> Stream<R> process(
       String store, Format<S> states, Processor<K, V, S, R> processor, Format<R> values) {
-    requireDefaultLateness("a processor receives every event, late or not");
+    if (!lateness.inOrder()) {
+      requireDefaultLateness("without inOrder(), a processor receives every event, late or not");
+    }
     requireNoDeletions();
     return new ProcessorStep<>(this, store, states, processor, values).results();
   }

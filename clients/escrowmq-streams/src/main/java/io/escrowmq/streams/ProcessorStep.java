@@ -2,29 +2,39 @@ package io.escrowmq.streams;
 
 import static java.util.Objects.requireNonNull;
 
+import io.escrowmq.streams.internal.EventTimeSource;
 import io.escrowmq.streams.internal.KeySlots;
+import io.escrowmq.streams.internal.ReorderBuffer;
+import io.escrowmq.streams.internal.TopologyNode;
 import io.escrowmq.streams.runtime.CompiledTopology;
 import io.escrowmq.streams.runtime.KeyState;
 import io.escrowmq.streams.runtime.ProcessingContext;
 import io.escrowmq.streams.runtime.StateSlot;
 import io.escrowmq.streams.runtime.StateStore;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a {@link Processor}. One slot holds the key's state, and there is one slot for each timer.
+ * Runs a {@link Processor}. One slot holds the key's state, and there is one slot for each timer,
+ * each waiting event and each value of the sorted state.
  */
 final class ProcessorStep<K, V, S, R> {
-  private static final int TIMERS = 1;
+  private static final int TIMERS = ReorderBuffer.TIMERS;
+  private static final int SORTED_STATE = 3;
   private static final byte[] NOTHING = {};
 
+  private final KeyedNode<K, V> keyed;
+  private final Processor<K, V, S, R> processor;
   private final Format<S> states;
   private final StateStore store;
   private final StreamNode<R> results;
@@ -35,37 +45,90 @@ final class ProcessorStep<K, V, S, R> {
       Format<S> states,
       Processor<K, V, S, R> processor,
       Format<R> values) {
-    TopologyGraph graph = keyed.graph;
-    graph.name(name, "processor by " + keyed.step.name(), false);
+    this.keyed = keyed;
+    this.processor = processor;
     this.states = states;
-    this.store = StateStore.ofSlots(name, state -> KeySlots.due(state, TIMERS, 0));
+    boolean inOrder = keyed.lateness.inOrder();
+    long graceMs = inOrder ? keyed.lateness.graceMs() : 0;
+    String order = inOrder ? " in event-time order, grace " + Duration.ofMillis(graceMs) : "";
+    keyed.graph.name(name, "processor by " + keyed.step.name() + order, false);
+    TopologyNode node = keyed.graph.node("process " + name + order, keyed.node);
     this.results =
-        new StreamNode<>(
-            graph,
-            graph.node("process " + name, keyed.node),
-            values,
-            EventTimeSource.behind(name, 0));
-    Function<ProcessingContext, K> key =
-        processingContext -> StandardFormats.decoded(keyed.keys, processingContext.key().bytes());
+        new StreamNode<>(keyed.graph, node, values, EventTimeSource.behind(name, graceMs));
+    if (inOrder) {
+      Comparator<V> ties = keyed.lateness.ties();
+      ReorderBuffer buffer =
+          new ReorderBuffer(graceMs, ties == null ? null : Comparator.comparing(this::event, ties));
+      this.store = StateStore.ofSlots(name, buffer::dueMs);
+      runInEventTimeOrder(buffer, keyed.whenLate(keyed.lateness.topic(), node));
+    } else {
+      this.store = StateStore.ofSlots(name, state -> KeySlots.due(state, TIMERS, 0));
+      runInArrivalOrder();
+    }
+  }
+
+  private void runInArrivalOrder() {
+    keyed.step.follow(store, this::onEvent);
+    CompiledTopology.Sink<KeyState> drop =
+        (state, context) -> context.put(store, state, requireNonNull(state.first(TIMERS)), null);
+    CompiledTopology.Sink<KeyState> fire =
+        (state, context) -> {
+          drop.accept(state, context);
+          onTimer(context);
+        };
+    keyed.graph.add(
+        new CompiledTopology.TimerStep(store, List.of(keyed.step.name()), fire, drop, 0));
+  }
+
+  private void runInEventTimeOrder(ReorderBuffer buffer, CompiledTopology.Sink<V> late) {
     keyed.step.follow(
         store,
-        (value, processingContext) ->
-            call(
-                processingContext,
-                false,
-                context -> processor.event(key.apply(processingContext), value, context)));
-    CompiledTopology.Sink<KeyState> drop =
-        (state, processingContext) ->
-            processingContext.put(store, state, requireNonNull(state.first(TIMERS)), null);
+        (value, context) -> {
+          if (buffer.add(new KeySlots(store, context), keyed.values().encode(value))) {
+            call(context, false, call -> processor.buffered(key(context), value, call));
+          } else {
+            call(context, false, call -> processor.late(key(context), value, call));
+            late.accept(value, context);
+          }
+        });
     CompiledTopology.Sink<KeyState> fire =
-        (state, processingContext) -> {
-          drop.accept(state, processingContext);
-          call(
-              processingContext,
-              true,
-              context -> processor.timer(key.apply(processingContext), context.time(), context));
+        (state, context) -> {
+          StateSlot next = buffer.next(state);
+          byte[] stored = new KeySlots(store, state, context).remove(next);
+          if (next.group() == TIMERS) {
+            context.at(next.first(), next, (timer, at) -> onTimer(at));
+          } else {
+            context.at(next.first(), event(stored), this::onEvent);
+          }
         };
-    graph.add(new CompiledTopology.TimerStep(store, List.of(keyed.step.name()), fire, drop, 0));
+    CompiledTopology.Sink<KeyState> drop =
+        (state, context) -> context.put(store, state, buffer.failed(state), null);
+    keyed.graph.add(
+        new CompiledTopology.TimerStep(
+            store,
+            List.of(keyed.step.name()),
+            fire,
+            drop,
+            buffer.graceMs() + 1,
+            List.of(),
+            0,
+            buffer::failedEvent));
+  }
+
+  private K key(ProcessingContext context) {
+    return StandardFormats.decoded(keyed.keys, context.key().bytes());
+  }
+
+  private V event(byte[] bytes) {
+    return StandardFormats.decoded(keyed.values(), bytes);
+  }
+
+  private void onEvent(V value, ProcessingContext context) {
+    call(context, false, call -> processor.event(key(context), value, call));
+  }
+
+  private void onTimer(ProcessingContext context) {
+    call(context, true, call -> processor.timer(key(context), call.time(), call));
   }
 
   Stream<R> results() {
@@ -77,10 +140,10 @@ final class ProcessorStep<K, V, S, R> {
    * exceptions of later steps.
    */
   private void call(
-      ProcessingContext processingContext, boolean isTimer, Consumer<Context<S, R>> processor) {
+      ProcessingContext processingContext, boolean isTimer, Consumer<Context<S, R>> method) {
     Call call = new Call(new KeySlots(store, processingContext), isTimer);
     try {
-      processor.accept(call);
+      method.accept(call);
     } finally {
       call.finished = true;
     }
@@ -152,9 +215,70 @@ final class ProcessorStep<K, V, S, R> {
     }
 
     @Override
+    public void cancelTimer(Instant due) {
+      requireRunning();
+      changes.put(new StateSlot(TIMERS, due.toEpochMilli(), 0), Optional.empty());
+    }
+
+    @Override
+    public <E> SortedState<E> sortedState(Format<E> values) {
+      return new SortedSlots<>(
+          values,
+          () -> {
+            requireRunning();
+            return key;
+          });
+    }
+
+    @Override
     public void emit(R result) {
       requireRunning();
       emitted.add(result);
+    }
+  }
+
+  private record SortedSlots<E>(Format<E> format, Supplier<KeySlots> key)
+      implements Context.SortedState<E> {
+    private static StateSlot slot(long position) {
+      return new StateSlot(SORTED_STATE, position, 0);
+    }
+
+    private static OptionalLong position(@Nullable StateSlot slot) {
+      return slot == null ? OptionalLong.empty() : OptionalLong.of(slot.first());
+    }
+
+    @Override
+    public @Nullable E get(long position) {
+      byte[] stored = key.get().state().get(slot(position));
+      return stored == null ? null : StandardFormats.decoded(format, stored);
+    }
+
+    @Override
+    public void put(long position, @Nullable E value) {
+      key.get().put(slot(position), value == null ? null : format.encode(value));
+    }
+
+    @Override
+    public List<E> values(long from, long to) {
+      List<E> values = new ArrayList<>();
+      if (from <= to) {
+        key.get()
+            .state()
+            .between(slot(from), slot(to))
+            .values()
+            .forEach(it -> values.add(StandardFormats.decoded(format, it)));
+      }
+      return values;
+    }
+
+    @Override
+    public OptionalLong floor(long position) {
+      return position(key.get().state().group(SORTED_STATE).floorKey(slot(position)));
+    }
+
+    @Override
+    public OptionalLong ceiling(long position) {
+      return position(key.get().state().group(SORTED_STATE).ceilingKey(slot(position)));
     }
   }
 }

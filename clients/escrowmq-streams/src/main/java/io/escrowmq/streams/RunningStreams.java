@@ -252,6 +252,7 @@ final class RunningStreams implements Streams {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } finally {
+      instance.releaseResources();
       if (ownsClient) {
         client.close();
       }

@@ -2,8 +2,13 @@ package io.escrowmq.streams;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.escrowmq.codec.ByteReader;
+import io.escrowmq.codec.ByteWriter;
+import io.escrowmq.light.internal.PropertyCodec;
+import io.escrowmq.stream.coordinator.ReadEvents;
 import io.escrowmq.streams.internal.MessageParts;
 import io.escrowmq.streams.runtime.ProcessingContext;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +41,7 @@ final class StandardFormats {
   /** The format of values with their metadata, which a topic receives apart from the body. */
   record OfMessages<V>(Format<V> values) implements Format<StreamMessage<V>> {
     OfMessages {
-      if (isMessage(values)) {
+      if (hasMetadata(values)) {
         throw new IllegalArgumentException(
             "the body of a message cannot be a message; pass the format of the body");
       }
@@ -64,19 +69,83 @@ final class StandardFormats {
     }
   }
 
+  /** The format of messages with their id and times ({@code docs/formats/streams.md}). */
+  record OfInputs<V>(OfMessages<V> messages) implements Format<InputMessage<V>> {
+    private static final int VERSION = 1;
+
+    private static byte[] bytes(String id, long sentMs, long arrivedMs, byte[] message) {
+      return new ByteWriter(message.length + 64)
+          .number(VERSION)
+          .text(id)
+          .number(sentMs)
+          .number(arrivedMs)
+          .raw(message)
+          .toArray();
+    }
+
+    @Override
+    public byte[] encode(InputMessage<V> input) {
+      return bytes(
+          input.id(),
+          input.sent().toEpochMilli(),
+          input.arrived().toEpochMilli(),
+          messages.encode(input.message()));
+    }
+
+    @Override
+    public InputMessage<V> decode(byte[] bytes) {
+      ByteReader in = new ByteReader(bytes).version(VERSION);
+      return new InputMessage<>(
+          in.text(),
+          Instant.ofEpochMilli(in.number()),
+          Instant.ofEpochMilli(in.number()),
+          messages.decode(in.rest()));
+    }
+  }
+
+  static boolean hasMetadata(Format<?> format) {
+    return isMessage(format) || format instanceof OfInputs<?>;
+  }
+
+  /** Returns the format of the body of a message in the given format. */
+  static Format<?> bodyOf(Format<?> format) {
+    if (format instanceof OfInputs<?> inputs) {
+      return inputs.messages().values();
+    }
+    return format instanceof OfMessages<?> messages ? messages.values() : format;
+  }
+
+  /**
+   * Splits a value in a format that {@linkplain #hasMetadata has metadata} into the parts to send.
+   */
+  static MessageParts parts(Format<?> format, byte[] value) {
+    return MessageParts.of(
+        isMessage(format)
+            ? value
+            : Format.message(BYTES).encode(Format.input(BYTES).decode(value).message()));
+  }
+
   static boolean isMessage(Format<?> format) {
     return format instanceof OfMessages<?>;
   }
 
   /** Returns the bytes from which a format decodes the current input message. */
   static byte[] input(Format<?> format, byte[] body, ProcessingContext context) {
+    if (format instanceof OfInputs<?>) {
+      ReadEvents.Event event = context.message();
+      return OfInputs.bytes(
+          PropertyCodec.find(event.properties(), PropertyCodec.ID).orElse(""),
+          event.bornMs(),
+          event.storedMs(),
+          MessageParts.ofInput(body, context).bytes());
+    }
     return isMessage(format) ? MessageParts.ofInput(body, context).bytes() : body;
   }
 
   /** Sends an event to a topic. */
   static <V> void send(String topic, Format<V> format, V value, ProcessingContext context) {
-    if (isMessage(format)) {
-      MessageParts.of(format.encode(value)).send(topic, context);
+    if (hasMetadata(format)) {
+      parts(format, format.encode(value)).send(topic, context);
     } else {
       context.send(topic, format.encode(value));
     }

@@ -16,6 +16,12 @@ public sealed interface Stream<V> permits StreamNode {
    */
   Stream<V> timestamps(Function<V, Instant> time);
 
+  /**
+   * Changes the event time without advancing a watermark. Unlike {@link #timestamps}, this step may
+   * follow any step. An event whose time is moved back may be late for the following steps.
+   */
+  Stream<V> withEventTime(Function<V, Instant> time);
+
   Stream<V> filter(Predicate<V> test);
 
   /**

@@ -2,6 +2,7 @@ package io.escrowmq.streams;
 
 import static java.util.Objects.requireNonNull;
 
+import io.escrowmq.streams.internal.EventTimeSource;
 import io.escrowmq.streams.internal.KeySlots;
 import io.escrowmq.streams.internal.TopologyNode;
 import io.escrowmq.streams.runtime.CompiledTopology;
@@ -15,6 +16,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +37,7 @@ final class StreamJoin<V, T, R> {
   private final long fromMs;
   private final long toMs;
   private final Kind kind;
+  private final BiPredicate<V, T> condition;
   private final BiFunction<@Nullable V, @Nullable T, R> joiner;
   private final StateStore store;
   private final StreamNode<R> results;
@@ -90,6 +93,7 @@ final class StreamJoin<V, T, R> {
       KeyedNode<?, V> left,
       KeyedNode<?, T> right,
       Definition definition,
+      BiPredicate<V, T> condition,
       BiFunction<@Nullable V, @Nullable T, R> joiner,
       Format<R> values) {
     TopologyGraph graph = left.graph;
@@ -99,6 +103,7 @@ final class StreamJoin<V, T, R> {
     this.fromMs = definition.window().from().toMillis();
     this.toMs = definition.window().to().toMillis();
     this.kind = definition.kind();
+    this.condition = requireNonNull(condition, "condition");
     this.joiner = joiner;
     this.firstGraceMs = List.of(graceMs(LEFT), graceMs(RIGHT));
     String name = definition.store() != null ? definition.store() : generatedName();
@@ -138,6 +143,8 @@ final class StreamJoin<V, T, R> {
     KeyedNode.requireSameKeys(left.keys, right.keys);
     left.requireNoDeletions();
     right.requireNoDeletions();
+    left.requireArrivalOrder();
+    right.requireArrivalOrder();
     if (left.step.equals(right.step)) {
       throw new IllegalArgumentException(
           "a keyed stream cannot be joined with itself; call keyBy twice, and join the two"
@@ -168,7 +175,7 @@ final class StreamJoin<V, T, R> {
           } else if (!RepartitionStep.hasNullKey(context)) {
             add(key, side, input.values().encode(value));
           } else if (hasResultAlone(side)) {
-            results.accept(joined(side, input.values().encode(value), null), context);
+            results.accept(unmatched(side, input.values().encode(value)), context);
           }
         });
   }
@@ -202,35 +209,32 @@ final class StreamJoin<V, T, R> {
 
   private void add(KeySlots key, int side, byte[] value) {
     ProcessingContext context = key.processingContext();
-    StateSlot own = buffer(key, side, value);
+    StateSlot own = key.append(side, value);
     Map<StateSlot, byte[]> partners = new TreeMap<>(partners(key, 1 - side));
-    partners.forEach((slot, other) -> {
-      // A pair has the later of its two event times.
-      context.at(Math.max(context.timeMs(), slot.first()), joined(side, value, other), results);
-      removeMarker(key, slot);
-    });
-    if (partners.isEmpty() && hasResultAlone(side)) {
+    boolean matched = false;
+    for (Map.Entry<StateSlot, byte[]> partner : partners.entrySet()) {
+      V first = StandardFormats.decoded(left.values(), side == LEFT ? value : partner.getValue());
+      T second = StandardFormats.decoded(right.values(), side == LEFT ? partner.getValue() : value);
+      if (condition.test(first, second)) {
+        // A pair has the later of its two event times.
+        context.at(
+            Math.max(context.timeMs(), partner.getKey().first()),
+            joiner.apply(first, second),
+            results);
+        removeMarker(key, partner.getKey());
+        matched = true;
+      }
+    }
+    if (!matched && hasResultAlone(side)) {
       key.put(unmatchedMarker(own), NOTHING);
     }
   }
 
-  /** Calls the joiner with an event of the given side and its partner. */
-  private R joined(int side, byte[] value, byte @Nullable [] other) {
-    byte[] first = side == LEFT ? value : other;
-    byte[] second = side == LEFT ? other : value;
-    return joiner.apply(
-        first == null ? null : StandardFormats.decoded(left.values(), first),
-        second == null ? null : StandardFormats.decoded(right.values(), second));
-  }
-
-  /** Buffers an event after the others of the same millisecond. */
-  private static StateSlot buffer(KeySlots key, int side, byte[] value) {
-    long timeMs = key.processingContext().timeMs();
-    NavigableMap<StateSlot, byte[]> same =
-        key.state().between(StateSlot.before(side, timeMs), StateSlot.after(side, timeMs));
-    StateSlot slot = new StateSlot(side, timeMs, same.isEmpty() ? 0 : same.lastKey().second() + 1);
-    key.put(slot, value);
-    return slot;
+  /** Calls the joiner with an event of the given side that has no match. */
+  private R unmatched(int side, byte[] value) {
+    return side == LEFT
+        ? joiner.apply(StandardFormats.decoded(left.values(), value), null)
+        : joiner.apply(null, StandardFormats.decoded(right.values(), value));
   }
 
   private NavigableMap<StateSlot, byte[]> partners(KeySlots key, int side) {
@@ -260,7 +264,7 @@ final class StreamJoin<V, T, R> {
     StateSlot first = requireNonNull(key.state().first(side));
     byte[] value = key.remove(first);
     if (removeMarker(key, first) && emitUnmatched) {
-      processingContext.at(first.first(), joined(side, value, null), results);
+      processingContext.at(first.first(), unmatched(side, value), results);
     }
   }
 }

@@ -2,6 +2,7 @@ package io.escrowmq.streams;
 
 import static java.util.Objects.requireNonNull;
 
+import io.escrowmq.streams.internal.EventTimeSource;
 import io.escrowmq.streams.internal.TopologyNode;
 import io.escrowmq.streams.runtime.CompiledTopology;
 import io.escrowmq.streams.runtime.ProcessingContext;
@@ -73,6 +74,18 @@ final class StreamNode<V> implements Stream<V>, CompiledTopology.Sink<V> {
               }
               timed.forward(event, input, context);
             }));
+    return timed;
+  }
+
+  @Override
+  public Stream<V> withEventTime(Function<V, Instant> time) {
+    StreamNode<V> timed = then("with event time", format);
+    next.add((value, input, context) ->
+        context.at(
+            StandardFormats.requirePresent(time.apply(value), "the time of an event")
+                .toEpochMilli(),
+            value,
+            timed));
     return timed;
   }
 
@@ -160,7 +173,7 @@ final class StreamNode<V> implements Stream<V>, CompiledTopology.Sink<V> {
             graph.node("key by " + name, node),
             step,
             keys,
-            KeyedNode.Lateness.DEFAULT,
+            KeyedNode.Lateness.defaults(),
             null);
     next.add((value, input, processingContext) -> {
       K found = key.apply(value);

@@ -8,6 +8,7 @@ import io.escrowmq.stream.coordinator.Open;
 import io.escrowmq.stream.coordinator.StreamRequests;
 import io.escrowmq.streams.internal.RemoteBroker;
 import io.escrowmq.streams.runtime.InstanceSettings;
+import io.escrowmq.streams.runtime.resources.ResourcePool;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -17,6 +18,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A running instance of a stream application. Any number of instances can run on any hosts. They
@@ -134,6 +136,8 @@ public interface Streams extends AutoCloseable {
     private boolean watermarkPerTopic;
     private OptionalLong startMs = OptionalLong.empty();
     private Duration lease = Duration.ofSeconds(10);
+    private @Nullable ResourcePool pool;
+    private boolean deletesRemovedState;
 
     Builder(Supplier<EscrowClient> client, boolean ownsClient) {
       this.client = client;
@@ -156,6 +160,25 @@ public interface Streams extends AutoCloseable {
             "the memory for state must not be negative, but is " + bytes + " bytes");
       }
       memoryBytes = bytes;
+      return this;
+    }
+
+    /**
+     * Takes processor time and memory from a budget for several applications, which replaces {@link
+     * #memory}.
+     */
+    public Builder share(SharedResources resources) {
+      pool = resources.pool;
+      return this;
+    }
+
+    /**
+     * Sets whether the start deletes the stores that only earlier versions of the topology have.
+     * The default is false, so that a rollback finds its state. The tables of input topics are
+     * always kept.
+     */
+    public Builder deleteRemovedState(boolean delete) {
+      deletesRemovedState = delete;
       return this;
     }
 
@@ -276,7 +299,9 @@ public interface Streams extends AutoCloseable {
           new InstanceSettings.Time(idleAfter, followsClock, watermarkPerTopic, startMs),
           lease,
           partitions,
-          clock);
+          clock,
+          pool,
+          deletesRemovedState);
     }
   }
 }

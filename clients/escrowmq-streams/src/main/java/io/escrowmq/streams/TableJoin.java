@@ -1,5 +1,6 @@
 package io.escrowmq.streams;
 
+import io.escrowmq.streams.internal.EventTimeSource;
 import io.escrowmq.streams.internal.ForeignKeyIndex;
 import io.escrowmq.streams.internal.ForeignKeyMerger;
 import io.escrowmq.streams.internal.KeySlots;

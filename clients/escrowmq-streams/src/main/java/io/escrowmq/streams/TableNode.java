@@ -2,6 +2,7 @@ package io.escrowmq.streams;
 
 import static java.util.Objects.requireNonNull;
 
+import io.escrowmq.streams.internal.EventTimeSource;
 import io.escrowmq.streams.internal.KeyExpiry;
 import io.escrowmq.streams.internal.MessageParts;
 import io.escrowmq.streams.internal.TopologyNode;
@@ -228,14 +229,16 @@ final class TableNode<K, V> implements Table<K, V> {
     listeners.add((window, value, context) -> {
       byte[] body = value == null ? new byte[0] : values.encode(value);
       MessageParts message =
-          value != null && StandardFormats.isMessage(values) ? MessageParts.of(body) : null;
+          value != null && StandardFormats.hasMetadata(values)
+              ? StandardFormats.parts(values, body)
+              : null;
       if (value != null && (message == null ? body : message.body()).length == 0) {
         throw new IllegalArgumentException(
             "a value of "
                 + name()
                 + " is encoded as zero bytes, and an empty message would delete its key");
       }
-      if (StandardFormats.isMessage(values)) {
+      if (StandardFormats.hasMetadata(values)) {
         sendMessage(topic, window, message, context);
       } else {
         context.sendLatest(topic, source.store(), window == null ? "" : window, body);
@@ -389,7 +392,14 @@ final class TableNode<K, V> implements Table<K, V> {
     CompiledTopology.Sink<KeyState> keep = (state, context) -> expiry.clear(context);
     graph.add(
         new CompiledTopology.TimerStep(
-            expiry.store(), List.of(own.step.name()), delete, keep, 0, own.storesOfExpiry, 0));
+            expiry.store(),
+            List.of(own.step.name()),
+            delete,
+            keep,
+            0,
+            own.storesOfExpiry,
+            0,
+            state -> Optional.empty()));
     eventTimeSource =
         requireNonNull(eventTimeSource).and(EventTimeSource.behind(expiry.store().name(), 0));
     return this;

@@ -1,5 +1,6 @@
 package io.escrowmq.streams;
 
+import io.escrowmq.light.internal.PropertyCodec;
 import io.escrowmq.stream.coordinator.Commit;
 import io.escrowmq.stream.coordinator.ReadEvents;
 import io.escrowmq.stream.coordinator.StreamRejectedException;
@@ -14,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /**
  * Runs a topology in a test. Uses the real tasks, with four queues per topic and four partitions,
@@ -42,10 +44,10 @@ public final class TestStreams implements Streams {
   private int incarnation;
   private boolean batching;
 
-  private TestStreams(TopologyGraph graph, Instant start, OnPoison poison) {
+  private TestStreams(TopologyGraph graph, Instant start, Builder settings) {
     this.graph = graph;
-    this.compiledTopology = graph.compile(poison);
-    this.settings = Streams.connect("test:1").onPoison(poison);
+    this.compiledTopology = graph.compile(settings.poison());
+    this.settings = settings;
     this.now = start;
     this.broker = new MemoryBroker("test", () -> now);
     this.instance = newInstance(compiledTopology);
@@ -66,7 +68,13 @@ public final class TestStreams implements Streams {
   }
 
   public static TestStreams of(Topology topology, Instant start, OnPoison poison) {
-    return new TestStreams((TopologyGraph) topology, start, poison);
+    return of(topology, start, settings -> settings.onPoison(poison));
+  }
+
+  /** Starts the topology with the settings that the operator applies to a builder. */
+  public static TestStreams of(Topology topology, Instant start, UnaryOperator<Builder> settings) {
+    return new TestStreams(
+        (TopologyGraph) topology, start, settings.apply(Streams.connect("test:1")));
   }
 
   private StreamsInstance newInstance(CompiledTopology topology) {
@@ -87,8 +95,9 @@ public final class TestStreams implements Streams {
   }
 
   /**
-   * Sends a value in the topic's format. A {@link StreamMessage} is sent with its metadata. Without
-   * an ordering key, the queue is chosen round-robin.
+   * Sends a value in the topic's format. A {@link StreamMessage} is sent with its metadata, and an
+   * {@link InputMessage} also with its id and send time; the arrival time is always {@link #now}.
+   * Without an ordering key, the queue is chosen round-robin.
    */
   public void send(String topic, Object value) {
     send(topic, "", value);
@@ -102,7 +111,14 @@ public final class TestStreams implements Streams {
         topic,
         key.isEmpty() ? nextQueue++ : key.hashCode(),
         new ReadEvents.Event(
-            now.toEpochMilli(), 0, 0, key, "", message.body().clone(), 0, message.properties()));
+            (value instanceof InputMessage<?> input ? input.sent() : now).toEpochMilli(),
+            0,
+            0,
+            key,
+            "",
+            message.body().clone(),
+            0,
+            message.properties()));
     runUntilIdle();
   }
 
@@ -125,10 +141,14 @@ public final class TestStreams implements Streams {
 
   @SuppressWarnings("unchecked") // a value of another type fails in the format
   private MessageParts encode(String topic, Object value) {
-    Format<?> format = reading(topic).values();
-    Format<Object> body =
-        (Format<Object>)
-            (format instanceof StandardFormats.OfMessages<?> it ? it.values() : format);
+    if (value instanceof InputMessage<?> input) {
+      MessageParts parts = encode(topic, input.message());
+      return new MessageParts(
+          parts.orderingKey(),
+          PropertyCodec.with(parts.properties(), PropertyCodec.ID, input.id()),
+          parts.body());
+    }
+    Format<Object> body = (Format<Object>) StandardFormats.bodyOf(reading(topic).values());
     return value instanceof StreamMessage<?> message
         ? MessageParts.of(Format.message(body).encode((StreamMessage<Object>) message))
         : new MessageParts("", "", body.encode(value));

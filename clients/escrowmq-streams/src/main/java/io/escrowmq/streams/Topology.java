@@ -56,6 +56,25 @@ public sealed interface Topology permits TopologyGraph {
    */
   <K, S> Table<K, S> processorState(String store, Format<K> keys, Format<S> states);
 
+  /**
+   * Describes how the application's functions interpret the state of a store, for example its key
+   * and the unit of its values. Brokers reject a later version in which the store has another
+   * signature or none.
+   *
+   * @param store the name of a store, which may be defined later; each store has at most one
+   *     signature
+   */
+  void stateSignature(String store, String signature);
+
+  /**
+   * Sets the version of the topology's functions. Instances share tasks only if their steps and
+   * their versions are equal. A new version keeps the state.
+   */
+  void version(String version);
+
+  /** Exempts the stream of a topic from {@link Streams.Builder#startFrom}, like a table. */
+  void readFromOldest(String topic);
+
   /** Describes the steps as text and as a Mermaid diagram. */
   String describe();
 }

@@ -1,10 +1,13 @@
 package io.escrowmq.streams;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 
 import io.escrowmq.stream.coordinator.Open;
 import io.escrowmq.stream.coordinator.Plan;
 import io.escrowmq.stream.coordinator.TaskRow;
+import io.escrowmq.streams.internal.ArrivalOrder;
+import io.escrowmq.streams.internal.EventTimeSource;
 import io.escrowmq.streams.internal.StoredStepRules;
 import io.escrowmq.streams.internal.TableMessages;
 import io.escrowmq.streams.internal.TopologyNode;
@@ -49,6 +52,8 @@ final class TopologyGraph implements Topology {
   /** For each topic, the first step that assigns an event time. */
   private final Map<String, TopologyNode> firstTimestampSteps = new HashMap<>();
 
+  private final Set<String> fromOldest = new LinkedHashSet<>();
+  private String versionLine = "";
   private volatile boolean started;
 
   /** An input topic. */
@@ -220,11 +225,37 @@ final class TopologyGraph implements Topology {
     return Optional.ofNullable(sources.get(topic));
   }
 
-  TopologyNode node(String label, TopologyNode... before) {
+  @Override
+  public void stateSignature(String store, String signature) {
+    requireNotStarted();
+    rules.addSignature(store, signature);
+  }
+
+  @Override
+  public void version(String version) {
+    requireNotStarted();
+    versionLine = "  Version: " + requireNonNull(version, "version") + "\n";
+  }
+
+  @Override
+  public void readFromOldest(String topic) {
+    requireNotStarted();
+    if (!sources.containsKey(topic)) {
+      throw new IllegalArgumentException(
+          "topology %s does not read topic %s; call stream() first".formatted(application, topic));
+    }
+    fromOldest.add(topic);
+  }
+
+  private void requireNotStarted() {
     if (started) {
       throw new IllegalStateException(
           "topology " + application + " has been started, and cannot be changed");
     }
+  }
+
+  TopologyNode node(String label, TopologyNode... before) {
+    requireNotStarted();
     nodes.add(new TopologyNode(nodes.size() + 1, label, List.of(before)));
     return nodes.get(nodes.size() - 1);
   }
@@ -293,7 +324,8 @@ final class TopologyGraph implements Topology {
                 it.drop(),
                 it.delayMs() == CompiledTopology.TimerStep.NO_RESULTS ? it.delayMs() : delayMs + 1,
                 it.otherStores(),
-                shiftMs));
+                shiftMs,
+                it.bufferedEvent()));
       }
     }
   }
@@ -351,6 +383,7 @@ final class TopologyGraph implements Topology {
     if (sources.isEmpty()) {
       throw new IllegalArgumentException("topology " + application + " reads no topic");
     }
+    rules.requireSignaturesHaveStores();
     started = true;
     firstTimestampSteps.forEach(timestampSteps::putIfAbsent);
     Map<String, CompiledTopology.Source> reading = new HashMap<>();
@@ -361,7 +394,8 @@ final class TopologyGraph implements Topology {
                 it.sink(),
                 it.isTable(),
                 timestampSteps.getOrDefault(topic, it.topologyNode()).equals(it.topologyNode()),
-                it.isTable() || StandardFormats.isMessage(it.values()))));
+                it.isTable() || StandardFormats.hasMetadata(it.values()),
+                it.isTable() || fromOldest.contains(topic))));
     List<String> inputs = new ArrayList<>(sources.keySet());
     if (poison == OnPoison.DEAD_LETTER) {
       inputs.add("%RETRY%" + application);
@@ -387,7 +421,9 @@ final class TopologyGraph implements Topology {
             inputs,
             List.copyOf(outputs),
             rules.steps(),
-            TopologyNode.text(application, nodes) + (ordered ? ArrivalOrder.DESCRIPTION : ""),
+            TopologyNode.text(application, nodes)
+                + (ordered ? ArrivalOrder.DESCRIPTION : "")
+                + versionLine,
             TopologyNode.drawing(nodes));
     return new CompiledTopology(
         application,

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.escrowmq.codec.ByteReader;
 import io.escrowmq.codec.ByteWriter;
+import io.escrowmq.streams.internal.EventTimeSource;
 import io.escrowmq.streams.internal.KeySlots;
 import io.escrowmq.streams.internal.TopologyNode;
 import io.escrowmq.streams.runtime.CompiledTopology;
@@ -17,6 +18,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
+import java.util.function.BinaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Events grouped by key and window. */
@@ -27,7 +30,7 @@ final class WindowedNode<K, V> extends AbstractAggregates<Window<K>, V> implemen
   private final KeyedNode<K, V> keyed;
   private final WindowRules rules;
   private final boolean onlyClosed;
-  private final String lateTopic;
+  private final KeyedNode.@Nullable LateTopic<V> lateTopic;
 
   /** How long closed windows are kept; 0 if they are not. */
   private final long retentionMs;
@@ -36,7 +39,7 @@ final class WindowedNode<K, V> extends AbstractAggregates<Window<K>, V> implemen
       KeyedNode<K, V> keyed,
       WindowRules rules,
       boolean onlyClosed,
-      String lateTopic,
+      KeyedNode.@Nullable LateTopic<V> lateTopic,
       long retentionMs) {
     this.keyed = keyed;
     this.rules = rules;
@@ -52,7 +55,19 @@ final class WindowedNode<K, V> extends AbstractAggregates<Window<K>, V> implemen
 
   @Override
   public Windowed<K, V> late(String topic) {
-    return new WindowedNode<>(keyed, rules, onlyClosed, topic, retentionMs);
+    return late(topic, values());
+  }
+
+  @Override
+  public Windowed<K, V> late(String topic, Format<V> format) {
+    return new WindowedNode<>(
+        keyed, rules, onlyClosed, KeyedNode.LateTopic.of(topic, format), retentionMs);
+  }
+
+  @Override
+  public <A> Table<Window<K>, A> aggregate(
+      String store, A first, BiFunction<A, V, A> add, BinaryOperator<A> merge, Format<A> values) {
+    return fold(store, Aggregator.aggregate(first, add, merge, values));
   }
 
   @Override

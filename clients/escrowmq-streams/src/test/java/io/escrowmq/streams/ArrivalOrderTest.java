@@ -12,6 +12,7 @@ import io.escrowmq.stream.coordinator.StateSize;
 import io.escrowmq.stream.coordinator.Take;
 import io.escrowmq.stream.coordinator.TaskName;
 import io.escrowmq.stream.coordinator.TaskRow;
+import io.escrowmq.streams.internal.ArrivalOrder;
 import io.escrowmq.streams.internal.MemoryBroker;
 import io.escrowmq.streams.runtime.StateKey;
 import io.escrowmq.streams.runtime.StreamsInstance;

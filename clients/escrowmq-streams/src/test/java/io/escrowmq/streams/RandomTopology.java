@@ -46,6 +46,9 @@ final class RandomTopology {
   private int names;
   private int tableSteps;
 
+  /** Whether a step has no grace period. */
+  boolean withoutGrace;
+
   /** Only a source reads the time out of an event; in expectations it is the event time. */
   record Event(String key, long number, long timeMs) {}
 
@@ -99,6 +102,8 @@ final class RandomTopology {
     if (more.nextBoolean()) {
       addTables(more);
       addOuterJoin(more);
+    } else if (more.nextBoolean()) {
+      addOrderedSteps(more);
     }
     streams.forEach((topic, flow) -> flow.stream().to(topic));
   }
@@ -129,11 +134,15 @@ final class RandomTopology {
     Flow right = timed.get(more.nextInt(timed.size()));
     long fromMs = (more.nextInt(4) - 2) * 3_000L;
     long toMs = fromMs + more.nextInt(3) * 3_000L;
+    int divisor = 1 + more.nextInt(2);
+    BiPredicate<Event, Event> condition =
+        (one, other) -> (one.number() + other.number()) % divisor == 0;
     BiPredicate<Event, Event> matches =
         (one, other) ->
             one.key().equals(other.key())
                 && other.timeMs() >= one.timeMs() + fromMs
-                && other.timeMs() <= one.timeMs() + toMs;
+                && other.timeMs() <= one.timeMs() + toMs
+                && condition.test(one, other);
     BiFunction<Event, Event, Event> joiner =
         (one, other) ->
             one == null
@@ -159,7 +168,80 @@ final class RandomTopology {
     streams.put(
         name(),
         new Flow(
-            keyed(left).outerJoin(name(), keyed(right), window, joiner, EVENTS), expected, true));
+            keyed(left).outerJoin(name(), keyed(right), window, condition, joiner, EVENTS),
+            expected,
+            true));
+  }
+
+  /** Sums the last 6 s for each event, and then those sums in sessions without a grace period. */
+  private void addOrderedSteps(Random more) {
+    withoutGrace = true;
+    List<Flow> timed = flows.stream().filter(Flow::timed).toList();
+    Flow input = timed.get(more.nextInt(timed.size()));
+    List<Event> sums = new ArrayList<>();
+    List<Event> sessions = new ArrayList<>();
+    input.expected().stream()
+        .sorted(Comparator.comparingLong(Event::timeMs))
+        .collect(Collectors.groupingBy(Event::key))
+        .forEach((key, events) -> {
+          List<Event> ofKey =
+              events.stream()
+                  .map(it ->
+                      new Event(
+                          key,
+                          total(between(events, it.timeMs() - MovingSum.RANGE_MS, it.timeMs())),
+                          it.timeMs()))
+                  .toList();
+          sums.addAll(ofKey);
+          sessions(key, ofKey, 3_000)
+              .forEach(it -> sessions.add(new Event(key, total(it.events()), it.startMs())));
+        });
+    Flow moving =
+        new Flow(
+            keyed(input)
+                .inOrder(Duration.ofSeconds(5))
+                .process(name(), KEYS, new MovingSum(), EVENTS),
+            sums,
+            true);
+    streams.put(name(), moving);
+    Stream<Event> merged =
+        keyed(moving)
+            .window(Windows.session(Duration.ofSeconds(3)).grace(Duration.ZERO))
+            .whenClosed()
+            .aggregate(name(), 0L, (sum, it) -> sum + it.number(), Long::sum, Format.longs())
+            .changes(
+                (window, sum) -> new Event(window.key(), sum, window.start().toEpochMilli()),
+                EVENTS)
+            .withEventTime(it -> Instant.ofEpochMilli(it.timeMs()));
+    streams.put(name(), new Flow(merged, sessions, true));
+  }
+
+  private static long total(List<Event> events) {
+    return events.stream().mapToLong(Event::number).sum();
+  }
+
+  private static final class MovingSum implements Processor<String, Event, String, Event> {
+    static final long RANGE_MS = 6_000;
+
+    @Override
+    public void buffered(String key, Event event, Context<String, Event> context) {
+      Context.SortedState<Long> sums = context.sortedState(Format.longs());
+      long timeMs = context.time().toEpochMilli();
+      sums.put(timeMs, Objects.requireNonNullElse(sums.get(timeMs), 0L) + event.number());
+      context.scheduleTimer(context.time().plusMillis(RANGE_MS));
+    }
+
+    @Override
+    public void event(String key, Event event, Context<String, Event> context) {
+      List<Long> sums =
+          context.sortedState(Format.longs()).values(Long.MIN_VALUE, context.time().toEpochMilli());
+      context.emit(new Event(key, sums.stream().reduce(0L, Long::sum), 0));
+    }
+
+    @Override
+    public void timer(String key, Instant due, Context<String, Event> context) {
+      context.sortedState(Format.longs()).put(due.toEpochMilli() - RANGE_MS, null);
+    }
   }
 
   private String name() {

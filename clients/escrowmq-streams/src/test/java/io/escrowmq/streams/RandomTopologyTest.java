@@ -73,7 +73,7 @@ final class RandomTopologyTest {
     messages.forEach(it -> it.sendTo(lab, random));
     Map<String, List<RandomTopology.Event>> inputs = new LinkedHashMap<>();
     TOPICS.forEach(it -> inputs.put(it, new ArrayList<>()));
-    List<Runnable> sends = new ArrayList<>();
+    List<Input> sends = new ArrayList<>();
     long nowMs = lab.nowMs + 1;
     for (int i = random.nextInt(60); i > 0; i--) {
       // Some pauses are long enough for queues to be idle. Events are up to 5 s older than their
@@ -86,14 +86,11 @@ final class RandomTopologyTest {
       inputs.get(topic).add(event);
       Input message = new Input(topic, "", nowMs, RandomTopology.EVENTS.encode(event));
       messages.add(message);
-      sends.add(() -> message.sendTo(lab, random));
+      sends.add(message);
     }
     RandomTopology drawn = new RandomTopology(random, inputs, rows);
     lab.start(drawn.topology, OnPoison.STOP);
-    for (Runnable send : sends) {
-      send.run();
-      lab.stir(drawn.topology, weather, random);
-    }
+    sendLive(sends, lab, drawn, weather, random);
     lab.settle(weather);
     String run =
         "seed " + seed + "\n" + drawn.topology.describe().replaceAll("(?s)flowchart.*", "");
@@ -103,6 +100,27 @@ final class RandomTopologyTest {
     }
     if (lateEvents) {
       new LateEventRuns(drawn, random).compare(run);
+    }
+  }
+
+  /**
+   * Unlike a server, a memory broker reports its current millisecond as complete. A further message
+   * in that millisecond would make instances disagree about the watermark, which only a grace
+   * period hides.
+   */
+  private static void sendLive(
+      List<Input> sends,
+      Lab lab,
+      RandomTopology drawn,
+      RoughRequests.Weather weather,
+      Random random) {
+    for (int i = 0; i < sends.size(); i++) {
+      sends.get(i).sendTo(lab, random);
+      if (!drawn.withoutGrace
+          || i + 1 == sends.size()
+          || sends.get(i + 1).arrivesMs() > lab.nowMs) {
+        lab.stir(drawn.topology, weather, random);
+      }
     }
   }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.escrowmq.broker.audit.StoredAuditLog;
 import io.escrowmq.broker.settings.BrokerSettings;
+import io.escrowmq.codec.ByteReader;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.GroupDirectory;
@@ -533,5 +534,34 @@ final class StreamsTest {
       assertThat(answer.servingSinceMs()).isEqualTo(fixture.time.nowMs());
       fixture.time.advance(Duration.ofMinutes(1));
     }
+  }
+
+  @Test
+  void aRemovedStoreIsDeletedOnRequestAndItsOwnerIsFenced() {
+    List<Plan.Step> steps = List.of(PLAN.steps().getFirst(), new Plan.Step("sums", "sum", false));
+    open("app", new Plan(PLAN.inputs(), PLAN.outputs(), steps, "", ""));
+    open("app", PLAN);
+    TaskRow owned = taken("app", PARTITION);
+    send(
+        commit(
+            "app",
+            owned,
+            Stream.of("sums=k", "sums:k", "sums@k", "sums2=k")
+                .map(it ->
+                    new Commit.Change(
+                        ("\0" + it).getBytes(UTF_8), false, new byte[2], Commit.Change.ABSENT))
+                .toList()));
+    Layout layout = new Layout(ID, List.of("escrowmq"), 2, true);
+    Open request = new Open("app", Optional.of(new Open.Definition(layout, PLAN, Map.of(), true)));
+
+    assertThat(streams().open(Open.read(new ByteReader(request.bytes()))).steps().retired())
+        .isEmpty();
+
+    fixture.restart();
+    assertThat(state("app"))
+        .singleElement()
+        .satisfies(it -> assertThat(it.key()).asString().endsWith("sums2=k"));
+    assertThat(desk().find("app").orElseThrow().size()).isEqualTo(new StateSize(1, 10));
+    assertThat(send(commit("app", next(owned), newRows(0, 1, 1)))).isEqualTo(Commit.Verdict.FENCED);
   }
 }

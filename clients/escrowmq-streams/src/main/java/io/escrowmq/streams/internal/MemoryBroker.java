@@ -10,6 +10,7 @@ import io.escrowmq.stream.coordinator.PackedEvents;
 import io.escrowmq.stream.coordinator.ReadEvents;
 import io.escrowmq.stream.coordinator.ReadState;
 import io.escrowmq.stream.coordinator.StateSize;
+import io.escrowmq.stream.coordinator.StoreDeletion;
 import io.escrowmq.stream.coordinator.StreamLimits;
 import io.escrowmq.stream.coordinator.StreamRequests;
 import io.escrowmq.stream.coordinator.Take;
@@ -201,7 +202,8 @@ public final class MemoryBroker implements StreamRequests {
             if (!application.map(ApplicationRow::plan).equals(Optional.of(row.plan()))) {
               progress.planChanged(clock.millis());
             }
-            application = Optional.of(row);
+            deleteMarkedStores(row);
+            application = Optional.of(StoreDeletion.completed(row));
             it.startsMs()
                 .forEach((topic, startMs) -> {
                   if (!known.contains(topic)) {
@@ -222,6 +224,19 @@ public final class MemoryBroker implements StreamRequests {
           Open.Answer.FORMAT,
           clock.millis());
     });
+  }
+
+  private void deleteMarkedStores(ApplicationRow row) {
+    for (TaskName task : tasks.keySet().stream().filter(TaskName::isPartition).toList()) {
+      for (byte[] prefix : StoreDeletion.prefixes(row, task.number())) {
+        List<ReadState.Row> rows =
+            page(new ReadState.Range(prefix, new byte[0], Integer.MAX_VALUE)).rows();
+        rows.forEach(it -> state.remove(it.key()));
+        long bytes = rows.stream().mapToLong(it -> it.key().length + it.value().length).sum();
+        tasks.put(
+            task, StoreDeletion.afterDeleting(row, rowOf(task), new StateSize(rows.size(), bytes)));
+      }
+    }
   }
 
   private void start(String topic, long startMs) {

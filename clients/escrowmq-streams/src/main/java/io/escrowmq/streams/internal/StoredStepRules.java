@@ -1,5 +1,7 @@
 package io.escrowmq.streams.internal;
 
+import static java.util.Objects.requireNonNull;
+
 import io.escrowmq.stream.coordinator.Open;
 import io.escrowmq.stream.coordinator.Plan;
 import io.escrowmq.stream.coordinator.StreamRejectedException;
@@ -31,6 +33,7 @@ public final class StoredStepRules {
   private final Map<String, Consumer<List<Long>>> graceListeners = new LinkedHashMap<>();
   private final Map<String, List<String>> sourceTables = new LinkedHashMap<>();
   private final Set<String> unnamedJoins = new HashSet<>();
+  private final Map<String, String> signatures = new LinkedHashMap<>();
 
   public StoredStepRules(String application) {
     this.application = application;
@@ -38,10 +41,35 @@ public final class StoredStepRules {
 
   /** Registers a step. Its name must be unique. */
   public void add(Plan.Step step) {
-    if (steps.putIfAbsent(step.name(), step) != null) {
+    if (steps.putIfAbsent(step.name(), withSignature(step)) != null) {
       throw new IllegalArgumentException(
           "topology %s has two steps or stores with the name %s"
               .formatted(application, step.name()));
+    }
+  }
+
+  /** Appends the application's own state signature to that of a store, which may be added later. */
+  public void addSignature(String store, String signature) {
+    if (signatures.putIfAbsent(store, requireNonNull(signature, "signature")) != null) {
+      throw new IllegalArgumentException("store " + store + " already has a state signature");
+    }
+    steps.computeIfPresent(store, (name, step) -> withSignature(step));
+  }
+
+  private Plan.Step withSignature(Plan.Step step) {
+    String signature = signatures.get(step.name());
+    return signature == null
+        ? step
+        : new Plan.Step(step.name(), step.meaning() + "; " + signature, step.handsOver());
+  }
+
+  public void requireSignaturesHaveStores() {
+    for (String store : signatures.keySet()) {
+      if (!steps.containsKey(store)) {
+        throw new IllegalArgumentException(
+            "topology %s has a state signature for %s, but no store of that name"
+                .formatted(application, store));
+      }
     }
   }
 

@@ -47,10 +47,7 @@ final class CommitBatchBuilder {
     this.poisonPillHandler =
         new PoisonPillHandler(
             runnerContext.settings(), runnerContext.compiledTopology().application());
-    this.stateCache =
-        new StateCache(
-            runnerContext::stored,
-            () -> runnerContext.settings().memoryBytes() / runnerContext.brokers().size());
+    this.stateCache = new StateCache(runnerContext::stored, runnerContext.resources());
   }
 
   void assign(Collection<ActiveTask> tasks) {

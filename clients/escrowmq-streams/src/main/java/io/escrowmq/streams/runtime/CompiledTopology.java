@@ -6,6 +6,7 @@ import io.escrowmq.stream.coordinator.Open;
 import io.escrowmq.stream.coordinator.Plan;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 
 /**
@@ -42,9 +43,14 @@ public record CompiledTopology(
    *
    * @param usesSendTime true unless a later step assigns the event time
    * @param usesProperties whether the sink reads the message's tag, keys or properties
+   * @param fromOldest whether the topic is read from its oldest message despite a start time
    */
   public record Source(
-      Sink<byte[]> sink, boolean isTable, boolean usesSendTime, boolean usesProperties) {}
+      Sink<byte[]> sink,
+      boolean isTable,
+      boolean usesSendTime,
+      boolean usesProperties,
+      boolean fromOldest) {}
 
   /** A step that partitions run in each batch. */
   public sealed interface Step {
@@ -108,6 +114,8 @@ public record CompiledTopology(
    * @param otherStores further stores that the actions may access for the key
    * @param shiftMs how much later than their due time the timers fire. Due times are stored, so a
    *     store whose grace period has changed keeps them, and shifts its watermark instead
+   * @param bufferedEvent returns the event of the first input that the earliest due action
+   *     processes, if there is one, for a dead letter
    */
   public record TimerStep(
       StateStore store,
@@ -116,7 +124,8 @@ public record CompiledTopology(
       Sink<KeyState> drop,
       long delayMs,
       List<StateStore> otherStores,
-      long shiftMs)
+      long shiftMs,
+      Function<KeyState, Optional<BufferedEvent>> bufferedEvent)
       implements Step {
     /** The delay of a store whose timers only delete state. */
     public static final long NO_RESULTS = -1;
@@ -127,7 +136,7 @@ public record CompiledTopology(
         Sink<KeyState> sink,
         Sink<KeyState> drop,
         long delayMs) {
-      this(store, inputs, sink, drop, delayMs, List.of(), 0);
+      this(store, inputs, sink, drop, delayMs, List.of(), 0, state -> Optional.empty());
     }
 
     @Override
@@ -135,6 +144,10 @@ public record CompiledTopology(
       return store.name();
     }
   }
+
+  /** A serialized event that waits in a store. */
+  @SuppressWarnings("ArrayRecordComponent")
+  public record BufferedEvent(long timeMs, byte[] bytes) {}
 
   List<Repartition> repartitions() {
     return steps.stream()

@@ -35,7 +35,6 @@ final class EventFetcher {
   private static final int IDLE_FRONTIER_AGE_MS = 1_000;
 
   private static final int RETRY_BACKOFF_MS = 200;
-  private static final int TOTAL_BUFFER_BYTES = 24 << 20;
 
   private final TaskRunner.RunnerContext runnerContext;
   private final String broker;
@@ -130,7 +129,10 @@ final class EventFetcher {
     inFlight = null;
     ReadEvents.Answer answer;
     try {
-      answer = ResponseFutures.await(done.answer());
+      answer =
+          done.answer().isDone()
+              ? ResponseFutures.await(done.answer())
+              : runnerContext.resources().await(() -> ResponseFutures.await(done.answer()));
     } catch (RuntimeException e) {
       lastError = ResponseFutures.describe(e);
       pausedUntilMs = runnerContext.steadyMs().getAsLong() + RETRY_BACKOFF_MS;
@@ -205,7 +207,11 @@ final class EventFetcher {
     for (InputQueue inputQueue : inputQueues) {
       behind += inputQueue.lag() > 0 ? 1 : 0;
     }
-    return Math.max(32 << 10, TOTAL_BUFFER_BYTES / Math.max(1, behind));
+    if (isHome()) {
+      runnerContext.resources().lagging(behind > 0);
+    }
+    int totalBytes = runnerContext.resources().fetchLimitBytes(runnerContext.brokers().size());
+    return Math.max(32 << 10, totalBytes / Math.max(1, behind));
   }
 
   private void send(int wantedWaitMs, boolean waiting, long committedBatch) {

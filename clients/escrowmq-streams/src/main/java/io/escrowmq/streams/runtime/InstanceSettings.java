@@ -1,9 +1,11 @@
 package io.escrowmq.streams.runtime;
 
 import io.escrowmq.stream.coordinator.Open;
+import io.escrowmq.streams.runtime.resources.ResourcePool;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The settings of an instance.
@@ -11,6 +13,9 @@ import java.util.OptionalLong;
  * @param member the name by which brokers know the instance
  * @param memoryBytes the memory for state, for all task runners together
  * @param partitions the number of partitions, if this is the application's first start
+ * @param pool the resources that replace {@code memoryBytes}, if they are shared with other
+ *     instances
+ * @param deletesRemovedState whether brokers delete the stores that the topology does not have
  */
 public record InstanceSettings(
     String member,
@@ -19,7 +24,9 @@ public record InstanceSettings(
     Time time,
     Duration lease,
     int partitions,
-    InstantSource clock) {
+    InstantSource clock,
+    @Nullable ResourcePool pool,
+    boolean deletesRemovedState) {
 
   /**
    * A broker's clock is trusted only this far ahead of this instance's clock, because a closed

@@ -86,6 +86,10 @@ record RepartitionedEvent(
 
   /** Returns the route from which a resent dead letter recovers its step, key and event time. */
   String route(CompiledTopology.Repartition step) {
-    return step.name() + ":" + timeMs + ":" + Base64.getUrlEncoder().encodeToString(key.bytes());
+    return route(step.name(), timeMs, key);
+  }
+
+  static String route(String step, long timeMs, StateKey key) {
+    return step + ":" + timeMs + ":" + Base64.getUrlEncoder().encodeToString(key.bytes());
   }
 }

@@ -2,11 +2,11 @@ package io.escrowmq.streams.runtime;
 
 import io.escrowmq.stream.coordinator.ReadState;
 import io.escrowmq.stream.coordinator.Take;
+import io.escrowmq.streams.runtime.resources.ResourceShare;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /**
@@ -15,14 +15,15 @@ import java.util.stream.Stream;
  */
 final class StateCache {
   private final Function<List<Take.Held>, StoredState> broker;
-  private final LongSupplier limitBytes;
+  private final ResourceShare resources;
   private final Set<KeyToLoad> toLoad = new LinkedHashSet<>();
+  private long limitBytes;
 
   private record KeyToLoad(StorePartition part, StateKey key) {}
 
-  StateCache(Function<List<Take.Held>, StoredState> broker, LongSupplier limitBytes) {
+  StateCache(Function<List<Take.Held>, StoredState> broker, ResourceShare resources) {
     this.broker = broker;
-    this.limitBytes = limitBytes;
+    this.resources = resources;
   }
 
   void request(StorePartition part, StateKey key) {
@@ -38,9 +39,13 @@ final class StateCache {
    * @param mayRerun whether the batch can be rerun with fewer events if memory is insufficient
    */
   void load(boolean mayRerun) {
-    if (toLoad.isEmpty()) {
-      return;
+    if (!toLoad.isEmpty()) {
+      long unusedBytes = resources.await(() -> loadRequested(mayRerun));
     }
+  }
+
+  /** Returns the size of the loaded state. */
+  private long loadRequested(boolean mayRerun) {
     List<KeyToLoad> all = List.copyOf(toLoad);
     toLoad.clear();
     List<ReadState.Range> ranges =
@@ -49,7 +54,7 @@ final class StateCache {
     long bytes = 0;
     int next = 0;
     while (next < all.size()) {
-      if (mayRerun && bytes > Math.max(limitBytes.getAsLong(), ReadState.MAX_BYTES)) {
+      if (mayRerun && bytes > Math.max(limitBytes, ReadState.MAX_BYTES)) {
         throw new CommitBatch.RerunException("");
       }
       for (ReadState.Page page : stored.firstPages(ranges.subList(next, ranges.size()))) {
@@ -61,6 +66,7 @@ final class StateCache {
         next++;
       }
     }
+    return bytes;
   }
 
   private StoredState stored(Stream<StorePartition> parts) {
@@ -97,9 +103,9 @@ final class StateCache {
         usedBytes += part.sizeBytes();
       }
     }
-    long limit = limitBytes.getAsLong();
-    if (usedBytes > limit) {
-      double kept = 0.9 * (double) limit / (double) usedBytes;
+    limitBytes = resources.stateLimitBytes(usedBytes);
+    if (usedBytes > limitBytes) {
+      double kept = 0.9 * (double) limitBytes / (double) usedBytes;
       for (ActiveTask task : partitions) {
         task.stores
             .values()

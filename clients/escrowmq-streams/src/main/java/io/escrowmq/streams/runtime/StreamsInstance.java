@@ -4,10 +4,13 @@ import static java.util.Objects.requireNonNull;
 
 import io.escrowmq.stream.coordinator.Layout;
 import io.escrowmq.stream.coordinator.Open;
+import io.escrowmq.stream.coordinator.Plan;
 import io.escrowmq.stream.coordinator.StreamRejectedException;
 import io.escrowmq.stream.coordinator.StreamRequests;
 import io.escrowmq.stream.coordinator.Take;
 import io.escrowmq.stream.coordinator.TaskRow;
+import io.escrowmq.streams.runtime.resources.ResourcePool;
+import io.escrowmq.streams.runtime.resources.ResourceShare;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -173,9 +176,22 @@ public final class StreamsInstance {
                     brokers,
                     contactedBroker.answer(),
                     steadyMs,
-                    wake))));
+                    wake,
+                    newShare()))));
     workers.addAll(added);
     return added;
+  }
+
+  private ResourceShare newShare() {
+    ResourcePool pool = settings.pool();
+    return pool != null
+        ? pool.join(compiledTopology.application())
+        : usedBytes -> settings.memoryBytes() / brokers.size();
+  }
+
+  /** Returns the instance's part of the shared resources, once the task runners have stopped. */
+  public void releaseResources() {
+    workers.forEach(it -> it.taskRunner.runnerContext().resources().close());
   }
 
   /**
@@ -272,8 +288,19 @@ public final class StreamsInstance {
             compiledTopology.application(),
             Optional.of(
                 new Open.Definition(
-                    proposed, compiledTopology.plan(), startsMs(contactedBroker, proposed))));
-    return ResponseFutures.await(contactedBroker.requests().open(request)).layout().orElseThrow();
+                    proposed,
+                    compiledTopology.plan(),
+                    startsMs(contactedBroker, proposed),
+                    settings.deletesRemovedState())));
+    Open.Answer answer = ResponseFutures.await(contactedBroker.requests().open(request));
+    if (settings.deletesRemovedState()
+        && answer.steps().current().equals(compiledTopology.plan().steps())
+        && !answer.steps().retired().stream().allMatch(Plan.Step::handsOver)) {
+      throw new StreamRejectedException(
+          "broker " + answer.broker() + " is too old to delete the state of removed steps",
+          "Upgrade the server, or start without deleteRemovedState().");
+    }
+    return answer.layout().orElseThrow();
   }
 
   /**
@@ -291,7 +318,7 @@ public final class StreamsInstance {
           "Upgrade the server.");
     }
     return compiledTopology.sources().keySet().stream()
-        .filter(it -> !compiledTopology.isTable(it))
+        .filter(it -> !requireNonNull(compiledTopology.sources().get(it)).fromOldest())
         .collect(Collectors.toMap(it -> it, it -> settings.time().startMs().getAsLong()));
   }
 

@@ -12,6 +12,7 @@ import io.escrowmq.stream.coordinator.StreamRequests;
 import io.escrowmq.stream.coordinator.Take;
 import io.escrowmq.stream.coordinator.TaskName;
 import io.escrowmq.stream.coordinator.TaskRow;
+import io.escrowmq.streams.runtime.resources.ResourceShare;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -79,7 +80,8 @@ final class TaskRunner {
       Map<String, StreamRequests> brokers,
       Open.Answer limits,
       LongSupplier steadyMs,
-      Runnable wake) {
+      Runnable wake,
+      ResourceShare resources) {
     int maxBodyBytes() {
       return limits.mostBodyBytes();
     }
@@ -237,7 +239,11 @@ final class TaskRunner {
       commitBatchBuilder.stateCache().loadTimers(lacking);
     }
     Optional<Commit> commit =
-        commitBatchBuilder.next(upstreamWatermarks, this::refill, commits.committedBatch());
+        runnerContext
+            .resources()
+            .compute(() ->
+                commitBatchBuilder.next(
+                    upstreamWatermarks, this::refill, commits.committedBatch()));
     if (commit.isPresent()) {
       fetch();
       commits.add(commit.get(), commitBatchBuilder.number());

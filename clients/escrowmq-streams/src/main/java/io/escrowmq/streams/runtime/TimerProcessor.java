@@ -1,5 +1,6 @@
 package io.escrowmq.streams.runtime;
 
+import io.escrowmq.stream.coordinator.Commit;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -152,7 +153,12 @@ record TimerProcessor(
                 step.sink().accept(processingContext.state(step.store()), processingContext));
     if (failure != null
         && poisonPillHandler.skipOrDeadLetter(
-            commitBatch, task, origin.toString(), failure, cause -> Optional.empty(), 0)) {
+            commitBatch,
+            task,
+            origin.toString(),
+            failure,
+            cause -> deadLetter(task, step, timer, cause),
+            0)) {
       failure =
           commitBatch.attempt(
               fresh,
@@ -163,5 +169,19 @@ record TimerProcessor(
       poisonPillHandler.park(task, origin.toString(), failure);
     }
     commitBatch.changed(task);
+  }
+
+  private Optional<Commit.Letter> deadLetter(
+      ActiveTask task, CompiledTopology.TimerStep step, TimerCache.Timer timer, String cause) {
+    return step.bufferedEvent()
+        .apply(task.storePartition(step.store()).state(timer.key()))
+        .filter(event -> event.bytes().length <= runnerContext.maxBodyBytes())
+        .map(event ->
+            new Commit.Letter(
+                task.name(),
+                timer.dueMs(),
+                RepartitionedEvent.route(step.inputs().get(0), event.timeMs(), timer.key()),
+                event.bytes(),
+                cause));
   }
 }

@@ -109,6 +109,7 @@ final class ApplicationRegistry {
   /** Stores the definition of the application that an instance runs. Blocks. */
   synchronized void define(String name, Open.Definition definition) {
     Optional<ApplicationState> before = find(name);
+    before.ifPresent(this::deleteMarkedStores);
     ApplicationRow row = ApplicationRow.opened(name, before.map(ApplicationState::row), definition);
     if (before.isEmpty()) {
       checkNew(name);
@@ -123,7 +124,12 @@ final class ApplicationRegistry {
       before.ifPresentOrElse(it -> it.stored(row), () -> add(row));
       find(name).ifPresent(it -> started.forEach(it::stored));
       before.ifPresent(it -> it.deleteObsoleteOffsets(dependencies.readContext().offsets()));
+      before.ifPresent(this::deleteMarkedStores);
     }
+  }
+
+  private void deleteMarkedStores(ApplicationState application) {
+    new StoreDeleter(dependencies.tables(), application).run();
   }
 
   /**

@@ -265,6 +265,11 @@ public final class StreamEngine implements StreamServices {
     }
     application.changeLock.lock();
     try {
+      if (request.version() != application.version()) {
+        // The topology was replaced during the wait for the lock, and may have lost its stores.
+        return new Take.Answer(
+            application.withAssignment(TaskAssignment::revision), true, List.of());
+      }
       application.row().requireUsable();
       long _ = applicationRegistry.refresh(application);
       Map.Entry<List<TaskName>, Long> share =
@@ -343,7 +348,8 @@ public final class StreamEngine implements StreamServices {
                     : new Step.Retry<>(MAX_ATTEMPTS, StreamEngine::busy));
   }
 
-  private static List<TaskRow> busy() {
+  @SuppressWarnings("TypeParameterUnusedInFormals") // never returns
+  static <T> T busy() {
     throw new BrokerException(
         ErrorCode.OVERLOADED,
         "the former owner of a task is still committing",

@@ -109,6 +109,9 @@ public record ApplicationRow(
     }
     Layout known = definition.layout().complete() ? layout.completed() : layout;
     List<String> dropped = everyInput().stream().filter(it -> !next.inputs().contains(it)).toList();
+    if (definition.deletesRemovedState()) {
+      former.replaceAll((store, step) -> StoreDeletion.marked(step));
+    }
     return new ApplicationRow(name, known, next, List.copyOf(former.values()), dropped, false);
   }
 

@@ -18,14 +18,21 @@ public record Open(String application, Optional<Definition> definition) {
    *
    * @param startsMs by topic, the store time from which an input is read if it is new to the
    *     application; without an entry, it is read from its oldest message
+   * @param deletesRemovedState whether the broker deletes the stores that only earlier plans have
    */
-  public record Definition(Layout layout, Plan plan, Map<String, Long> startsMs) {
+  public record Definition(
+      Layout layout, Plan plan, Map<String, Long> startsMs, boolean deletesRemovedState) {
     /** The start time that selects the end of each queue. */
     public static final long NOW = Long.MAX_VALUE;
 
     /** Creates a definition whose new inputs are read from their oldest message. */
     public Definition(Layout layout, Plan plan) {
       this(layout, plan, Map.of());
+    }
+
+    /** Creates a definition that keeps the state of removed steps. */
+    public Definition(Layout layout, Plan plan, Map<String, Long> startsMs) {
+      this(layout, plan, startsMs, false);
     }
   }
 
@@ -109,6 +116,9 @@ public record Open(String application, Optional<Definition> definition) {
               it.layout().write(out);
               it.plan().write(out);
               out.numbers(it.startsMs());
+              if (it.deletesRemovedState()) {
+                out.flag(true);
+              }
             })
         .toArray();
   }
@@ -118,6 +128,9 @@ public record Open(String application, Optional<Definition> definition) {
         in.text(),
         in.optional(it ->
             new Definition(
-                Layout.read(it), Plan.read(it), it.hasMore() ? it.numbers() : Map.of())));
+                Layout.read(it),
+                Plan.read(it),
+                it.hasMore() ? it.numbers() : Map.of(),
+                it.hasMore() && it.flag())));
   }
 }

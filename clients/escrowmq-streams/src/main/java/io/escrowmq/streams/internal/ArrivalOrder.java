@@ -1,7 +1,6 @@
-package io.escrowmq.streams;
+package io.escrowmq.streams.internal;
 
 import io.escrowmq.stream.coordinator.Plan;
-import io.escrowmq.streams.internal.TopologyNode;
 import io.escrowmq.streams.runtime.CompiledTopology;
 import java.util.Collection;
 import java.util.List;
@@ -11,11 +10,11 @@ import java.util.regex.Pattern;
  * Decides whether a topology needs its events in arrival order. Every step needs that order unless
  * it is listed here, so a new operator is correct by default.
  */
-final class ArrivalOrder {
+public final class ArrivalOrder {
   /**
    * Changes the plan's version, so that instances that do not keep the order release their tasks.
    */
-  static final String DESCRIPTION = "  Each key receives its events in arrival order.\n";
+  public static final String DESCRIPTION = "  Each key receives its events in arrival order.\n";
 
   /** The state signatures of the steps whose final state is the same in any order. */
   private static final Pattern COMMUTATIVE =
@@ -24,7 +23,7 @@ final class ArrivalOrder {
   private ArrivalOrder() {}
 
   /** Whether the results are the same for any order of the events of a step. */
-  static boolean isCommutative(
+  public static boolean isCommutative(
       Collection<Plan.Step> named, List<TopologyNode> nodes, List<CompiledTopology.Step> steps) {
     boolean timed = steps.stream().anyMatch(CompiledTopology.TimerStep.class::isInstance);
     // Whether an event is late for a session depends on the sessions that are open.

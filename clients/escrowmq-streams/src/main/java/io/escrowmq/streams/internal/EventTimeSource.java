@@ -1,7 +1,6 @@
-package io.escrowmq.streams;
+package io.escrowmq.streams.internal;
 
 import io.escrowmq.stream.coordinator.TaskRow;
-import io.escrowmq.streams.internal.TopologyNode;
 import io.escrowmq.streams.runtime.CompiledTopology;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -14,12 +13,12 @@ import java.util.Set;
  * @param timestampSteps for events that have not been repartitioned yet, the steps that assigned
  *     their event time
  */
-record EventTimeSource(
+public record EventTimeSource(
     List<CompiledTopology.Upstream> upstream, List<TimestampStep> timestampSteps) {
   /** The step that assigned the event time to the events of a topic. */
-  record TimestampStep(String topic, TopologyNode step) {}
+  public record TimestampStep(String topic, TopologyNode step) {}
 
-  static EventTimeSource of(String topic, TopologyNode source) {
+  public static EventTimeSource of(String topic, TopologyNode source) {
     return new EventTimeSource(
         List.of(new CompiledTopology.Upstream(topic, TaskRow.SOURCE, 0)),
         List.of(new TimestampStep(topic, source)));
@@ -28,12 +27,12 @@ record EventTimeSource(
   /**
    * Returns the event-time source of results that may lag a step's watermark by the given delay.
    */
-  static EventTimeSource behind(String step, long delayMs) {
+  public static EventTimeSource behind(String step, long delayMs) {
     return new EventTimeSource(
         List.of(new CompiledTopology.Upstream("", step, delayMs)), List.of());
   }
 
-  EventTimeSource setBy(TopologyNode step) {
+  public EventTimeSource setBy(TopologyNode step) {
     if (upstream.stream().anyMatch(it -> it.topic().isEmpty())) {
       throw new IllegalArgumentException(
           "timestamps() must be called before keyBy(): results already have the time of"
@@ -44,7 +43,7 @@ record EventTimeSource(
         timestampSteps.stream().map(it -> new TimestampStep(it.topic(), step)).distinct().toList());
   }
 
-  EventTimeSource and(EventTimeSource other) {
+  public EventTimeSource and(EventTimeSource other) {
     return new EventTimeSource(
         both(upstream, other.upstream), both(timestampSteps, other.timestampSteps));
   }

@@ -1,0 +1,78 @@
+package io.escrowmq.streams.internal;
+
+import static java.util.Objects.requireNonNull;
+
+import io.escrowmq.streams.runtime.CompiledTopology;
+import io.escrowmq.streams.runtime.KeyState;
+import io.escrowmq.streams.runtime.StateSlot;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sorts the waiting events and the timers of a processor's key by event time. Both are slots of the
+ * key. Stateless.
+ *
+ * @param ties the order of serialized events with the same time, or null for arrival order
+ */
+public record ReorderBuffer(long graceMs, @Nullable Comparator<byte[]> ties) {
+
+  /** The slot group of a processor's timers. */
+  public static final int TIMERS = 1;
+
+  private static final int EVENTS = 2;
+
+  /** Buffers the current event. Returns false if the event is late. */
+  public boolean add(KeySlots key, byte[] event) {
+    if (key.processingContext().timeMs() + graceMs < key.watermark()) {
+      return false;
+    }
+    key.append(EVENTS, event);
+    return true;
+  }
+
+  /** Returns the watermark at which no event can precede the key's next event or timer any more. */
+  public long dueMs(KeyState state) {
+    return Math.min(
+        KeySlots.due(state, EVENTS, graceMs + 1), KeySlots.due(state, TIMERS, graceMs + 1));
+  }
+
+  /** Returns the slot of the next event or timer. */
+  public StateSlot next(KeyState state) {
+    StateSlot first = nextByArrival(state);
+    if (ties == null || first.group() == TIMERS) {
+      return first;
+    }
+    return Collections.min(
+            state.between(first, StateSlot.after(EVENTS, first.first())).entrySet(),
+            Map.Entry.<StateSlot, byte[]>comparingByValue(ties)
+                .thenComparing(Map.Entry.comparingByKey()))
+        .getKey();
+  }
+
+  private static StateSlot nextByArrival(KeyState state) {
+    return requireNonNull(
+        state.first(
+            KeySlots.due(state, EVENTS, 0) <= KeySlots.due(state, TIMERS, 0) ? EVENTS : TIMERS));
+  }
+
+  /** Returns the slot to discard after the next event or timer has failed. */
+  public StateSlot failed(KeyState state) {
+    try {
+      return next(state);
+    } catch (RuntimeException comparatorFailure) {
+      // The failure has been reported. Discarding in arrival order lets the task continue.
+      return nextByArrival(state);
+    }
+  }
+
+  /** Returns the event in the {@link #failed} slot, or empty if the slot is a timer. */
+  public Optional<CompiledTopology.BufferedEvent> failedEvent(KeyState state) {
+    return Optional.of(failed(state))
+        .filter(slot -> slot.group() == EVENTS)
+        .map(slot ->
+            new CompiledTopology.BufferedEvent(slot.first(), requireNonNull(state.get(slot))));
+  }
+}

@@ -1,0 +1,130 @@
+package io.escrowmq.streams.runtime.resources;
+
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * The time slices and the memory that the task runners of several applications share. Thread-safe.
+ */
+public final class ResourcePool {
+
+  private final Semaphore slices;
+  private final long stateBytes;
+  private final long fetchBytes;
+  private final Consumer<String> sliceStarted;
+  private final Consumer<String> sliceEnded;
+  private final List<Member> members = new CopyOnWriteArrayList<>();
+
+  /** Creates the pool. The listeners receive the name of an application. */
+  public ResourcePool(
+      int cores, long memoryBytes, Consumer<String> sliceStarted, Consumer<String> sliceEnded) {
+    this.slices = new Semaphore(cores, true);
+    // Pending commits can take as much memory as the prefetched events.
+    this.fetchBytes = memoryBytes / 5;
+    this.stateBytes = memoryBytes - 2 * fetchBytes;
+    this.sliceStarted = sliceStarted;
+    this.sliceEnded = sliceEnded;
+  }
+
+  /** Adds a task runner. */
+  public ResourceShare join(String application) {
+    Member member = new Member(application);
+    members.add(member);
+    return member;
+  }
+
+  private final class Member implements ResourceShare {
+    private final String application;
+    private volatile long cachedBytes;
+    private volatile boolean hasLag;
+    private boolean hasSlice;
+
+    Member(String application) {
+      this.application = application;
+    }
+
+    @Override
+    public <T> T compute(Supplier<T> computation) {
+      try {
+        startSlice();
+        return computation.get();
+      } finally {
+        endSlice();
+      }
+    }
+
+    @Override
+    public <T> T await(Supplier<T> request) {
+      boolean resumes = hasSlice;
+      endSlice();
+      try {
+        return request.get();
+      } finally {
+        if (resumes) {
+          startSlice();
+        }
+      }
+    }
+
+    private void startSlice() {
+      try {
+        slices.acquire();
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw new IllegalStateException("interrupted while waiting for a time slice", e);
+      }
+      hasSlice = true;
+      sliceStarted.accept(application);
+    }
+
+    private void endSlice() {
+      if (hasSlice) {
+        hasSlice = false;
+        try {
+          sliceEnded.accept(application);
+        } finally {
+          slices.release();
+        }
+      }
+    }
+
+    /** Each member with state is entitled to an equal part, and may borrow the unused memory. */
+    @Override
+    public long stateLimitBytes(long usedBytes) {
+      long ofOthers = 0;
+      int withState = 1;
+      for (Member other : members) {
+        if (other != this && other.cachedBytes > 0) {
+          ofOthers += other.cachedBytes;
+          withState++;
+        }
+      }
+      long limit = Math.max(stateBytes / withState, stateBytes - ofOthers);
+      cachedBytes = Math.min(usedBytes, limit);
+      return limit;
+    }
+
+    @Override
+    public void lagging(boolean lagging) {
+      hasLag = lagging;
+    }
+
+    /**
+     * The next backlog may begin for all members at once, so a member without lag gets an equal
+     * part.
+     */
+    @Override
+    public int fetchLimitBytes(int brokers) {
+      long sharing = hasLag ? members.stream().filter(it -> it.hasLag).count() : members.size();
+      return (int) Math.min(MAX_FETCH_BYTES, fetchBytes / Math.max(1, sharing * brokers));
+    }
+
+    @Override
+    public void close() {
+      members.remove(this);
+    }
+  }
+}

@@ -1,0 +1,36 @@
+package io.escrowmq.streams.runtime.resources;
+
+import java.util.function.Supplier;
+
+/** The processor time and memory of one task runner. Used only by the task runner's thread. */
+public interface ResourceShare {
+
+  /** The maximum size of the events that a task runner prefetches from one broker. */
+  int MAX_FETCH_BYTES = 24 << 20;
+
+  /** Runs a computation in a time slice. Blocks until a slice is free. */
+  default <T> T compute(Supplier<T> computation) {
+    return computation.get();
+  }
+
+  /** Ends the current time slice, if there is one, for the duration of a wait for a broker. */
+  default <T> T await(Supplier<T> request) {
+    return request.get();
+  }
+
+  /** Reports the size of the cached state, and returns the size that the cache may have. */
+  long stateLimitBytes(long usedBytes);
+
+  /** Reports whether the task runner has events to fetch. */
+  default void lagging(boolean lagging) {}
+
+  /**
+   * Returns the size of the events that may be prefetched from each of the given number of brokers.
+   */
+  default int fetchLimitBytes(int brokers) {
+    return MAX_FETCH_BYTES;
+  }
+
+  /** Returns the memory to the other task runners. */
+  default void close() {}
+}

@@ -1,0 +1,77 @@
+package io.escrowmq.stream.coordinator;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The rules for deleting the stores that a topology no longer has. A store is first marked in the
+ * application's row, so that no topology can continue with a partly deleted store. Stateless.
+ */
+public final class StoreDeletion {
+
+  /** The state signature of a marked store. */
+  private static final String MARK = "(being deleted)";
+
+  /** The characters that may follow a store's name in a key ({@code docs/formats/streams.md}). */
+  private static final List<String> ROW_KINDS = List.of("=", ":", "@");
+
+  private StoreDeletion() {}
+
+  /**
+   * A repartition step or an input table is never marked, because tasks keep their positions in its
+   * queues.
+   */
+  static Plan.Step marked(Plan.Step step) {
+    return step.handsOver() ? step : new Plan.Step(step.name(), MARK, false);
+  }
+
+  private static boolean isMarked(Plan.Step step) {
+    return step.meaning().equals(MARK);
+  }
+
+  public static boolean isPending(ApplicationRow row) {
+    return row.retired().stream().anyMatch(StoreDeletion::isMarked);
+  }
+
+  /** Returns the key prefixes of the rows that the marked stores have in a partition. */
+  public static List<byte[]> prefixes(ApplicationRow row, int partition) {
+    return row.retired().stream()
+        .filter(StoreDeletion::isMarked)
+        .flatMap(step -> ROW_KINDS.stream().map(kind -> (step.name() + kind).getBytes(UTF_8)))
+        .map(name -> ByteBuffer.allocate(1 + name.length).put((byte) partition).put(name).array())
+        .toList();
+  }
+
+  /**
+   * Returns a partition's row after the deletion of some state. The row fences the task's owner,
+   * and has no watermarks of retired steps.
+   */
+  public static TaskRow afterDeleting(ApplicationRow row, TaskRow task, StateSize deleted) {
+    Map<String, Long> watermarks = new HashMap<>(task.progress().watermarks());
+    row.retired().forEach(step -> watermarks.remove(step.name()));
+    return new TaskRow(
+        task.name(),
+        task.epoch() + 1,
+        task.commit(),
+        new TaskRow.Progress(task.progress().positions(), watermarks, task.progress().activeMs()),
+        task.counts(),
+        task.size().plus(new StateSize(-deleted.rows(), -deleted.bytes())),
+        task.stop(),
+        task.skip());
+  }
+
+  /** Returns the application's row without the marked stores. */
+  public static ApplicationRow completed(ApplicationRow row) {
+    return new ApplicationRow(
+        row.name(),
+        row.layout(),
+        row.plan(),
+        row.retired().stream().filter(step -> !isMarked(step)).toList(),
+        row.formerInputs(),
+        row.resetting());
+  }
+}
