@@ -29,5 +29,11 @@ public enum Capability {
    * other entries follow at consecutive offsets and positions. An open store may gain this
    * capability, but never loses it.
    */
-  RECORD_BATCHES
+  RECORD_BATCHES,
+
+  /**
+   * Retention obeys {@link QueueReaders#keptFrom}, and deletes no message while a {@link
+   * RetentionGuard} is set and no readers are registered.
+   */
+  RETENTION_GUARD
 }

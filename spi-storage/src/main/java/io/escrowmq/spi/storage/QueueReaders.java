@@ -33,6 +33,24 @@ public interface QueueReaders {
   Map<QueueId, Long> readUntil(Set<QueueId> queues);
 
   /**
+   * Decides which messages retention must keep. An engine with {@link Capability#RETENTION_GUARD}
+   * calls this method before it deletes messages because of their age, the size of the store or a
+   * nearly full disk, and deletes no message that the call did not cover. A run may consist of
+   * several calls, and the engine may delete less than it planned. A {@link Mutation.Trim} is not
+   * affected.
+   *
+   * <p>The engine holds no lock that reads or writes need, so the method can copy the messages
+   * first. The method must not start a retention run, a verification or a snapshot. An exception
+   * ends the run before the planned deletion.
+   *
+   * @param expiringBelow for each affected queue, the exclusive end offset of the planned deletion
+   * @return the first offset that must stay, by queue; an absent queue has no such limit
+   */
+  default Map<QueueId, Long> keptFrom(Map<QueueId, Long> expiringBelow) {
+    return Map.of();
+  }
+
+  /**
    * Reports that retention has deleted these messages, because of their age, the size of the store
    * or a nearly full disk.
    *

@@ -28,6 +28,34 @@ public final class ToldReaders implements QueueReaders {
         .allMatch(wanted -> read.getOrDefault(wanted.getKey(), -1L) >= wanted.getValue());
   }
 
+  /**
+   * Limits a planned deletion by {@link QueueReaders#keptFrom} and the {@link RetentionGuard}. The
+   * caller must hold no lock that reads or writes need.
+   *
+   * @param expiringBelow for each affected queue, the exclusive end offset of the planned deletion
+   * @param tables the tables of the engine's store
+   * @return for each of these queues, the exclusive end offset of the permitted deletion; equal to
+   *     the plan if no message must be kept
+   */
+  public Map<QueueId, Long> deletableBelow(Map<QueueId, Long> expiringBelow, Tables tables) {
+    if (expiringBelow.isEmpty()) {
+      return Map.of();
+    }
+    QueueReaders readers = delegate.get();
+    Map<QueueId, Long> kept =
+        readers.equals(QueueReaders.UNKNOWN)
+            ? RetentionGuard.keptWithoutReaders(tables, expiringBelow.keySet())
+            : readers.keptFrom(Map.copyOf(expiringBelow));
+    Map<QueueId, Long> deletable = new HashMap<>(expiringBelow);
+    deletable.replaceAll((queue, end) -> Math.min(end, kept.getOrDefault(queue, end)));
+    return deletable;
+  }
+
+  @Override
+  public Map<QueueId, Long> keptFrom(Map<QueueId, Long> expiringBelow) {
+    return delegate.get().keptFrom(expiringBelow);
+  }
+
   @Override
   public Map<QueueId, Long> readUntil(Set<QueueId> queues) {
     return delegate.get().readUntil(queues);

@@ -13,7 +13,11 @@ import java.util.concurrent.CompletionStage;
 final class CommitLogStorage extends AssembledStorage {
 
   private static final Set<Capability> CAPABILITIES =
-      Set.of(Capability.PUSH_NOTIFICATIONS, Capability.LARGE_BATCHES, Capability.RECORD_BATCHES);
+      Set.of(
+          Capability.PUSH_NOTIFICATIONS,
+          Capability.LARGE_BATCHES,
+          Capability.RECORD_BATCHES,
+          Capability.RETENTION_GUARD);
 
   private final CommitLogRuntime commitLogRuntime;
 

@@ -86,7 +86,7 @@ final class SegmentRetention {
     long decisionCutoffMs = clock.storedBefore(settings.decisionRetention());
     expiry.expireDecisions(decisionCutoffMs);
     logCleaner.deleteDecisionsBefore(decisionCutoffMs);
-    List<LogSegment> deletable = deletableSegments();
+    List<LogSegment> deletable = withoutKeptMessages(deletableSegments());
     if (deletable.isEmpty()) {
       return;
     }
@@ -107,6 +107,24 @@ final class SegmentRetention {
         deleted,
         boundary,
         copied);
+  }
+
+  /** Returns the expired segments before the first one with a message that must be kept. */
+  private List<LogSegment> withoutKeptMessages(List<LogSegment> expired) {
+    if (expired.isEmpty()) {
+      return expired;
+    }
+    Map<QueueId, Long> planned = expiry.minimums(expired.getLast().end());
+    Map<QueueId, Long> permitted = readers.deletableBelow(planned, files.views().tables());
+    if (permitted.equals(planned)) {
+      return expired;
+    }
+    return expired.stream().takeWhile(segment -> isPermitted(segment, permitted)).toList();
+  }
+
+  private boolean isPermitted(LogSegment segment, Map<QueueId, Long> deletableBelow) {
+    return expiry.minimums(segment.end()).entrySet().stream()
+        .allMatch(end -> end.getValue() <= deletableBelow.getOrDefault(end.getKey(), 0L));
   }
 
   /**

@@ -106,7 +106,7 @@ final class JdbcEngine implements AutoCloseable {
         new JdbcRetentionTask(
             readerPool,
             jobs,
-            cache.bucketRegistry(),
+            new JdbcTables(readerPool, "mq_row"),
             new RetentionDeleter(cache, settings.decisionRetention()),
             condition,
             clock);

@@ -1,5 +1,6 @@
 package io.escrowmq.storage.jdbc;
 
+import io.escrowmq.spi.storage.Capability;
 import io.escrowmq.spi.storage.Durability;
 import io.escrowmq.spi.storage.IntakeScope;
 import io.escrowmq.spi.storage.Mishap;
@@ -65,6 +66,11 @@ public final class JdbcStorage extends AssembledStorage {
       CommitMark observed) {
     return new JdbcStorage(
         JdbcEngine.open(settings, context, connectionFactory, observed), settings, context);
+  }
+
+  @Override
+  public Set<Capability> capabilities() {
+    return Set.of(Capability.PUSH_NOTIFICATIONS, Capability.RETENTION_GUARD);
   }
 
   @Override

@@ -92,11 +92,10 @@ final class BucketRetention {
         pressure.isHigh() && !buckets.isEmpty() && mayDropEarly(buckets.getFirst());
     long oldMs = clock.storedBefore(limits.policy().maxAge());
     for (MessageBucket bucket : buckets) {
-      if (!mayDrop(bucket, oldMs, diskPressure)) {
+      if (!mayDrop(bucket, oldMs, diskPressure) || !drop(bucket, oldMs)) {
         return;
       }
       diskPressure = false;
-      drop(bucket, oldMs);
     }
   }
 
@@ -181,11 +180,17 @@ final class BucketRetention {
     return database.buckets().stream().mapToLong(bucket -> bucket.stats().bytes()).sum();
   }
 
-  private void drop(MessageBucket bucket, long oldMs) {
+  /** Drops the oldest bucket. Returns false if the bucket has a message that must stay. */
+  private boolean drop(MessageBucket bucket, long oldMs) {
     if (!committer.call(() -> begin(bucket, oldMs))) {
-      return;
+      return false;
     }
     Map<QueueId, QueueBounds> expired = messagesIn(bucket);
+    Map<QueueId, Long> planned = new HashMap<>();
+    expired.forEach((queue, messages) -> planned.put(queue, messages.max()));
+    if (!readers.deletableBelow(planned, database.tables()).equals(planned)) {
+      return false;
+    }
     Optional<Bytes> cursor = Optional.of(Bytes.wrap(RocksDbKeys.queuesInBucket()));
     while (cursor.isPresent()) {
       byte[] from = cursor.get().toArray();
@@ -198,6 +203,7 @@ final class BucketRetention {
         bucket.ordinal(),
         bucket.stats().messages(),
         bucket.stats().bytes());
+    return true;
   }
 
   /**

@@ -1,10 +1,12 @@
 package io.escrowmq.storage.rocksdb;
 
+import io.escrowmq.spi.storage.Capability;
 import io.escrowmq.spi.storage.StorageContext;
 import io.escrowmq.spi.storage.StorageSettings;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.WriteReceipt;
 import io.escrowmq.spi.storage.engine.AssembledStorage;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 
@@ -32,6 +34,11 @@ final class RocksDbStorage extends AssembledStorage {
 
   RocksDbRuntime rocksDbRuntime() {
     return rocksDbRuntime;
+  }
+
+  @Override
+  public Set<Capability> capabilities() {
+    return Set.of(Capability.PUSH_NOTIFICATIONS, Capability.RETENTION_GUARD);
   }
 
   @Override

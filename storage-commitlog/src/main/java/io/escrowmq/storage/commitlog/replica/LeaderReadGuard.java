@@ -60,6 +60,11 @@ final class LeaderReadGuard {
     return closed;
   }
 
+  /** Whether the view is open and its leadership term is certain to be the current one. */
+  boolean isCurrent() {
+    return !closed && output.stalenessInEpoch(epoch).isEmpty();
+  }
+
   void checkOpen() {
     if (closed) {
       throw new StorageException.Closed();

@@ -48,7 +48,7 @@ final class LeaderStorage extends AssembledStorage {
   private static final long CLOSE_TIMEOUT_SECONDS = 10;
 
   private static final Set<Capability> WITHOUT_RECORD_BATCHES =
-      Set.of(Capability.PUSH_NOTIFICATIONS, Capability.REPLICATION);
+      Set.of(Capability.PUSH_NOTIFICATIONS, Capability.REPLICATION, Capability.RETENTION_GUARD);
 
   /**
    * Large batches also wait for all members, because a stream instance keeps its limit when the
@@ -59,6 +59,7 @@ final class LeaderStorage extends AssembledStorage {
           Capability.PUSH_NOTIFICATIONS,
           Capability.REPLICATION,
           Capability.LARGE_BATCHES,
+          Capability.RETENTION_GUARD,
           Capability.RECORD_BATCHES);
 
   private final ReplicaEngine engine;
@@ -96,7 +97,7 @@ final class LeaderStorage extends AssembledStorage {
         reads.checked(Escrow.class, store.escrow()),
         reads.checked(Tables.class, store.tables()),
         reads.checked(MessageIndex.class, store.index()),
-        new GuardedMaintenance(store.maintenance(), reads),
+        new GuardedMaintenance(store.maintenance(), store.tables(), reads),
         engine.snapshots());
   }
 
@@ -177,7 +178,7 @@ final class LeaderStorage extends AssembledStorage {
     }
   }
 
-  private record GuardedMaintenance(Maintenance maintenance, LeaderReadGuard reads)
+  private record GuardedMaintenance(Maintenance maintenance, Tables tables, LeaderReadGuard reads)
       implements Maintenance {
 
     private Maintenance open() {
@@ -192,7 +193,7 @@ final class LeaderStorage extends AssembledStorage {
 
     @Override
     public Registration readBy(QueueReaders readers) {
-      return open().readBy(readers);
+      return open().readBy(new LeaderTermReaders(readers, reads, tables));
     }
 
     @Override

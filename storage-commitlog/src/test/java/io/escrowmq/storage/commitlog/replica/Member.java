@@ -1,6 +1,7 @@
 package io.escrowmq.storage.commitlog.replica;
 
 import io.escrowmq.spi.storage.Mishap;
+import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.StorageContext;
 import io.escrowmq.spi.storage.StorageSettings;
 import java.nio.ByteBuffer;
@@ -29,6 +30,7 @@ final class Member implements AutoCloseable {
   private final ExecutorService machine =
       Executors.newSingleThreadExecutor(Thread.ofPlatform().name("state-machine").factory());
   private long appliedIndex;
+  private volatile long ledEpoch;
   private volatile boolean connected = true;
   private volatile boolean recordBatches = true;
   private final Queue<Fault> faults = new ConcurrentLinkedQueue<>();
@@ -62,6 +64,11 @@ final class Member implements AutoCloseable {
 
   ReplicaStore store() {
     return store;
+  }
+
+  /** Returns the view that belongs to the last leadership of this member. */
+  Storage termStorage() {
+    return store.storage(ledEpoch);
   }
 
   /** Sets whether all members are known to read record batches. */
@@ -105,6 +112,7 @@ final class Member implements AutoCloseable {
       applyNew();
       long epoch = entries.nextEpoch();
       applyNew();
+      ledEpoch = epoch;
       store.lead(epoch, new MemoryAgreement(epoch));
     });
   }

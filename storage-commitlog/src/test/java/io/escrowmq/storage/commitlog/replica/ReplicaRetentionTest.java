@@ -9,6 +9,8 @@ import io.escrowmq.spi.storage.HoldStatus;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.Outcome;
 import io.escrowmq.spi.storage.QueueBounds;
+import io.escrowmq.spi.storage.RetentionGuard;
+import io.escrowmq.spi.storage.testkit.ReadersThatKeepUp;
 import io.escrowmq.spi.storage.testkit.SampleMessages;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -79,6 +81,26 @@ class ReplicaRetentionTest {
       assertThat(Work.write(group.storage(), hold(DECIDED)).outcome(0).result())
           .isEqualTo(Outcome.Result.APPLIED);
       group.compare();
+    }
+  }
+
+  @Test
+  void readersOfAnEarlierTermDoNotLiftTheGuard() {
+    try (Group group = new Group(directory, 2)) {
+      fill(group);
+      Work.write(group.storage(), RetentionGuard.require("test"));
+      var _ = group.member(0).termStorage().maintenance().readBy(new ReadersThatKeepUp());
+      group.elect(1);
+      group.elect(0);
+      retain(group, 0);
+      group.time().advance(Duration.ofHours(2));
+      new Work(1).write(group.storage(), 20);
+      retain(group, 0);
+      assertThat(firstPosition(group, 0)).isZero();
+
+      var _ = group.member(0).termStorage().maintenance().readBy(new ReadersThatKeepUp());
+      retain(group, 0);
+      assertThat(firstPosition(group, 0)).isPositive();
     }
   }
 

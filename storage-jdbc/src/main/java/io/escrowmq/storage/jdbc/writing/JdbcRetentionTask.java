@@ -2,6 +2,7 @@ package io.escrowmq.storage.jdbc.writing;
 
 import io.escrowmq.spi.storage.RetentionClock;
 import io.escrowmq.spi.storage.RetentionPolicy;
+import io.escrowmq.spi.storage.Tables;
 import io.escrowmq.spi.storage.ToldReaders;
 import io.escrowmq.storage.jdbc.buckets.BucketRegistry;
 import io.escrowmq.storage.jdbc.buckets.BucketSummary;
@@ -9,6 +10,8 @@ import io.escrowmq.storage.jdbc.buckets.JdbcBucket;
 import io.escrowmq.storage.jdbc.database.ReaderPool;
 import io.escrowmq.storage.jdbc.database.SqlFailure;
 import java.sql.SQLException;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -33,6 +36,7 @@ public final class JdbcRetentionTask {
 
   private final ReaderPool readerPool;
   private final JobQueue jobs;
+  private final Tables tables;
   private final BucketRegistry bucketRegistry;
   private final RetentionDeleter retentionDeleter;
   private final StoreHealthTracker condition;
@@ -44,13 +48,14 @@ public final class JdbcRetentionTask {
   public JdbcRetentionTask(
       ReaderPool readerPool,
       JobQueue jobs,
-      BucketRegistry bucketRegistry,
+      Tables tables,
       RetentionDeleter retentionDeleter,
       StoreHealthTracker condition,
       RetentionClock clock) {
     this.readerPool = readerPool;
     this.jobs = jobs;
-    this.bucketRegistry = bucketRegistry;
+    this.tables = tables;
+    this.bucketRegistry = retentionDeleter.bucketRegistry();
     this.retentionDeleter = retentionDeleter;
     this.condition = condition;
     this.clock = clock;
@@ -78,10 +83,36 @@ public final class JdbcRetentionTask {
     while (more) {
       more = dropOldest(cutoffs);
     }
-    runPages(session -> retentionDeleter.deleteMessages(session, cutoffs));
+    more = true;
+    while (more) {
+      more = deleteMessagePage(cutoffs);
+    }
     runPages(retentionDeleter::deleteKeys);
     runPages(session -> retentionDeleter.deleteDecisions(session, cutoffs));
     queueReaders.forgotten(retentionDeleter.takeForgotten());
+  }
+
+  /**
+   * Plans and deletes one page in separate jobs, because the readers may need the writer in
+   * between. Returns true if there may be more.
+   */
+  private boolean deleteMessagePage(RetentionDeleter.RetentionCutoffs cutoffs) {
+    Map<Integer, Long> planned = new HashMap<>();
+    jobs.run(session -> {
+      planned.putAll(retentionDeleter.planPage(session, cutoffs));
+      return false;
+    });
+    if (planned.isEmpty()) {
+      return false;
+    }
+    Map<Integer, Long> permitted = deletableBelow(planned);
+    return jobs.run(session -> retentionDeleter.deleteMessages(session, cutoffs, permitted))
+        && permitted.equals(planned);
+  }
+
+  private Map<Integer, Long> deletableBelow(Map<Integer, Long> planned) {
+
+    return retentionDeleter.limit(planned, ends -> queueReaders.deletableBelow(ends, tables));
   }
 
   /** Runs one job for each page, so that the writer can commit sends in between. */
@@ -104,6 +135,9 @@ public final class JdbcRetentionTask {
       return false;
     }
     BucketSummary summary = count(oldest.get());
+    if (!deletableBelow(summary.next()).equals(summary.next())) {
+      return false;
+    }
     RetentionDeleter.Drop[] outcome = {new RetentionDeleter.Drop.Stale()};
     jobs.run(session -> {
       outcome[0] = retentionDeleter.drop(session, summary);

@@ -22,6 +22,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntToLongFunction;
+import java.util.function.UnaryOperator;
 import org.jdbi.v3.core.JdbiException;
 import org.jdbi.v3.core.statement.Query;
 import org.jspecify.annotations.Nullable;
@@ -68,6 +70,10 @@ public final class RetentionDeleter {
     this.decisions = cache.decisions();
     this.decisionRetention = decisionRetention;
     this.queueHeadCache = cache.queueHeadCache();
+  }
+
+  BucketRegistry bucketRegistry() {
+    return bucketRegistry;
   }
 
   /** Returns the current cutoff times, and marks older decisions as expired. */
@@ -139,12 +145,41 @@ public final class RetentionDeleter {
     return new Drop.Done();
   }
 
-  /** Deletes one page of messages. Returns true if there may be more. */
-  public boolean deleteMessages(WriterSession session, RetentionCutoffs cutoffs)
+  /** Returns, by queue id, the exclusive end offsets of the next page of expired messages. */
+  Map<Integer, Long> planPage(WriterSession session, RetentionCutoffs cutoffs) throws SQLException {
+    Map<Integer, Long> planned = new HashMap<>();
+    long _ = oldest(session, cutoffs, session.counters().copy(), planned, _ -> Long.MAX_VALUE);
+    session.rollback();
+    return planned;
+  }
+
+  /**
+   * Applies a limit on end offsets by queue to a plan by queue id. Trimmed messages are exempt.
+   * Thread-safe.
+   */
+  Map<Integer, Long> limit(Map<Integer, Long> planned, UnaryOperator<Map<QueueId, Long>> limit) {
+    Map<QueueId, Long> readable = new HashMap<>();
+    planned.forEach((id, end) -> readable.put(queueHeadCache.name(id).orElseThrow(), end));
+    readable
+        .entrySet()
+        .removeIf(end -> end.getValue() <= queueHeadCache.bounds(end.getKey()).min());
+    Map<QueueId, Long> limited = limit.apply(readable);
+    Map<Integer, Long> permitted = new HashMap<>(planned);
+    permitted.replaceAll(
+        (id, end) -> limited.getOrDefault(queueHeadCache.name(id).orElseThrow(), end));
+    return permitted;
+  }
+
+  /**
+   * Deletes one page of messages below the permitted offsets, which are given by queue id. Returns
+   * true if there may be more.
+   */
+  boolean deleteMessages(
+      WriterSession session, RetentionCutoffs cutoffs, Map<Integer, Long> permitted)
       throws SQLException {
     StoreCounters counters = session.counters().copy();
     Map<Integer, Long> minimums = new HashMap<>();
-    long cut = oldest(session, cutoffs, counters, minimums);
+    long cut = oldest(session, cutoffs, counters, minimums, id -> permitted.getOrDefault(id, 0L));
     if (minimums.isEmpty()) {
       session.rollback();
       return false;
@@ -205,7 +240,8 @@ public final class RetentionDeleter {
       WriterSession session,
       RetentionCutoffs cutoffs,
       StoreCounters counters,
-      Map<Integer, Long> minimums) {
+      Map<Integer, Long> minimums,
+      IntToLongFunction deletableBelow) {
     // Messages in a bucket that will be dropped as a whole are left alone, unless they are overdue.
     boolean whole =
         bucketRegistry.changeable()
@@ -220,6 +256,7 @@ public final class RetentionDeleter {
         ResultSet row = result.get();
         long cut = -1;
         while (row.next()
+            && row.getLong("queue_offset") < deletableBelow.applyAsLong(row.getInt("queue_id"))
             && (row.getLong("store_ms") < oldMs || counters.visibleBytes > maxBytes)) {
           cut = row.getLong("position");
           counters.visibleMessages--;

@@ -1,5 +1,6 @@
 package io.escrowmq.spi.storage.testkit;
 
+import io.escrowmq.spi.storage.Capability;
 import io.escrowmq.spi.storage.Durability;
 import io.escrowmq.spi.storage.Mishap;
 import io.escrowmq.spi.storage.QueueId;
@@ -84,6 +85,11 @@ public final class InMemoryStorage extends AssembledStorage {
   public InMemoryStorage reopen(StorageSettings settings, StorageContext context) {
     close();
     return threaded(settings, context, shared.contents());
+  }
+
+  @Override
+  public Set<Capability> capabilities() {
+    return Set.of(Capability.PUSH_NOTIFICATIONS, Capability.RETENTION_GUARD);
   }
 
   @Override

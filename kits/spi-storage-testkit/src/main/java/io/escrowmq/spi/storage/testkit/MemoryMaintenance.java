@@ -38,11 +38,14 @@ final class MemoryMaintenance implements Maintenance {
 
   @Override
   public void retain() {
+    Map<QueueId, Long> permitted =
+        readers.deletableBelow(
+            storeLock.withLock(this::planDeletion), new MemoryTables(storeLock, contents));
     Map<QueueId, QueueBounds> gone = new HashMap<>();
     boolean _ =
         storeLock.withLock(() -> {
           for (Message oldest : new ArrayList<>(contents.visible.values())) {
-            if (!isDeletable(oldest)) {
+            if (oldest.queueOffset() >= permitted.getOrDefault(oldest.queueId(), 0L)) {
               break;
             }
             long offset = oldest.queueOffset();
@@ -90,8 +93,22 @@ final class MemoryMaintenance implements Maintenance {
         : StorageHealth.UP;
   }
 
-  private boolean isDeletable(Message message) {
+  /** Returns, by queue, the exclusive end offset of the messages that the policy deletes. */
+  private Map<QueueId, Long> planDeletion() {
+    Map<QueueId, Long> planned = new HashMap<>();
+    long remainingBytes = contents.visibleBytes;
+    for (Message oldest : contents.visible.values()) {
+      if (!isDeletable(oldest, remainingBytes)) {
+        break;
+      }
+      planned.put(oldest.queueId(), oldest.queueOffset() + 1);
+      remainingBytes -= oldest.size();
+    }
+    return planned;
+  }
+
+  private boolean isDeletable(Message message, long storeBytes) {
     return writer.nowMs() - message.storeTimeMs() > retention.maxAge().toMillis()
-        || contents.visibleBytes > retention.maxBytes();
+        || storeBytes > retention.maxBytes();
   }
 }

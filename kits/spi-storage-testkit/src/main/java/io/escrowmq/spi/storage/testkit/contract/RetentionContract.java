@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.Capability;
 import io.escrowmq.spi.storage.HoldStatus;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageIndex.Field;
@@ -14,6 +15,7 @@ import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.QueueReaders;
 import io.escrowmq.spi.storage.Registration;
+import io.escrowmq.spi.storage.RetentionGuard;
 import io.escrowmq.spi.storage.RetentionPolicy;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.StorageHealth;
@@ -23,7 +25,9 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
 /** Verifies that retention deletes old visible messages and nothing else. */
@@ -270,6 +274,128 @@ public abstract class RetentionContract extends StorageContract {
     assertThat(texts(ORDERS)).containsExactly("read later", "decided later");
   }
 
+  @Test
+  void keptMessagesOutliveTheirAge() {
+    openGuarded(MAX_AGE, Long.MAX_VALUE);
+    appendExpired();
+    assertOnlyUnkeptMessagesGo();
+  }
+
+  @Test
+  void keptMessagesOutliveTheSizeLimit() {
+    openGuarded(Duration.ofDays(365), BODY_BYTES);
+    appendSized(ORDERS, 2 * countBeyondSlack(), BODY_BYTES);
+    assertOnlyUnkeptMessagesGo();
+  }
+
+  @Test
+  void keptMessagesOutliveAFullDisk() {
+    assumeGuard();
+    assumeTrue(engine().watchesDisk(), "the engine does not monitor its disk");
+    FaultyDisk disk = openOnADiskWithLimits();
+    appendSized(ORDERS, countBeyondSlack(), BODY_BYTES);
+    disk.report(12L << 40, 100L << 40);
+    fixture().reopen();
+    assertOnlyUnkeptMessagesGo();
+  }
+
+  @Test
+  void readersCanCopyMessagesBeforeTheirDeletion() {
+    openGuarded(MAX_AGE, Long.MAX_VALUE);
+    appendExpired();
+    retainWith(expiring -> {
+      long end = expiring.getOrDefault(ORDERS, 0L);
+      // Another thread would block on a lock that the engine holds.
+      await(
+          CompletableFuture.supplyAsync(() -> apply(copiesBelow(end)), Thread::startVirtualThread));
+      return Map.of();
+    });
+    assertThat(bounds(ORDERS).min()).isPositive();
+    for (long offset = 0; offset < bounds(ORDERS).min(); offset++) {
+      assertThat(storage().tables().get(TABLE, Bytes.utf8("copy-" + offset))).isPresent();
+    }
+  }
+
+  @Test
+  void failingReadersPreventTheDeletionButNotATrim() {
+    openGuarded(MAX_AGE, Long.MAX_VALUE);
+    appendExpired();
+    assertThatThrownBy(() ->
+            retainWith(_ -> {
+              throw new IllegalStateException("the copy failed");
+            }))
+        .hasMessageContaining("the copy failed");
+    assertThat(bounds(ORDERS).min()).isZero();
+    apply(RetentionGuard.require("kit"), new Mutation.Trim(ORDERS, 2));
+    assertThat(bounds(ORDERS).min()).isEqualTo(2);
+  }
+
+  @Test
+  void aGuardSuspendsRetentionWhileNoReadersAreRegistered() {
+    openGuarded(MAX_AGE, Long.MAX_VALUE);
+    apply(RetentionGuard.require("first"), RetentionGuard.require("second"));
+    appendExpired();
+    retainAgain();
+    fixture().restart();
+    apply(RetentionGuard.release("first"));
+    retainAgain();
+    assertThat(bounds(ORDERS).min()).isZero();
+
+    retainWith(_ -> Map.of()).close();
+    long min = bounds(ORDERS).min();
+    assertThat(min).isPositive();
+    appendExpired();
+    retainAgain();
+    assertThat(bounds(ORDERS).min()).isEqualTo(min);
+
+    apply(RetentionGuard.release("second"));
+    retainAgain();
+    assertThat(bounds(ORDERS).min()).isGreaterThan(min);
+  }
+
+  private Mutation[] copiesBelow(long end) {
+    return readAll(ORDERS).stream()
+        .filter(message -> message.queueOffset() < end)
+        .map(message -> putOf("copy-" + message.queueOffset(), "copied"))
+        .toArray(Mutation[]::new);
+  }
+
+  private void assertOnlyUnkeptMessagesGo() {
+    retainWith(_ -> Map.of(ORDERS, 0L));
+    assertThat(bounds(ORDERS).min()).isZero();
+    long kept = countBeyondSlack() / 2;
+    retainWith(_ -> Map.of(ORDERS, kept));
+    assertThat(bounds(ORDERS).min()).isBetween(1L, kept);
+    assertThat(readAll(ORDERS)).extracting(Message::queueOffset).contains(kept);
+  }
+
+  /** Registers readers without lag that keep the given offsets, and runs retention. */
+  private Registration retainWith(UnaryOperator<Map<QueueId, Long>> keptFrom) {
+    StubReaders readers = new StubReaders();
+    readers.read.put(ORDERS, Long.MAX_VALUE);
+    readers.kept = keptFrom;
+    Registration registration = storage().maintenance().readBy(readers);
+    retainAgain();
+    return registration;
+  }
+
+  private void appendExpired() {
+    appendSized(ORDERS, countBeyondSlack(), BODY_BYTES);
+    time().advance(MAX_AGE.multipliedBy(2));
+    append(ORDERS, "young");
+  }
+
+  private void openGuarded(Duration maxAge, long maxBytes) {
+    assumeGuard();
+    openWith(maxAge, maxBytes);
+  }
+
+  private void assumeGuard() {
+    assumeTrue(
+        storage().capabilities().contains(Capability.RETENTION_GUARD),
+        "the engine has no retention guard");
+  }
+
   private FaultyDisk openOnADiskWithLimits() {
     FaultyDisk disk = new FaultyDisk(1);
     fixture()
@@ -293,6 +419,12 @@ public abstract class RetentionContract extends StorageContract {
   private static final class StubReaders implements QueueReaders {
     private final Map<QueueId, Long> read = new ConcurrentHashMap<>();
     private final Map<QueueId, QueueBounds> forgotten = new ConcurrentHashMap<>();
+    private UnaryOperator<Map<QueueId, Long>> kept = _ -> Map.of();
+
+    @Override
+    public Map<QueueId, Long> keptFrom(Map<QueueId, Long> expiringBelow) {
+      return kept.apply(expiringBelow);
+    }
 
     @Override
     public Map<QueueId, Long> readUntil(Set<QueueId> queues) {

@@ -1,0 +1,42 @@
+package io.escrowmq.storage.commitlog.replica;
+
+import io.escrowmq.spi.storage.QueueBounds;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.QueueReaders;
+import io.escrowmq.spi.storage.RetentionGuard;
+import io.escrowmq.spi.storage.Tables;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The readers of one leadership term. After the term they count as unregistered for {@link
+ * #keptFrom}, because their broker does not know the changes that later leaders have made.
+ */
+record LeaderTermReaders(QueueReaders readers, LeaderReadGuard term, Tables tables)
+    implements QueueReaders {
+
+  @Override
+  public Map<QueueId, Long> readUntil(Set<QueueId> queues) {
+    return readers.readUntil(queues);
+  }
+
+  @Override
+  public Map<QueueId, Long> keptFrom(Map<QueueId, Long> expiringBelow) {
+    Map<QueueId, Long> kept = new HashMap<>();
+    if (term.isCurrent()) {
+      kept.putAll(readers.keptFrom(expiringBelow));
+      // The call may have outlasted the term.
+      if (term.isCurrent()) {
+        return kept;
+      }
+    }
+    kept.putAll(RetentionGuard.keptWithoutReaders(tables, expiringBelow.keySet()));
+    return kept;
+  }
+
+  @Override
+  public void forgotten(Map<QueueId, QueueBounds> messages) {
+    readers.forgotten(messages);
+  }
+}
