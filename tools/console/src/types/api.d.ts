@@ -163,10 +163,33 @@ interface Topic {
   messages?: number;
   consumerGroups?: string[];
   note?: string;
+  retention?: Retention;
+}
+
+interface Retention {
+  maxAge: string;
+  defaultAge: boolean;
+  maxSize?: string;
+  compact: boolean;
+  compactionKey?: string;
+  compactionLag?: string;
+  tombstoneRetention?: string;
+  ignored: string[];
+}
+
+interface RetentionLoss {
+  needsConfirmation: boolean;
+  messages: number;
+  unread: number;
+  unreadByGroup: Record<string, number>;
+  oldestRemaining?: string;
+  estimated: boolean;
+  compaction?: {examined: number; superseded: number; withoutKey: number; complete: boolean};
 }
 
 interface TopicAnswer {
   topic: Topic;
+  sizeBytes?: number;
   messages: number;
   queues: Array<{queue: number; minOffset: number; maxOffset: number; messages: number}>;
   inPerSecond?: number;

@@ -122,7 +122,7 @@ export function useList(path, member, {query = {}, every} = {}) {
  * @template T
  * @param {string} method
  * @param {string | null} path null asks nothing
- * @param {{query?: Record<string, any>, body?: object}} [wish]
+ * @param {{query?: Record<string, any>, body?: object}} [wish] a body gets the flag `preview`, unless the query has it
  * @returns {{data?: T, error?: ApiError, again: () => void}} `again` repeats it, as after a rejection
  */
 export function usePreview(method, path, {query, body} = {}) {
@@ -135,7 +135,8 @@ export function usePreview(method, path, {query, body} = {}) {
       return undefined;
     }
     const mine = new AbortController();
-    const changed = body ? {query, body: {...body, preview: true}} : {query: {...query, preview: true}};
+    const isInBody = body && !query?.preview;
+    const changed = isInBody ? {query, body: {...body, preview: true}} : {query: {...query, preview: true}, body};
     request(method, path, {...changed, signal: mine.signal}).then(
       (data) => setState({subject, data}),
       (error) => mine.signal.aborted || setState({subject, error}),

@@ -1,5 +1,6 @@
 // @ts-check
 import {path} from '../app/api.js';
+import {bytes} from '../app/format.js';
 import {number, t} from '../app/i18n.js';
 import {html, useState} from '../app/preact.js';
 import {href, route} from '../app/router.js';
@@ -14,6 +15,7 @@ import {Listed, figure, table} from '../parts/table.js';
 import {FoundMessages, MessageFilters} from './browse.js';
 import {SendMessage} from './send-message.js';
 import {ChangeTopic, CreateTopic, DeleteTopic} from './topic-changes.js';
+import {ChangeRetention, retentionText} from './topic-retention.js';
 
 const LOOK_EVERY_MS = 5000;
 
@@ -48,6 +50,7 @@ export function Topics() {
           {title: t('topic.messages'), numeric: true, cell: (it) => figure(it.messages)},
           {title: t('topic.groups'), spare: true, clip: true, cell: (it) => it.consumerGroups?.join(', ') || figure(null)},
           {title: t('topic.queues'), spare: true, numeric: true, cell: (it) => figure(it.readQueues)},
+          {title: t('retention'), spare: true, clip: true, cell: (it) => retentionText(it.retention)},
         ],
       })}
     <//>
@@ -87,10 +90,14 @@ function TopicDetails({name, query, changed}) {
       ${!topic.writable && html`<span>${t('topic.not.writable')}</span>`}
       ${!topic.readable && html`<span>${t('topic.not.readable')}</span>`}
       ${topic.ordered && html`<span>${t('topic.ordered')}</span>`}
+      ${topic.retention && html`<span>${t('retention.fact', {retention: retentionText(topic.retention)})}</span>`}
+      ${data.sizeBytes !== undefined && html`<span>${bytes(data.sizeBytes)}</span>`}
     </p>
+    ${topic.retention?.ignored.map((attribute) => html`<p class="muted">${t('retention.ignored', {attribute})}</p>`)}
     ${may('OPERATE') && html`<p class="buttons">
       <button type="button" onClick=${() => setDialog('send')}>${t('send')}…</button>
       <button type="button" onClick=${() => setDialog('change')}>${t('topic.change')}…</button>
+      ${topic.retention && html`<button type="button" onClick=${() => setDialog('retention')}>${t('retention')}…</button>`}
       <button type="button" onClick=${() => setDialog('delete')}>${t('topic.delete')}…</button>
     </p>`}
     <h3>${t('topic.groups')}</h3>
@@ -113,6 +120,7 @@ function TopicDetails({name, query, changed}) {
     })}
     ${dialog === 'send' && html`<${SendMessage} topic=${name} close=${close} />`}
     ${dialog === 'change' && html`<${ChangeTopic} topic=${topic} close=${close} />`}
+    ${dialog === 'retention' && html`<${ChangeRetention} name=${name} retention=${topic.retention} close=${close} />`}
     ${dialog === 'delete' && html`<${DeleteTopic} name=${name} close=${close} />`}`;
 }
 

@@ -12,7 +12,8 @@ import io.escrowmq.broker.offsets.OffsetTable;
 import io.escrowmq.broker.offsets.RewindGuard;
 import io.escrowmq.broker.operating.StoredAuthority;
 import io.escrowmq.broker.quotas.StoredQuotas;
-import io.escrowmq.broker.retention.TopicRetention;
+import io.escrowmq.broker.retention.BlockInventory;
+import io.escrowmq.broker.retention.TopicSizes;
 import io.escrowmq.broker.retention.UnreadMessageTracker;
 import io.escrowmq.broker.runtime.BrokerAdmissionControl;
 import io.escrowmq.broker.runtime.BrokerCounters;
@@ -119,7 +120,8 @@ record BrokerCore(
             sessions::readUntil,
             settings,
             counters,
-            time),
+            time,
+            new TopicSizes(storage, BlockInventory.EMPTY)),
         new StoreRewinds(storage, audit, new RewindGuard(offsets, time)),
         new StoredQuotas(storage, audit, topicManager, authority.enforced(), runtime, contention));
   }
@@ -176,6 +178,7 @@ record BrokerCore(
     brokerCounters.flow.acknowledged().addTo(statistics);
     brokerCounters.decisionTimes.addTo(statistics);
     rewinds.addTo(statistics);
+    unread.sizes().addTo(statistics);
     authority.userTable().addTo(statistics);
     statistics.put("in-flight-bytes", brokerAdmissionControl.inFlightBytes());
     statistics.put("topics", (long) topicManager.count());
@@ -209,7 +212,7 @@ record BrokerCore(
       }
     }
     // Topic retention runs first, so that the store can reclaim the freed space in the same pass.
-    new TopicRetention(storage, topicManager, retentionClock, unread).run();
+    unread.applyTopicRetention();
     storage.maintenance().retain();
     new ResendRetention(storage).run();
     audit.deleteBefore(retentionClock.storedBefore(settings.security().auditRetention()));

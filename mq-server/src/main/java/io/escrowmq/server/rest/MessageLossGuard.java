@@ -41,4 +41,14 @@ final class MessageLossGuard {
           "Run the preview again, and confirm the new number.");
     }
   }
+
+  /** Returns the error for a change of a topic's retention that lacks a confirmation. */
+  static ApiException unconfirmedRetention(String topic) {
+    return ApiException.conflict(
+        "CONFIRMATION_REQUIRED",
+        "Nothing was changed: the request shortens the retention of %s or changes its compaction"
+            .formatted(topic),
+        "See the effect with preview=true, then repeat the request with confirm=true. Note that"
+            + " 'attributes' replaces all attributes, including those of the retention.");
+  }
 }

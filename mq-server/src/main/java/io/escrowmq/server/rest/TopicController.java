@@ -4,12 +4,18 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.server.overview.TopicBacklog;
 import io.escrowmq.server.overview.TopicConsumerGroups;
+import io.escrowmq.server.retention.RetentionChange;
+import io.escrowmq.server.retention.RetentionLoss;
+import io.escrowmq.server.retention.RetentionView;
+import io.escrowmq.server.retention.TopicRetentionAdmin;
 import io.escrowmq.server.settings.EscrowSettings;
 import io.escrowmq.spi.protocol.Flow;
+import io.escrowmq.spi.protocol.RetentionReport;
 import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.security.Role;
 import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.RetentionPolicy;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.tx.MultiMessageCoordinator;
 import io.escrowmq.tx.audit.AuditTrail;
@@ -46,6 +52,7 @@ final class TopicController {
   private final Set<String> systemTopics;
 
   private final int defaultQueues;
+  private final TopicRetentionAdmin retention;
   private final TimeSource time = TimeSource.system();
 
   TopicController(BrokerResolver brokerResolver, EscrowSettings settings) {
@@ -57,6 +64,9 @@ final class TopicController {
             TopicNames.TRACE,
             TopicNames.replyOf(settings.cluster().name()));
     this.defaultQueues = settings.topics().defaultQueues();
+    this.retention =
+        new TopicRetentionAdmin(
+            new RetentionPolicy(settings.storage().retention().maxAge(), Long.MAX_VALUE));
   }
 
   /** The resulting topic, or the result of a preview. */
@@ -79,32 +89,33 @@ final class TopicController {
       boolean writable,
       boolean ordered,
       Map<String, String> attributes,
+      RetentionView retention,
       @Nullable String note,
       @Nullable Long messages,
       @Nullable List<String> consumerGroups)
-      implements TopicAnswer {
+      implements TopicAnswer {}
 
-    static TopicView of(TopicConfig topic) {
-      return of(topic, null, null, null);
-    }
+  private TopicView view(TopicConfig topic) {
+    return view(topic, null, null, null);
+  }
 
-    static TopicView of(
-        TopicConfig topic,
-        @Nullable String note,
-        @Nullable Long messages,
-        @Nullable List<String> consumerGroups) {
-      return new TopicView(
-          topic.name(),
-          topic.readQueues(),
-          topic.writeQueues(),
-          topic.readable(),
-          topic.writable(),
-          topic.ordered(),
-          topic.attributes(),
-          note,
-          messages,
-          consumerGroups);
-    }
+  private TopicView view(
+      TopicConfig topic,
+      @Nullable String note,
+      @Nullable Long messages,
+      @Nullable List<String> consumerGroups) {
+    return new TopicView(
+        topic.name(),
+        topic.readQueues(),
+        topic.writeQueues(),
+        topic.readable(),
+        topic.writable(),
+        topic.ordered(),
+        topic.attributes(),
+        retention.view(topic),
+        note,
+        messages,
+        consumerGroups);
   }
 
   /** A queue: offsets {@code minOffset} (inclusive) to {@code maxOffset} (exclusive). */
@@ -116,13 +127,15 @@ final class TopicController {
    * @param inPerSecond the rate of incoming messages over the last minute; absent if this broker
    *     does not measure it
    * @param readers up to 100 consumer groups, largest lag first
+   * @param sizeBytes the size that counts towards the topic's size limit; absent without a limit
    */
   record TopicDetails(
       TopicView topic,
       long messages,
       List<QueueView> queues,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Double inPerSecond,
-      List<TopicReader> readers) {}
+      List<TopicReader> readers,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long sizeBytes) {}
 
   /** The requested settings of a topic. An absent setting keeps its value or gets the default. */
   record TopicWish(
@@ -133,7 +146,8 @@ final class TopicController {
       @Nullable Boolean readable,
       @Nullable Boolean writable,
       @Nullable Boolean ordered,
-      @Nullable Map<String, String> attributes) {}
+      @Nullable Map<String, String> attributes,
+      @Nullable RetentionChange retention) {}
 
   /**
    * The filter for topics.
@@ -172,7 +186,7 @@ final class TopicController {
       return new Topics(
           all.stream()
               .filter(topic -> ResultPage.matches(topic.name(), query.search()))
-              .map(TopicView::of)
+              .map(this::view)
               .toList(),
           null,
           null);
@@ -199,7 +213,7 @@ final class TopicController {
    */
   private List<TopicView> views(List<TopicConfig> topics) {
     if (!brokerResolver.targetsOneBroker()) {
-      return topics.stream().map(TopicView::of).toList();
+      return topics.stream().map(this::view).toList();
     }
     Map<String, List<String>> readers =
         TopicConsumerGroups.of(
@@ -207,8 +221,7 @@ final class TopicController {
             topics.stream().map(TopicConfig::name).collect(Collectors.toSet()));
     return topics.stream()
         .map(topic ->
-            TopicView.of(
-                topic, null, messages(topic, 0), readers.getOrDefault(topic.name(), List.of())))
+            view(topic, null, messages(topic, 0), readers.getOrDefault(topic.name(), List.of())))
         .toList();
   }
 
@@ -237,11 +250,12 @@ final class TopicController {
       messages += bounds.size();
     }
     return new TopicDetails(
-        TopicView.of(topic),
+        view(topic),
         messages,
         queues,
         TopicReader.perSecond(brokerResolver.current(), Flow.Kind.SENT, name, ""),
-        TopicReader.of(brokerResolver.current(), name, time.nowMs()));
+        TopicReader.of(brokerResolver.current(), name, time.nowMs()),
+        report().sizeBytes(name).stream().boxed().findFirst().orElse(null));
   }
 
   /** Creates a topic. */
@@ -263,7 +277,7 @@ final class TopicController {
     }
     TopicConfig created = merged(TopicConfig.of(name, defaultQueues), request);
     brokerResolver.current().topics().createOrUpdate(created);
-    return ResponseEntity.created(URI.create("/api/v1/topics/" + name)).body(TopicView.of(created));
+    return ResponseEntity.created(URI.create("/api/v1/topics/" + name)).body(view(created));
   }
 
   /**
@@ -273,9 +287,13 @@ final class TopicController {
    * @param expected the maximum number of unread messages that may be lost, as in {@code unread} of
    *     the preview
    * @param reason the reason, which is kept in the audit log
+   * @param confirm true to apply a change that shortens the retention or changes compaction
    */
   record ChangeOptions(
-      @Nullable Boolean preview, @Nullable Long expected, @Nullable String reason) {
+      @Nullable Boolean preview,
+      @Nullable Long expected,
+      @Nullable String reason,
+      @Nullable Boolean confirm) {
 
     boolean isPreview() {
       return Boolean.TRUE.equals(preview);
@@ -289,9 +307,16 @@ final class TopicController {
    *     no group reads the topic
    * @param groups the groups that read the topic
    * @param note any other effect of the change; absent if there is none
+   * @param retention the part of the loss that a changed retention causes; absent if the retention
+   *     stays the same
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
-  record TopicLoss(long messages, long unread, List<String> groups, @Nullable String note)
+  record TopicLoss(
+      long messages,
+      long unread,
+      List<String> groups,
+      @Nullable String note,
+      @Nullable RetentionLoss retention)
       implements TopicAnswer {
 
     /** Returns the total loss of several brokers. */
@@ -300,7 +325,16 @@ final class TopicController {
           losses.stream().mapToLong(TopicLoss::messages).sum(),
           losses.stream().mapToLong(TopicLoss::unread).sum(),
           losses.stream().flatMap(it -> it.groups().stream()).distinct().sorted().toList(),
-          losses.stream().map(TopicLoss::note).filter(Objects::nonNull).findFirst().orElse(null));
+          losses.stream().map(TopicLoss::note).filter(Objects::nonNull).findFirst().orElse(null),
+          losses.stream()
+              .map(TopicLoss::retention)
+              .filter(Objects::nonNull)
+              .reduce(RetentionLoss::plus)
+              .orElse(null));
+    }
+
+    TopicLoss plus(RetentionLoss more) {
+      return new TopicLoss(messages + more.messages(), unread + more.unread(), groups, note, more);
     }
   }
 
@@ -332,15 +366,43 @@ final class TopicController {
       }
     }
     if (options.isPreview() || options.expected() != null) {
-      TopicLoss loss = loss(before.orElse(requested), requested.readQueues(), note);
+      TopicLoss loss = lossOfChange(before, requested, note);
       if (options.isPreview()) {
         return ResponseEntity.ok(loss);
       }
       MessageLossGuard.require(options.expected(), loss);
+    } else if (before.isPresent()) {
+      requireConfirmation(before.get(), requested, request, options);
     }
     brokerResolver.current().topics().createOrUpdate(requested);
     return ResponseEntity.status(before.isPresent() ? HttpStatus.OK : HttpStatus.CREATED)
-        .body(TopicView.of(requested, note, null, null));
+        .body(view(requested, note, null, null));
+  }
+
+  /**
+   * Rejects an unconfirmed change that can delete messages. Earlier releases applied a value in
+   * {@code attributes} without a confirmation, so such a value needs none.
+   */
+  private void requireConfirmation(
+      TopicConfig before, TopicConfig after, TopicWish request, ChangeOptions options) {
+    if (!Boolean.TRUE.equals(options.confirm())
+        && retention.needsConfirmation(before, after)
+        && (request.retention() != null || retention.dropsLongRetention(before, after))) {
+      throw MessageLossGuard.unconfirmedRetention(before.name());
+    }
+  }
+
+  private TopicLoss lossOfChange(
+      Optional<TopicConfig> before, TopicConfig after, @Nullable String note) {
+    TopicLoss hidden = loss(before.orElse(after), after.readQueues(), note);
+    return before
+        .flatMap(it -> retention.preview(report(), it, after))
+        .map(hidden::plus)
+        .orElse(hidden);
+  }
+
+  private RetentionReport report() {
+    return brokerResolver.current().operations().retention();
   }
 
   /** Returns the loss that results from removing the given queue and all higher queues. */
@@ -350,7 +412,8 @@ final class TopicController {
         messages(topic, fromQueue),
         IntStream.range(fromQueue, queues(topic)).mapToLong(topicBacklog::inQueue).sum(),
         brokerResolver.current().operations().groups().consuming(topic.name()),
-        note);
+        note,
+        null);
   }
 
   /**
@@ -405,6 +468,8 @@ final class TopicController {
         (before.permission() & TopicConfig.INHERIT)
             | (readable ? TopicConfig.READ : 0)
             | (writable ? TopicConfig.WRITE : 0);
+    Map<String, String> attributes = orDefault(request.attributes(), before.attributes());
+    RetentionChange change = request.retention();
     return new TopicConfig(
         before.name(),
         orDefault(request.readQueues(), orDefault(request.queues(), before.readQueues())),
@@ -412,7 +477,7 @@ final class TopicController {
         permission,
         before.systemFlag(),
         orDefault(request.ordered(), before.ordered()),
-        orDefault(request.attributes(), before.attributes()));
+        change == null ? attributes : change.applyTo(attributes));
   }
 
   private static <T> T orDefault(@Nullable T requested, T otherwise) {

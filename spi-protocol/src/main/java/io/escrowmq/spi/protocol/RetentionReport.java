@@ -2,7 +2,9 @@ package io.escrowmq.spi.protocol;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /** Reports the effect of retention on unread messages. Blocking and thread-safe. */
 public interface RetentionReport {
@@ -41,11 +43,59 @@ public interface RetentionReport {
 
   /**
    * Returns the maximum retention time of a topic, or the store's retention time if the topic does
-   * not exist. Empty if unknown.
+   * not exist. Empty if unknown, or if the topic's messages have no maximum age.
    */
   default Optional<Duration> keptFor(String topic) {
     return Optional.empty();
   }
+
+  /**
+   * Returns the size in bytes that counts towards the topic's size limit, as of the last retention
+   * pass. Empty if the topic has no size limit, or has not been measured yet.
+   */
+  default OptionalLong sizeBytes(String topic) {
+    return OptionalLong.empty();
+  }
+
+  /**
+   * Returns the messages that retention and compaction would delete now if the topic had this
+   * configuration. Changes nothing, and reads a bounded amount of data. Empty if unknown.
+   *
+   * @throws BrokerException with {@link ErrorCode#INVALID_PARAMETER} for an invalid attribute
+   */
+  default Optional<Preview> preview(TopicConfig changed) {
+    return Optional.empty();
+  }
+
+  /**
+   * The messages that a topic's configuration would delete.
+   *
+   * @param unread the number of these messages that some group has not received yet; all of them if
+   *     no group reads the topic
+   * @param unreadByGroup the number for each group that has not received all of these messages
+   * @param oldestRemainingMs the store time of the oldest message that the limits on age and size
+   *     keep, in milliseconds since the epoch; empty if they keep none
+   * @param estimated whether the numbers come from samples, or count offsets whose messages
+   *     compaction has already deleted
+   * @param compaction present if the change turns compaction on or changes its key
+   */
+  record Preview(
+      long messages,
+      long unread,
+      Map<String, Long> unreadByGroup,
+      OptionalLong oldestRemainingMs,
+      boolean estimated,
+      Optional<CompactionSample> compaction) {}
+
+  /**
+   * The effect of compaction on the oldest messages of a topic's queues.
+   *
+   * @param examined the number of messages that were read
+   * @param superseded the examined messages that have a later examined message with the same key
+   * @param withoutKey the examined messages that compaction keeps because they have no key
+   * @param complete whether all messages were examined; otherwise compaction may delete more
+   */
+  record CompactionSample(long examined, long superseded, long withoutKey, boolean complete) {}
 
   /**
    * A set of unread messages.

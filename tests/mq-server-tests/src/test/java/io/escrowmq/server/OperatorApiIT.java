@@ -508,4 +508,44 @@ final class OperatorApiIT {
     assertThat(CliRun.of("topic", "delete", "commanded", "--yes", data).out())
         .contains("deleted commanded (3 messages)");
   }
+
+  @Test
+  void aShorterRetentionIsPreviewedAndNeedsConfirmation() throws Exception {
+    String data = "--data=" + directory;
+    String path = "/api/v1/topics/kept";
+    assertThat(CliRun.of("topic", "create", "kept", "--retention=forever", data).out())
+        .contains("retention: forever");
+    send("kept", 3);
+    send("kept", 2);
+    group("kept-reader", "kept", 1);
+
+    assertThat(CliRun.of("topic", "update", "kept", "--compact", "--dry-run", data).out())
+        .contains(
+            "New retention: forever, compacted",
+            "Deletes 2 messages, 1 of them unread",
+            "not read by kept-reader: 1",
+            "Oldest remaining message: 20");
+    assertThat(CliRun.of("topic", "update", "kept", "--retention=30d", data).err())
+        .contains("kept was not changed", "--yes");
+    for (String body : List.of("{\"retention\":{\"maxAge\":\"30d\"}}", "{\"attributes\":{}}")) {
+      assertThat(server.request("PUT", path, body).body()).contains("CONFIRMATION_REQUIRED");
+    }
+    assertThat(CliRun.of("topic", "show", "kept", data).out()).contains("Retention: forever");
+
+    CliRun shorter =
+        CliRun.of(
+            "topic", "update", "kept", "--retention=30d", "--retention-size=1GB", "--yes", data);
+    assertThat(shorter.out()).contains("Deletes 0 messages", "retention: 30d, at most 1GB");
+    assertThat(CliRun.of("topic", "update", "kept", "--retention=60d", data).code()).isZero();
+    assertThat(CliRun.of("topic", "list", data).out()).contains("60d, at most 1GB");
+    assertThat(CliRun.of("topic", "update", "kept", "--compaction-lag=1m", "--dry-run", data).err())
+        .contains("Only a compacted topic");
+    assertThat(CliRun.of("topic", "update", "kep", "--retention=60d", data).code()).isEqualTo(3);
+
+    String asInEarlierReleases = "{\"attributes\":{\"reserve.time\":\"2\"}}";
+    CliRun.of("topic", "update", "kept", "--retention-size=none", data);
+    assertThat(server.request("PUT", path, asInEarlierReleases).statusCode()).isEqualTo(200);
+    assertThat(server.request("DELETE", "/api/v1/groups/kept-reader", "").statusCode())
+        .isLessThan(300);
+  }
 }

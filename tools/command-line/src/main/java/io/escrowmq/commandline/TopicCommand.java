@@ -5,6 +5,9 @@ import io.escrowmq.commandline.common.ParentCommand;
 import io.escrowmq.commandline.rest.AdminApiClient;
 import io.escrowmq.commandline.text.ConsoleTable;
 import io.escrowmq.commandline.text.RestFields;
+import io.escrowmq.commandline.topics.RetentionOptions;
+import io.escrowmq.commandline.topics.RetentionText;
+import io.escrowmq.commandline.topics.TopicUpdateCommand;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Locale;
@@ -16,7 +19,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import tools.jackson.databind.JsonNode;
 
-@Command(name = "topic", description = "Topics.")
+@Command(name = "topic", description = "Topics.", subcommands = TopicUpdateCommand.class)
 final class TopicCommand extends ParentCommand {
 
   private static final String PATH = "/api/v1/topics";
@@ -26,7 +29,7 @@ final class TopicCommand extends ParentCommand {
     JsonNode answer = adminApiClient.get(PATH);
     return adminApiClient.print(
         answer,
-        new ConsoleTable("TOPIC", "READ QUEUES", "WRITE QUEUES", "PERMISSION")
+        new ConsoleTable("TOPIC", "READ QUEUES", "WRITE QUEUES", "PERMISSION", "RETENTION")
             .rows(answer.path("topics"), TopicCommand::cells));
   }
 
@@ -35,7 +38,8 @@ final class TopicCommand extends ParentCommand {
         topic.path("name").asString(),
         topic.path("readQueues").asInt(),
         topic.path("writeQueues").asInt(),
-        permission(topic));
+        permission(topic),
+        RetentionText.summary(topic.path("retention")));
   }
 
   @Command(name = "create", description = "Creates a topic; exit code 4 if it exists.")
@@ -43,14 +47,25 @@ final class TopicCommand extends ParentCommand {
       @Mixin AdminApiClient adminApiClient,
       @Parameters(paramLabel = "TOPIC") String topic,
       @Option(names = "--queues", paramLabel = "N", description = "Number of queues")
-          @Nullable Integer queues) {
+          @Nullable Integer queues,
+      @Mixin RetentionOptions retention) {
     JsonNode answer =
-        adminApiClient.send("POST", PATH, RestFields.of("name", topic, "queues", queues));
+        adminApiClient.send(
+            "POST",
+            PATH,
+            RestFields.of("name", topic, "queues", queues, "retention", retention.fields()));
+    String line = "created " + topic + " with " + answer.path("writeQueues").asInt() + " queues";
     return adminApiClient.print(
-        answer, "created " + topic + " with " + answer.path("writeQueues").asInt() + " queues");
+        answer,
+        retention.fields() == null
+            ? line
+            : line + "; retention: " + RetentionText.summary(answer.path("retention")));
   }
 
-  @Command(name = "describe", description = "Shows a topic, its queues and its consumer groups.")
+  @Command(
+      name = "describe",
+      aliases = "show",
+      description = "Shows a topic, its retention, its queues and its consumer groups.")
   int describe(
       @Mixin AdminApiClient adminApiClient, @Parameters(paramLabel = "TOPIC") String topic) {
     JsonNode answer = adminApiClient.get(PATH + "/" + AdminApiClient.encode(topic));
@@ -60,6 +75,7 @@ final class TopicCommand extends ParentCommand {
           out.println(
               "%s: %s, %s messages"
                   .formatted(topic, permission(answer.path("topic")), answer.path("messages")));
+          RetentionText.describe(answer, out);
           new ConsoleTable("QUEUE", "MIN OFFSET", "MAX OFFSET", "MESSAGES")
               .rows(answer.path("queues"), "queue", "minOffset", "maxOffset", "messages")
               .print(out);

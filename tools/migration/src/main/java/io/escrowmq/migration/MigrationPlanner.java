@@ -1,5 +1,6 @@
 package io.escrowmq.migration;
 
+import io.escrowmq.broker.topics.TopicAttributes;
 import io.escrowmq.migration.MigrationPlan.Queue;
 import io.escrowmq.migration.SourceNames.Kind;
 import io.escrowmq.migration.SourceSnapshot.BrokerSnapshot;
@@ -186,6 +187,7 @@ final class MigrationPlanner {
       }
       MigrationPlan.Topic topic = new MigrationPlan.Topic(candidate.config(), queues);
       check(topic);
+      checkAttributes(topic.config());
       topics.add(topic);
     }
     List<GroupConfig> groups = groups(topics);
@@ -286,6 +288,21 @@ final class MigrationPlanner {
                   + " cannot be kept. Resend its messages with a program of your own.%s")
               .formatted(name, queueType, cleanup, leaveOut));
     }
+  }
+
+  /** Attributes are copied as they are, so the plan states their effect on the new server. */
+  private void checkAttributes(TopicConfig topic) {
+    for (TopicAttributes.Problem problem : TopicAttributes.problems(topic)) {
+      notes.add(
+          "topic %s has %s=%s, which has no effect on the new server. Correct it there: %s"
+              .formatted(topic.name(), problem.attribute(), problem.value(), problem.remedy()));
+    }
+    TopicAttributes.reserveTime(topic)
+        .ifPresent(age ->
+            notes.add(
+                ("topic %s has reserve.time=%s: the new server deletes its messages after that"
+                        + " many hours, regardless of the store's retention")
+                    .formatted(topic.name(), age.toHours())));
   }
 
   private List<GroupConfig> groups(List<MigrationPlan.Topic> topics) {

@@ -1,56 +1,130 @@
 package io.escrowmq.broker.retention;
 
-import io.escrowmq.broker.runtime.BrokerExceptions;
-import io.escrowmq.broker.topics.TopicAttributes;
+import io.escrowmq.broker.runtime.ChunkedWrite;
+import io.escrowmq.broker.topics.CleanupPolicy;
 import io.escrowmq.broker.topics.TopicManager;
 import io.escrowmq.spi.protocol.TopicConfig;
+import io.escrowmq.spi.storage.MessageLog;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.QueueReaders;
 import io.escrowmq.spi.storage.RetentionClock;
+import io.escrowmq.spi.storage.RetentionPolicy;
 import io.escrowmq.spi.storage.Storage;
-import io.escrowmq.spi.storage.WriteBatch;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
 
 /**
- * Deletes expired messages of topics whose retention is shorter than the store's. A topic's
- * retention cannot be longer, because the store deletes without regard to topics. Blocks.
+ * Enforces the limits on age and size of topics that have their own. Also applies the store's
+ * maximum age to blocks of other topics, which the engine does not know. Blocks.
  */
 public record TopicRetention(
-    Storage storage, TopicManager topics, RetentionClock clock, QueueReaders readers) {
+    Storage storage,
+    TopicManager topics,
+    RetentionClock clock,
+    QueueReaders readers,
+    RetentionPolicy store,
+    TopicSizes sizes) {
+
+  private static final int QUEUE_PAGE_SIZE = 1000;
 
   /** Runs one retention pass. */
   public void run() {
+    Set<String> custom = new HashSet<>();
     for (TopicConfig topic : topics.list()) {
-      Optional<Duration> retention = TopicAttributes.reserveTime(topic);
-      if (retention.isPresent()) {
-        trim(topic, clock.storedBefore(retention.get()));
+      if (CleanupPolicy.of(topic).isCustom()) {
+        custom.add(topic.name());
       }
     }
+    Map<String, List<QueueId>> queues =
+        custom.isEmpty() ? new HashMap<>() : queuesOf(storage.log(), custom::contains);
+    custom.forEach(topic -> queues.putIfAbsent(topic, List.of()));
+    for (QueueId queue : sizes.queuesWithBlocks()) {
+      if (!custom.contains(queue.topic())) {
+        queues.computeIfAbsent(queue.topic(), _ -> new ArrayList<>()).add(queue);
+      }
+    }
+    Set<String> measured = new HashSet<>();
+    queues.forEach((topic, ofTopic) -> {
+      CleanupPolicy policy = policyOf(topic);
+      policy.effectiveMaxAge(store).ifPresent(age -> expire(topic, ofTopic, age, policy));
+      if (policy.maxBytes().isPresent()) {
+        limitSize(topic, ofTopic, policy);
+        measured.add(topic);
+      }
+    });
+    sizes.retainOnly(measured);
   }
 
-  private void trim(TopicConfig topic, long beforeMs) {
-    WriteBatch.Builder batch = WriteBatch.builder();
-    Map<QueueId, QueueBounds> deleted = new HashMap<>();
-    for (int number = 0; number < Math.max(topic.readQueues(), topic.writeQueues()); number++) {
-      QueueId queue = new QueueId(topic.name(), number);
-      QueueBounds bounds = storage.log().bounds(queue);
-      long first =
-          bounds.min() == bounds.max()
-              ? bounds.max()
-              : storage.log().offsetAt(queue, Math.max(0, beforeMs));
-      if (first > bounds.min()) {
-        batch.add(new Mutation.Trim(queue, first));
-        deleted.put(queue, new QueueBounds(bounds.min(), first));
+  /**
+   * Lists the queues that ever had a message, by topic. A topic whose number of queues was reduced
+   * has messages beyond its configured queues.
+   */
+  static Map<String, List<QueueId>> queuesOf(MessageLog log, Predicate<String> topics) {
+    Map<String, List<QueueId>> found = new HashMap<>();
+    List<QueueId> page = log.queues(Optional.empty(), QUEUE_PAGE_SIZE);
+    while (!page.isEmpty()) {
+      for (QueueId queue : page) {
+        if (topics.test(queue.topic())) {
+          found.computeIfAbsent(queue.topic(), _ -> new ArrayList<>()).add(queue);
+        }
       }
+      page = log.queues(Optional.of(page.getLast()), QUEUE_PAGE_SIZE);
     }
-    if (!deleted.isEmpty()) {
-      BrokerExceptions.await(storage.write(batch.build()));
-      readers.forgotten(deleted);
+    return found;
+  }
+
+  /** Returns the first offset of the queue whose message was stored at or after the time. */
+  static long firstOffsetSince(MessageLog log, QueueId queue, long timeMs) {
+    QueueBounds bounds = log.bounds(queue);
+    return bounds.size() == 0 || timeMs <= 0 ? bounds.min() : log.offsetAt(queue, timeMs);
+  }
+
+  private CleanupPolicy policyOf(String topic) {
+    TopicConfig config = topics.find(topic);
+    return CleanupPolicy.of(config == null ? TopicConfig.of(topic, 1) : config);
+  }
+
+  private void expire(String topic, List<QueueId> queues, Duration age, CleanupPolicy policy) {
+    long beforeMs = clock.storedBefore(age);
+    Map<QueueId, Long> offsets = new HashMap<>();
+    queues.forEach(queue -> offsets.put(queue, firstOffsetSince(storage.log(), queue, beforeMs)));
+    trim(topic, policy, offsets);
+  }
+
+  private void limitSize(String topic, List<QueueId> queues, CleanupPolicy policy) {
+    Map<QueueId, List<SizeSpan>> spans = new HashMap<>();
+    queues.forEach(queue -> spans.put(queue, sizes.measure(queue)));
+    SizeLimitPlanner planner = new SizeLimitPlanner(spans, policy.maxBytes().orElseThrow());
+    sizes.countDeleted(trim(topic, policy, planner.plan(storage.log())));
+    sizes.setLastBytes(topic, planner.remainingBytes());
+  }
+
+  /** Returns the number of deleted messages. */
+  private long trim(String topic, CleanupPolicy policy, Map<QueueId, Long> newMinOffsets) {
+    List<Mutation> trims = new ArrayList<>();
+    Map<QueueId, QueueBounds> deleted = new HashMap<>();
+    newMinOffsets.forEach((queue, first) -> {
+      long min = storage.log().bounds(queue).min();
+      if (first > min) {
+        trims.add(new Mutation.Trim(queue, first));
+        deleted.put(queue, new QueueBounds(min, first));
+      }
+    });
+    // Measuring can take minutes, during which an operator may have corrected the limit.
+    if (deleted.isEmpty() || !policy.equals(policyOf(topic))) {
+      return 0;
     }
+    ChunkedWrite.write(storage, trims);
+    readers.forgotten(deleted);
+    return deleted.values().stream().mapToLong(QueueBounds::size).sum();
   }
 }

@@ -10,6 +10,7 @@ import io.escrowmq.broker.runtime.TableScan;
 import io.escrowmq.broker.sagas.SagaEngine;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.broker.settings.TopicNames;
+import io.escrowmq.broker.topics.CleanupPolicy;
 import io.escrowmq.broker.topics.TopicAttributes;
 import io.escrowmq.broker.topics.TopicManager;
 import io.escrowmq.spi.protocol.RetentionReport;
@@ -19,6 +20,7 @@ import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.QueueReaders;
 import io.escrowmq.spi.storage.RetentionClock;
+import io.escrowmq.spi.storage.RetentionPolicy;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.spi.storage.WriteBatch;
@@ -29,6 +31,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -48,7 +51,8 @@ public record UnreadMessageTracker(
     Function<Set<QueueId>, Map<QueueId, Long>> readByDevices,
     BrokerSettings settings,
     BrokerCounters counters,
-    TimeSource time)
+    TimeSource time,
+    TopicSizes sizes)
     implements QueueReaders, RetentionReport {
 
   private static final Logger LOG = LoggerFactory.getLogger(UnreadMessageTracker.class);
@@ -56,7 +60,7 @@ public record UnreadMessageTracker(
 
   /**
    * A message counts as at risk once it reaches this percentage of its maximum age. The same
-   * percentage applies to the store's maximum size.
+   * percentage applies to the maximum sizes of the store and of topics.
    */
   private static final int AT_RISK_PERCENT = 75;
 
@@ -213,15 +217,13 @@ public record UnreadMessageTracker(
       Map<String, TopicConfig> byName =
           topics.list().stream().collect(Collectors.toMap(TopicConfig::name, it -> it));
       TopicReaders readers = TopicReaders.of(byName.keySet(), registry, offsets);
-      RiskThreshold riskThreshold =
-          new RiskThreshold(
-              isNearlyTooLarge(), storedBefore(settings.retention().store().maxAge()));
+      boolean storeTooLarge = isNearlyTooLarge();
       List<Unread> found = new ArrayList<>();
       for (TopicConfig topic : byName.values()) {
         readers
             .of(topic.name())
             .forEach((group, offsets) -> {
-              long messages = endangered(topic, offsets, riskThreshold);
+              long messages = endangered(topic, offsets, riskThreshold(topic, storeTooLarge));
               if (messages > 0) {
                 found.add(new Unread(group, topic.name(), messages, 0));
               }
@@ -234,24 +236,31 @@ public record UnreadMessageTracker(
   /**
    * The criteria by which unread messages are at risk of deletion.
    *
-   * @param tooLarge whether the store is approaching its maximum size
+   * @param tooLarge whether the topic or the store is approaching a size limit that applies
    * @param beforeMs messages stored before this time are approaching their maximum age
    */
   private record RiskThreshold(boolean tooLarge, long beforeMs) {}
 
+  private RiskThreshold riskThreshold(TopicConfig topic, boolean storeTooLarge) {
+    CleanupPolicy policy = CleanupPolicy.of(topic);
+    RetentionPolicy store = settings.retention().store();
+    boolean topicTooLarge =
+        sizes.lastBytes(topic.name()).orElse(0)
+            > policy.maxBytes().orElse(Long.MAX_VALUE) / 100 * AT_RISK_PERCENT;
+    return new RiskThreshold(
+        topicTooLarge || (storeTooLarge && !policy.outlivesStore(store)),
+        policy.effectiveMaxAge(store).map(this::storedBefore).orElse(0L));
+  }
+
   private long endangered(
       TopicConfig topic, Map<QueueId, Long> offsets, RiskThreshold riskThreshold) {
-    long beforeMs =
-        TopicAttributes.reserveTime(topic)
-            .map(retention -> Math.max(riskThreshold.beforeMs(), storedBefore(retention)))
-            .orElse(riskThreshold.beforeMs());
     long messages = 0;
     for (int number = 0; number < topic.readQueues(); number++) {
       QueueId queue = new QueueId(topic.name(), number);
       QueueBounds bounds = storage.log().bounds(queue);
       long from = Math.max(bounds.min(), offsets.getOrDefault(queue, 0L));
       if (from < bounds.max()) {
-        long old = storage.log().offsetAt(queue, Math.max(0, beforeMs));
+        long old = TopicRetention.firstOffsetSince(storage.log(), queue, riskThreshold.beforeMs());
         long oldest = bounds.min() + bounds.size() * (100 - AT_RISK_PERCENT) / 100;
         messages += Math.max(0, (riskThreshold.tooLarge() ? Math.max(old, oldest) : old) - from);
       }
@@ -271,11 +280,42 @@ public record UnreadMessageTracker(
 
   @Override
   public Optional<Duration> keptFor(String topic) {
-    Duration ofStore = settings.retention().store().maxAge();
-    return Optional.ofNullable(topics.find(topic))
-        .flatMap(TopicAttributes::reserveTime)
-        .filter(own -> own.compareTo(ofStore) < 0)
-        .or(() -> Optional.of(ofStore));
+    return policyOf(topic).effectiveMaxAge(settings.retention().store());
+  }
+
+  private CleanupPolicy policyOf(String topic) {
+    TopicConfig config = topics.find(topic);
+    return CleanupPolicy.of(config == null ? TopicConfig.of(topic, 1) : config);
+  }
+
+  @Override
+  public OptionalLong sizeBytes(String topic) {
+    return policyOf(topic).maxBytes().isPresent() ? sizes.lastBytes(topic) : OptionalLong.empty();
+  }
+
+  @Override
+  public Optional<Preview> preview(TopicConfig changed) {
+    String topic = changed.name();
+    TopicAttributes.check(changed, topics.find(topic));
+    CleanupPolicy earlier = policyOf(topic);
+    CleanupPolicy policy = CleanupPolicy.of(changed);
+    return BrokerExceptions.translate(() -> {
+      RetentionPreviewer previewer = new RetentionPreviewer(storage.log(), topic, earlier);
+      policy
+          .effectiveMaxAge(settings.retention().store())
+          .ifPresent(age -> previewer.deleteBefore(clock.storedBefore(age)));
+      policy.maxBytes().ifPresent(maxBytes -> previewer.limitSize(sizes, maxBytes));
+      if (!policy.keySource().equals(earlier.keySource())) {
+        policy.compaction().ifPresent(previewer::compact);
+      }
+      return Optional.of(
+          previewer.result(TopicReaders.of(Set.of(topic), registry, offsets).of(topic)));
+    });
+  }
+
+  /** Enforces the topics' own limits on age and size once. */
+  public void applyTopicRetention() {
+    new TopicRetention(storage, topics, clock, this, settings.retention().store(), sizes).run();
   }
 
   @Override

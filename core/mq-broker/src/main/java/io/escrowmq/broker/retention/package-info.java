@@ -1,7 +1,7 @@
 /**
- * Retention of unread messages: reports to the retention task how far consumers have read, and
- * records the messages that were deleted unread. Start at {@link
- * io.escrowmq.broker.retention.UnreadMessageTracker}.
+ * Retention by topic, and of unread messages: enforces and previews the limits of topics, reports
+ * to the retention task how far consumers have read, and records the messages that were deleted
+ * unread. Start at {@link io.escrowmq.broker.retention.UnreadMessageTracker}.
  */
 @NullMarked
 package io.escrowmq.broker.retention;

@@ -60,6 +60,11 @@ public final class TopicNames {
     return topic.startsWith(DEAD_LETTER_PREFIX);
   }
 
+  /** Whether the name has the form of a cluster's reply topic. */
+  public static boolean isReply(String topic) {
+    return topic.endsWith(REPLY_SUFFIX);
+  }
+
   /**
    * Whether the name denotes the internal repartition queues of a stream application rather than a
    * topic.

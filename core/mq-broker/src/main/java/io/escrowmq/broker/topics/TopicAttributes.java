@@ -5,8 +5,11 @@ import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.TopicConfig;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +24,35 @@ public final class TopicAttributes {
   /** The topic's retention in whole hours, or -1 for the store's retention. */
   public static final String RESERVE_TIME = "reserve.time";
 
+  /** The topic's maximum size on one broker in bytes, or -1 for none. */
+  public static final String RETENTION_BYTES = "retention.bytes";
+
+  /** DELETE, or COMPACTION to keep only the newest message of each key. */
+  public static final String CLEANUP_POLICY = "cleanup.policy";
+
+  /** A {@link CompactionPolicy.KeySource}. */
+  public static final String COMPACTION_KEY = "compaction.key";
+
+  /** See {@link CompactionPolicy#minLag}. The name is Kafka's. */
+  public static final String MIN_COMPACTION_LAG_MS = "min.compaction.lag.ms";
+
+  /** See {@link CompactionPolicy#tombstoneRetention}. The name is Kafka's. */
+  public static final String DELETE_RETENTION_MS = "delete.retention.ms";
+
+  /** The value of {@link #CLEANUP_POLICY} for a compacted topic. */
+  public static final String COMPACTION = "COMPACTION";
+
+  /** The longest retention, which stands for no limit. */
+  public static final Duration FOREVER = Duration.ofDays(36_500);
+
+  /** The smallest size limit. A smaller number was probably meant in another unit. */
+  public static final long MIN_RETENTION_BYTES = 1L << 20;
+
+  static final String DELETE = "DELETE";
+
+  private static final Duration DEFAULT_COMPACTION_LAG = Duration.ofMinutes(10);
+  private static final Duration DEFAULT_TOMBSTONE_RETENTION = Duration.ofDays(1);
+
   private static final String NORMAL = "NORMAL";
   private static final String FIFO = "FIFO";
   private static final String DELAY = "DELAY";
@@ -33,35 +65,91 @@ public final class TopicAttributes {
   private static final List<String> TYPES =
       List.of("UNSPECIFIED", NORMAL, FIFO, DELAY, TRANSACTION, "MIXED", "PRIORITY", "LITE");
 
-  private static final long NO_LIMIT = -1;
-  private static final long MAX_HOURS = Duration.ofDays(36_500).toHours();
-
   private TopicAttributes() {}
 
+  /** An attribute that the broker cannot honour. */
+  public record Problem(String attribute, String value, String remedy) {}
+
+  /** Rejects a topic with an attribute that the broker cannot honour. */
   public static void check(TopicConfig topic) {
-    String type = topic.attributes().get(MESSAGE_TYPE);
-    if (type != null && !TYPES.contains(type)) {
-      throw new BrokerException(
-          ErrorCode.INVALID_PARAMETER,
-          "topic " + topic.name() + " cannot have " + MESSAGE_TYPE + "=" + type,
-          "Use one of " + String.join(", ", TYPES) + ".");
+    check(topic, null);
+  }
+
+  /**
+   * Rejects a change that adds an attribute that the broker cannot honour. Such an attribute that
+   * an earlier release has stored does not prevent other changes.
+   */
+  public static void check(TopicConfig topic, @Nullable TopicConfig before) {
+    List<Problem> known = before == null ? List.of() : problems(before);
+    for (Problem problem : problems(topic)) {
+      if (!known.contains(problem)) {
+        throw new BrokerException(
+            ErrorCode.INVALID_PARAMETER,
+            "topic %s cannot have %s=%s"
+                .formatted(topic.name(), problem.attribute(), problem.value()),
+            problem.remedy());
+      }
     }
-    String hours = topic.attributes().get(RESERVE_TIME);
-    if (hours != null && hours(hours) == null) {
-      throw new BrokerException(
-          ErrorCode.INVALID_PARAMETER,
-          "topic " + topic.name() + " cannot have " + RESERVE_TIME + "=" + hours,
-          "Use whole hours from 1 to " + MAX_HOURS + ", or -1 for the store's retention.");
+  }
+
+  /** Returns the attributes that the broker cannot honour, in name order. */
+  public static List<Problem> problems(TopicConfig topic) {
+    return new TreeMap<>(topic.attributes())
+        .entrySet().stream()
+            .flatMap(it -> problemOf(topic, it.getKey(), it.getValue()).stream())
+            .toList();
+  }
+
+  private static Optional<Problem> problemOf(TopicConfig topic, String name, String value) {
+    if (name.equals(MESSAGE_TYPE) && !TYPES.contains(value)) {
+      return Optional.of(new Problem(name, value, "Use one of " + String.join(", ", TYPES) + "."));
     }
+    return CleanupAttributeRules.problemOf(topic, name, value);
   }
 
   /** Returns the topic's own retention, if it has one. */
   public static Optional<Duration> reserveTime(TopicConfig topic) {
-    String text = topic.attributes().get(RESERVE_TIME);
-    Long hours = text == null ? null : hours(text);
-    return hours == null || hours == NO_LIMIT
-        ? Optional.empty()
-        : Optional.of(Duration.ofHours(hours));
+    return number(topic, RESERVE_TIME)
+        .filter(hours -> hours >= 1 && hours <= FOREVER.toHours())
+        .map(Duration::ofHours);
+  }
+
+  static OptionalLong retentionBytes(TopicConfig topic) {
+    return number(topic, RETENTION_BYTES).filter(bytes -> bytes >= MIN_RETENTION_BYTES).stream()
+        .mapToLong(Long::longValue)
+        .findFirst();
+  }
+
+  /** Returns the topic's compaction settings, if the topic is compacted. */
+  public static Optional<CompactionPolicy> compaction(TopicConfig topic) {
+    if (!COMPACTION.equals(topic.attributes().get(CLEANUP_POLICY))
+        || !CleanupAttributeRules.isCompactable(topic.name())) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new CompactionPolicy(
+            keySource(topic).orElse(CompactionPolicy.KeySource.ANY),
+            millis(topic, MIN_COMPACTION_LAG_MS).orElse(DEFAULT_COMPACTION_LAG),
+            millis(topic, DELETE_RETENTION_MS).orElse(DEFAULT_TOMBSTONE_RETENTION)));
+  }
+
+  static Optional<CompactionPolicy.KeySource> keySource(TopicConfig topic) {
+    return Arrays.stream(CompactionPolicy.KeySource.values())
+        .filter(source -> source.name().equals(topic.attributes().get(COMPACTION_KEY)))
+        .findFirst();
+  }
+
+  static Optional<Duration> millis(TopicConfig topic, String attribute) {
+    return number(topic, attribute)
+        .filter(ms -> ms >= 0 && ms <= FOREVER.toMillis())
+        .map(Duration::ofMillis);
+  }
+
+  private static Optional<Long> number(TopicConfig topic, String attribute) {
+    return Optional.ofNullable(topic.attributes().get(attribute))
+        .map(String::strip)
+        .filter(text -> text.matches("[+-]?[0-9]{1,18}"))
+        .map(Long::valueOf);
   }
 
   /**
@@ -104,14 +192,5 @@ public final class TopicAttributes {
       return DELAY;
     }
     return scan.hasOrderingKey() ? FIFO : NORMAL;
-  }
-
-  private static @Nullable Long hours(String text) {
-    try {
-      long hours = Long.parseLong(text.strip());
-      return hours == NO_LIMIT || (hours >= 1 && hours <= MAX_HOURS) ? hours : null;
-    } catch (NumberFormatException _) {
-      return null;
-    }
   }
 }

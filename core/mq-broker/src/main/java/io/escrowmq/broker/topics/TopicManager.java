@@ -146,7 +146,7 @@ public final class TopicManager implements TopicServices {
           "permission " + topic.permission() + " has unknown bits",
           "Use the sum of 2 (write), 4 (read) and 1 (inherit).");
     }
-    TopicAttributes.check(topic);
+    TopicAttributes.check(topic, topics.find(topic.name()));
     TopicConfig before = change(topic);
     if (before != null && before.readQueues() > topic.readQueues()) {
       warnOfHidden(before, topic.readQueues());

@@ -1,9 +1,11 @@
 package io.escrowmq.spi.protocol.access;
 
 import io.escrowmq.spi.protocol.RetentionReport;
+import io.escrowmq.spi.protocol.TopicConfig;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * Checks one caller's permissions on the retention report, which requires permissions on the
@@ -34,5 +36,18 @@ record CheckedRetention(RetentionReport report, PermissionChecker permissionChec
   public Optional<Duration> keptFor(String topic) {
     permissionChecker.requireCluster(PermissionChecker.LIST);
     return report.keptFor(topic);
+  }
+
+  @Override
+  public OptionalLong sizeBytes(String topic) {
+    permissionChecker.requireTopic(topic, PermissionChecker.DESCRIBE);
+    return report.sizeBytes(topic);
+  }
+
+  /** Needs the same permission as the change itself. */
+  @Override
+  public Optional<Preview> preview(TopicConfig changed) {
+    permissionChecker.requireTopic(changed.name(), PermissionChecker.CREATE);
+    return report.preview(changed);
   }
 }

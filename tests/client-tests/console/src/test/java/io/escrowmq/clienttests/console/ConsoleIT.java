@@ -140,6 +140,23 @@ final class ConsoleIT {
   }
 
   @Test
+  void changesTheRetentionOfATopicAfterAPreview() {
+    browser.open("topics/orders");
+    browser.sees("retention: 3d (default)");
+    browser.click("Retention…");
+    browser.write("maxAge", "90m");
+    browser.sees("Use whole hours or days");
+    browser.write("maxAge", "2d");
+    browser.tick("compact");
+    browser.sees("examined messages", "Oldest remaining message", "--retention=2d --compact");
+    browser.tick("compact");
+    browser.seesNoMore("examined messages");
+    browser.sees("0 messages are deleted");
+    browser.click("Change");
+    browser.sees("retention: 2d");
+  }
+
+  @Test
   void answersForAStepOfASagaAndTurnsItBack() {
     browser.open("sagas");
     browser.click("trip-1");

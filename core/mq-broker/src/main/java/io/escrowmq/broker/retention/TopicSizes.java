@@ -1,0 +1,123 @@
+package io.escrowmq.broker.retention;
+
+import io.escrowmq.broker.runtime.BrokerExceptions;
+import io.escrowmq.broker.runtime.ChunkedWrite;
+import io.escrowmq.broker.runtime.TableScan;
+import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.QueueBounds;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.Storage;
+import io.escrowmq.spi.storage.WriteBatch;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
+
+/**
+ * Tracks the sizes of topics with a size limit. Measurements are stored, so that a restart does not
+ * read all messages again. Only the retention task measures; other threads may estimate. Blocks.
+ */
+public final class TopicSizes {
+
+  private final Storage storage;
+  private final BlockInventory blocks;
+  private final QueueSizeMeter meter;
+  private final Map<String, Long> bytesByTopic = new ConcurrentHashMap<>();
+  private final LongAdder deletedMessages = new LongAdder();
+
+  public TopicSizes(Storage storage, BlockInventory blocks) {
+    this.storage = storage;
+    this.blocks = blocks;
+    this.meter = new QueueSizeMeter(storage.log());
+  }
+
+  Set<QueueId> queuesWithBlocks() {
+    return blocks.queuesWithBlocks();
+  }
+
+  /** Returns the topic's size after the last retention pass. */
+  OptionalLong lastBytes(String topic) {
+    Long bytes = bytesByTopic.get(topic);
+    return bytes == null ? OptionalLong.empty() : OptionalLong.of(bytes);
+  }
+
+  void setLastBytes(String topic, long bytes) {
+    bytesByTopic.put(topic, bytes);
+  }
+
+  void countDeleted(long messages) {
+    deletedMessages.add(messages);
+  }
+
+  /** Adds the counter for metrics. Served from memory. */
+  public void addTo(Map<String, Long> statistics) {
+    statistics.put("size-limit-deleted-messages-total", deletedMessages.sum());
+  }
+
+  /** Returns the spans of all messages of a queue, and stores the new ones. */
+  List<SizeSpan> measure(QueueId queue) {
+    QueueBounds bounds = storage.log().bounds(queue);
+    List<SizeSpan> spans = inBlocks(queue, bounds);
+    List<SizeSpan> known = stored(queue);
+    List<SizeSpan> measured = meter.measure(queue, after(spans, bounds), known);
+    if (!measured.equals(known)) {
+      BrokerExceptions.await(storage.write(WriteBatch.of(QueueSizeRows.write(queue, measured))));
+    }
+    spans.addAll(measured);
+    return spans;
+  }
+
+  /** Returns the spans of a queue from an offset on, with bounded reads and no write. */
+  QueueSizeMeter.Estimate estimate(QueueId queue, long fromOffset, int samples) {
+    QueueBounds bounds = storage.log().bounds(queue);
+    List<SizeSpan> spans = fromOffset <= bounds.min() ? inBlocks(queue, bounds) : new ArrayList<>();
+    QueueBounds range =
+        new QueueBounds(Math.clamp(fromOffset, bounds.min(), bounds.max()), bounds.max());
+    QueueSizeMeter.Estimate rest =
+        meter.estimate(queue, after(spans, range), stored(queue), samples);
+    spans.addAll(rest.spans());
+    return new QueueSizeMeter.Estimate(spans, rest.exact());
+  }
+
+  /** Deletes the measurements of all other topics. */
+  void retainOnly(Set<String> topics) {
+    bytesByTopic.keySet().retainAll(topics);
+    ChunkedWrite.write(
+        storage,
+        TableScan.all(storage.tables(), QueueSizeRows.TABLE).stream()
+            .filter(row -> !topics.contains(QueueSizeRows.queueOf(row).topic()))
+            .<Mutation>map(row -> new Mutation.Delete(QueueSizeRows.TABLE, row.key()))
+            .toList());
+  }
+
+  /** Compaction changes the size of blocks, so their size is never stored here. */
+  private List<SizeSpan> inBlocks(QueueId queue, QueueBounds bounds) {
+    BlockInventory.Extent extent = blocks.extent(queue);
+    List<SizeSpan> spans = new ArrayList<>();
+    if (extent.endOffset() > bounds.min() && extent.bytes() > 0) {
+      SizeCursor last = new SizeCursor(storage.log(), queue, extent.endOffset() - 1, bounds.max());
+      long lastTimeMs = last.hasNext() ? last.next().lastTimeMs() : Long.MAX_VALUE;
+      spans.add(new SizeSpan(bounds.min(), extent.endOffset(), lastTimeMs, extent.bytes()));
+    }
+    return spans;
+  }
+
+  private static QueueBounds after(List<SizeSpan> spans, QueueBounds bounds) {
+    return spans.isEmpty()
+        ? bounds
+        : new QueueBounds(Math.min(spans.getLast().to(), bounds.max()), bounds.max());
+  }
+
+  private List<SizeSpan> stored(QueueId queue) {
+    Bytes key = QueueSizeRows.key(queue);
+    return storage
+        .tables()
+        .get(QueueSizeRows.TABLE, key)
+        .map(QueueSizeRows::decode)
+        .orElse(List.of());
+  }
+}

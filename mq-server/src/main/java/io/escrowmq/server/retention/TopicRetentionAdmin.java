@@ -1,0 +1,49 @@
+package io.escrowmq.server.retention;
+
+import io.escrowmq.broker.topics.CleanupPolicy;
+import io.escrowmq.spi.protocol.RetentionReport;
+import io.escrowmq.spi.protocol.TopicConfig;
+import io.escrowmq.spi.storage.RetentionPolicy;
+import java.util.Optional;
+
+/**
+ * Describes and judges changes of a topic's retention. Stateless.
+ *
+ * @param store the retention of topics without their own
+ */
+public record TopicRetentionAdmin(RetentionPolicy store) {
+
+  /** Returns the retention that applies to the topic. */
+  public RetentionView view(TopicConfig topic) {
+    return RetentionView.of(topic, store);
+  }
+
+  /** Returns the effect of a change; empty if it changes neither retention nor compaction. */
+  public Optional<RetentionLoss> preview(
+      RetentionReport report, TopicConfig before, TopicConfig after) {
+    if (before.attributes().equals(after.attributes())) {
+      return Optional.empty();
+    }
+    // The broker also validates the attributes, so that a preview fails if the change would.
+    return report
+        .preview(after)
+        .filter(_ -> !CleanupPolicy.of(before).equals(CleanupPolicy.of(after)))
+        .map(preview -> RetentionLoss.of(view(after), needsConfirmation(before, after), preview));
+  }
+
+  /** Whether the change shortens a limit, or turns compaction on or off. */
+  public boolean needsConfirmation(TopicConfig before, TopicConfig after) {
+    return CleanupPolicy.of(after).needsConfirmationAfter(CleanupPolicy.of(before), store);
+  }
+
+  /**
+   * Whether the change drops an attribute of a topic that outlives the store's retention. A request
+   * replaces all attributes, so a script that sets another attribute would do that by accident.
+   */
+  public boolean dropsLongRetention(TopicConfig before, TopicConfig after) {
+    return CleanupPolicy.of(before).outlivesStore(store)
+        && RetentionChange.LIMIT_ATTRIBUTES.stream()
+            .anyMatch(
+                it -> before.attributes().containsKey(it) && !after.attributes().containsKey(it));
+  }
+}

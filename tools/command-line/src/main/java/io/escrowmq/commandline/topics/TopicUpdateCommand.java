@@ -1,0 +1,103 @@
+package io.escrowmq.commandline.topics;
+
+import io.escrowmq.commandline.common.CliException;
+import io.escrowmq.commandline.common.ConfirmationPrompt;
+import io.escrowmq.commandline.common.ExitCode;
+import io.escrowmq.commandline.rest.AdminApiClient;
+import io.escrowmq.commandline.text.RestFields;
+import java.io.PrintWriter;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
+
+/** Changes a topic, after a preview of the messages that the change deletes. */
+@Command(
+    name = "update",
+    description =
+        "Changes a topic's queues, retention or compaction. A change that can delete messages"
+            + " shows a preview and asks for confirmation.")
+public final class TopicUpdateCommand implements Callable<Integer> {
+
+  @Mixin AdminApiClient adminApiClient = new AdminApiClient();
+
+  @Parameters(paramLabel = "TOPIC")
+  String topic = "";
+
+  @Option(names = "--queues", paramLabel = "N", description = "Number of queues")
+  @Nullable Integer queues;
+
+  @Mixin RetentionOptions retention = new RetentionOptions();
+
+  @Option(
+      names = {"--dry-run", "--preview"},
+      description = "Only show what would be deleted")
+  boolean dryRun;
+
+  @Option(names = "--reason", paramLabel = "TEXT", description = "The reason, for the audit log")
+  @Nullable String reason;
+
+  @Option(names = "--yes", description = "Do not ask for confirmation")
+  boolean yes;
+
+  @Override
+  public Integer call() {
+    Map<String, Object> change = RestFields.of("queues", queues, "retention", retention.fields());
+    if (change.isEmpty()) {
+      throw new CliException(
+          ExitCode.USAGE,
+          "no change was given",
+          "Pass --queues, --retention, --retention-size, --compact or another option of --help.");
+    }
+    String path = "/api/v1/topics/" + AdminApiClient.encode(topic);
+    requireTopic();
+    JsonNode loss = adminApiClient.send("PUT", path + "?preview=true", change);
+    if (dryRun) {
+      return adminApiClient.print(loss, out -> RetentionText.preview(loss, out));
+    }
+    boolean confirm = loss.path("retention").path("needsConfirmation").asBoolean(false);
+    if (confirm) {
+      confirm(loss);
+    }
+    String query = AdminApiClient.queryString(RestFields.of("confirm", confirm, "reason", reason));
+    JsonNode answer = adminApiClient.send("PUT", path + query, change);
+    return adminApiClient.print(
+        answer,
+        out -> {
+          out.println(
+              "changed %s: %s queues; retention: %s"
+                  .formatted(
+                      topic,
+                      answer.path("writeQueues"),
+                      RetentionText.summary(answer.path("retention"))));
+          answer.path("note").stringValueOpt().ifPresent(out::println);
+        });
+  }
+
+  /** A PUT would create a topic whose name is misspelt. The list covers all brokers. */
+  private void requireTopic() {
+    JsonNode found = adminApiClient.get("/api/v1/topics", RestFields.of("search", topic));
+    if (found
+        .path("topics")
+        .valueStream()
+        .noneMatch(it -> it.path("name").asString().equals(topic))) {
+      throw new CliException(
+          ExitCode.NOT_FOUND,
+          "topic " + topic + " does not exist",
+          "Check the name with 'topic list', or use 'topic create'.");
+    }
+  }
+
+  private void confirm(JsonNode loss) {
+    PrintWriter out = adminApiClient.json ? adminApiClient.err() : adminApiClient.out();
+    RetentionText.preview(loss, out);
+    out.flush();
+    if (!yes) {
+      ConfirmationPrompt.require("change " + topic + "?", topic + " was not changed");
+    }
+  }
+}
