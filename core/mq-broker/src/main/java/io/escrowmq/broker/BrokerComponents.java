@@ -21,6 +21,7 @@ import io.escrowmq.broker.operating.StoredValues;
 import io.escrowmq.broker.operating.UserTable;
 import io.escrowmq.broker.pop.PopService;
 import io.escrowmq.broker.pop.ReadContext;
+import io.escrowmq.broker.retention.TopicCleaner;
 import io.escrowmq.broker.runtime.AckLatencyHistogram;
 import io.escrowmq.broker.runtime.AppendPoller;
 import io.escrowmq.broker.runtime.BrokerRuntime;
@@ -93,8 +94,8 @@ final class BrokerComponents {
   private final AtomicReference<@Nullable Registration> registrations =
       new AtomicReference<>(() -> {});
 
-  /** The engines that run sagas and stream applications. */
-  record Engines(SagaEngine sagas, StreamEngine streams) {}
+  /** The engines that run sagas, stream applications and the cleanup of topics. */
+  record Engines(SagaEngine sagas, StreamEngine streams, TopicCleaner cleaner) {}
 
   BrokerComponents(BrokerCore core) {
     this.core = core;
@@ -145,7 +146,8 @@ final class BrokerComponents {
     engines =
         new Engines(
             new SagaEngine(sagaDependencies()),
-            streams(readContext, messageWriter, encoder, admission));
+            streams(readContext, messageWriter, encoder, admission),
+            core.newTopicCleaner());
     operations = operations(readContext, messageWriter, encoder, sendBackDeduplicator);
     periodicTaskRunner = new PeriodicTaskRunner(core.brokerRuntime(), core.brokerCounters());
   }
@@ -334,7 +336,7 @@ final class BrokerComponents {
     BrokerRuntime brokerRuntime = core.brokerRuntime();
     MessageLog log = core.storage().log();
     Registration waiting = log.onAppend((queue, _) -> appended(queue));
-    Registration readers = core.storage().maintenance().readBy(core.unread());
+    Registration readers = engines.cleaner().start(core.unread());
     AppendPoller poll = new AppendPoller(log, brokerRuntime, this::watchedQueues, this::appended);
     registrations.set(() -> {
       waiting.close();
@@ -355,7 +357,7 @@ final class BrokerComponents {
     periodicTaskRunner.every(
         settings.timings().retention().toMillis(),
         "removing old messages",
-        () -> core.applyRetention(engines.sagas()));
+        () -> core.applyRetention(engines.cleaner(), engines.sagas()));
     periodicTaskRunner.nowAndEvery(
         UserTable.KEY_CHECK_INTERVAL_MS,
         "encrypting users' secrets",
@@ -402,6 +404,7 @@ final class BrokerComponents {
   Map<String, Long> statistics() {
     Map<String, Long> statistics = new TreeMap<>();
     core.addTo(statistics);
+    engines.cleaner().addTo(statistics);
     pullService.addTo(statistics);
     deviceSupport.addTo(statistics);
     engines.sagas().addTo(statistics);

@@ -1,6 +1,7 @@
 package io.escrowmq.broker;
 
 import io.escrowmq.broker.audit.StoredAuditLog;
+import io.escrowmq.broker.blocks.BlockStorage;
 import io.escrowmq.broker.devices.DeviceSessionAdmin;
 import io.escrowmq.broker.letters.ResendRetention;
 import io.escrowmq.broker.members.ClientRegistry;
@@ -12,7 +13,8 @@ import io.escrowmq.broker.offsets.OffsetTable;
 import io.escrowmq.broker.offsets.RewindGuard;
 import io.escrowmq.broker.operating.StoredAuthority;
 import io.escrowmq.broker.quotas.StoredQuotas;
-import io.escrowmq.broker.retention.BlockInventory;
+import io.escrowmq.broker.retention.TopicCleaner;
+import io.escrowmq.broker.retention.TopicRetention;
 import io.escrowmq.broker.retention.TopicSizes;
 import io.escrowmq.broker.retention.UnreadMessageTracker;
 import io.escrowmq.broker.runtime.BrokerAdmissionControl;
@@ -46,7 +48,7 @@ record BrokerCore(
     BrokerSettings settings,
     BrokerRuntime brokerRuntime,
     IdGenerator idGenerator,
-    Storage storage,
+    BlockStorage storage,
     StoredAuditLog audit,
     BrokerAdmissionControl brokerAdmissionControl,
     BrokerCounters brokerCounters,
@@ -66,7 +68,10 @@ record BrokerCore(
 
   /** Creates the components and loads their state from the store. Blocks. */
   static BrokerCore load(
-      BrokerSettings settings, Storage storage, BrokerRuntime runtime, RandomBytesSource random) {
+      BrokerSettings settings,
+      BlockStorage storage,
+      BrokerRuntime runtime,
+      RandomBytesSource random) {
     TimeSource time = runtime.time();
     IdGenerator idGenerator = new IdGenerator(random);
     StoredAuditLog audit = new StoredAuditLog(storage, time, idGenerator.firstNumber());
@@ -121,7 +126,7 @@ record BrokerCore(
             settings,
             counters,
             time,
-            new TopicSizes(storage, BlockInventory.EMPTY)),
+            new TopicSizes(storage)),
         new StoreRewinds(storage, audit, new RewindGuard(offsets, time)),
         new StoredQuotas(storage, audit, topicManager, authority.enforced(), runtime, contention));
   }
@@ -178,7 +183,7 @@ record BrokerCore(
     brokerCounters.flow.acknowledged().addTo(statistics);
     brokerCounters.decisionTimes.addTo(statistics);
     rewinds.addTo(statistics);
-    unread.sizes().addTo(statistics);
+
     authority.userTable().addTo(statistics);
     statistics.put("in-flight-bytes", brokerAdmissionControl.inFlightBytes());
     statistics.put("topics", (long) topicManager.count());
@@ -203,8 +208,21 @@ record BrokerCore(
         .orElseGet(() -> new RetentionClock(time, 0, storage.tables(), storage::write));
   }
 
+  TopicCleaner newTopicCleaner() {
+    return new TopicCleaner(
+        storage,
+        new TopicRetention(
+            storage,
+            topicManager,
+            retentionClock,
+            unread,
+            settings.retention().store(),
+            unread.sizes()),
+        brokerRuntime.time());
+  }
+
   /** Deletes data whose retention has expired. Blocks. */
-  void applyRetention(SagaEngine sagas) {
+  void applyRetention(TopicCleaner topics, SagaEngine sagas) {
     if (storage.maintenance().clock().isEmpty()) {
       retentionClock.look();
       if (!clock.isTrusted()) {
@@ -212,7 +230,7 @@ record BrokerCore(
       }
     }
     // Topic retention runs first, so that the store can reclaim the freed space in the same pass.
-    unread.applyTopicRetention();
+    topics.run();
     storage.maintenance().retain();
     new ResendRetention(storage).run();
     audit.deleteBefore(retentionClock.storedBefore(settings.security().auditRetention()));

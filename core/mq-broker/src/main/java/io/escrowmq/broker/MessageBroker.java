@@ -1,5 +1,6 @@
 package io.escrowmq.broker;
 
+import io.escrowmq.broker.blocks.BlockStorage;
 import io.escrowmq.broker.intake.IntakeManager;
 import io.escrowmq.broker.intake.IntakeTopicAllowlist;
 import io.escrowmq.broker.intake.RelayedIntake;
@@ -131,7 +132,9 @@ public final class MessageBroker implements BrokerServices, AutoCloseable {
       Storage storage,
       BrokerRuntime brokerRuntime,
       AutoCloseable threads) {
-    BrokerCore core = BrokerCore.load(settings, storage, brokerRuntime, RandomBytesSource.system());
+    BrokerCore core =
+        BrokerCore.load(
+            settings, new BlockStorage(storage), brokerRuntime, RandomBytesSource.system());
     core.rewinds().load(settings.name());
     BrokerComponents components = new BrokerComponents(core);
     components.start();

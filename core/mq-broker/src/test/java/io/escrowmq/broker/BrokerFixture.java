@@ -1,5 +1,6 @@
 package io.escrowmq.broker;
 
+import io.escrowmq.broker.blocks.BlockStorage;
 import io.escrowmq.broker.runtime.BrokerRuntime;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.spi.protocol.BrokerException;
@@ -16,6 +17,7 @@ import io.escrowmq.spi.storage.Capability;
 import io.escrowmq.spi.storage.Disk;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageBatch;
+import io.escrowmq.spi.storage.MessageLog;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.ReadLimits;
 import io.escrowmq.spi.storage.StorageContext;
@@ -28,6 +30,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -56,7 +59,7 @@ final class BrokerFixture implements AutoCloseable {
   SpanRecorder spans = SpanRecorder.NONE;
 
   BrokerFixture(BrokerSettings settings) {
-    this(settings, Set.of(Capability.PUSH_NOTIFICATIONS));
+    this(settings, Set.of(Capability.PUSH_NOTIFICATIONS, Capability.RETENTION_GUARD));
   }
 
   BrokerFixture(BrokerSettings settings, Set<Capability> capabilities) {
@@ -142,11 +145,16 @@ final class BrokerFixture implements AutoCloseable {
   }
 
   List<Message> messages(QueueId queue) {
-    long from = storage.log().bounds(queue).min();
-    try (MessageBatch batch =
-        storage.log().read(queue, from, new ReadLimits(100_000, Integer.MAX_VALUE))) {
-      return batch.messages().stream().map(Message::copy).toList();
+    MessageLog log = new BlockStorage(storage).log();
+    long from = log.bounds(queue).min();
+    List<Message> all = new ArrayList<>();
+    while (from < log.bounds(queue).max()) {
+      try (MessageBatch batch = log.read(queue, from, new ReadLimits(100_000, Integer.MAX_VALUE))) {
+        batch.messages().forEach(message -> all.add(message.copy()));
+        from = batch.messages().getLast().queueOffset() + 1;
+      }
     }
+    return all;
   }
 
   List<String> bodies(String topic, int queue) {

@@ -242,7 +242,7 @@ final class TopicRetentionTest {
     return report().preview(config("t", queues, attributes)).orElseThrow();
   }
 
-  private static TopicConfig config(String name, int queues, String attributes) {
+  static TopicConfig config(String name, int queues, String attributes) {
     Map<String, String> parsed = new HashMap<>();
     for (String pair : attributes.split(" ", -1)) {
       parsed.put(pair.substring(0, pair.indexOf('=')), pair.substring(pair.indexOf('=') + 1));

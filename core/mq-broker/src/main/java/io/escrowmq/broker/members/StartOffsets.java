@@ -1,5 +1,6 @@
 package io.escrowmq.broker.members;
 
+import io.escrowmq.broker.blocks.BlockStorage;
 import io.escrowmq.broker.offsets.OffsetTable;
 import io.escrowmq.broker.offsets.RewindGuard;
 import io.escrowmq.broker.settings.TopicNames;
@@ -9,7 +10,6 @@ import io.escrowmq.spi.protocol.Subscription;
 import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
-import io.escrowmq.spi.storage.Storage;
 
 /**
  * Stores the start offsets of a new group that consumes only new messages. Without them, a client
@@ -19,7 +19,7 @@ import io.escrowmq.spi.storage.Storage;
  * groups start there at 0.
  */
 public record StartOffsets(
-    Storage storage, ReadChecks checks, OffsetTable offsets, RewindGuard rewindGuard) {
+    BlockStorage storage, ReadChecks checks, OffsetTable offsets, RewindGuard rewindGuard) {
 
   /** Called when a member subscribes to a topic. Blocks. */
   public void subscribed(Heartbeat.Consumer consumer, Subscription subscription) {
@@ -35,7 +35,7 @@ public record StartOffsets(
     for (int queue = 0; queue < topic.readQueues(); queue++) {
       QueueId id = new QueueId(topic.name(), queue);
       QueueBounds bounds = storage.log().bounds(id);
-      if (bounds.min() > 0 && offsets.find(consumer.group(), id).isEmpty()) {
+      if (!storage.isYoung(id) && offsets.find(consumer.group(), id).isEmpty()) {
         offsets.commitAsync(consumer.group(), id, rewindGuard.startOffset(id, bounds.max()));
         stored = true;
       }

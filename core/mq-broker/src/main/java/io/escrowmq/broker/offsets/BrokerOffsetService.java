@@ -1,5 +1,6 @@
 package io.escrowmq.broker.offsets;
 
+import io.escrowmq.broker.blocks.BlockStorage;
 import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.broker.topics.ReadChecks;
@@ -14,14 +15,13 @@ import io.escrowmq.spi.storage.MessageIndex;
 import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.ReadLimits;
-import io.escrowmq.spi.storage.Storage;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
 /** Serves clients' requests for consumer offsets, queue bounds and message lookups. */
 public record BrokerOffsetService(
-    Storage storage,
+    BlockStorage storage,
     TopicManager topics,
     OffsetTable table,
     ReadChecks checks,
@@ -38,7 +38,7 @@ public record BrokerOffsetService(
       if (stored.isPresent() || !zeroIfYoung) {
         return stored;
       }
-      return storage.log().bounds(queue).min() == 0 ? OptionalLong.of(0) : OptionalLong.empty();
+      return storage.isYoung(queue) ? OptionalLong.of(0) : OptionalLong.empty();
     });
   }
 

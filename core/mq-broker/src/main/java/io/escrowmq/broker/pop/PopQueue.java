@@ -386,7 +386,7 @@ final class PopQueue {
 
     private long startOffset(boolean fromEnd) {
       QueueBounds bounds = readContext.log().bounds(queue);
-      return fromEnd && bounds.min() > 0 ? bounds.max() : bounds.min();
+      return fromEnd && !readContext.storage().isYoung(queue) ? bounds.max() : bounds.min();
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.escrowmq.broker.pop;
 
+import io.escrowmq.broker.blocks.BlockStorage;
 import io.escrowmq.broker.filter.FilterCompiler;
 import io.escrowmq.broker.filter.MessageFilter;
 import io.escrowmq.broker.offsets.OffsetTable;
@@ -11,13 +12,12 @@ import io.escrowmq.broker.topics.ReadChecks;
 import io.escrowmq.spi.protocol.Subscription;
 import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.storage.MessageLog;
-import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.TimeSource;
 import java.util.Optional;
 
 /** The components and access checks that pull and POP requests share. Thread-safe; may block. */
 public record ReadContext(
-    Storage storage,
+    BlockStorage storage,
     BrokerRuntime runtime,
     BrokerAdmissionControl admissionControl,
     ReadChecks checks,

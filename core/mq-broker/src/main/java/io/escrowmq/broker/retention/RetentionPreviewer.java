@@ -103,6 +103,7 @@ final class RetentionPreviewer {
           examined++;
           bytes += message.size();
           policy
+              .keySource()
               .keyOf(message.propertiesText())
               .map(key -> newest.put(key, message.queueOffset()))
               .ifPresent(older::add);

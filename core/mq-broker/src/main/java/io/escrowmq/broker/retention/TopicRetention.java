@@ -1,5 +1,7 @@
 package io.escrowmq.broker.retention;
 
+import io.escrowmq.broker.blocks.BlockQueue;
+import io.escrowmq.broker.blocks.BlockStorage;
 import io.escrowmq.broker.runtime.ChunkedWrite;
 import io.escrowmq.broker.topics.CleanupPolicy;
 import io.escrowmq.broker.topics.TopicManager;
@@ -11,7 +13,6 @@ import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.QueueReaders;
 import io.escrowmq.spi.storage.RetentionClock;
 import io.escrowmq.spi.storage.RetentionPolicy;
-import io.escrowmq.spi.storage.Storage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -27,7 +28,7 @@ import java.util.function.Predicate;
  * maximum age to blocks of other topics, which the engine does not know. Blocks.
  */
 public record TopicRetention(
-    Storage storage,
+    BlockStorage storage,
     TopicManager topics,
     RetentionClock clock,
     QueueReaders readers,
@@ -44,17 +45,21 @@ public record TopicRetention(
         custom.add(topic.name());
       }
     }
+    if (!custom.isEmpty()) {
+      topics.requireRetentionGuard();
+    }
     Map<String, List<QueueId>> queues =
         custom.isEmpty() ? new HashMap<>() : queuesOf(storage.log(), custom::contains);
     custom.forEach(topic -> queues.putIfAbsent(topic, List.of()));
-    for (QueueId queue : sizes.queuesWithBlocks()) {
+    for (BlockQueue blocks : storage.queuesWithBlocks()) {
+      QueueId queue = blocks.id();
       if (!custom.contains(queue.topic())) {
         queues.computeIfAbsent(queue.topic(), _ -> new ArrayList<>()).add(queue);
       }
     }
     Set<String> measured = new HashSet<>();
     queues.forEach((topic, ofTopic) -> {
-      CleanupPolicy policy = policyOf(topic);
+      CleanupPolicy policy = topics.cleanupPolicyOf(topic);
       policy.effectiveMaxAge(store).ifPresent(age -> expire(topic, ofTopic, age, policy));
       if (policy.maxBytes().isPresent()) {
         limitSize(topic, ofTopic, policy);
@@ -88,11 +93,6 @@ public record TopicRetention(
     return bounds.size() == 0 || timeMs <= 0 ? bounds.min() : log.offsetAt(queue, timeMs);
   }
 
-  private CleanupPolicy policyOf(String topic) {
-    TopicConfig config = topics.find(topic);
-    return CleanupPolicy.of(config == null ? TopicConfig.of(topic, 1) : config);
-  }
-
   private void expire(String topic, List<QueueId> queues, Duration age, CleanupPolicy policy) {
     long beforeMs = clock.storedBefore(age);
     Map<QueueId, Long> offsets = new HashMap<>();
@@ -120,7 +120,7 @@ public record TopicRetention(
       }
     });
     // Measuring can take minutes, during which an operator may have corrected the limit.
-    if (deleted.isEmpty() || !policy.equals(policyOf(topic))) {
+    if (deleted.isEmpty() || !policy.equals(topics.cleanupPolicyOf(topic))) {
       return 0;
     }
     ChunkedWrite.write(storage, trims);

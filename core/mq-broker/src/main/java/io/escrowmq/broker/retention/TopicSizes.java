@@ -1,5 +1,6 @@
 package io.escrowmq.broker.retention;
 
+import io.escrowmq.broker.blocks.BlockStorage;
 import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.broker.runtime.ChunkedWrite;
 import io.escrowmq.broker.runtime.TableScan;
@@ -7,7 +8,6 @@ import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
-import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.WriteBatch;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,20 +23,15 @@ import java.util.concurrent.atomic.LongAdder;
  */
 public final class TopicSizes {
 
-  private final Storage storage;
-  private final BlockInventory blocks;
+  private final BlockStorage storage;
   private final QueueSizeMeter meter;
   private final Map<String, Long> bytesByTopic = new ConcurrentHashMap<>();
   private final LongAdder deletedMessages = new LongAdder();
 
-  public TopicSizes(Storage storage, BlockInventory blocks) {
+  public TopicSizes(BlockStorage storage) {
     this.storage = storage;
-    this.blocks = blocks;
-    this.meter = new QueueSizeMeter(storage.log());
-  }
 
-  Set<QueueId> queuesWithBlocks() {
-    return blocks.queuesWithBlocks();
+    this.meter = new QueueSizeMeter(storage.log());
   }
 
   /** Returns the topic's size after the last retention pass. */
@@ -96,7 +91,7 @@ public final class TopicSizes {
 
   /** Compaction changes the size of blocks, so their size is never stored here. */
   private List<SizeSpan> inBlocks(QueueId queue, QueueBounds bounds) {
-    BlockInventory.Extent extent = blocks.extent(queue);
+    BlockStorage.Extent extent = storage.extent(queue);
     List<SizeSpan> spans = new ArrayList<>();
     if (extent.endOffset() > bounds.min() && extent.bytes() > 0) {
       SizeCursor last = new SizeCursor(storage.log(), queue, extent.endOffset() - 1, bounds.max());

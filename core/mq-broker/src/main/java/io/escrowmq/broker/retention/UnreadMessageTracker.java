@@ -280,24 +280,21 @@ public record UnreadMessageTracker(
 
   @Override
   public Optional<Duration> keptFor(String topic) {
-    return policyOf(topic).effectiveMaxAge(settings.retention().store());
-  }
-
-  private CleanupPolicy policyOf(String topic) {
-    TopicConfig config = topics.find(topic);
-    return CleanupPolicy.of(config == null ? TopicConfig.of(topic, 1) : config);
+    return topics.cleanupPolicyOf(topic).effectiveMaxAge(settings.retention().store());
   }
 
   @Override
   public OptionalLong sizeBytes(String topic) {
-    return policyOf(topic).maxBytes().isPresent() ? sizes.lastBytes(topic) : OptionalLong.empty();
+    return topics.cleanupPolicyOf(topic).maxBytes().isPresent()
+        ? sizes.lastBytes(topic)
+        : OptionalLong.empty();
   }
 
   @Override
   public Optional<Preview> preview(TopicConfig changed) {
     String topic = changed.name();
     TopicAttributes.check(changed, topics.find(topic));
-    CleanupPolicy earlier = policyOf(topic);
+    CleanupPolicy earlier = topics.cleanupPolicyOf(topic);
     CleanupPolicy policy = CleanupPolicy.of(changed);
     return BrokerExceptions.translate(() -> {
       RetentionPreviewer previewer = new RetentionPreviewer(storage.log(), topic, earlier);
@@ -311,11 +308,6 @@ public record UnreadMessageTracker(
       return Optional.of(
           previewer.result(TopicReaders.of(Set.of(topic), registry, offsets).of(topic)));
     });
-  }
-
-  /** Enforces the topics' own limits on age and size once. */
-  public void applyTopicRetention() {
-    new TopicRetention(storage, topics, clock, this, settings.retention().store(), sizes).run();
   }
 
   @Override

@@ -17,8 +17,11 @@ public final class ChunkedWrite {
 
   /** Writes the mutations in order. Blocks. Does nothing if the list is empty. */
   public static void write(Storage storage, List<Mutation> mutations) {
-    for (int from = 0; from < mutations.size(); from += WriteBatch.MAX_MUTATIONS) {
-      int to = Math.min(mutations.size(), from + WriteBatch.MAX_MUTATIONS);
+    // The blocks and the archive of a queue each add a row to a trim.
+    boolean trims = mutations.stream().anyMatch(Mutation.Trim.class::isInstance);
+    int size = trims ? WriteBatch.MAX_MUTATIONS / 3 : WriteBatch.MAX_MUTATIONS;
+    for (int from = 0; from < mutations.size(); from += size) {
+      int to = Math.min(mutations.size(), from + size);
       BrokerExceptions.await(
           storage.write(new WriteBatch(mutations.subList(from, to), Optional.empty())));
     }

@@ -17,6 +17,7 @@ import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.HeldMessage;
 import io.escrowmq.spi.storage.HoldId;
 import io.escrowmq.spi.storage.HoldKind;
+import io.escrowmq.spi.storage.HoldStatus;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageIndex;
 import io.escrowmq.spi.storage.Mutation;
@@ -164,18 +165,20 @@ public final class IdempotentMessageWriter {
   }
 
   private Optional<Message> visible(HoldId id, Message resent) {
-    long position = storage.escrow().status(id).position();
-    if (position >= 0) {
-      return storage.log().at(position);
+    HoldStatus status = storage.escrow().status(id);
+    Optional<Message> atPosition =
+        status.position() >= 0 ? storage.log().at(status.position()) : Optional.empty();
+    if (atPosition.isPresent()) {
+      return atPosition;
     }
-    // A copy that an earlier release made records which holds were released, but not their new
-    // positions.
+    // A message in a block has another position, and a copy that an earlier release made has no
+    // positions of released holds.
     MessageIndex.Query query =
         new MessageIndex.Query(
             resent.topic(),
             MessageIndex.Field.UNIQUE_ID,
             resent.uniqueKey().orElse(""),
-            0,
+            Math.max(0, status.decidedAtMs()),
             Long.MAX_VALUE,
             1,
             Optional.empty());

@@ -8,6 +8,7 @@ import io.escrowmq.broker.runtime.BrokerAdmissionControl;
 import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.broker.runtime.IdGenerator;
 import io.escrowmq.broker.settings.BrokerSettings;
+import io.escrowmq.broker.topics.CompactionKeys;
 import io.escrowmq.broker.topics.TopicAttributes;
 import io.escrowmq.broker.topics.TopicManager;
 import io.escrowmq.spi.protocol.BrokerException;
@@ -16,7 +17,6 @@ import io.escrowmq.spi.protocol.SendRequest;
 import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.messages.PropertyNames;
 import io.escrowmq.spi.storage.MessageFormat;
-import io.escrowmq.spi.storage.MessageProperties;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.spi.storage.batch.EntryCursor;
@@ -120,8 +120,8 @@ public final class MessageAdmission {
 
   /**
    * Returns the message's queue, or rejects the message if the topic does not accept it. If the
-   * request leaves the choice to the broker, messages with the same ordering key go to the same
-   * queue: the queue that official producers choose for a string key.
+   * request leaves the choice to the broker, messages with the same ordering key or compaction key
+   * go to the same queue: the queue that official producers choose for a string key.
    */
   public QueueId queueFor(SendRequest request, TopicConfig topic) {
     TopicManager.requireWritable(topic);
@@ -129,7 +129,7 @@ public final class MessageAdmission {
     if (queue < 0) {
       return new QueueId(
           topic.name(),
-          MessageProperties.find(request.propertiesText(), PropertyNames.ORDERING_KEY)
+          CompactionKeys.partitionKey(topic, request.propertiesText())
               .map(key -> queueOfKey(key, topic))
               .orElseGet(() -> idGenerator.nextRoundRobin(topic.writeQueues())));
     }
@@ -180,9 +180,10 @@ public final class MessageAdmission {
       scan = checkRequest(request, origin);
       TopicManager.requireWritable(topic);
       if (topicManager.isSagaTopic(topic.name())) {
-        SagaChecks.targets(request, topicManager).forEach(this::checkTakesPlainMessages);
+        SagaChecks.targets(request, topicManager).forEach(this::checkTakesSagaMessages);
       }
       checkKind(topic, scan, origin);
+      CompactionKeys.require(topic, request.propertiesText());
       if (scan.hasDelay()) {
         deliverAtMs = deliveryTimes.of(scan, time.nowMs());
       }
@@ -244,6 +245,7 @@ public final class MessageAdmission {
     }
     if (unchanged) {
       checkKind(topic, scan, SendOrigin.BATCH);
+      CompactionKeys.require(topic, text);
     }
     return unchanged;
   }
@@ -268,6 +270,16 @@ public final class MessageAdmission {
    */
   private static String withoutForgedSender(String text, SendOrigin origin) {
     return origin == SendOrigin.DEVICE ? text : PropertyNames.withoutSender(text);
+  }
+
+  private void checkTakesSagaMessages(TopicConfig topic) {
+    checkTakesPlainMessages(topic);
+    if (TopicAttributes.compaction(topic).isPresent()) {
+      throw new BrokerException(
+          ErrorCode.MESSAGE_ILLEGAL,
+          "topic " + topic.name() + " is compacted, which could delete a saga's unread messages",
+          "Turn the topic's compaction off, or use another topic for the saga.");
+    }
   }
 
   /** Rejects a topic whose message type excludes plain messages, if type checking is enabled. */

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.escrowmq.broker.sending.AdmittedMessage;
 import io.escrowmq.broker.sending.SendOrigin;
+import io.escrowmq.broker.topics.CompactionKeys;
 import io.escrowmq.spi.protocol.SendRequest;
 import io.escrowmq.spi.protocol.SendRequestBuilder;
 import io.escrowmq.spi.protocol.TopicConfig;
@@ -108,7 +109,11 @@ final class CommitOutputEncoder {
     String given = target.topic == null ? "" : checkedProperties(output.properties());
     String own = target.topic == null ? "" : withKey(given, output.key());
     target.messages++;
-    if (!canBatch(target, output, given) || !addToBatch(target, queue, output, own)) {
+    if (target.topic != null) {
+      CompactionKeys.require(target.topic, own);
+    }
+    if (!canBatch(target, output, given.isEmpty() ? given : own)
+        || !addToBatch(target, queue, output, own)) {
       close(target, queue);
       append(target, single(target, new QueueId(target.name, queue), output, own));
     }
@@ -123,7 +128,8 @@ final class CommitOutputEncoder {
       target.batching = batching;
       return target;
     }
-    SendRequest request = request(first, "");
+    SendRequest request =
+        request(first, withKey(checkedProperties(first.properties()), first.key()));
     TopicConfig topic = dependencies.admission().awaitTopic(request, SendOrigin.STREAM);
     Target target = new Target(first.name(), topic, Math.max(1, topic.writeQueues()));
     target.batching = batching && !dependencies.topicManager().isSagaTopic(topic.name());

@@ -25,25 +25,25 @@ public record CompactionPolicy(KeySource keySource, Duration minLag, Duration to
     /** The whole value of the property KEYS, as in RocketMQ 5. */
     KEYS,
     /** The ordering key, which stream tables use. */
-    ORDERING_KEY
-  }
+    ORDERING_KEY;
 
-  /**
-   * Returns the compaction key in the text form of a message's properties; empty if the key is
-   * missing or ambiguous. Compaction keeps every message without a key.
-   */
-  public Optional<String> keyOf(String properties) {
-    return switch (keySource) {
-      case KEYS -> nonEmpty(properties, MessageProperties.KEYS);
-      case ORDERING_KEY -> nonEmpty(properties, PropertyNames.ORDERING_KEY);
-      case ANY -> {
-        Optional<String> keys = nonEmpty(properties, MessageProperties.KEYS);
-        Optional<String> orderingKey = nonEmpty(properties, PropertyNames.ORDERING_KEY);
-        boolean ambiguous =
-            keys.isPresent() && orderingKey.isPresent() && !keys.equals(orderingKey);
-        yield ambiguous ? Optional.empty() : keys.or(() -> orderingKey);
-      }
-    };
+    /**
+     * Returns the compaction key in the text form of a message's properties; empty if the key is
+     * missing or ambiguous. Compaction keeps every message without a key.
+     */
+    public Optional<String> keyOf(String properties) {
+      return switch (this) {
+        case KEYS -> nonEmpty(properties, MessageProperties.KEYS);
+        case ORDERING_KEY -> nonEmpty(properties, PropertyNames.ORDERING_KEY);
+        case ANY -> {
+          Optional<String> keys = nonEmpty(properties, MessageProperties.KEYS);
+          Optional<String> orderingKey = nonEmpty(properties, PropertyNames.ORDERING_KEY);
+          boolean ambiguous =
+              keys.isPresent() && orderingKey.isPresent() && !keys.equals(orderingKey);
+          yield ambiguous ? Optional.empty() : keys.or(() -> orderingKey);
+        }
+      };
+    }
   }
 
   /** Whether the message deletes its key. */

@@ -122,15 +122,20 @@ public final class TopicAttributes {
 
   /** Returns the topic's compaction settings, if the topic is compacted. */
   public static Optional<CompactionPolicy> compaction(TopicConfig topic) {
-    if (!COMPACTION.equals(topic.attributes().get(CLEANUP_POLICY))
-        || !CleanupAttributeRules.isCompactable(topic.name())) {
-      return Optional.empty();
-    }
-    return Optional.of(
-        new CompactionPolicy(
-            keySource(topic).orElse(CompactionPolicy.KeySource.ANY),
-            millis(topic, MIN_COMPACTION_LAG_MS).orElse(DEFAULT_COMPACTION_LAG),
-            millis(topic, DELETE_RETENTION_MS).orElse(DEFAULT_TOMBSTONE_RETENTION)));
+    return compactionKey(topic)
+        .map(source ->
+            new CompactionPolicy(
+                source,
+                millis(topic, MIN_COMPACTION_LAG_MS).orElse(DEFAULT_COMPACTION_LAG),
+                millis(topic, DELETE_RETENTION_MS).orElse(DEFAULT_TOMBSTONE_RETENTION)));
+  }
+
+  /** Returns the source of a compacted topic's keys. Cheap enough for every send. */
+  static Optional<CompactionPolicy.KeySource> compactionKey(TopicConfig topic) {
+    return COMPACTION.equals(topic.attributes().get(CLEANUP_POLICY))
+            && CleanupAttributeRules.isCompactable(topic.name())
+        ? Optional.of(keySource(topic).orElse(CompactionPolicy.KeySource.ANY))
+        : Optional.empty();
   }
 
   static Optional<CompactionPolicy.KeySource> keySource(TopicConfig topic) {

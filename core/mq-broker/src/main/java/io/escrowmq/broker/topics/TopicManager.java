@@ -12,9 +12,12 @@ import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.TopicServices;
 import io.escrowmq.spi.protocol.sagas.SagaDesk;
+import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.Capability;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.RetentionGuard;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.tx.MultiMessageCoordinator;
@@ -38,6 +41,7 @@ import org.slf4j.LoggerFactory;
 public final class TopicManager implements TopicServices {
 
   private static final Logger LOG = LoggerFactory.getLogger(TopicManager.class);
+  private static final String RETENTION_GUARD = "topics";
   private static final int INTERNAL_QUEUES = VirtualTopicRoutes.INTERNAL_QUEUES;
 
   /**
@@ -115,6 +119,19 @@ public final class TopicManager implements TopicServices {
     return found;
   }
 
+  /** Returns the topic's own retention rules; a topic that does not exist has none. */
+  public CleanupPolicy cleanupPolicyOf(String topic) {
+    TopicConfig config = topics.find(topic);
+    return CleanupPolicy.of(config == null ? TopicConfig.of(topic, 1) : config);
+  }
+
+  /** Makes the engine's retention wait for the broker after every start. Blocks. */
+  public void requireRetentionGuard() {
+    if (storage.tables().get(RetentionGuard.TABLE, Bytes.utf8(RETENTION_GUARD)).isEmpty()) {
+      BrokerExceptions.await(storage.write(WriteBatch.of(RetentionGuard.require(RETENTION_GUARD))));
+    }
+  }
+
   public int maxQueues() {
     return settings.limits().maxQueuesPerTopic();
   }
@@ -147,6 +164,7 @@ public final class TopicManager implements TopicServices {
           "Use the sum of 2 (write), 4 (read) and 1 (inherit).");
     }
     TopicAttributes.check(topic, topics.find(topic.name()));
+    checkEngineSupports(topic);
     TopicConfig before = change(topic);
     if (before != null && before.readQueues() > topic.readQueues()) {
       warnOfHidden(before, topic.readQueues());
@@ -154,11 +172,28 @@ public final class TopicManager implements TopicServices {
     LOG.info("topic {} created or changed: {}", topic.name(), topic);
   }
 
+  private void checkEngineSupports(TopicConfig topic) {
+    CleanupPolicy policy = CleanupPolicy.of(topic);
+    if (policy.outlivesStore(settings.retention().store())
+        && !policy.equals(cleanupPolicyOf(topic.name()))
+        && !storage.capabilities().contains(Capability.RETENTION_GUARD)) {
+      throw new BrokerException(
+          ErrorCode.INVALID_PARAMETER,
+          "topic "
+              + topic.name()
+              + " cannot outlive the store's retention: the storage engine lacks the capability RETENTION_GUARD",
+          "Update the engine, or omit compaction and the size limit and raise escrowmq.storage.retention.max-age.");
+    }
+  }
+
   /** Writes the topic's row and audit record, and returns the previous configuration. */
   private @Nullable TopicConfig change(TopicConfig topic) {
     synchronized (changeLock) {
       TopicConfig before = topics.find(topic.name());
       WriteBatch.Builder batch = WriteBatch.builder().add(putOf(topic));
+      if (CleanupPolicy.of(topic).isCustom()) {
+        batch.add(RetentionGuard.require(RETENTION_GUARD));
+      }
       if (!topic.equals(before)) {
         String action = before == null ? "topic.create" : "topic.update";
         batch.add(

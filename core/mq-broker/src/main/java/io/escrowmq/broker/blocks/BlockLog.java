@@ -1,0 +1,129 @@
+package io.escrowmq.broker.blocks;
+
+import io.escrowmq.spi.storage.AppendListener;
+import io.escrowmq.spi.storage.FileRange;
+import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.MessageBatch;
+import io.escrowmq.spi.storage.MessageLog;
+import io.escrowmq.spi.storage.QueueBounds;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.ReadLimits;
+import io.escrowmq.spi.storage.Registration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Reads a queue from the engine, and from the blocks below the engine's minimum offset. Every
+ * method asks the engine first: blocks are published before the engine deletes its copies, so this
+ * order cannot miss a message that moves in between. Thread-safe.
+ */
+record BlockLog(MessageLog engine, BlockQueueRegistry registry, BlockReader reader)
+    implements MessageLog {
+
+  /** The engine's messages with the bounds of the whole queue. */
+  private record ExtendedBatch(MessageBatch batch, QueueBounds bounds) implements MessageBatch {
+
+    @Override
+    public List<Message> messages() {
+      return batch.messages();
+    }
+
+    @Override
+    public Optional<FileRange> fileRange(int index) {
+      return batch.fileRange(index);
+    }
+
+    @Override
+    public void close() {
+      batch.close();
+    }
+  }
+
+  @Override
+  public MessageBatch read(QueueId queue, long fromOffset, ReadLimits limits) {
+    return withBlocks(engine.read(queue, fromOffset, limits), queue, fromOffset, limits);
+  }
+
+  @Override
+  public MessageBatch readRecordBatches(QueueId queue, long fromOffset, ReadLimits limits) {
+    return withBlocks(
+        engine.readRecordBatches(queue, fromOffset, limits), queue, fromOffset, limits);
+  }
+
+  private MessageBatch withBlocks(
+      MessageBatch ofEngine, QueueId queue, long fromOffset, ReadLimits limits) {
+    BlockQueue blocks = registry.find(queue);
+    if (blocks == null) {
+      return ofEngine;
+    }
+    long engineMin = ofEngine.bounds().min();
+    QueueBounds bounds = blocks.extend(ofEngine.bounds());
+    if (!ofEngine.messages().isEmpty() || fromOffset < bounds.min() || fromOffset >= engineMin) {
+      return new ExtendedBatch(ofEngine, bounds);
+    }
+    ofEngine.close();
+    List<Message> messages = readBlocks(blocks, fromOffset, engineMin, limits);
+    return messages.isEmpty()
+        ? read(queue, engineMin, limits)
+        : MessageBatch.owned(messages, bounds);
+  }
+
+  private List<Message> readBlocks(BlockQueue queue, long from, long to, ReadLimits limits) {
+    List<Message> messages = new ArrayList<>();
+    long bytes = 0;
+    List<Message> block = reader.messagesFrom(queue, from);
+    while (!block.isEmpty()) {
+      for (Message message : block) {
+        bytes += message.size();
+        if (message.queueOffset() >= to || (bytes > limits.maxBytes() && !messages.isEmpty())) {
+          return messages;
+        }
+        messages.add(message);
+        if (messages.size() == limits.maxMessages()) {
+          return messages;
+        }
+      }
+      block = reader.messagesFrom(queue, block.getLast().queueOffset() + 1);
+    }
+    return messages;
+  }
+
+  @Override
+  public QueueBounds bounds(QueueId queue) {
+    QueueBounds ofEngine = engine.bounds(queue);
+    BlockQueue blocks = registry.find(queue);
+    return blocks == null ? ofEngine : blocks.extend(ofEngine);
+  }
+
+  /** In a compacted queue, the result can be in the gap before the first message of that time. */
+  @Override
+  public long offsetAt(QueueId queue, long timeMs) {
+    long offset = engine.offsetAt(queue, timeMs);
+    if (registry.find(queue) == null || offset > engine.bounds(queue).min()) {
+      return offset;
+    }
+    BlockQueue blocks = registry.find(queue);
+    return blocks != null && blocks.hasOffsets() ? reader.offsetAt(blocks, timeMs) : offset;
+  }
+
+  @Override
+  public Optional<Message> at(long position) {
+    return registry
+        .ofPosition(position)
+        .flatMap(queue -> reader.messagesFrom(queue, queue.offsetOf(position)).stream().findFirst())
+        .filter(message -> message.position() == position)
+        .map(Message::copy)
+        .or(() -> engine.at(position));
+  }
+
+  @Override
+  public List<QueueId> queues(Optional<QueueId> after, int limit) {
+    return engine.queues(after, limit);
+  }
+
+  @Override
+  public Registration onAppend(AppendListener listener) {
+    return engine.onAppend(listener);
+  }
+}

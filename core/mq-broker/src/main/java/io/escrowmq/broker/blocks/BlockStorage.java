@@ -1,0 +1,190 @@
+package io.escrowmq.broker.blocks;
+
+import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.Capability;
+import io.escrowmq.spi.storage.Durability;
+import io.escrowmq.spi.storage.Escrow;
+import io.escrowmq.spi.storage.IntakeScope;
+import io.escrowmq.spi.storage.Maintenance;
+import io.escrowmq.spi.storage.MessageIndex;
+import io.escrowmq.spi.storage.MessageLog;
+import io.escrowmq.spi.storage.Mishap;
+import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.Ownership;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.Snapshots;
+import io.escrowmq.spi.storage.Storage;
+import io.escrowmq.spi.storage.StoreIntake;
+import io.escrowmq.spi.storage.Tables;
+import io.escrowmq.spi.storage.WriteBatch;
+import io.escrowmq.spi.storage.WriteReceipt;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/**
+ * A store whose queues begin in blocks and continue in the engine. The contract of {@link Storage}
+ * holds, with these differences: compaction leaves gaps in the offsets; a message's position
+ * changes when the message moves into a block; and a trim counts as two mutations, and must not
+ * exceed the end of its queue. Thread-safe.
+ */
+public final class BlockStorage implements Storage {
+
+  private final Storage engine;
+  private final BlockQueueRegistry registry;
+  private final BlockReader reader;
+
+  private final Map<QueueId, Object> writerLocks = new ConcurrentHashMap<>();
+
+  /**
+   * The messages from a queue's first offset to the end of its blocks.
+   *
+   * @param bytes the sum of their uncompressed sizes
+   */
+  public record Extent(long endOffset, long messages, long bytes) {}
+
+  /** Loads the summaries of all queues with blocks. */
+  public BlockStorage(Storage engine) {
+    this.engine = engine;
+    this.registry = new BlockQueueRegistry(engine);
+    this.reader = new BlockReader(engine.tables());
+  }
+
+  /** Returns the summary of a queue whose oldest offsets are in blocks. Served from memory. */
+  public Optional<BlockQueue> blocksOf(QueueId queue) {
+    return Optional.ofNullable(registry.find(queue)).filter(BlockQueue::hasOffsets);
+  }
+
+  /**
+   * Whether the engine still has the queue's first message. A new group that starts at the end
+   * reads such a queue from its beginning, as in RocketMQ; blocks must not extend that to years.
+   */
+  public boolean isYoung(QueueId queue) {
+    return engine.log().bounds(queue).min() == 0;
+  }
+
+  /** Returns the summaries of all such queues. Served from memory. */
+  public List<BlockQueue> queuesWithBlocks() {
+    return registry.all().filter(BlockQueue::hasOffsets).toList();
+  }
+
+  /** Returns the part of a queue that is in blocks; zeros if there is none. Reads the store. */
+  public Extent extent(QueueId id) {
+    BlockQueue queue = blocksOf(id).orElse(null);
+    if (queue == null) {
+      return new Extent(0, 0, 0);
+    }
+    // The summary still counts the trimmed messages that have not been deleted yet.
+    long[] messages = {queue.messages()};
+    long[] bytes = {queue.bytes()};
+    long start = queue.startOffset();
+    reader.visitHeaders(
+        queue,
+        0,
+        header -> {
+          if (header.lastOffset() < start) {
+            messages[0] -= header.messages();
+            bytes[0] -= header.bytes();
+          } else if (header.firstOffset() < start) {
+            reader.messagesFrom(queue, header.firstOffset()).stream()
+                .filter(it -> it.queueOffset() < start)
+                .forEach(it -> {
+                  messages[0]--;
+                  bytes[0] -= it.size();
+                });
+          }
+          return header.lastOffset() < start;
+        });
+    return new Extent(queue.endOffset(), messages[0], bytes[0]);
+  }
+
+  /**
+   * Runs a change of a queue's blocks, after any other change of that queue has ended.
+   *
+   * @param cancelled polled between steps; true ends the change with a {@link
+   *     java.util.concurrent.CancellationException}
+   */
+  public void modify(QueueId queue, BooleanSupplier cancelled, Consumer<BlockWriter> change) {
+    synchronized (writerLocks.computeIfAbsent(queue, _ -> new Object())) {
+      change.accept(new BlockWriter(engine, registry, reader, queue, cancelled));
+    }
+  }
+
+  /** Frees the space of the messages that trims have made unreadable. Waits for the store. */
+  public void deleteTrimmed(BooleanSupplier cancelled) {
+    TrimRow.scan(tables(), Bytes.EMPTY).stream()
+        .map(TrimRow::queue)
+        .distinct()
+        .forEach(queue -> modify(queue, cancelled, BlockWriter::deleteTrimmed));
+  }
+
+  @Override
+  public CompletionStage<WriteReceipt> write(WriteBatch batch) {
+    for (Mutation mutation : batch.mutations()) {
+      if (mutation instanceof Mutation.Trim) {
+        return registry.writeWithTrims(batch);
+      }
+    }
+    return engine.write(batch);
+  }
+
+  @Override
+  public MessageLog log() {
+    return new BlockLog(engine.log(), registry, reader);
+  }
+
+  @Override
+  public MessageIndex index() {
+    return new BlockMessageIndex(engine, registry, reader);
+  }
+
+  @Override
+  public Escrow escrow() {
+    return engine.escrow();
+  }
+
+  @Override
+  public Tables tables() {
+    return engine.tables();
+  }
+
+  @Override
+  public Set<Capability> capabilities() {
+    return engine.capabilities();
+  }
+
+  @Override
+  public Set<Mishap> survives(Durability durability) {
+    return engine.survives(durability);
+  }
+
+  @Override
+  public Ownership ownership() {
+    return engine.ownership();
+  }
+
+  @Override
+  public Optional<StoreIntake> intake(IntakeScope scope) {
+    return engine.intake(scope);
+  }
+
+  @Override
+  public Optional<Snapshots> snapshots() {
+    return engine.snapshots();
+  }
+
+  @Override
+  public Maintenance maintenance() {
+    return engine.maintenance();
+  }
+
+  @Override
+  public void close() {
+    engine.close();
+  }
+}

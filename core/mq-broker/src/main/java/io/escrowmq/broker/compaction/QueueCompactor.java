@@ -1,0 +1,63 @@
+package io.escrowmq.broker.compaction;
+
+import io.escrowmq.broker.blocks.BlockQueue;
+import io.escrowmq.broker.blocks.BlockStorage;
+import io.escrowmq.broker.topics.CompactionPolicy;
+import io.escrowmq.spi.storage.QueueBounds;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.RetentionClock;
+import java.time.Duration;
+import java.util.OptionalLong;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Decides whether a queue needs compaction, and runs one round. A round can rewrite all blocks of
+ * the queue, so a large queue waits until enough messages are dirty (not compacted yet). Only one
+ * thread may compact a queue.
+ *
+ * @param maxMapBytes the heap for the keys of one round
+ */
+public record QueueCompactor(BlockStorage storage, RetentionClock clock, long maxMapBytes) {
+
+  private static final int MIN_DIRTY_PERCENT = 20;
+  private static final long SMALL_QUEUE_BYTES = 1 << 20;
+
+  /** The longest time that a dirty message waits for others, after the topic's minimum lag. */
+  private static final Duration MAX_DELAY = Duration.ofHours(1);
+
+  /**
+   * Runs a round if one is due.
+   *
+   * @param passStartMs messages with this store time or a later one are left for the next pass
+   * @return the number of removed messages; empty if no round was due
+   * @throws java.util.concurrent.CancellationException if the round was cancelled
+   */
+  public OptionalLong compact(
+      QueueId queue, CompactionPolicy policy, long passStartMs, BooleanSupplier cancelled) {
+    CompactionProgress stored =
+        CompactionProgress.load(storage.tables(), queue, policy.keySource());
+    CompactionProgress progress =
+        stored.expireTombstones(clock.observedMs() - policy.tombstoneRetention().toMillis());
+    QueueBounds bounds = storage.log().bounds(queue);
+    long from = Math.max(bounds.min(), progress.cleanOffset());
+    long beforeMs = Math.min(passStartMs, clock.storedBefore(policy.minLag()));
+    long to = from < bounds.max() ? storage.log().offsetAt(queue, beforeMs) : from;
+    QueueBounds dirty = new QueueBounds(from, Math.max(from, to));
+    boolean dirtyDue = dirty.size() > 0 && isDue(queue, dirty, policy);
+    if (!dirtyDue && progress.equals(stored)) {
+      return OptionalLong.empty();
+    }
+    CompactionRound round = new CompactionRound(storage, queue, policy, progress, cancelled);
+    round.mapKeys(dirtyDue ? dirty : new QueueBounds(from, from), maxMapBytes);
+    return OptionalLong.of(round.removeObsolete(clock));
+  }
+
+  private boolean isDue(QueueId queue, QueueBounds dirty, CompactionPolicy policy) {
+    BlockQueue blocks = storage.blocksOf(queue).orElse(null);
+    return blocks == null
+        || blocks.bytes() < SMALL_QUEUE_BYTES
+        || dirty.size() * 100 >= blocks.messages() * MIN_DIRTY_PERCENT
+        || storage.log().offsetAt(queue, clock.storedBefore(policy.minLag().plus(MAX_DELAY)))
+            > dirty.min();
+  }
+}

@@ -1,0 +1,91 @@
+package io.escrowmq.broker.retention;
+
+import io.escrowmq.broker.blocks.BlockQueue;
+import io.escrowmq.broker.blocks.BlockStorage;
+import io.escrowmq.broker.runtime.BrokerExceptions;
+import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.QueueBounds;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.QueueReaders;
+import io.escrowmq.spi.storage.WriteBatch;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CancellationException;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+
+/**
+ * Moves the messages of topics that outlive the store's retention into blocks, just before the
+ * engine deletes them. Thread-safe; waits for the store.
+ *
+ * @param consumers the readers that are notified of messages that are really deleted
+ * @param outlivesStore whether a topic needs blocks
+ */
+record ExpiringMessageMover(
+    BlockStorage storage,
+    QueueReaders consumers,
+    Predicate<String> outlivesStore,
+    BooleanSupplier closed)
+    implements QueueReaders {
+
+  @Override
+  public Map<QueueId, Long> keptFrom(Map<QueueId, Long> expiringBelow) {
+    Map<QueueId, Long> kept = new HashMap<>(consumers.keptFrom(expiringBelow));
+    expiringBelow.forEach((queue, end) -> {
+      if (outlivesStore.test(queue.topic())) {
+        kept.put(queue, move(queue, end));
+      } else {
+        expireBlocks(queue, Math.min(end, kept.getOrDefault(queue, end)));
+      }
+    });
+    return kept;
+  }
+
+  /** Returns the offset below which the engine may delete. */
+  private long move(QueueId queue, long end) {
+    long[] moved = new long[1];
+    try {
+      storage.modify(queue, closed, writer -> moved[0] = writer.append(end, _ -> true));
+    } catch (CancellationException _) {
+      return 0; // The next broker continues the move.
+    }
+    return moved[0];
+  }
+
+  /** A topic that has returned to the store's retention loses its blocks before newer messages. */
+  private void expireBlocks(QueueId queue, long end) {
+    storage
+        .blocksOf(queue)
+        .map(blocks -> new QueueBounds(blocks.startOffset(), Math.min(end, blocks.endOffset())))
+        .filter(expired -> expired.size() > 0)
+        .ifPresent(expired -> {
+          BrokerExceptions.await(
+              storage.write(WriteBatch.of(new Mutation.Trim(queue, expired.max()))));
+          consumers.forgotten(Map.of(queue, expired));
+        });
+  }
+
+  @Override
+  public Map<QueueId, Long> readUntil(Set<QueueId> queues) {
+    Map<QueueId, Long> read = new HashMap<>(consumers.readUntil(queues));
+    // A move loses nothing, so an unread topic with blocks need not keep a full disk full.
+    queues.stream()
+        .filter(queue -> outlivesStore.test(queue.topic()))
+        .forEach(queue -> read.put(queue, Long.MAX_VALUE));
+    return read;
+  }
+
+  @Override
+  public void forgotten(Map<QueueId, QueueBounds> messages) {
+    Map<QueueId, QueueBounds> deleted = new HashMap<>(messages);
+    deleted.replaceAll((queue, range) -> {
+      long movedBelow = storage.blocksOf(queue).map(BlockQueue::endOffset).orElse(0L);
+      return new QueueBounds(Math.max(range.min(), movedBelow), range.max());
+    });
+    deleted.values().removeIf(range -> range.size() <= 0);
+    if (!deleted.isEmpty()) {
+      consumers.forgotten(deleted);
+    }
+  }
+}

@@ -1,0 +1,153 @@
+package io.escrowmq.broker.retention;
+
+import io.escrowmq.broker.blocks.BlockQueue;
+import io.escrowmq.broker.blocks.BlockStorage;
+import io.escrowmq.broker.compaction.QueueCompactor;
+import io.escrowmq.broker.runtime.BrokerExceptions;
+import io.escrowmq.broker.topics.CleanupPolicy;
+import io.escrowmq.broker.topics.CompactionPolicy;
+import io.escrowmq.broker.topics.TopicAttributes;
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.TopicConfig;
+import io.escrowmq.spi.storage.Capability;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.QueueReaders;
+import io.escrowmq.spi.storage.Registration;
+import io.escrowmq.spi.storage.StorageException;
+import io.escrowmq.spi.storage.TimeSource;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SequencedSet;
+import java.util.Set;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Applies the topics' own cleanup policies. Compaction and the limits run one after the other,
+ * because a size limit must not act on a size that compaction has since reduced. One thread runs
+ * the passes; the other methods are thread-safe.
+ */
+public final class TopicCleaner {
+
+  private static final Logger LOG = LoggerFactory.getLogger(TopicCleaner.class);
+
+  /** After this time a pass starts no further compaction round, so that retention also runs. */
+  private static final Duration MAX_COMPACTION_TIME = Duration.ofMinutes(1);
+
+  private static final int KEY_MAP_HEAP_DIVISOR = 12;
+
+  private final BlockStorage storage;
+  private final TopicRetention retention;
+  private final TimeSource time;
+  private final QueueCompactor compactor;
+
+  /** The queues in the order of their next rounds, which continues from one pass to the next. */
+  private final SequencedSet<QueueId> waiting = new LinkedHashSet<>();
+
+  private final Set<QueueId> failing = ConcurrentHashMap.newKeySet();
+  private final LongAdder removedMessages = new LongAdder();
+  private volatile boolean closed;
+
+  public TopicCleaner(BlockStorage storage, TopicRetention retention, TimeSource time) {
+    this.storage = storage;
+    this.retention = retention;
+    this.time = time;
+    this.compactor =
+        new QueueCompactor(
+            storage, retention.clock(), Runtime.getRuntime().maxMemory() / KEY_MAP_HEAP_DIVISOR);
+  }
+
+  /** Registers the readers with the engine. Closing the registration also cancels running work. */
+  public Registration start(QueueReaders consumers) {
+    Registration registration =
+        storage
+            .maintenance()
+            .readBy(
+                new ExpiringMessageMover(
+                    storage,
+                    consumers,
+                    topic -> policyOf(topic).outlivesStore(retention.store()),
+                    () -> closed));
+    return () -> {
+      closed = true;
+      registration.close();
+    };
+  }
+
+  /** Runs one pass. Waits for the store. */
+  public void run() {
+    if (storage.capabilities().contains(Capability.RETENTION_GUARD)) {
+      compactQueues();
+    }
+    retention.run();
+    try {
+      storage.deleteTrimmed(() -> closed);
+    } catch (CancellationException e) {
+      LOG.debug("the next broker deletes the remaining trimmed blocks", e);
+    }
+  }
+
+  private void compactQueues() {
+    Set<String> topics =
+        retention.topics().list().stream()
+            .filter(topic -> TopicAttributes.compaction(topic).isPresent())
+            .map(TopicConfig::name)
+            .collect(Collectors.toSet());
+    failing.removeIf(queue -> !topics.contains(queue.topic()));
+    if (topics.isEmpty()) {
+      return;
+    }
+    TopicRetention.queuesOf(storage.log(), topics::contains).values().forEach(waiting::addAll);
+    long startNanos = time.nanos();
+    long startMs = retention.clock().storedBefore(Duration.ZERO);
+    while (!closed
+        && !waiting.isEmpty()
+        && time.nanos() - startNanos < MAX_COMPACTION_TIME.toNanos()) {
+      QueueId queue = waiting.removeFirst();
+      policyOf(queue.topic()).compaction().ifPresent(policy -> compact(queue, policy, startMs));
+    }
+  }
+
+  private void compact(QueueId queue, CompactionPolicy policy, long passStartMs) {
+    BooleanSupplier cancelled =
+        () -> closed || !policyOf(queue.topic()).compaction().equals(Optional.of(policy));
+    try {
+      compactor
+          .compact(queue, policy, passStartMs, cancelled)
+          .ifPresent(removed -> {
+            removedMessages.add(removed);
+            waiting.add(queue);
+          });
+      failing.remove(queue);
+    } catch (CancellationException e) {
+      LOG.debug("the compaction of queue {} was cancelled", queue, e);
+    } catch (StorageException | BrokerException e) {
+      // One damaged queue must not stop the compaction and retention of the others.
+      if (failing.add(queue)) {
+        BrokerExceptions.logRetry(LOG, "compacting queue " + queue, e);
+      }
+    }
+  }
+
+  private CleanupPolicy policyOf(String topic) {
+    return retention.topics().cleanupPolicyOf(topic);
+  }
+
+  /** Adds the values for metrics. Served from memory. */
+  public void addTo(Map<String, Long> statistics) {
+    List<BlockQueue> queues = storage.queuesWithBlocks();
+    statistics.put("block-messages", queues.stream().mapToLong(BlockQueue::messages).sum());
+    statistics.put("block-bytes", queues.stream().mapToLong(BlockQueue::bytes).sum());
+    statistics.put("compaction-removed-messages-total", removedMessages.sum());
+    statistics.put("compaction-failing-queues", (long) failing.size());
+    retention.sizes().addTo(statistics);
+  }
+}

@@ -1,0 +1,52 @@
+package io.escrowmq.broker.topics;
+
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.ErrorCode;
+import io.escrowmq.spi.protocol.TopicConfig;
+import io.escrowmq.spi.protocol.messages.PropertyNames;
+import io.escrowmq.spi.storage.MessageProperties;
+import java.util.Optional;
+
+/** The rules for the keys of new messages in compacted topics. Stateless. */
+public final class CompactionKeys {
+
+  private CompactionKeys() {}
+
+  /**
+   * Returns the key from which the broker chooses a message's queue: the ordering key, or else the
+   * compaction key, because each queue is compacted by itself.
+   */
+  public static Optional<String> partitionKey(TopicConfig topic, String properties) {
+    Optional<String> orderingKey = MessageProperties.find(properties, PropertyNames.ORDERING_KEY);
+    return orderingKey.isPresent()
+        ? orderingKey
+        : TopicAttributes.compactionKey(topic).flatMap(source -> source.keyOf(properties));
+  }
+
+  /** Rejects a message for a compacted topic if its key is missing or ambiguous. */
+  public static void require(TopicConfig topic, String properties) {
+    Optional<CompactionPolicy.KeySource> source = TopicAttributes.compactionKey(topic);
+    if (source.isEmpty() || source.get().keyOf(properties).isPresent()) {
+      return;
+    }
+    throw switch (source.get()) {
+      case KEYS -> refusal(topic, "no keys (property KEYS)", "Set the message's key.");
+      case ORDERING_KEY ->
+          refusal(topic, "no ordering key", "Set the message's ordering key (message group).");
+      case ANY ->
+          CompactionPolicy.KeySource.KEYS.keyOf(properties).isPresent()
+              ? refusal(
+                  topic,
+                  "a key and an ordering key that differ",
+                  "Make the two equal, or choose one with the topic's attribute compaction.key.")
+              : refusal(topic, "no key", "Set the message's key or its ordering key.");
+    };
+  }
+
+  private static BrokerException refusal(TopicConfig topic, String fault, String remedy) {
+    return new BrokerException(
+        ErrorCode.MESSAGE_ILLEGAL,
+        "topic " + topic.name() + " is compacted, but the message has " + fault,
+        remedy);
+  }
+}

@@ -1,0 +1,234 @@
+package io.escrowmq.broker;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+import io.escrowmq.broker.settings.BrokerSettings;
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.RetentionReport;
+import io.escrowmq.spi.protocol.messages.PropertyNames;
+import io.escrowmq.spi.storage.Capability;
+import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.QueueId;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Long retention and compaction, as the broker's clients see them. */
+final class TopicBlocksTest {
+
+  private static final QueueId QUEUE = new QueueId("t", 0);
+  private static final String COMPACTED = "cleanup.policy=COMPACTION";
+  private static final Duration LAG = Duration.ofMinutes(11);
+
+  private final BrokerFixture fixture = BrokerFixture.withDefaults();
+
+  @AfterEach
+  void close() {
+    fixture.close();
+  }
+
+  @Test
+  void aTopicOutlivesTheStoresRetentionUntilItsOwnEnds() {
+    configure("reserve.time=240");
+    send("a", "first");
+    fixture.send(Requests.to("other").queue(0));
+    pass(Duration.ofDays(4));
+    send("b", "second");
+    fixture.restart();
+    assertThat(fixture.storage.log().bounds(QUEUE).min()).isOne();
+    assertThat(bodies()).containsExactly("first", "second");
+    assertThat(fixture.messages("other", 0)).isEmpty();
+    assertThat(topicsWithLosses()).containsExactly("other");
+
+    pass(Duration.ofDays(7));
+    assertThat(bodies()).containsExactly("second");
+    assertThat(topicsWithLosses()).contains("t");
+    pass(Duration.ofDays(4));
+    assertThat(fixture.storage.tables().names())
+        .doesNotContain("block-data", "block-headers", "block-trims");
+  }
+
+  @Test
+  void theEngineDeletesNothingWhileNoBrokerRuns() {
+    configure("reserve.time=240");
+    send("a", "first");
+    fixture.broker.close();
+    fixture.time.advance(Duration.ofDays(4));
+    fixture.storage.maintenance().retain();
+    assertThat(bodies()).containsExactly("first");
+  }
+
+  @Test
+  void aNewGroupThatStartsAtTheEndDoesNotReplayTheBlocks() {
+    configure("reserve.time=240");
+    send("a", "first");
+    assertThat(fixture.broker.offsets().committed("g", QUEUE, true)).hasValue(0);
+    pass(Duration.ofDays(4));
+    assertThat(fixture.broker.offsets().committed("g", QUEUE, true)).isEmpty();
+  }
+
+  @Test
+  void aRecreatedTopicHasNoneOfTheOldBlocks() {
+    configure(COMPACTED);
+    send("a", "old");
+    pass(LAG);
+    fixture.broker.topics().delete("t");
+    configure(COMPACTED);
+    assertThat(bodies()).isEmpty();
+    send("b", "new");
+    pass(LAG);
+    assertThat(bodies()).containsExactly("new");
+    assertThat(fixture.broker.statistics()).containsEntry("block-messages", 1L);
+  }
+
+  @Test
+  void aTopicThatReturnsToTheStoresRetentionLosesItsBlocks() {
+    configure("reserve.time=240");
+    send("a", "old");
+    pass(Duration.ofDays(4));
+    send("a", "new");
+    configure("reserve.time=-1");
+    pass(LAG);
+    assertThat(bodies()).containsExactly("new");
+  }
+
+  @Test
+  void theSizeLimitCountsTheBlocksAfterCompaction() {
+    configure(COMPACTED + " min.compaction.lag.ms=0 retention.bytes=1048576");
+    for (int i = 0; i < 40; i++) {
+      send(i == 0 ? "rare" : "k" + i % 2, "x".repeat(100_000));
+    }
+    pass(LAG);
+    assertThat(offsets()).containsExactly(0L, 38L, 39L);
+    for (int i = 0; i < 10; i++) {
+      send("n" + i, "x".repeat(100_000));
+    }
+    pass(LAG);
+    assertThat(offsets()).hasSize(11).startsWith(39L);
+  }
+
+  @Test
+  void compactionWaitsForTheLagAndKeepsOffsets() {
+    configure(COMPACTED);
+    send("a", "a1");
+    send("b", "b1");
+    send("a", "a2");
+    pass(Duration.ofMinutes(5));
+    assertThat(offsets()).containsExactly(0L, 1L, 2L);
+    pass(LAG);
+    assertThat(offsets()).containsExactly(1L, 2L);
+    pass(Duration.ofDays(400));
+    assertThat(bodies()).containsExactly("b1", "a2");
+    assertThat(topicsWithLosses()).isEmpty();
+  }
+
+  @Test
+  void aTombstoneStaysForItsRetentionAfterTheValuesAreGone() {
+    configure(COMPACTED);
+    send("a", "a1");
+    send("b", "b1");
+    send("a", "");
+    fixture.send(
+        Requests.to("t").queue(0).property("KEYS", "b").property("TOMBSTONE", "true").body("-"));
+    pass(Duration.ofDays(2));
+    pass(Duration.ofHours(23));
+    assertThat(offsets()).containsExactly(2L, 3L);
+    fixture.restart();
+    pass(Duration.ofHours(2));
+    assertThat(offsets()).as("the last message stays").containsExactly(3L);
+    send("c", "c1");
+    pass(LAG);
+    assertThat(offsets()).containsExactly(4L);
+  }
+
+  @Test
+  void messagesWithoutAKeyFromBeforeCompactionStay() {
+    configure("reserve.time=240");
+    send("", "no key");
+    send("a", "a1");
+    send("a", "a2");
+    pass(Duration.ofDays(4));
+    configure(COMPACTED);
+    pass(LAG);
+    assertThat(bodies()).containsExactly("no key", "a2");
+  }
+
+  @Test
+  void aMissingOrAmbiguousKeyIsRefused() {
+    configure(COMPACTED);
+    Requests both =
+        Requests.to("t").property("KEYS", "a").property(PropertyNames.ORDERING_KEY, "b");
+    assertThatExceptionOfType(BrokerException.class)
+        .isThrownBy(() -> send("", "x"))
+        .withMessageContaining("has no key");
+    assertThatExceptionOfType(BrokerException.class)
+        .isThrownBy(() ->
+            BrokerFixture.get(
+                fixture.broker.sending().sendBatch(Requests.to("t").batchOf("x", "y"))))
+        .withMessageContaining("has no key");
+    assertThatExceptionOfType(BrokerException.class)
+        .isThrownBy(() -> fixture.send(both))
+        .withMessageContaining("that differ");
+    configure(COMPACTED + " compaction.key=ORDERING_KEY");
+    assertThatExceptionOfType(BrokerException.class)
+        .isThrownBy(() -> send("a", "x"))
+        .withMessageContaining("no ordering key");
+    assertThat(fixture.send(both).queueOffset()).isZero();
+  }
+
+  @Test
+  void theBrokerChoosesOneQueueForAKey() {
+    fixture.broker.topics().createOrUpdate(TopicRetentionTest.config("t", 8, COMPACTED));
+    assertThat(
+            Stream.of("KEYS", "KEYS", PropertyNames.ORDERING_KEY)
+                .map(name -> fixture.send(Requests.to("t").queue(-1).property(name, "c")).queue()))
+        .containsOnly(3);
+  }
+
+  @Test
+  void anEngineThatCannotKeepMessagesRefusesALongRetention() {
+    try (BrokerFixture plain =
+        new BrokerFixture(BrokerSettings.DEFAULT, Set.of(Capability.PUSH_NOTIFICATIONS))) {
+      plain.broker.topics().createOrUpdate(TopicRetentionTest.config("t", 1, "reserve.time=1"));
+      assertThatExceptionOfType(BrokerException.class)
+          .isThrownBy(() ->
+              plain
+                  .broker
+                  .topics()
+                  .createOrUpdate(TopicRetentionTest.config("t", 1, "reserve.time=240")))
+          .withMessageContaining("RETENTION_GUARD");
+    }
+  }
+
+  /** Skips the time, and then runs a retention pass. */
+  private void pass(Duration time) {
+    fixture.time.advance(time);
+    fixture.pass(Duration.ofSeconds(61));
+  }
+
+  private void configure(String attributes) {
+    fixture.broker.topics().createOrUpdate(TopicRetentionTest.config("t", 1, attributes));
+  }
+
+  private void send(String key, String body) {
+    fixture.send(Requests.to("t").queue(0).property("KEYS", key).body(body));
+  }
+
+  private List<String> bodies() {
+    return fixture.bodies("t", 0);
+  }
+
+  private List<Long> offsets() {
+    return fixture.messages(QUEUE).stream().map(Message::queueOffset).toList();
+  }
+
+  private List<String> topicsWithLosses() {
+    return fixture.broker.operations().retention().deleted().stream()
+        .map(RetentionReport.Unread::topic)
+        .toList();
+  }
+}
