@@ -167,7 +167,10 @@ final class ClusterRoutes implements Routes {
   }
 
   @Override
-  public int sending(String brokerName, boolean allowed) {
+  public boolean hasSeparateNameServers() { return true; }
+
+@Override
+public int sending(String brokerName, boolean allowed) {
     throw new BrokerException(
         ErrorCode.ILLEGAL_OPERATION,
         "a broker of this cluster is a shard that moves between servers, so it cannot be"

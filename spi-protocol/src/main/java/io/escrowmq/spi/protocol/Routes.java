@@ -40,7 +40,10 @@ public interface Routes {
     return false;
   }
 
-  /** Returns these routes for one caller; see {@link BrokerServices#as}. */
+  /** Whether name servers have listeners of their own, which serve no broker. Cheap. */
+default boolean hasSeparateNameServers() { return false; }
+
+/** Returns these routes for one caller; see {@link BrokerServices#as}. */
   default Routes as(Caller caller) {
     return this;
   }

@@ -61,8 +61,9 @@ final class RouteCalls {
     boolean ordered = isOrdered(ResourceNames.group(request.getGroup()), from);
     QueryAssignmentResponse.Builder response =
         QueryAssignmentResponse.newBuilder().setStatus(GrpcStatuses.OK);
-    for (TopicBroker broker : brokers(request.getTopic(), request.getEndpoints(), from)) {
-      if (!broker.topic().readable()) {
+    // Clients send this request to a broker, but name the endpoints that they were configured with.
+Endpoints reached = from.routes().hasSeparateNameServers() ? Endpoints.getDefaultInstance() : request.getEndpoints();
+for (TopicBroker broker : brokers(request.getTopic(), reached, from)) { if (!broker.topic().readable()) {
         continue;
       }
       int queues = ordered ? broker.topic().readQueues() : 1;

@@ -46,4 +46,6 @@ record CheckedRoutes(Routes routes, PermissionChecker permissionChecker) impleme
     permissionChecker.requireCluster(PermissionChecker.UPDATE);
     return routes.sending(brokerName, allowed);
   }
+
+@Override public boolean hasSeparateNameServers() { return routes.hasSeparateNameServers(); }
 }

@@ -37,7 +37,8 @@ final class EveryCallTest {
           // Shows each caller what it may decide about.
           "PullChecks.open",
           // A client without the right must get as far as the refusal that says so.
-          "Routes.isCutOff",
+          "Routes.hasSeparateNameServers",
+"Routes.isCutOff",
           "Routes.of",
           "TopicServices.route");
 
