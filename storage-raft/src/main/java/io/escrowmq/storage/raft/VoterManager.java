@@ -7,12 +7,14 @@ import io.escrowmq.spi.storage.TimeSource;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,6 +37,9 @@ final class VoterManager {
   private final AtomicBoolean changing = new AtomicBoolean();
 
   private volatile long failedNanos;
+
+/** The voter whose removal has begun and has not been committed. */
+private volatile Optional<PeerId> leaving = Optional.empty();
 
   /** A leader's response to {@link MemberCall.Join}. */
   enum JoinResponse {
@@ -72,10 +77,7 @@ final class VoterManager {
     this.failedNanos = clock.nanos() - RETRY_BACKOFF.toNanos();
   }
 
-  /** Returns the voters as the leader knows them, or an empty list if another member leads. */
-  List<PeerId> current() {
-    try {
-      return node.listPeers();
+  /** Returns the voters as the leader knows them, or an empty list if another member leads. JRaft stops listing a voter when its removal begins, but needs its vote to commit the removal. */ List<PeerId> current() { try { return Stream.concat(node.listPeers().stream(), leaving.stream()).distinct().toList();
     } catch (IllegalStateException e) {
       return List.of(); // this member has just lost the leadership
     }
@@ -87,10 +89,11 @@ final class VoterManager {
    */
   JoinResponse admit(MemberCall.Join call) throws IOException {
     PeerId peer = new PeerId();
-    if (!node.isLeader(false) || !peer.parse(call.peer())) {
+    List<PeerId> voters = current();
+if (voters.isEmpty() || !peer.parse(call.peer())) {
       throw new IOException("this member is not the leader of " + settings.group());
     }
-    boolean present = current().contains(peer);
+    boolean present = voters.contains(peer);
     if (call.empty() && present) {
       CompletableFuture<Void> removed = new CompletableFuture<>();
       node.removePeer(peer, completing(removed));
@@ -101,7 +104,8 @@ final class VoterManager {
       return JoinResponse.VOTER;
     }
     if (!settings.list().includes(peer.getEndpoint())) {
-      return JoinResponse.NO_MEMBER;
+      if (!call.empty()) { requireRemovalCommitted(peer); }
+return JoinResponse.NO_MEMBER;
     }
     if (!call.empty()) {
       change("give " + peer + " a vote", done -> node.addPeer(peer, done));
@@ -109,7 +113,14 @@ final class VoterManager {
     return JoinResponse.NO_VOTE;
   }
 
-  /** Starts removing a voter that is no longer a member. The change completes asynchronously. */
+  /** Throws while any configuration change is uncommitted, including that of an earlier leader. JRaft does not expose that state, but rejects even an empty change during it. */
+private void requireRemovalCommitted(PeerId former) throws IOException {
+CompletableFuture<Void> stable = new CompletableFuture<>();
+node.removeLearners(List.of(former), completing(stable));
+await(stable);
+}
+
+/** Starts removing a voter that is no longer a member. The change completes asynchronously. */
   void removeFormer() {
     if (settings.list().current().version() == 0
         || clock.nanos() - failedNanos < RETRY_BACKOFF.toNanos()) {
@@ -122,8 +133,9 @@ final class VoterManager {
         .filter(this::canCommitRemoval)
         .findFirst()
         .ifPresent(
-            peer -> change("remove the vote of " + peer, done -> node.removePeer(peer, done)));
-  }
+            peer -> change("remove the vote of " + peer, done -> removeVote(peer, done))); }
+
+private void removeVote(PeerId peer, Closure done) { leaving = Optional.of(peer); node.removePeer(peer, done); }
 
   /**
    * Whether the remaining voters can commit the removal. An uncommitted configuration change would
@@ -156,7 +168,8 @@ final class VoterManager {
       failedNanos = clock.nanos();
       log.info("{} could not {} yet: {}", settings.group(), description, failure);
     }
-    changing.set(false);
+    leaving = Optional.empty();
+changing.set(false);
   }
 
   private static Closure completing(CompletableFuture<Void> stage) {
