@@ -9,6 +9,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.escrowmq.server.process.GrpcWarmUp;
 import io.escrowmq.server.process.ServerProcess;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -87,7 +89,17 @@ final class OwnServerIT {
     }
   }
 
-  private static MessageView next(SimpleConsumer consumer) throws ClientException {
+  @Test void aPushConsumerFindsTheOnlyBrokerOfACluster() throws Exception {
+String member;
+try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) { member = "127.0.0.1:" + free.getLocalPort(); }
+try (ServerProcess server = Servers.start("--escrowmq.storage.type=raft", "--escrowmq.storage.raft.members=" + member, "--escrowmq.cluster.shards=1")) {
+GrpcClients clients = new GrpcClients(server);
+clients.producer("t").send(message("t", "hello").build());
+assertThat(clients.push("g", "t").next(1)).containsExactly("hello");
+}
+}
+
+private static MessageView next(SimpleConsumer consumer) throws ClientException {
     List<MessageView> got = List.of();
     while (got.isEmpty()) {
       got = consumer.receive(1, Duration.ofMinutes(1));
