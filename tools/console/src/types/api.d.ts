@@ -74,7 +74,7 @@ interface ClusterStatus {
 interface Replica {
   member: string;
   server: string;
-  role: 'LEADER' | 'FOLLOWER' | 'JOINING' | 'UNKNOWN';
+  role: 'LEADER' | 'FOLLOWER' | 'JOINING' | 'STANDBY' | 'UNKNOWN';
   connected: boolean;
   behindBytes?: number;
   behindMs?: number;

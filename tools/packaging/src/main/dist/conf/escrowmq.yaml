@@ -133,6 +133,8 @@
 #escrowmq.storage.raft.witness: false
 # The amount of log that a witness keeps for an absent member, for all shards together. Data beyond this limit has only one copy until that member is back.
 #escrowmq.storage.raft.witness-log-bytes: 10GB
+# true for a server in a second data centre that replicates the store without a vote. Its members are the voting members, and address is its own host:port.
+#escrowmq.storage.raft.standby: false
 # Maximum size of a segment file.
 #escrowmq.storage.raft.segment-bytes: 256MB
 # Size of a new store's first segment file. Each further one is twice as large.

@@ -167,10 +167,12 @@ final class ClusterRoutes implements Routes {
   }
 
   @Override
-  public boolean hasSeparateNameServers() { return true; }
+  public boolean hasSeparateNameServers() {
+    return true;
+  }
 
-@Override
-public int sending(String brokerName, boolean allowed) {
+  @Override
+  public int sending(String brokerName, boolean allowed) {
     throw new BrokerException(
         ErrorCode.ILLEGAL_OPERATION,
         "a broker of this cluster is a shard that moves between servers, so it cannot be"
@@ -230,6 +232,7 @@ public int sending(String brokerName, boolean allowed) {
       case LEADER -> false;
       case FOLLOWER -> replica.behindMs() > MAX_LAG_MS;
       case JOINING -> true;
+      case STANDBY -> replica.behindBytes() < 0 || replica.behindMs() > MAX_LAG_MS;
       // There are no writes without a leader, but this server may have been offline before.
       case UNKNOWN -> time.nanos() - startedNanos < STARTUP_PERIOD_NANOS;
     };

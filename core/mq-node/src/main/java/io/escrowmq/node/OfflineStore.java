@@ -104,6 +104,15 @@ public final class OfflineStore {
             () -> target.get().take(from.type(), files, to.settings(), Math.max(to.shard(), 0)));
   }
 
+  /** Promotes a stopped standby of a replicated engine; see {@link ShardFiles#promote}. */
+  public static List<Long> promote(
+      StoreLocation location, StorageContext context, boolean preview) {
+    StorageProvider engine = engine(location);
+    StorageSettings settings = withoutRetention(engine, location.settings());
+    return translateErrors(
+        location, () -> engine.shardFiles().orElseThrow().promote(settings, context, preview));
+  }
+
   /** Reads all shards of a store completely. Throws {@code Corrupt} on damage. */
   public static Maintenance.Verification verify(StoreLocation location, StorageContext context) {
     List<Integer> shards = isSharded(location) ? shards(location) : List.of(location.shard());

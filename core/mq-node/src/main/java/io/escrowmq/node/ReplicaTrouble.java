@@ -40,9 +40,10 @@ public record ReplicaTrouble(String text, String remedy) {
     List<ReplicaTrouble> all = new ArrayList<>();
     shards.stream()
         .filter(shard -> shard.leader().isEmpty())
-        .forEach(shard -> all.add(leaderless(shard)));
+        .forEach(shard -> all.add(leaderless(shard.withoutStandbys())));
     shards.stream()
-        .filter(shard -> shard.leader().isPresent() && shard.replicas().size() == 2)
+        .filter(
+            shard -> shard.leader().isPresent() && shard.withoutStandbys().replicas().size() == 2)
         .findFirst()
         .ifPresent(_ -> all.add(TWO_MEMBERS));
     Map<String, List<ShardReplica>> byMember = new LinkedHashMap<>();
@@ -56,8 +57,27 @@ public record ReplicaTrouble(String text, String remedy) {
     Map<String, String> refusals = new LinkedHashMap<>();
     shards.forEach(shard -> refusals.putAll(shard.refusals()));
     refusals.forEach((member, reason) -> all.add(refusing(member, reason)));
-    byMember.forEach((member, replicas) -> ofMember(member, replicas, all));
+    byMember.forEach((member, replicas) -> {
+      if (replicas.getFirst().replica().role() == Role.STANDBY) {
+        ofStandby(member, replicas, all);
+      } else {
+        ofMember(member, replicas, all);
+      }
+    });
     return List.copyOf(all);
+  }
+
+  private static void ofStandby(
+      String address, List<ShardReplica> replicas, List<ReplicaTrouble> all) {
+    List<ShardReplica> lagging = matching(replicas, it -> it.behindMs() > MAX_LAG_MS);
+    if (!lagging.isEmpty()) {
+      all.add(
+          new ReplicaTrouble(
+              "standby %s is %s s behind in %s"
+                  .formatted(address, seconds(lagging), names(lagging)),
+              "Sends are not affected, but a promotion would lose the writes of that time. Check the"
+                  + " standby's server, disk and network, or remove the standby."));
+    }
   }
 
   private static ReplicaTrouble refusing(String member, String reason) {

@@ -41,9 +41,11 @@ public interface Routes {
   }
 
   /** Whether name servers have listeners of their own, which serve no broker. Cheap. */
-default boolean hasSeparateNameServers() { return false; }
+  default boolean hasSeparateNameServers() {
+    return false;
+  }
 
-/** Returns these routes for one caller; see {@link BrokerServices#as}. */
+  /** Returns these routes for one caller; see {@link BrokerServices#as}. */
   default Routes as(Caller caller) {
     return this;
   }

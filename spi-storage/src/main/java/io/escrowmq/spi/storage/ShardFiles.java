@@ -39,4 +39,16 @@ public interface ShardFiles {
    * @throws StorageException as for {@link #fill}; also if the shard already has files
    */
   boolean take(String engine, Snapshots.OfFiles files, StorageSettings settings, int shard);
+
+  /**
+   * Turns the files of a stopped standby into the initial data of a new cluster. Can be repeated
+   * after an interruption.
+   *
+   * @param preview whether to only check and read the files
+   * @return for each shard, the store time of its newest message, or 0 if it has none
+   * @throws StorageException if the files are in use, or are not those of a standby with all shards
+   */
+  default List<Long> promote(StorageSettings settings, StorageContext context, boolean preview) {
+    throw StorageException.refused("this engine has no standbys", "Restore a backup instead.");
+  }
 }

@@ -29,6 +29,12 @@ public record ShardReplicas(int shard, List<Replica> replicas, Map<String, Strin
     return replicas.stream().filter(replica -> replica.role() == Role.LEADER).findFirst();
   }
 
+  /** Returns the shard without the replicas that never count towards a majority. */
+  public ShardReplicas withoutStandbys() {
+    return new ShardReplicas(
+        shard, replicas.stream().filter(it -> it.role() != Role.STANDBY).toList(), refusals);
+  }
+
   /** The role of a replica. */
   public enum Role {
     /** Orders the writes and serves the shard. Votes. */
@@ -38,7 +44,9 @@ public record ShardReplicas(int shard, List<Replica> replicas, Map<String, Strin
     /** Does not vote until it has replicated the whole shard. */
     JOINING,
     /** No leader has reported the role. */
-    UNKNOWN
+    UNKNOWN,
+    /** Receives the log asynchronously. Never votes or leads. */
+    STANDBY
   }
 
   /**

@@ -111,8 +111,7 @@ final class FollowerLagTracker {
 
   /** Returns the other members, including removed members that still have a vote. */
   private Stream<Endpoint> others(List<PeerId> voters) {
-    return Stream.concat(
-            members.current().members().stream(), voters.stream().map(PeerId::getEndpoint))
+    return Stream.concat(members.current().all().stream(), voters.stream().map(PeerId::getEndpoint))
         .distinct()
         .filter(member -> !member.equals(self));
   }
@@ -126,7 +125,9 @@ final class FollowerLagTracker {
     boolean heard = last.end() != UNKNOWN;
     boolean connected = heard && now - last.lastHeartbeatNanos() < DISCONNECTED_AFTER.toNanos();
     long leaderEnd = connected ? last.leaderEnd() : group.end();
-    long bytes = heard ? Math.max(0, leaderEnd - last.end()) : UNKNOWN;
+    // A standby has no vote that would show the start of its replication.
+    boolean begun = last.end() > 0 || leaderEnd == 0 || !members.isStandby(member);
+    long bytes = heard && begun ? Math.max(0, leaderEnd - last.end()) : UNKNOWN;
     long ms = connected && bytes == 0 ? 0 : Duration.ofNanos(now - last.caughtUpNanos()).toMillis();
     return new MemberState.Follower(
         member.toString(), voters.contains(GroupSettings.peer(member)), connected, bytes, ms);

@@ -51,6 +51,12 @@ sealed interface MemberCall {
    */
   record ListTables(int shard) implements MemberCall {}
 
+  /**
+   * Asks whether the server is configured as a standby. The response is one byte, 0 or 1. Versions
+   * without standbys report an error.
+   */
+  record IsStandby() implements MemberCall {}
+
   /** Returns the shard that the request refers to, or -1 if there is none. */
   default int shard() {
     return -1;
@@ -74,6 +80,7 @@ sealed interface MemberCall {
         out.bytes32(prefix.toArray()).bytes32(after.toArray()).int32(limit);
       }
       case ListTables(int shard) -> out.int8(9).int32(shard);
+      case IsStandby() -> out.int8(10);
     }
     return out.toArray();
   }
@@ -125,6 +132,7 @@ sealed interface MemberCall {
               Bytes.wrap(in.bytes32()),
               in.int32());
       case 9 -> new ListTables(in.int32());
+      case 10 -> new IsStandby();
       default -> throw new IOException("a member sent an unknown request type: " + kind);
     };
   }

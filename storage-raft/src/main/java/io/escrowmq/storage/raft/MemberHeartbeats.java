@@ -80,7 +80,7 @@ final class MemberHeartbeats implements ServerRegister, AutoCloseable {
   }
 
   private synchronized void updateSenders() {
-    List<Endpoint> targets = running ? list.current().members() : List.of();
+    List<Endpoint> targets = running ? list.current().all() : List.of();
     senders.forEach((member, heartbeatSender) -> {
       if (!targets.contains(member)) {
         senders.remove(member);
@@ -218,7 +218,9 @@ final class MemberHeartbeats implements ServerRegister, AutoCloseable {
             followerLagTracker.ledShards(),
             list.current(),
             list.format().own());
-    return own.isWitness() && server.takesShards() ? own.withoutShards() : own;
+    return (own.isWitness() || list.isStandby(transport.self())) && server.takesShards()
+        ? own.withoutShards()
+        : own;
   }
 
   /** Records another member's state. A member that is refused for its version counts as silent. */
@@ -252,7 +254,7 @@ final class MemberHeartbeats implements ServerRegister, AutoCloseable {
     if (list.format().own().written() < ClusterFormat.NEWEST) {
       ReplicaReport report = ReplicaReport.of(list, states());
       // The list of a server that is not a member may lack members.
-      if (list.includes(transport.self())
+      if (list.replicatesTo(transport.self())
           && list.format().advance(report.membersExcept(transport.self()), report.formats())) {
         sendNow();
       }

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -77,22 +78,44 @@ final class MemberList {
 
   /**
    * A version of the member list, valid until there is a newer one. Version 0 is the list in the
-   * member's settings.
+   * member's settings. Standbys replicate the store, but are not among the voting members.
    */
-  record VersionedList(long version, List<Endpoint> members) {
+  record VersionedList(long version, List<Endpoint> members, List<Endpoint> standbys) {
 
     /** Stands for the list of a member whose release takes the list only from its settings. */
     static final VersionedList UNKNOWN = new VersionedList(-1, List.of());
 
     private static final int MAGIC = 'E' << 24 | 'M' << 16 | 'L' << 8 | 1;
+    private static final String STANDBY_SUFFIX = "/standby";
 
     VersionedList {
       members = List.copyOf(members);
+      standbys = List.copyOf(standbys);
     }
 
-    /** Formats the list as {@code version host:port,host:port}. */
+    VersionedList(long version, List<Endpoint> members) {
+      this(version, members, List.of());
+    }
+
+    /** Returns the members, followed by the standbys. */
+    List<Endpoint> all() {
+      return Stream.concat(members.stream(), standbys.stream()).toList();
+    }
+
+    VersionedList withMembers(List<Endpoint> next) {
+      return new VersionedList(version + 1, next, standbys);
+    }
+
+    VersionedList withStandbys(List<Endpoint> next) {
+      return new VersionedList(version + 1, members, next);
+    }
+
+    /** Formats the list as {@code version host:port,host:port/standby}. */
     String text() {
-      return version + " " + names();
+      return version
+          + " "
+          + names()
+          + standbys.stream().map(it -> "," + it + STANDBY_SUFFIX).collect(Collectors.joining());
     }
 
     /** Formats the members as in the settings. */
@@ -103,15 +126,16 @@ final class MemberList {
     static VersionedList parse(String text) throws IOException {
       int space = text.indexOf(' ');
       List<Endpoint> members = new ArrayList<>();
+      List<Endpoint> standbys = new ArrayList<>();
       try {
         long version = Long.parseLong(text.substring(0, Math.max(0, space)));
         for (String part : text.substring(space + 1).split(",", -1)) {
-          Endpoint member = part.isEmpty() ? null : RaftOptions.endpoint(part);
+          Endpoint member = RaftOptions.endpoint(part.replace(STANDBY_SUFFIX, ""));
           if (member != null) {
-            members.add(member);
+            (part.endsWith(STANDBY_SUFFIX) ? standbys : members).add(member);
           }
         }
-        return new VersionedList(version, members);
+        return new VersionedList(version, members, standbys);
       } catch (NumberFormatException e) {
         throw new IOException("invalid member list: " + text, e);
       }
@@ -148,6 +172,15 @@ final class MemberList {
 
   boolean includes(Endpoint member) {
     return current.members().contains(member);
+  }
+
+  boolean isStandby(Endpoint server) {
+    return current.standbys().contains(server);
+  }
+
+  /** Whether the server is a voting member or a standby. */
+  boolean replicatesTo(Endpoint server) {
+    return includes(server) || isStandby(server);
   }
 
   /** Returns the members that have a store, in list order. */

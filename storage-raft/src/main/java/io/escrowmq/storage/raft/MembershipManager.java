@@ -8,6 +8,7 @@ import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.StoreMembers;
 import io.escrowmq.storage.raft.MemberCall.History;
 import io.escrowmq.storage.raft.format.ClusterFormat;
+import io.escrowmq.storage.raft.standby.StandbyFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -33,6 +34,8 @@ final class MembershipManager implements StoreMembers {
 
   /** The lag that is tolerated, because a busy machine occasionally falls behind briefly. */
   private static final long MAX_LAG_MS = Duration.ofSeconds(10).toMillis();
+
+  private static final int MAX_STANDBYS = 4;
 
   private final MemberList list;
   private final List<ShardGroup> groups;
@@ -113,24 +116,42 @@ final class MembershipManager implements StoreMembers {
     Endpoint added = address(member);
     MemberList.VersionedList before = list.current();
     LeaderProposer leading = leading();
-    if (before.members().contains(added)) {
+    if (before.all().contains(added)) {
       throw StorageException.refused(
           member + " is already a member", "'./mq cluster status' shows whether it has caught up.");
     }
     requireSameVersions();
+    new StandbyFile(directory).requireNotFormer(added.toString());
     if (votesEverywhere(member)) {
       requireNoPendingChange(
           member); // the member was being removed, but still has its votes and data
     } else {
       requireNoPendingChange("");
       MemberState state = probe.check(added, before, states.get().getFirst());
+      if (probe.isStandby(added)) {
+        commitList(leading, withStandby(before, added));
+        return;
+      }
+
       if (state.isWitness()) {
         requireWitnessAllowed();
       }
     }
     List<Endpoint> members = new ArrayList<>(before.members());
     members.add(added);
-    commitList(leading, new MemberList.VersionedList(before.version() + 1, members));
+    commitList(leading, before.withMembers(members));
+  }
+
+  private MemberList.VersionedList withStandby(MemberList.VersionedList before, Endpoint added) {
+    if (before.standbys().size() >= MAX_STANDBYS) {
+      throw StorageException.refused(
+          "a store can have at most " + MAX_STANDBYS + " standbys", "Remove a standby first.");
+    }
+    before.members().stream()
+        .filter(it -> !it.equals(probe.self()))
+        .forEach(probe::requireStandbySupport);
+    return before.withStandbys(
+        Stream.concat(before.standbys().stream(), Stream.of(added)).toList());
   }
 
   @Override
@@ -138,6 +159,11 @@ final class MembershipManager implements StoreMembers {
     Endpoint removed = address(member);
     MemberList.VersionedList before = list.current();
     LeaderProposer leading = leading();
+    List<Endpoint> standbys = new ArrayList<>(before.standbys());
+    if (standbys.remove(removed)) {
+      commitList(leading, before.withStandbys(standbys));
+      return;
+    }
     List<Endpoint> members = new ArrayList<>(before.members());
     if (!members.remove(removed)) {
       throw StorageException.refused(
@@ -156,7 +182,7 @@ final class MembershipManager implements StoreMembers {
     requireNoPendingChange(removed.toString());
     requireMajority(removed.toString());
     requireSameVersions();
-    commitList(leading, new MemberList.VersionedList(before.version() + 1, members));
+    commitList(leading, before.withMembers(members));
   }
 
   private void requireWitnessAllowed() {
@@ -278,7 +304,9 @@ final class MembershipManager implements StoreMembers {
   }
 
   private List<ShardReplicas> replicas() {
-    return ReplicaReport.of(list, states.get()).shards(groups.size());
+    return ReplicaReport.of(list, states.get()).shards(groups.size()).stream()
+        .map(ShardReplicas::withoutStandbys)
+        .toList();
   }
 
   private void commitList(LeaderProposer leading, MemberList.VersionedList next) {
@@ -385,6 +413,22 @@ final class MembershipManager implements StoreMembers {
       } catch (IOException e) {
         return false;
       }
+    }
+
+    /** Returns the server's setting. Throws if the server does not report it. */
+    boolean isStandby(Endpoint server) {
+      try {
+        return transport.request(server, new MemberCall.IsStandby(), REQUEST_TIMEOUT)[0] == 1;
+      } catch (IOException e) {
+        throw StorageException.refused(
+            server + " is unreachable, or runs a version without standbys",
+            "Update and start that server, and try again.",
+            e);
+      }
+    }
+
+    void requireStandbySupport(Endpoint server) {
+      boolean _ = isStandby(server);
     }
 
     private boolean hasStore(Endpoint added) throws IOException {

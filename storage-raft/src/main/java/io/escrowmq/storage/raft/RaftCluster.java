@@ -17,6 +17,7 @@ import io.escrowmq.spi.storage.Tables;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.storage.raft.library.MemberAuthentication;
 import io.escrowmq.storage.raft.library.MemberSecret;
+import io.escrowmq.storage.raft.standby.StandbyFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,7 +33,7 @@ import java.util.stream.IntStream;
  */
 final class RaftCluster implements SharedStore {
 
-  private final boolean witness;
+  private final RaftOptions options;
   private final MemberTransport transport;
   private final MemberList list;
   private final ConfiguredMembers configured;
@@ -47,7 +48,7 @@ final class RaftCluster implements SharedStore {
   private RaftCluster(
       RaftOptions options, StorageSettings settings, StorageContext context, int shards) {
     TimeSource clock = TimeSource.system();
-    this.witness = options.witness();
+    this.options = options;
     this.list = MemberList.open(options.members(), settings.directory().resolve("members"));
     this.transport =
         new MemberTransport(
@@ -83,7 +84,9 @@ final class RaftCluster implements SharedStore {
         new SuccessorSelector(
             memberHeartbeats, followerLagTracker, clock, GroupSettings.peer(options.self()));
     this.snapshots =
-        witness ? RaftCluster::refuseSnapshot : new ClusterSnapshots(settings.directory(), groups);
+        options.witness()
+            ? RaftCluster::refuseSnapshot
+            : new ClusterSnapshots(settings.directory(), groups);
   }
 
   /**
@@ -96,13 +99,20 @@ final class RaftCluster implements SharedStore {
           "escrowmq.cluster.shards is " + shards + ", but this server's store has more shards",
           "Restore the previous value: the number of shards may grow, but never shrink.");
     }
-    RaftCluster cluster =
-        new RaftCluster(RaftOptions.of(settings.options()), settings, context, shards);
+    RaftOptions options = RaftOptions.of(settings.options());
+    StandbyFile standbyFile = new StandbyFile(settings.directory());
+    standbyFile.checkStart(options.standby(), Files.exists(directory(settings, 0)));
+    options.members().forEach(member -> standbyFile.requireNotFormer(member.toString()));
+    RaftCluster cluster = new RaftCluster(options, settings, context, shards);
     boolean open = false;
     try {
       cluster.transport.listen(cluster::handle);
       new PeerSettingsCheck(cluster.transport, cluster.list, cluster.memberHeartbeats::own)
           .check(cluster.memberHeartbeats::recordState);
+      cluster.requireListedRole();
+      if (options.standby()) {
+        standbyFile.markStandby(shards);
+      }
       open = true;
     } finally {
       if (!open) {
@@ -147,6 +157,16 @@ final class RaftCluster implements SharedStore {
     }
   }
 
+  private void requireListedRole() {
+    if (options.standby() ? list.includes(options.self()) : list.isStandby(options.self())) {
+      throw StorageException.refused(
+          "escrowmq.storage.raft.standby is %s, but the members list %s as a %s"
+              .formatted(
+                  options.standby(), options.self(), options.standby() ? "voter" : "standby"),
+          "Correct the setting, or first run './mq cluster member remove " + options.self() + "'.");
+    }
+  }
+
   /** Returns the directory of a member's replica of a shard. */
   static Path directory(StorageSettings settings, int shard) {
     return settings.directory().resolve("shard-" + shard);
@@ -174,6 +194,9 @@ final class RaftCluster implements SharedStore {
   private byte[] handle(MemberCall call) throws IOException {
     if (call instanceof MemberCall.Heartbeat(MemberState state)) {
       return memberHeartbeats.onHeartbeatRequest(state);
+    }
+    if (call instanceof MemberCall.IsStandby) {
+      return new byte[] {(byte) (options.standby() ? 1 : 0)};
     }
     int shard = call.shard();
     if (shard < 0 || shard >= groups.size()) {
@@ -227,7 +250,7 @@ final class RaftCluster implements SharedStore {
 
   @Override
   public Tables tables(int shard) {
-    if (witness) {
+    if (options.witness()) {
       return new RemoteTables(shard, list, transport);
     }
     return groups

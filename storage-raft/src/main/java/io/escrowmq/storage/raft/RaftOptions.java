@@ -28,6 +28,7 @@ record RaftOptions(
     GroupSettings.Timing timing,
     boolean witness,
     long witnessBytes,
+    boolean standby,
     Map<String, String> commitLog) {
 
   /** If this option is not set, the server fills in its advertised address. */
@@ -85,11 +86,18 @@ record RaftOptions(
           "The amount of log that a witness keeps for an absent member, for all shards"
               + " together. Data beyond this limit has only one copy until that member is back.");
 
+  private static final StorageOption STANDBY =
+      StorageOption.onOff(
+          "standby",
+          false,
+          "`true` for a server in a second data centre that replicates the store without a vote."
+              + " Its `members` are the voting members, and `address` is its own `host:port`.");
   private static final StorageOption CHECKPOINT_BYTES = commitLog("checkpoint-log-bytes");
   private static final StorageOption CHECKPOINT_INTERVAL = commitLog("checkpoint-interval-ms");
 
   private static final List<StorageOption> OWN =
-      List.of(MEMBERS, SELF, CERTIFICATE, KEY, AUTHORITY, ELECTION, WITNESS, WITNESS_BYTES);
+      List.of(
+          MEMBERS, SELF, CERTIFICATE, KEY, AUTHORITY, ELECTION, WITNESS, WITNESS_BYTES, STANDBY);
 
   /** An option of the commitlog that does not apply, because members do not recycle segments. */
   private static final String SPARE_BYTES = "spare-bytes";
@@ -112,8 +120,14 @@ record RaftOptions(
     Map<String, String> commitLog = ofCommitLog(options);
     commitLog.keySet().forEach(key -> reader.verbatim(key, "")); // the commitlog validates these
     List<Endpoint> members = members(reader);
-    Endpoint self = self(reader, members);
-    Optional<MemberTls> tls = tls(reader, members);
+    boolean standby = flag(reader, STANDBY);
+    Endpoint self = standby ? standbyAddress(reader, members) : self(reader, members);
+    Optional<MemberTls> tls =
+        tls(
+            reader,
+            standby && self.getPort() > 0
+                ? Stream.concat(members.stream(), Stream.of(self)).toList()
+                : members);
     GroupSettings.Timing timing =
         new GroupSettings.Timing(
             Duration.ofMillis(reader.number(ELECTION, 200, 60_000)),
@@ -122,15 +136,32 @@ record RaftOptions(
     boolean witness = witness(reader, members);
     long witnessBytes = reader.number(WITNESS_BYTES, 1 << 20, Long.MAX_VALUE);
     reader.check();
-    return new RaftOptions(members, self, tls, timing, witness, witnessBytes, commitLog);
+    return new RaftOptions(members, self, tls, timing, witness, witnessBytes, standby, commitLog);
+  }
+
+  private static boolean flag(OptionReader reader, StorageOption option) {
+    String text = reader.text(option);
+    if (!text.equals("true") && !text.equals("false")) {
+      reader.refuse(option.key(), "must be true or false, got " + text);
+    }
+    return text.equals("true");
+  }
+
+  private static Endpoint standbyAddress(OptionReader reader, List<Endpoint> members) {
+    if (reader.text(WITNESS).equals("true")) {
+      reader.refuse(WITNESS.key(), "must be false on a standby, which has a store and no vote");
+    }
+    Endpoint self = endpoint(reader.text(SELF));
+    if (self == null || members.contains(self)) {
+      reader.refuse(SELF.key(), "must be this standby's own host:port, which is not in members");
+      return new Endpoint("none", 0);
+    }
+
+    return self;
   }
 
   private static boolean witness(OptionReader reader, List<Endpoint> members) {
-    String text = reader.text(WITNESS);
-    boolean witness = text.equals("true");
-    if (!witness && !text.equals("false")) {
-      reader.refuse(WITNESS.key(), "must be true or false, got " + text);
-    }
+    boolean witness = flag(reader, WITNESS);
     if (witness && members.size() == 1) {
       reader.refuse(
           WITNESS.key(),

@@ -7,13 +7,18 @@ import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.StorageContext;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.StorageSettings;
+import io.escrowmq.spi.storage.rewind.StoreRewind;
 import io.escrowmq.storage.commitlog.CommitLogStorageProvider;
 import io.escrowmq.storage.commitlog.replica.ReplicaStore;
 import io.escrowmq.storage.raft.library.FolderTree;
+import io.escrowmq.storage.raft.standby.OfflineLeader;
+import io.escrowmq.storage.raft.standby.PromotionRewind;
+import io.escrowmq.storage.raft.standby.StandbyFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -124,6 +129,78 @@ final class RaftShardFiles implements ShardFiles {
       return true;
     } catch (IOException e) {
       throw unusable(incoming, e);
+    }
+  }
+
+  @Override
+  public List<Long> promote(StorageSettings settings, StorageContext context, boolean preview) {
+    StandbyFile.State state = new StandbyFile(settings.directory()).read();
+    requirePromotable(settings, state);
+    List<StoreRewind> rewinds = new ArrayList<>();
+    for (int shard = 0; shard < state.shards(); shard++) {
+      try (ReplicaStore store = ReplicaStore.open(store(settings, shard), context)) {
+        if (store.end() == 0) {
+          throw notReplicated();
+        }
+        rewinds.add(PromotionRewind.of(store.reads().log(), context.time().nowMs()));
+      }
+    }
+    if (!preview) {
+      detach(settings, context, rewinds);
+    }
+    return rewinds.stream().map(StoreRewind::keptUntilMs).toList();
+  }
+
+  private static void requirePromotable(StorageSettings settings, StandbyFile.State state) {
+    if (state.stage() == StandbyFile.Stage.NONE) {
+      throw StorageException.refused(
+          "the directory does not belong to a standby",
+          "Name the standby's data directory with --data.");
+    }
+    if (state.stage() == StandbyFile.Stage.PROMOTED) {
+      throw StorageException.refused(
+          "this standby has already been promoted",
+          "Start its server as a member of the new cluster.");
+    }
+    if (shardsWith(STORE, settings).size() < state.shards()) {
+      throw notReplicated();
+    }
+  }
+
+  private static StorageException notReplicated() {
+    return StorageException.refused(
+        "this standby has not received all shards",
+        "Let it catch up, or restore a backup instead.");
+  }
+
+  /** Deletes the old cluster's Raft state, so that the next start bootstraps from the stores. */
+  private void detach(StorageSettings settings, StorageContext context, List<StoreRewind> rewinds) {
+    StandbyFile file = new StandbyFile(settings.directory());
+    Path members = settings.directory().resolve("members");
+    try {
+      List<String> former =
+          file.read().stage() == StandbyFile.Stage.PROMOTING
+              ? file.read().formerAddresses()
+              : MemberList.VersionedList.parse(Files.readString(members).strip()).all().stream()
+                  .map(Object::toString)
+                  .toList();
+      file.write(new StandbyFile.State(StandbyFile.Stage.PROMOTING, rewinds.size(), former));
+      for (int shard = 0; shard < rewinds.size(); shard++) {
+        FolderTree.delete(raftDirectory(settings, shard));
+        Disk.real().forceDirectory(RaftCluster.directory(settings, shard));
+        try (ReplicaStore store = ReplicaStore.open(store(settings, shard), context)) {
+          OfflineLeader.write(
+              store,
+              PromotionRewind.batchOf(rewinds.get(shard)),
+              chunk -> LogChunkCodec.decode(LogChunkCodec.encode(chunk)));
+        }
+      }
+      Files.deleteIfExists(members);
+      Files.deleteIfExists(members.resolveSibling("witness"));
+      Disk.real().forceDirectory(settings.directory());
+      file.write(new StandbyFile.State(StandbyFile.Stage.PROMOTED, rewinds.size(), former));
+    } catch (IOException e) {
+      throw unusable(settings.directory(), e);
     }
   }
 

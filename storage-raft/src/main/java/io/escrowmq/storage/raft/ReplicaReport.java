@@ -20,14 +20,18 @@ import java.util.stream.IntStream;
  * takes precedence.
  */
 record ReplicaReport(
-    List<Endpoint> members, Optional<Endpoint> witness, Map<String, MemberState> states) {
+    List<Endpoint> members,
+    List<Endpoint> standbys,
+    Optional<Endpoint> witness,
+    Map<String, MemberState> states) {
 
   /** A member that reports itself as a shard's leader. */
   private record Leader(String member, MemberState.LedShard shard) {}
 
   static ReplicaReport of(MemberList list, List<MemberState> states) {
     return new ReplicaReport(
-        list.current().members(),
+        list.current().all(),
+        list.current().standbys(),
         list.witness(),
         states.stream()
             .collect(
@@ -93,6 +97,8 @@ record ReplicaReport(
     MemberState state = states.get(member);
     String server = state == null ? "" : state.server().name();
     boolean isWitness = witness.filter(it -> it.toString().equals(member)).isPresent();
+    boolean isStandby = standbys.stream().anyMatch(it -> it.toString().equals(member));
+    Role withoutVote = isStandby ? Role.STANDBY : Role.JOINING;
     if (leader.isPresent() && leader.get().member().equals(member)) {
       return new Replica(member, server, Role.LEADER, true, 0, 0, isWitness);
     }
@@ -104,12 +110,19 @@ record ReplicaReport(
             new Replica(
                 member,
                 server,
-                it.votes() ? Role.FOLLOWER : Role.JOINING,
+                it.votes() ? Role.FOLLOWER : withoutVote,
                 it.connected(),
                 it.behindBytes(),
                 it.behindMs(),
                 isWitness))
-        .orElseGet(
-            () -> new Replica(member, server, Role.UNKNOWN, state != null, -1, -1, isWitness));
+        .orElseGet(() ->
+            new Replica(
+                member,
+                server,
+                isStandby ? Role.STANDBY : Role.UNKNOWN,
+                state != null,
+                -1,
+                -1,
+                isWitness));
   }
 }

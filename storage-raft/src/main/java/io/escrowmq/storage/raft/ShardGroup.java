@@ -182,7 +182,7 @@ final class ShardGroup implements AutoCloseable {
       }
       case MemberCall.ReadRows read -> RowPage.of(open.store().reads().tables(), read).encode();
       case MemberCall.ListTables _ -> RowPage.ofNames(open.store().reads().tables()).encode();
-      case MemberCall.Heartbeat _, MemberCall.GetHistory _ ->
+      case MemberCall.Heartbeat _, MemberCall.GetHistory _, MemberCall.IsStandby _ ->
           throw new IOException("this request type is not handled by a store");
     };
   }

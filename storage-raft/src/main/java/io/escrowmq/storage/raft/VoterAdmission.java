@@ -98,7 +98,7 @@ final class VoterAdmission {
     checkWitness();
     if (!hasMemberFile()) {
       Optional<MemberStatus> given =
-          settings.members().size() == 1 ? bootstrap() : queryOtherMembers();
+          settings.members().equals(List.of(transport.self())) ? bootstrap() : queryOtherMembers();
       if (given.isEmpty()) {
         return Optional.empty();
       }
@@ -178,7 +178,7 @@ final class VoterAdmission {
   }
 
   private boolean includesSelf() {
-    return settings.list().includes(transport.self());
+    return settings.list().replicatesTo(transport.self());
   }
 
   private boolean isRequestDue() {
@@ -206,7 +206,10 @@ final class VoterAdmission {
         write(MemberStatus.VOTER);
         joining = false;
         waitsFor = "";
-        log.info("{} has added this member as a voter", settings.group());
+        log.info(
+            "{} has added this member as a {}",
+            settings.group(),
+            settings.list().isStandby(transport.self()) ? "standby" : "voter");
       }
     }
   }
@@ -219,7 +222,7 @@ final class VoterAdmission {
     List<History> others = histories(unreachable);
     checkWitness();
     boolean entries = others.stream().anyMatch(History::entries);
-    if (entries && !ready) {
+    if (mustJoin(entries)) {
       return rejoin();
     }
     if (!unreachable.isEmpty() && !entries) {
@@ -253,7 +256,10 @@ final class VoterAdmission {
     return histories;
   }
 
-  private Optional<MemberStatus> bootstrap() {
+  /** A standby, or any other server that is not a listed voter, never bootstraps a group. */
+private boolean mustJoin(boolean othersHaveEntries) { return (othersHaveEntries && !ready) || !settings.list().includes(transport.self()); }
+
+private Optional<MemberStatus> bootstrap() {
     log.info("{} is bootstrapped by {}", settings.group(), settings.members());
     return Optional.of(MemberStatus.VOTER);
   }

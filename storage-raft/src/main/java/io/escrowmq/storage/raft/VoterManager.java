@@ -38,14 +38,14 @@ final class VoterManager {
 
   private volatile long failedNanos;
 
-/** The voter whose removal has begun and has not been committed. */
-private volatile Optional<PeerId> leaving = Optional.empty();
+  /** The voter whose removal has begun and has not been committed. */
+  private volatile Optional<PeerId> leaving = Optional.empty();
 
   /** A leader's response to {@link MemberCall.Join}. */
   enum JoinResponse {
     /** The caller is not a voter. It may ask to become one when it has the log. */
     NO_VOTE(0),
-    /** The caller is a voter. */
+    /** The caller is a voter, or a standby that receives the log. */
     VOTER(1),
     /** The caller is not on the member list: not yet, or not any more. */
     NO_MEMBER(2);
@@ -77,7 +77,13 @@ private volatile Optional<PeerId> leaving = Optional.empty();
     this.failedNanos = clock.nanos() - RETRY_BACKOFF.toNanos();
   }
 
-  /** Returns the voters as the leader knows them, or an empty list if another member leads. JRaft stops listing a voter when its removal begins, but needs its vote to commit the removal. */ List<PeerId> current() { try { return Stream.concat(node.listPeers().stream(), leaving.stream()).distinct().toList();
+  /**
+   * Returns the voters as the leader knows them, or an empty list if another member leads. JRaft
+   * stops listing a voter when its removal begins, but needs its vote to commit the removal.
+   */
+  List<PeerId> current() {
+    try {
+      return Stream.concat(node.listPeers().stream(), leaving.stream()).distinct().toList();
     } catch (IllegalStateException e) {
       return List.of(); // this member has just lost the leadership
     }
@@ -90,22 +96,48 @@ private volatile Optional<PeerId> leaving = Optional.empty();
   JoinResponse admit(MemberCall.Join call) throws IOException {
     PeerId peer = new PeerId();
     List<PeerId> voters = current();
-if (voters.isEmpty() || !peer.parse(call.peer())) {
+    if (voters.isEmpty() || !peer.parse(call.peer())) {
       throw new IOException("this member is not the leader of " + settings.group());
     }
-    boolean present = voters.contains(peer);
+    return settings.list().isStandby(peer.getEndpoint())
+        ? admitStandby(peer, call)
+        : admitVoter(peer, call, voters.contains(peer));
+  }
+
+  private JoinResponse admitStandby(PeerId peer, MemberCall.Join call) throws IOException {
+    // A standby that has lost its disk is removed first, which resets the leader's view of its log.
+    CompletableFuture<Void> changed = new CompletableFuture<>();
+    if (call.empty()) {
+      node.removeLearners(List.of(peer), completing(changed));
+    } else {
+      node.addLearners(List.of(peer), completing(changed));
+    }
+    await(changed);
+    return call.empty() ? JoinResponse.NO_VOTE : JoinResponse.VOTER;
+  }
+
+  private List<PeerId> learners() {
+    try {
+      return node.listLearners();
+    } catch (IllegalStateException e) {
+      return List.of(); // this member has just lost the leadership
+    }
+  }
+
+  private JoinResponse admitVoter(PeerId peer, MemberCall.Join call, boolean present)
+      throws IOException {
     if (call.empty() && present) {
       CompletableFuture<Void> removed = new CompletableFuture<>();
       node.removePeer(peer, completing(removed));
       await(removed);
-      present = false;
-    }
-    if (present) {
+    } else if (present) {
       return JoinResponse.VOTER;
     }
     if (!settings.list().includes(peer.getEndpoint())) {
-      if (!call.empty()) { requireRemovalCommitted(peer); }
-return JoinResponse.NO_MEMBER;
+      if (!call.empty()) {
+        requireRemovalCommitted(peer);
+      }
+      return JoinResponse.NO_MEMBER;
     }
     if (!call.empty()) {
       change("give " + peer + " a vote", done -> node.addPeer(peer, done));
@@ -113,18 +145,29 @@ return JoinResponse.NO_MEMBER;
     return JoinResponse.NO_VOTE;
   }
 
-  /** Throws while any configuration change is uncommitted, including that of an earlier leader. JRaft does not expose that state, but rejects even an empty change during it. */
-private void requireRemovalCommitted(PeerId former) throws IOException {
-CompletableFuture<Void> stable = new CompletableFuture<>();
-node.removeLearners(List.of(former), completing(stable));
-await(stable);
-}
+  /**
+   * Throws while any configuration change is uncommitted, including that of an earlier leader.
+   * JRaft does not expose that state, but rejects even an empty change during it.
+   */
+  private void requireRemovalCommitted(PeerId former) throws IOException {
+    CompletableFuture<Void> stable = new CompletableFuture<>();
+    node.removeLearners(List.of(former), completing(stable));
+    await(stable);
+  }
 
-/** Starts removing a voter that is no longer a member. The change completes asynchronously. */
+  /**
+   * Starts removing a voter or standby that is no longer listed. The change completes
+   * asynchronously.
+   */
   void removeFormer() {
     if (settings.list().current().version() == 0
         || clock.nanos() - failedNanos < RETRY_BACKOFF.toNanos()) {
       return;
+    }
+    List<PeerId> unlisted =
+        learners().stream().filter(peer -> !settings.list().isStandby(peer.getEndpoint())).toList();
+    if (!unlisted.isEmpty()) {
+      change("stop replicating to " + unlisted, done -> node.removeLearners(unlisted, done));
     }
     current().stream()
         .filter(peer -> !settings.list().includes(peer.getEndpoint()))
@@ -132,10 +175,13 @@ await(stable);
             !peer.equals(node.getNodeId().getPeerId())) // the leader transfers its leadership first
         .filter(this::canCommitRemoval)
         .findFirst()
-        .ifPresent(
-            peer -> change("remove the vote of " + peer, done -> removeVote(peer, done))); }
+        .ifPresent(peer -> change("remove the vote of " + peer, done -> removeVote(peer, done)));
+  }
 
-private void removeVote(PeerId peer, Closure done) { leaving = Optional.of(peer); node.removePeer(peer, done); }
+  private void removeVote(PeerId peer, Closure done) {
+    leaving = Optional.of(peer);
+    node.removePeer(peer, done);
+  }
 
   /**
    * Whether the remaining voters can commit the removal. An uncommitted configuration change would
@@ -169,7 +215,7 @@ private void removeVote(PeerId peer, Closure done) { leaving = Optional.of(peer)
       log.info("{} could not {} yet: {}", settings.group(), description, failure);
     }
     leaving = Optional.empty();
-changing.set(false);
+    changing.set(false);
   }
 
   private static Closure completing(CompletableFuture<Void> stage) {

@@ -15,7 +15,8 @@ import tools.jackson.databind.JsonNode;
     subcommands = {
       ClusterStatusCommand.class,
       ClusterDrainCommand.class,
-      ClusterMemberCommand.class
+      ClusterMemberCommand.class,
+      ClusterPromoteCommand.class
     })
 final class ClusterCommand extends ParentCommand {
 

@@ -49,7 +49,8 @@ final class ClusterMemberCommand extends ParentCommand {
       name = "add",
       description =
           "Adds a server that was started with its own address in"
-              + " escrowmq.storage.raft.members, and waits until it has caught up and votes.")
+              + " escrowmq.storage.raft.members, and waits until it has caught up and votes."
+              + " A server with escrowmq.storage.raft.standby=true is added without a vote.")
   int add(
       @Mixin AdminApiClient adminApiClient,
       @Parameters(paramLabel = "HOST:PORT", description = ADDRESS) String member,
@@ -60,7 +61,7 @@ final class ClusterMemberCommand extends ParentCommand {
         adminApiClient,
         begun,
         member,
-        "VOTES",
+        List.of("VOTES", "STANDBY"),
         member + " is a member and has caught up.",
         member + " is a member and is still catching up.");
   }
@@ -80,7 +81,7 @@ final class ClusterMemberCommand extends ParentCommand {
         adminApiClient,
         begun,
         member,
-        "",
+        List.of(""),
         member + " is no longer a member. If its server is running, stop it.",
         member + " is no longer a member, but the other members are still taking over its shards.");
   }
@@ -90,12 +91,13 @@ final class ClusterMemberCommand extends ParentCommand {
       AdminApiClient adminApiClient,
       JsonNode begun,
       String member,
-      String wanted,
+      List<String> wanted,
       String success,
       String halfway) {
     JsonNode answer =
-        OperationPoller.until(it -> state(it, member).equals(wanted), begun, adminApiClient, PATH);
-    boolean done = state(answer, member).equals(wanted);
+        OperationPoller.until(
+            it -> wanted.contains(state(it, member)), begun, adminApiClient, PATH);
+    boolean done = wanted.contains(state(answer, member));
     adminApiClient.print(
         answer,
         done

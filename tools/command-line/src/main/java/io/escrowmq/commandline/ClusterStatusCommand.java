@@ -84,7 +84,13 @@ final class ClusterStatusCommand implements Callable<Integer> {
     if (shards.isEmpty()) {
       return "All is well. This server does not share its store.";
     }
-    return shards.path(0).path("replicas").size() == 1
+    return shards
+                .path(0)
+                .path("replicas")
+                .valueStream()
+                .filter(it -> !it.path("role").asString().equals("STANDBY"))
+                .count()
+            == 1
         ? "All is well. The store has one member, so it has no failover."
         : "All is well: any one server may be stopped.";
   }
@@ -107,6 +113,7 @@ final class ClusterStatusCommand implements Callable<Integer> {
     return switch (role) {
       case "LEADER" -> "leader";
       case "FOLLOWER" -> "follower";
+      case "STANDBY" -> "standby";
       case "JOINING" -> "joining, no vote";
       default -> UNKNOWN;
     };

@@ -26,6 +26,9 @@ import org.springframework.web.bind.annotation.RestController;
 @RequestMapping("/api/v1/cluster/members")
 record ClusterMembersController(NodeLifecycle lifecycle) {
 
+  /** The lag up to which a standby counts as caught up; under load it always lags a little. */
+  private static final long MAX_STANDBY_LAG_BYTES = 16 << 20;
+
   /**
    * All members.
    *
@@ -54,7 +57,9 @@ record ClusterMembersController(NodeLifecycle lifecycle) {
     /** The other members have not heard from this member recently. */
     SILENT,
     /** No leader reports the member's state. */
-    UNKNOWN
+    UNKNOWN,
+    /** The server is a standby that has caught up. It never votes. */
+    STANDBY
   }
 
   /**
@@ -121,7 +126,9 @@ record ClusterMembersController(NodeLifecycle lifecycle) {
               return new Member(
                   address,
                   server,
-                  members.contains(address) ? state(memberReplicas) : State.LEAVING,
+                  members.contains(address) || has(memberReplicas, ShardReplicas.Role.STANDBY)
+                      ? state(memberReplicas)
+                      : State.LEAVING,
                   memberReplicas.stream().anyMatch(Replica::witness));
             })
             .toList());
@@ -133,6 +140,12 @@ record ClusterMembersController(NodeLifecycle lifecycle) {
     }
     if (memberReplicas.stream().anyMatch(candidate -> !candidate.connected())) {
       return State.SILENT;
+    }
+    if (has(memberReplicas, ShardReplicas.Role.STANDBY)) {
+      return memberReplicas.stream()
+              .allMatch(it -> it.behindBytes() >= 0 && it.behindBytes() <= MAX_STANDBY_LAG_BYTES)
+          ? State.STANDBY
+          : State.JOINING;
     }
     return has(memberReplicas, ShardReplicas.Role.JOINING) ? State.JOINING : State.VOTES;
   }

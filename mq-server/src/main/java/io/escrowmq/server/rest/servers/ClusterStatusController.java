@@ -78,8 +78,8 @@ record ClusterStatusController(NodeLifecycle lifecycle, ServerAuditRecorder audi
    *
    * @param member the member's address in {@code storage.raft.members}
    * @param server the server's name; empty while the member is unreachable
-   * @param role {@code LEADER}, {@code FOLLOWER}, {@code JOINING} (no vote until it has caught up)
-   *     or {@code UNKNOWN}
+   * @param role {@code LEADER}, {@code FOLLOWER}, {@code STANDBY}, {@code JOINING} (no vote until
+   *     it has caught up) or {@code UNKNOWN}
    * @param behindBytes the replica's lag in bytes; absent if no leader knows it
    * @param behindMs how long the replica has lagged or has been unreachable
    * @param witness whether the member votes without keeping a replica

@@ -62,8 +62,12 @@ final class RouteCalls {
     QueryAssignmentResponse.Builder response =
         QueryAssignmentResponse.newBuilder().setStatus(GrpcStatuses.OK);
     // Clients send this request to a broker, but name the endpoints that they were configured with.
-Endpoints reached = from.routes().hasSeparateNameServers() ? Endpoints.getDefaultInstance() : request.getEndpoints();
-for (TopicBroker broker : brokers(request.getTopic(), reached, from)) { if (!broker.topic().readable()) {
+    Endpoints reached =
+        from.routes().hasSeparateNameServers()
+            ? Endpoints.getDefaultInstance()
+            : request.getEndpoints();
+    for (TopicBroker broker : brokers(request.getTopic(), reached, from)) {
+      if (!broker.topic().readable()) {
         continue;
       }
       int queues = ordered ? broker.topic().readQueues() : 1;

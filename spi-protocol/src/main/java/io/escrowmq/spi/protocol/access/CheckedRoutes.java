@@ -47,5 +47,8 @@ record CheckedRoutes(Routes routes, PermissionChecker permissionChecker) impleme
     return routes.sending(brokerName, allowed);
   }
 
-@Override public boolean hasSeparateNameServers() { return routes.hasSeparateNameServers(); }
+  @Override
+  public boolean hasSeparateNameServers() {
+    return routes.hasSeparateNameServers();
+  }
 }

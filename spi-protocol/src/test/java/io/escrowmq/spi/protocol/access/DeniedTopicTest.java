@@ -69,7 +69,7 @@ final class DeniedTopicTest {
           "RetentionReport.unseen",
           "Routes.brokers",
           "Routes.hasSeparateNameServers",
-"Routes.isCutOff",
+          "Routes.isCutOff",
           "Routes.of",
           "Routes.sending",
           "Routes.topics",

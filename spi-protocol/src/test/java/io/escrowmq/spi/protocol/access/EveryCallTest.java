@@ -38,7 +38,7 @@ final class EveryCallTest {
           "PullChecks.open",
           // A client without the right must get as far as the refusal that says so.
           "Routes.hasSeparateNameServers",
-"Routes.isCutOff",
+          "Routes.isCutOff",
           "Routes.of",
           "TopicServices.route");
 

@@ -5,6 +5,7 @@ import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.ServerRegister.ServerState;
 import io.escrowmq.spi.storage.ShardLeases.ShardLease;
+import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.StorageContext;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.StorageSettings;
@@ -73,7 +74,7 @@ final class TestServers implements AutoCloseable {
     return server;
   }
 
-  private Path folderOf(Endpoint address) {
+  Path folderOf(Endpoint address) {
     return folder.resolve(Integer.toString(address.getPort()));
   }
 
@@ -131,6 +132,11 @@ final class TestServers implements AutoCloseable {
                 .map(Map.Entry::getKey)
                 .findFirst()
                 .orElse(null));
+  }
+
+  /** The store of a shard, on the server that serves it. */
+  Storage storage(int shard) {
+    return server(awaitServing(shard)).open(Objects.requireNonNull(leases.get(shard)));
   }
 
   /** The epoch in which a shard is served. */

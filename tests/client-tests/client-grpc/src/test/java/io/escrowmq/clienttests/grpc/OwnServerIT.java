@@ -89,17 +89,24 @@ final class OwnServerIT {
     }
   }
 
-  @Test void aPushConsumerFindsTheOnlyBrokerOfACluster() throws Exception {
-String member;
-try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) { member = "127.0.0.1:" + free.getLocalPort(); }
-try (ServerProcess server = Servers.start("--escrowmq.storage.type=raft", "--escrowmq.storage.raft.members=" + member, "--escrowmq.cluster.shards=1")) {
-GrpcClients clients = new GrpcClients(server);
-clients.producer("t").send(message("t", "hello").build());
-assertThat(clients.push("g", "t").next(1)).containsExactly("hello");
-}
-}
+  @Test
+  void aPushConsumerFindsTheOnlyBrokerOfACluster() throws Exception {
+    String member;
+    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      member = "127.0.0.1:" + free.getLocalPort();
+    }
+    try (ServerProcess server =
+        Servers.start(
+            "--escrowmq.storage.type=raft",
+            "--escrowmq.storage.raft.members=" + member,
+            "--escrowmq.cluster.shards=1")) {
+      GrpcClients clients = new GrpcClients(server);
+      clients.producer("t").send(message("t", "hello").build());
+      assertThat(clients.push("g", "t").next(1)).containsExactly("hello");
+    }
+  }
 
-private static MessageView next(SimpleConsumer consumer) throws ClientException {
+  private static MessageView next(SimpleConsumer consumer) throws ClientException {
     List<MessageView> got = List.of();
     while (got.isEmpty()) {
       got = consumer.receive(1, Duration.ofMinutes(1));

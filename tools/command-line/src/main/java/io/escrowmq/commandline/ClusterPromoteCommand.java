@@ -1,0 +1,77 @@
+package io.escrowmq.commandline;
+
+import io.escrowmq.commandline.common.ConfirmationPrompt;
+import io.escrowmq.commandline.common.ExitCode;
+import io.escrowmq.commandline.text.ConsoleTable;
+import io.escrowmq.commandline.text.OptionParsing;
+import io.escrowmq.node.OfflineStore;
+import io.escrowmq.node.StorageCopy.StoreLocation;
+import io.escrowmq.spi.storage.StorageContext;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** {@code mq cluster promote}: makes a stopped standby the first member of a new cluster. */
+@Command(
+    name = "promote",
+    description =
+        "Makes the data of a stopped standby the start of a new cluster. Writes that the standby"
+            + " has not received are lost, even if they were acknowledged. Stop the old members"
+            + " first. See docs/operating/second-data-centre.md.")
+final class ClusterPromoteCommand implements Callable<Integer> {
+  @Spec private CommandSpec spec;
+
+  @Option(
+      names = "--data",
+      required = true,
+      paramLabel = "DIR",
+      description = "The standby's data directory.")
+  private Path data;
+
+  @Option(names = "--preview", description = "Only show the time of each shard's newest message")
+  private boolean preview;
+
+  @Option(names = "--yes", description = "Do not ask for confirmation")
+  private boolean yes;
+
+  @Override
+  public Integer call() {
+    StoreLocation store =
+        OptionParsing.parse(spec, () -> StoreOption.location("--data", "raft:" + data, List.of()));
+    PrintWriter out = spec.commandLine().getOut();
+    List<Long> newestMs = promote(store, true);
+    ConsoleTable table = new ConsoleTable("SHARD", "NEWEST MESSAGE");
+    for (int shard = 0; shard < newestMs.size(); shard++) {
+      table.row(
+          shard,
+          newestMs.get(shard) == 0 ? "none" : Instant.ofEpochMilli(newestMs.get(shard)).toString());
+    }
+    table.print(out);
+    out.flush();
+    if (preview) {
+      return ExitCode.OK;
+    }
+    if (!yes) {
+      ConfirmationPrompt.require(
+          "promote this standby? Later messages and decisions are lost, and it cannot return to the old cluster.",
+          "the standby was not promoted");
+    }
+    var _ = promote(store, false);
+    out.println(
+        "Promoted. Remove escrowmq.storage.raft.standby, set escrowmq.storage.raft.members and"
+            + " escrowmq.storage.raft.address to the new cluster's addresses with another port,"
+            + " and start this server. Start the other members without data.");
+    return ExitCode.OK;
+  }
+
+  private List<Long> promote(StoreLocation store, boolean onlyCheck) {
+    return CopyProgress.of(
+        spec, _ -> OfflineStore.promote(store, StorageContext.system(), onlyCheck));
+  }
+}
