@@ -257,9 +257,11 @@ final class VoterAdmission {
   }
 
   /** A standby, or any other server that is not a listed voter, never bootstraps a group. */
-private boolean mustJoin(boolean othersHaveEntries) { return (othersHaveEntries && !ready) || !settings.list().includes(transport.self()); }
+  private boolean mustJoin(boolean othersHaveEntries) {
+    return (othersHaveEntries && !ready) || !settings.list().includes(transport.self());
+  }
 
-private Optional<MemberStatus> bootstrap() {
+  private Optional<MemberStatus> bootstrap() {
     log.info("{} is bootstrapped by {}", settings.group(), settings.members());
     return Optional.of(MemberStatus.VOTER);
   }

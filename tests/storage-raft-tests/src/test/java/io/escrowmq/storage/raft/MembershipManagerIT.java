@@ -273,6 +273,7 @@ final class MembershipManagerIT {
         switch (call) {
           case MemberCall.Heartbeat _ -> state.encode();
           case MemberCall.GetHistory _ -> new History(false, false).encode();
+          case MemberCall.IsStandby _ -> new byte[] {0};
           default -> throw new IOException("not yet");
         });
     return transport;
