@@ -121,6 +121,7 @@ final class TopicBlocksTest {
     assertThat(offsets()).containsExactly(0L, 1L, 2L);
     pass(LAG);
     assertThat(offsets()).containsExactly(1L, 2L);
+    assertThat(fixture.broker.operations().retention().compactedOffsets(QUEUE)).isOne();
     pass(Duration.ofDays(400));
     assertThat(bodies()).containsExactly("b1", "a2");
     assertThat(topicsWithLosses()).isEmpty();

@@ -228,8 +228,8 @@ final class TopicController {
   private long messages(TopicConfig topic, int fromQueue) {
     long messages = 0;
     for (int queue = fromQueue; queue < queues(topic); queue++) {
-      messages +=
-          brokerResolver.current().offsets().bounds(new QueueId(topic.name(), queue)).size();
+      QueueId id = new QueueId(topic.name(), queue);
+      messages += messagesIn(id, brokerResolver.current().offsets().bounds(id));
     }
     return messages;
   }
@@ -246,8 +246,9 @@ final class TopicController {
     long messages = 0;
     for (int queue = 0; queue < queues(topic); queue++) {
       QueueBounds bounds = brokerResolver.current().offsets().bounds(new QueueId(name, queue));
-      queues.add(new QueueView(queue, bounds.min(), bounds.max(), bounds.size()));
-      messages += bounds.size();
+      long stored = messagesIn(new QueueId(name, queue), bounds);
+      queues.add(new QueueView(queue, bounds.min(), bounds.max(), stored));
+      messages += stored;
     }
     return new TopicDetails(
         view(topic),
@@ -256,6 +257,10 @@ final class TopicController {
         TopicReader.perSecond(brokerResolver.current(), Flow.Kind.SENT, name, ""),
         TopicReader.of(brokerResolver.current(), name, time.nowMs()),
         report().sizeBytes(name).stream().boxed().findFirst().orElse(null));
+  }
+
+  private long messagesIn(QueueId queue, QueueBounds bounds) {
+    return Math.max(0, bounds.size() - report().compactedOffsets(queue));
   }
 
   /** Creates a topic. */

@@ -1,5 +1,6 @@
 package io.escrowmq.spi.protocol;
 
+import io.escrowmq.spi.storage.QueueId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -55,6 +56,13 @@ public interface RetentionReport {
    */
   default OptionalLong sizeBytes(String topic) {
     return OptionalLong.empty();
+  }
+
+  /**
+   * Returns the number of offsets within the queue's bounds whose messages compaction has removed.
+   */
+  default long compactedOffsets(QueueId queue) {
+    return 0;
   }
 
   /**

@@ -57,8 +57,11 @@ record BlockLog(MessageLog engine, BlockQueueRegistry registry, BlockReader read
     if (blocks == null) {
       return ofEngine;
     }
-    long engineMin = ofEngine.bounds().min();
-    QueueBounds bounds = blocks.extend(ofEngine.bounds());
+    // A read that raced with the engine's retention is empty, and has the bounds from before.
+    long engineMin =
+        ofEngine.messages().isEmpty() ? engine.bounds(queue).min() : ofEngine.bounds().min();
+    QueueBounds bounds =
+        blocks.extend(new QueueBounds(engineMin, Math.max(engineMin, ofEngine.bounds().max())));
     if (!ofEngine.messages().isEmpty() || fromOffset < bounds.min() || fromOffset >= engineMin) {
       return new ExtendedBatch(ofEngine, bounds);
     }
@@ -100,11 +103,21 @@ record BlockLog(MessageLog engine, BlockQueueRegistry registry, BlockReader read
   @Override
   public long offsetAt(QueueId queue, long timeMs) {
     long offset = engine.offsetAt(queue, timeMs);
-    if (registry.find(queue) == null || offset > engine.bounds(queue).min()) {
+    long engineMin = registry.find(queue) == null ? 0 : engine.bounds(queue).min();
+    BlockQueue blocks = registry.find(queue);
+    if (blocks == null || !blocks.hasOffsets()) {
       return offset;
     }
-    BlockQueue blocks = registry.find(queue);
-    return blocks != null && blocks.hasOffsets() ? reader.offsetAt(blocks, timeMs) : offset;
+    if (offset <= engineMin) {
+      return reader.offsetAt(blocks, timeMs);
+    }
+    if (offset > blocks.endOffset()) {
+      return offset;
+    }
+    // The engine counts messages that it is just deleting as old, so the blocks may have an earlier
+    // result.
+    List<Message> newer = reader.messagesFrom(blocks, reader.offsetAt(blocks, timeMs));
+    return newer.isEmpty() ? offset : Math.min(offset, newer.getFirst().queueOffset());
   }
 
   @Override

@@ -44,9 +44,10 @@ public final class BlockStorage implements Storage {
   /**
    * The messages from a queue's first offset to the end of its blocks.
    *
-   * @param bytes the sum of their uncompressed sizes
+   * @param compactedOffsets the number of offsets without a message
+   * @param bytes the sum of the messages' uncompressed sizes
    */
-  public record Extent(long endOffset, long messages, long bytes) {}
+  public record Extent(long endOffset, long compactedOffsets, long bytes) {}
 
   /** Loads the summaries of all queues with blocks. */
   public BlockStorage(Storage engine) {
@@ -100,7 +101,7 @@ public final class BlockStorage implements Storage {
           }
           return header.lastOffset() < start;
         });
-    return new Extent(queue.endOffset(), messages[0], bytes[0]);
+    return new Extent(queue.endOffset(), queue.endOffset() - start - messages[0], bytes[0]);
   }
 
   /**

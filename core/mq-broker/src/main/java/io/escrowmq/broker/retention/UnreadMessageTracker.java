@@ -1,5 +1,6 @@
 package io.escrowmq.broker.retention;
 
+import io.escrowmq.broker.blocks.BlockStorage;
 import io.escrowmq.broker.letters.ResendRetention;
 import io.escrowmq.broker.members.MembershipService;
 import io.escrowmq.broker.offsets.OffsetTable;
@@ -21,7 +22,6 @@ import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.QueueReaders;
 import io.escrowmq.spi.storage.RetentionClock;
 import io.escrowmq.spi.storage.RetentionPolicy;
-import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.spi.storage.WriteBatch;
 import java.time.Duration;
@@ -43,7 +43,7 @@ import org.slf4j.LoggerFactory;
  * messages that are deleted nevertheless. Thread-safe; blocks.
  */
 public record UnreadMessageTracker(
-    Storage storage,
+    BlockStorage storage,
     RetentionClock clock,
     TopicManager topics,
     MembershipService.Registry registry,
@@ -288,6 +288,11 @@ public record UnreadMessageTracker(
     return topics.cleanupPolicyOf(topic).maxBytes().isPresent()
         ? sizes.lastBytes(topic)
         : OptionalLong.empty();
+  }
+
+  @Override
+  public long compactedOffsets(QueueId queue) {
+    return BrokerExceptions.translate(() -> storage.extent(queue).compactedOffsets());
   }
 
   @Override

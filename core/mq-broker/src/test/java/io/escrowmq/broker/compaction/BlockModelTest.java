@@ -11,6 +11,7 @@ import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageBatch;
 import io.escrowmq.spi.storage.MessageBuilder;
 import io.escrowmq.spi.storage.MessageIndex;
+import io.escrowmq.spi.storage.MessageLog;
 import io.escrowmq.spi.storage.MessageProperties;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueBounds;
@@ -28,6 +29,7 @@ import io.escrowmq.spi.storage.testkit.ForwardingStorage;
 import io.escrowmq.spi.storage.testkit.InMemoryStorage;
 import io.escrowmq.spi.storage.testkit.ManualTimeSource;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -143,6 +145,32 @@ final class BlockModelTest {
     move(2);
     checkNothingIsLost();
     assertThat(memory.tables().scan("block-data", Bytes.EMPTY, Optional.empty(), 10)).hasSize(5);
+  }
+
+  @Test
+  void aSearchByTimeIgnoresAnEngineThatIsDeletingTheMovedMessages() {
+    send("a", 1);
+    send("b", 1);
+    storage.modify(
+        QUEUE, () -> false, writer -> assertThat(writer.append(2, _ -> true)).isEqualTo(2));
+    // As the jdbc engine answers between a deletion and the publication of its new bounds.
+    MessageLog deleting =
+        (MessageLog)
+            Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {MessageLog.class},
+                (_, method, arguments) ->
+                    method.getName().equals("offsetAt")
+                        ? 2L
+                        : method.invoke(memory.log(), arguments));
+    Storage racing =
+        new ForwardingStorage(memory) {
+          @Override
+          public MessageLog log() {
+            return deleting;
+          }
+        };
+    assertThat(new BlockStorage(racing).log().offsetAt(QUEUE, 1)).isZero();
   }
 
   @Test

@@ -2,6 +2,8 @@ package io.escrowmq.spi.protocol.access;
 
 import io.escrowmq.spi.protocol.RetentionReport;
 import io.escrowmq.spi.protocol.TopicConfig;
+import io.escrowmq.spi.protocol.security.Resource;
+import io.escrowmq.spi.storage.QueueId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -42,6 +44,12 @@ record CheckedRetention(RetentionReport report, PermissionChecker permissionChec
   public OptionalLong sizeBytes(String topic) {
     permissionChecker.requireTopic(topic, PermissionChecker.DESCRIBE);
     return report.sizeBytes(topic);
+  }
+
+  @Override
+  public long compactedOffsets(QueueId queue) {
+    permissionChecker.requireDescribe(Resource.topic(queue.topic()));
+    return report.compactedOffsets(queue);
   }
 
   /** Needs the same permission as the change itself. */
