@@ -55,11 +55,11 @@
 
 # ---- storage commitlog ----
 
-# Maximum size of a segment file.
+# Maximum size of a segment file. The default shrinks with retention.max-bytes.
 #escrowmq.storage.commitlog.segment-bytes: 256MB
 # Size of a new store's first segment file. Each further one is twice as large.
 #escrowmq.storage.commitlog.first-segment-bytes: 16MB
-# Disk space for expired segment files that are kept to be overwritten; 0 deletes them at once.
+# Disk space for expired segment files that are kept to be overwritten; 0 deletes them at once. The default shrinks with retention.max-bytes.
 #escrowmq.storage.commitlog.spare-bytes: 1GB
 # Writes the log past the page cache. Saves processor time at high rates; consumers that lag by more than direct-io-cache-bytes read from the device.
 #escrowmq.storage.commitlog.direct-io: false
@@ -135,7 +135,7 @@
 #escrowmq.storage.raft.witness-log-bytes: 10GB
 # true for a server in a second data centre that replicates the store without a vote. Its members are the voting members, and address is its own host:port.
 #escrowmq.storage.raft.standby: false
-# Maximum size of a segment file.
+# Maximum size of a segment file. The default shrinks with retention.max-bytes.
 #escrowmq.storage.raft.segment-bytes: 256MB
 # Size of a new store's first segment file. Each further one is twice as large.
 #escrowmq.storage.raft.first-segment-bytes: 16MB

@@ -14,4 +14,9 @@ public record RetentionPolicy(Duration maxAge, long maxBytes) {
   /** Three days and no size limit, as RocketMQ users expect. */
   public static final RetentionPolicy DEFAULT =
       new RetentionPolicy(Duration.ofDays(3), Long.MAX_VALUE);
+
+  /** Returns whether {@code maxBytes} is a limit. */
+  public boolean hasSizeLimit() {
+    return maxBytes != Long.MAX_VALUE;
+  }
 }

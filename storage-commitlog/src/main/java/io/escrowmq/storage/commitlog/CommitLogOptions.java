@@ -2,6 +2,7 @@ package io.escrowmq.storage.commitlog;
 
 import io.escrowmq.rocksdb.files.FileStoreOptions;
 import io.escrowmq.spi.storage.OptionReader;
+import io.escrowmq.spi.storage.RetentionPolicy;
 import io.escrowmq.spi.storage.StorageOption;
 import io.escrowmq.storage.commitlog.coldread.ColdReadLoader;
 import io.escrowmq.storage.commitlog.log.DiskPressure;
@@ -23,8 +24,18 @@ record CommitLogOptions(
     SegmentOptions segmentFiles) {
 
   private static final long MIB = 1024 * 1024;
+  private static final long DEFAULT_SEGMENT_BYTES = 256 * MIB;
+  private static final long DEFAULT_SPARE_BYTES = 1024 * MIB;
+
+  // The defaults are at most these fractions of the store's size limit.
+  private static final int SEGMENT_DIVISOR = 32;
+  private static final int SPARE_DIVISOR = 16;
+
   private static final StorageOption SEGMENT =
-      StorageOption.size("segment-bytes", 256 * MIB, "Maximum size of a segment file.");
+      StorageOption.size(
+          "segment-bytes",
+          DEFAULT_SEGMENT_BYTES,
+          "Maximum size of a segment file. The default shrinks with retention.max-bytes.");
   private static final StorageOption FIRST_SEGMENT =
       StorageOption.size(
           "first-segment-bytes",
@@ -33,8 +44,8 @@ record CommitLogOptions(
   private static final StorageOption SPARE =
       StorageOption.size(
           "spare-bytes",
-          1024 * MIB,
-          "Disk space for expired segment files that are kept to be overwritten; 0 deletes them at once.");
+          DEFAULT_SPARE_BYTES,
+          "Disk space for expired segment files that are kept to be overwritten; 0 deletes them at once. The default shrinks with retention.max-bytes.");
   private static final StorageOption DIRECT_IO =
       StorageOption.onOff(
           "direct-io",
@@ -100,10 +111,14 @@ record CommitLogOptions(
           FileStoreOptions.DISK_READ_ONLY);
 
   /** Parses a store's options. An unknown key or an invalid value is an illegal argument. */
-  static CommitLogOptions of(Map<String, String> options) {
+  static CommitLogOptions of(Map<String, String> options, RetentionPolicy retention) {
     OptionReader reader = new OptionReader("commitlog", options);
-    long segmentBytes = reader.number(SEGMENT, 64 * 1024, 4096 * MIB);
+
     long firstBytes = reader.number(FIRST_SEGMENT, 64 * 1024, 4096 * MIB);
+    long defaultSegmentBytes =
+        Math.min(
+            DEFAULT_SEGMENT_BYTES, Math.max(firstBytes, retention.maxBytes() / SEGMENT_DIVISOR));
+    long segmentBytes = reader.number(SEGMENT.key(), defaultSegmentBytes, 64 * 1024, 4096 * MIB);
     long ringBytes = reader.number(RING, MIB, 1024 * MIB);
     if (Long.bitCount(ringBytes) != 1) {
       reader.refuse(RING.key(), "must be a power of two, got " + OptionReader.size(ringBytes));
@@ -122,7 +137,7 @@ record CommitLogOptions(
                 reader.integer(FileStoreOptions.DISK_EXPIRE, 1, 101),
                 reader.integer(DISK_REFUSE, 1, 101),
                 reader.integer(FileStoreOptions.DISK_READ_ONLY, 1, 101)),
-            segmentFiles(reader, pages(segmentBytes)));
+            segmentFiles(reader, pages(segmentBytes), retention));
     reader.check();
     return read;
   }
@@ -136,14 +151,17 @@ record CommitLogOptions(
     return new ColdReadLoader.Limits(rate, reader.number(COLD_READ_CACHE, 16 * MIB, 65_536 * MIB));
   }
 
-  private static SegmentOptions segmentFiles(OptionReader reader, long segmentBytes) {
+  private static SegmentOptions segmentFiles(
+      OptionReader reader, long segmentBytes, RetentionPolicy retention) {
     String directIo = reader.text(DIRECT_IO);
     if (!directIo.equals("true") && !directIo.equals("false")) {
       reader.refuse(DIRECT_IO.key(), "must be true or false, got " + directIo);
     }
+    long defaultSpareBytes =
+        Math.min(DEFAULT_SPARE_BYTES, Math.max(segmentBytes, retention.maxBytes() / SPARE_DIVISOR));
     return new SegmentOptions(
         segmentBytes,
-        reader.number(SPARE, 0, Long.MAX_VALUE),
+        reader.number(SPARE.key(), defaultSpareBytes, 0, Long.MAX_VALUE),
         directIo.equals("true"),
         pages(reader.number(DIRECT_IO_CACHE, MIB, 1024 * MIB)));
   }

@@ -1,6 +1,8 @@
 package io.escrowmq.storage.commitlog;
 
 import io.escrowmq.rocksdb.files.BackgroundScheduler;
+import io.escrowmq.rocksdb.files.DeletedRowCompaction;
+import io.escrowmq.rocksdb.files.SizeRetentionTrigger;
 import io.escrowmq.spi.storage.Durability;
 import io.escrowmq.spi.storage.RetentionClock;
 import io.escrowmq.spi.storage.StorageContext;
@@ -39,7 +41,7 @@ final class CommitLogRuntime implements AutoCloseable {
   private final CommitLogReader log;
   private final CommitLogMaintenance maintenance;
   private final CommitLogSnapshots snapshots;
-  private final BackgroundScheduler scheduler = new BackgroundScheduler("commitlog", 2);
+  private final BackgroundScheduler scheduler = new BackgroundScheduler("commitlog", 4);
 
   /**
    * Distinguishes the engine of a single node from that of a replica: the kind of log, and the
@@ -96,6 +98,9 @@ final class CommitLogRuntime implements AutoCloseable {
           () -> files.segments().spares().deleteExpired(context.time().steadyMs()));
       scheduler.repeat(
           "the retention run", options.retentionIntervalMs(), maintenance::retainQuietly);
+      if (options.retentionIntervalMs() > 0 && settings.retention().hasSizeLimit()) {
+        scheduleSizeLimit(settings.retention().maxBytes());
+      }
     } catch (IOException | RuntimeException | Error e) {
       opened.close();
       throw e;
@@ -154,6 +159,18 @@ final class CommitLogRuntime implements AutoCloseable {
     thread.close();
     admission.close();
     opened.close();
+  }
+
+  private void scheduleSizeLimit(long maxBytes) {
+    scheduler.repeat(
+        "checking the size limit",
+        SizeRetentionTrigger.POLL_INTERVAL_MS,
+        new SizeRetentionTrigger(
+            maxBytes, maintenance.retention()::logBytes, maintenance::retainQuietly));
+    scheduler.repeat(
+        "freeing the space of deleted rows",
+        DeletedRowCompaction.POLL_INTERVAL_MS,
+        files.views().store().deletedRowCompaction(maxBytes));
   }
 
   private RecordReader recordReader(LogDevice device, TimeSource time) {

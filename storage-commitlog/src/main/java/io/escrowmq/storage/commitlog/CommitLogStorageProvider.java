@@ -25,7 +25,7 @@ public final class CommitLogStorageProvider implements StorageProvider {
 
   @Override
   public void check(StorageSettings settings) {
-    var _ = CommitLogOptions.of(settings.options());
+    var _ = CommitLogOptions.of(settings.options(), settings.retention());
   }
 
   @Override

@@ -78,6 +78,9 @@ final class QueueScan {
     while (more && next < end) {
       List<IndexEntry> entries = queuesView.entries(queue, next, end);
       if (entries.isEmpty()) {
+        if (isDeleted()) {
+          break;
+        }
         throw new StorageException.Corrupt(
             "the index of " + queue.id() + " has no entry for offset " + next);
       }

@@ -42,7 +42,7 @@ record RecoveredLog(
       Signal signal,
       CloseableStack closeableStack)
       throws IOException {
-    CommitLogOptions options = CommitLogOptions.of(settings.options());
+    CommitLogOptions options = CommitLogOptions.of(settings.options(), settings.retention());
     Path directory = settings.directory();
     Disk disk = context.disk();
     closeableStack.add(DirectoryLock.take(directory));

@@ -17,6 +17,7 @@ import io.escrowmq.storage.commitlog.log.LogScanner;
 import io.escrowmq.storage.commitlog.log.LogSegment;
 import io.escrowmq.storage.commitlog.log.RecordReader;
 import io.escrowmq.storage.commitlog.views.BodyRef;
+import io.escrowmq.storage.commitlog.views.ExpiredIndexCleaner;
 import io.escrowmq.storage.commitlog.views.ViewExpiry;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -47,6 +48,7 @@ final class SegmentRetention {
   private final RetentionClock clock;
   private final ToldReaders readers = new ToldReaders();
   private final LogCleaner logCleaner;
+  private final ExpiredIndexCleaner indexCleaner;
   private final StorageSettings settings;
   private boolean blockedByConsumers;
 
@@ -63,6 +65,7 @@ final class SegmentRetention {
     this.batchSubmitter = batchSubmitter;
     this.clock = clock;
     this.logCleaner = logCleaner;
+    this.indexCleaner = new ExpiredIndexCleaner(files.views(), settings.retention().hasSizeLimit());
     this.settings = settings;
     // Decisions that expired before a restart may still be in the log.
     expiry.expireDecisions(clock.storedBefore(settings.decisionRetention()));
@@ -76,7 +79,17 @@ final class SegmentRetention {
     return readers;
   }
 
+  /** Returns the size of the written part of the log, to which the size limit applies. */
+  long logBytes() {
+    return Math.max(committer.applied() - files.segments().firstPosition(), 0);
+  }
+
   synchronized void run(RecordReader records) throws IOException {
+    deleteExpired(records);
+    indexCleaner.step(files.segments().firstPosition(), logBytes());
+  }
+
+  private void deleteExpired(RecordReader records) throws IOException {
     if (!logCleaner.decidesExpiry()) {
       clock.pause();
       logCleaner.followLeader();

@@ -3,6 +3,8 @@ package io.escrowmq.storage.commitlog;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.escrowmq.spi.storage.RetentionPolicy;
+import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -11,7 +13,7 @@ class CommitLogOptionsTest {
 
   @Test
   void everythingHasADefault() {
-    CommitLogOptions options = CommitLogOptions.of(Map.of());
+    CommitLogOptions options = parse(Map.of());
     assertThat(options.ringBytes()).isEqualTo(64 << 20);
     assertThat(options.segmentBytes()).isEqualTo(256L << 20);
     assertThat(options.disk().expirePercent()).isEqualTo(85);
@@ -21,7 +23,7 @@ class CommitLogOptionsTest {
 
   @Test
   void anUnknownKeyIsRefusedWithTheKnownOnes() {
-    assertThatThrownBy(() -> CommitLogOptions.of(Map.of("segment-byte", "1")))
+    assertThatThrownBy(() -> parse(Map.of("segment-byte", "1")))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("segment-byte")
         .hasMessageContaining("segment-bytes");
@@ -29,17 +31,39 @@ class CommitLogOptionsTest {
 
   @Test
   void valuesOutOfRangeAreRefused() {
-    assertThatThrownBy(() -> CommitLogOptions.of(Map.of("segment-bytes", "10")))
+    assertThatThrownBy(() -> parse(Map.of("segment-bytes", "10")))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("64KB");
-    assertThatThrownBy(() -> CommitLogOptions.of(Map.of("ring-bytes", "3000000")))
+    assertThatThrownBy(() -> parse(Map.of("ring-bytes", "3000000")))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("power of two");
-    assertThatThrownBy(() -> CommitLogOptions.of(Map.of("group-bytes", "many")))
+    assertThatThrownBy(() -> parse(Map.of("group-bytes", "many")))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("many");
-    assertThatThrownBy(() -> CommitLogOptions.of(Map.of("direct-io", "maybe")))
+    assertThatThrownBy(() -> parse(Map.of("direct-io", "maybe")))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("true or false");
+  }
+
+  @Test
+  void defaultsFollowTheSizeLimitButExplicitValuesDoNot() {
+    RetentionPolicy limit = new RetentionPolicy(Duration.ofDays(3), 1L << 30);
+    CommitLogOptions defaults = CommitLogOptions.of(Map.of(), limit);
+    assertThat(defaults.segmentBytes()).isEqualTo(32L << 20);
+    assertThat(defaults.segmentFiles().spareBytes()).isEqualTo(64L << 20);
+
+    CommitLogOptions explicit =
+        CommitLogOptions.of(
+            Map.of("segment-bytes", "268435456", "spare-bytes", "1073741824"), limit);
+    assertThat(explicit.segmentBytes()).isEqualTo(256L << 20);
+    assertThat(explicit.segmentFiles().spareBytes()).isEqualTo(1L << 30);
+    assertThat(
+            CommitLogOptions.of(Map.of("first-segment-bytes", "134217728"), limit)
+                .firstSegmentBytes())
+        .isEqualTo(128L << 20);
+  }
+
+  private static CommitLogOptions parse(Map<String, String> options) {
+    return CommitLogOptions.of(options, RetentionPolicy.DEFAULT);
   }
 }

@@ -176,7 +176,7 @@ final class BucketRetention {
     return !isLast && (diskPressure || totalBytes() > limits.policy().maxBytes());
   }
 
-  private long totalBytes() {
+  long totalBytes() {
     return database.buckets().stream().mapToLong(bucket -> bucket.stats().bytes()).sum();
   }
 

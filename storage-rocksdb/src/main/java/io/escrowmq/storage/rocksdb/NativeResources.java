@@ -1,6 +1,7 @@
 package io.escrowmq.storage.rocksdb;
 
 import io.escrowmq.rocksdb.files.AutoRecoveryDisabler;
+import io.escrowmq.rocksdb.files.DeletedRowCompaction;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -28,7 +29,7 @@ final class NativeResources implements AutoCloseable {
   private static final long MIB = 1 << 20;
   private static final long MEMORY_TABLE_BYTES = 64 * MIB;
   private static final long ARENA_BLOCK_BYTES = 256 * 1024;
-  private static final long MAX_WAL_BYTES = 256 * MIB;
+
   private static final long BLOB_BYTES = 4096;
   private static final int BLOOM_BITS_PER_KEY = 10;
 
@@ -64,6 +65,7 @@ final class NativeResources implements AutoCloseable {
     // fill any buffer.
     counters = AutoRecoveryDisabler.disable(family(options).setTableFormatConfig(table()));
     points = family(options).setTableFormatConfig(table().setFilterPolicy(bloom));
+    points.setTtl(DeletedRowCompaction.TOMBSTONE_TTL_SECONDS);
     ranges = family(options).setTableFormatConfig(table());
     bodies = family(options).setTableFormatConfig(table().setFilterPolicy(bloom));
     withBlobs(bodies).setEnableBlobGarbageCollection(true);
@@ -80,7 +82,7 @@ final class NativeResources implements AutoCloseable {
             .setParanoidChecks(true)
             .setWalRecoveryMode(WALRecoveryMode.PointInTimeRecovery)
             .setWriteBufferManager(buffers)
-            .setMaxTotalWalSize(MAX_WAL_BYTES)
+            .setMaxTotalWalSize(options.walBytes())
             .setMaxBackgroundJobs(BACKGROUND_JOBS)
             .setBytesPerSync(MIB)
             .setStatsDumpPeriodSec(0)

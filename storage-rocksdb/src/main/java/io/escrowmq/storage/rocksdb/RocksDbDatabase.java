@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.escrowmq.rocksdb.files.ColumnFamilyHandles;
 import io.escrowmq.rocksdb.files.ColumnFamilyHandles.Access;
+import io.escrowmq.rocksdb.files.DeletedRowCompaction;
 import io.escrowmq.rocksdb.files.RocksDbLibraryLoader;
 import io.escrowmq.rocksdb.files.RowVisitor;
 import io.escrowmq.rocksdb.files.StoredTables;
@@ -286,6 +287,16 @@ final class RocksDbDatabase implements GroupSink, AutoCloseable {
     try (Access _ = families.enter()) {
       rocks.compactRange(families.handle(family));
     }
+  }
+
+  DeletedRowCompaction<StoreFamily> deletedRowCompaction(
+      long maxStoreBytes, RocksDbDiskPressure pressure) {
+    return new DeletedRowCompaction<>(
+        rocks,
+        families,
+        List.of(StoreFamily.ROWS),
+        maxStoreBytes,
+        () -> pressure.use().usableBytes());
   }
 
   void verifyFiles() {

@@ -11,6 +11,7 @@ import java.util.List;
  * The tunable settings with their defaults. Those with a published option are described there.
  *
  * @param writeBufferBytes the part of the memory that memtables may use before they are flushed
+ * @param walBytes the size of the write-ahead log at which memtables are flushed
  * @param bucketBytes the message bytes after which a new bucket is started
  * @param bucketMs the age at which a new bucket is started
  * @param releaseBytes the maximum message bytes that one batch may release, because a group is
@@ -19,6 +20,7 @@ import java.util.List;
 record RocksDbOptions(
     long memoryBytes,
     long writeBufferBytes,
+    long walBytes,
     long bucketBytes,
     long bucketMs,
     int groupBytes,
@@ -31,6 +33,7 @@ record RocksDbOptions(
   private static final int BUCKETS_BY_AGE = 24;
   private static final int BUCKETS_BY_SIZE = 16;
   private static final int HEAP_DIVISOR = 16;
+  private static final int WAL_DIVISOR = 8;
   private static final String WRITE_BUFFER = "write-buffer-bytes";
   private static final String BUCKET = "bucket-bytes";
   private static final String BUCKET_AGE = "bucket-ms";
@@ -63,6 +66,7 @@ record RocksDbOptions(
         new RocksDbOptions(
             memoryBytes,
             reader.number(WRITE_BUFFER, memoryBytes / 2, MIB, memoryBytes),
+            Math.clamp(retention.maxBytes() / WAL_DIVISOR, 32 * MIB, 256 * MIB),
             reader.number(BUCKET, defaultBucketBytes(retention), 64 * 1024, Long.MAX_VALUE),
             reader.number(BUCKET_AGE, defaultBucketMs(retention), 1, Long.MAX_VALUE),
             (int) reader.number(GROUP, 4096, 64 * MIB),

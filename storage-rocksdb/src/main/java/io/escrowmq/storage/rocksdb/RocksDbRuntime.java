@@ -1,9 +1,12 @@
 package io.escrowmq.storage.rocksdb;
 
 import io.escrowmq.rocksdb.files.BackgroundScheduler;
+import io.escrowmq.rocksdb.files.DeletedRowCompaction;
 import io.escrowmq.rocksdb.files.RecycledRecordRepair;
+import io.escrowmq.rocksdb.files.SizeRetentionTrigger;
 import io.escrowmq.spi.storage.DirectoryLock;
 import io.escrowmq.spi.storage.RetentionClock;
+import io.escrowmq.spi.storage.RetentionPolicy;
 import io.escrowmq.spi.storage.StorageContext;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.StorageSettings;
@@ -34,7 +37,7 @@ final class RocksDbRuntime implements AutoCloseable {
   private final GroupCommitter committer;
   private final RocksDbBatchSubmitter rocksDbBatchSubmitter;
   private final AssembledStorage.Parts parts;
-  private final BackgroundScheduler scheduler = new BackgroundScheduler("rocksdb", 3);
+  private final BackgroundScheduler scheduler = new BackgroundScheduler("rocksdb", 5);
 
   private RocksDbRuntime(
       OpenedResources openedResources,
@@ -84,8 +87,25 @@ final class RocksDbRuntime implements AutoCloseable {
           pressure.sample();
         });
     scheduler.repeat("compacting", POLL_INTERVAL_MS, compaction::runIfDue);
+    scheduleRetention(maintenance, options.retentionIntervalMs(), settings.retention());
+  }
+
+  private void scheduleRetention(
+      RocksDbMaintenance maintenance, long intervalMs, RetentionPolicy policy) {
+    scheduler.repeat("the retention run", intervalMs, maintenance::retainQuietly);
+    if (intervalMs == 0 || !policy.hasSizeLimit()) {
+      return;
+    }
+    long maxBytes = policy.maxBytes();
     scheduler.repeat(
-        "the retention run", options.retentionIntervalMs(), maintenance::retainQuietly);
+        "checking the size limit",
+        SizeRetentionTrigger.POLL_INTERVAL_MS,
+        new SizeRetentionTrigger(
+            maxBytes, maintenance.retention()::totalBytes, maintenance::retainQuietly));
+    scheduler.repeat(
+        "freeing the space of deleted rows",
+        DeletedRowCompaction.POLL_INTERVAL_MS,
+        database().deletedRowCompaction(maxBytes, maintenance.pressure()));
   }
 
   /**

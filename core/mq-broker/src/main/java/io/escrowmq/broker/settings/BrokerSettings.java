@@ -270,6 +270,11 @@ public record BrokerSettings(
             Duration.ofSeconds(60),
             Duration.ofMillis(100),
             Duration.ofMinutes(1));
+
+    /** Returns a copy with another interval between retention passes. */
+    public Timings withRetention(Duration interval) {
+      return new Timings(memberTimeout, memberScan, lockLease, maxSuspend, offsetFlush, interval);
+    }
   }
 
   /**

@@ -11,6 +11,7 @@ import io.escrowmq.spi.protocol.ListenerPlace;
 import io.escrowmq.spi.protocol.ServerPlan;
 import io.escrowmq.spi.protocol.transactions.CheckRulesDesk.OnGiveUp;
 import io.escrowmq.spi.storage.Durability;
+import io.escrowmq.spi.storage.OptionReader;
 import io.escrowmq.spi.storage.RetentionPolicy;
 import io.escrowmq.spi.storage.StorageSettings;
 import io.escrowmq.spi.storage.TimeSource;
@@ -187,7 +188,7 @@ public final class NodeSettingsFactory {
             topics.delayLevels(),
             settings.topics().checkMessageType()),
         defaults.limits(),
-        defaults.timings(),
+        timings(settings.storage()),
         transactions(settings),
         SecuritySettingsFactory.from(settings.security()),
         new RetentionRules(
@@ -197,6 +198,19 @@ public final class NodeSettingsFactory {
             settings.streams().maxStateRows(),
             settings.streams().maxApplications()),
         settings.retained().limits());
+  }
+
+  /**
+   * The topics' retention and compaction follow a shorter retention interval of the engine, down to
+   * a second. The engine validates the option.
+   */
+  private static BrokerSettings.Timings timings(EscrowSettings.Storage storage) {
+    BrokerSettings.Timings defaults = BrokerSettings.Timings.DEFAULT;
+    long defaultMs = defaults.retention().toMillis();
+    long intervalMs =
+        new OptionReader(storage.type(), storage.options())
+            .number("retention-interval-ms", defaultMs, 1, defaultMs);
+    return defaults.withRetention(Duration.ofMillis(Math.max(intervalMs, 1_000)));
   }
 
   private static boolean autoCreate(EscrowSettings settings) {

@@ -76,6 +76,16 @@ enum KeyRowFormat {
     return (int) (hash >>> (Long.SIZE - SLOT_BITS));
   }
 
+  /** Returns the highest log position in a row of either format. */
+  static long lastPosition(byte[] key, byte[] value) {
+    long last = ~ByteBuffer.wrap(key).getLong(key.length - Long.BYTES);
+    ByteBuffer entries = ByteBuffer.wrap(value);
+    for (int at = ENTRY_POSITION_AT; at < value.length; at += ENTRY_BYTES) {
+      last = Math.max(last, entries.getLong(at));
+    }
+    return last;
+  }
+
   /** Returns the day of a row key in either format. */
   static int dayOf(byte[] key) {
     return ByteBuffer.wrap(key).getInt() & Integer.MAX_VALUE;

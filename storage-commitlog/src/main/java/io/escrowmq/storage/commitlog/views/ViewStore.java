@@ -1,11 +1,13 @@
 package io.escrowmq.storage.commitlog.views;
 
 import io.escrowmq.rocksdb.files.AutoRecoveryDisabler;
+import io.escrowmq.rocksdb.files.BackgroundScheduler;
 import io.escrowmq.rocksdb.files.BackgroundWritePacer;
 import io.escrowmq.rocksdb.files.BatchBuffer;
 import io.escrowmq.rocksdb.files.ColumnFamilyHandles;
 import io.escrowmq.rocksdb.files.ColumnFamilyHandles.Access;
 import io.escrowmq.rocksdb.files.CompactionSpaceLimiter;
+import io.escrowmq.rocksdb.files.DeletedRowCompaction;
 import io.escrowmq.rocksdb.files.FlushedFilesCopier;
 import io.escrowmq.rocksdb.files.RecycledRecordRepair;
 import io.escrowmq.rocksdb.files.RocksDbLibraryLoader;
@@ -140,6 +142,8 @@ public final class ViewStore implements AutoCloseable {
           .setCompactionStyle(CompactionStyle.UNIVERSAL)
           .setLevel0FileNumCompactionTrigger(FILES_BEFORE_COMPACTION)
           .setCompressionType(CompressionType.NO_COMPRESSION);
+    } else {
+      options.setTtl(DeletedRowCompaction.TOMBSTONE_TTL_SECONDS);
     }
     return options;
   }
@@ -236,6 +240,16 @@ public final class ViewStore implements AutoCloseable {
 
   void flushNow() {
     flush(true);
+  }
+
+  /** Returns the task that frees the space of deleted rows, for a store with this size limit. */
+  public BackgroundScheduler.PeriodicTask deletedRowCompaction(long maxStoreBytes) {
+    return new DeletedRowCompaction<>(
+        database,
+        families,
+        List.of(ViewFamily.ROWS, ViewFamily.BLOCKS, ViewFamily.KEYS),
+        maxStoreBytes,
+        () -> usableBytes);
   }
 
   /** Records the free space of the file system. */

@@ -1,0 +1,40 @@
+package io.escrowmq.rocksdb.files;
+
+import java.util.function.LongSupplier;
+
+/**
+ * Starts a retention run between the periodic ones when a store has outgrown its size limit by a
+ * sixteenth. If a run deletes nothing, the next one waits for the same growth again. One thread at
+ * a time.
+ */
+public final class SizeRetentionTrigger implements BackgroundScheduler.PeriodicTask {
+
+  public static final long POLL_INTERVAL_MS = 500;
+
+  private static final int EXCESS_DIVISOR = 16;
+  private static final long MIN_EXCESS_BYTES = 8L << 20;
+
+  private final long maxBytes;
+  private final LongSupplier sizeBytes;
+  private final Runnable retention;
+
+  /** The smallest size since a run that did not shrink the store; 0 after any other run. */
+  private long smallestBytes;
+
+  public SizeRetentionTrigger(long maxBytes, LongSupplier sizeBytes, Runnable retention) {
+    this.maxBytes = maxBytes;
+    this.sizeBytes = sizeBytes;
+    this.retention = retention;
+  }
+
+  @Override
+  public void run() {
+    long size = sizeBytes.getAsLong();
+    smallestBytes = Math.min(smallestBytes, size);
+    if (size - Math.max(maxBytes, smallestBytes)
+        >= Math.max(maxBytes / EXCESS_DIVISOR, MIN_EXCESS_BYTES)) {
+      retention.run();
+      smallestBytes = sizeBytes.getAsLong() < size ? 0 : size;
+    }
+  }
+}
