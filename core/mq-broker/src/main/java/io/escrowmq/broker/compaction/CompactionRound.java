@@ -11,6 +11,8 @@ import io.escrowmq.spi.storage.RetentionClock;
 import java.util.concurrent.CancellationException;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Compacts a queue up to an offset: maps the keys of the dirty messages, removes older messages
@@ -19,6 +21,7 @@ import java.util.function.IntPredicate;
  */
 final class CompactionRound {
 
+  private static final Logger LOG = LoggerFactory.getLogger(CompactionRound.class);
   private static final ReadLimits PAGE = new ReadLimits(1024, 512 * 1024);
 
   private final BlockStorage storage;
@@ -82,6 +85,7 @@ final class CompactionRound {
         queue,
         cancelled,
         writer -> {
+          LOG.debug("compacting the blocks of queue {} below offset {}", queue, endOffset);
           writer.rewrite(
               endOffset,
               block ->
@@ -92,6 +96,7 @@ final class CompactionRound {
           var completed = new CompactionProgress.CompletedRound(cleanOffset, clock.observedMs());
           writer.trimEngine(cleanOffset, progress.after(completed, foundTombstones).put(queue));
         });
+    LOG.debug("compacted the blocks of queue {}: {} messages removed", queue, removed);
     return removed;
   }
 

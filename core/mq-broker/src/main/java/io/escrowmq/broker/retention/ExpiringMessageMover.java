@@ -14,6 +14,8 @@ import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Moves the messages of topics that outlive the store's retention into blocks, just before the
@@ -28,6 +30,8 @@ record ExpiringMessageMover(
     Predicate<String> outlivesStore,
     BooleanSupplier closed)
     implements QueueReaders {
+
+  private static final Logger LOG = LoggerFactory.getLogger(ExpiringMessageMover.class);
 
   @Override
   public Map<QueueId, Long> keptFrom(Map<QueueId, Long> expiringBelow) {
@@ -46,7 +50,14 @@ record ExpiringMessageMover(
   private long move(QueueId queue, long end) {
     long[] moved = new long[1];
     try {
-      storage.modify(queue, closed, writer -> moved[0] = writer.append(end, _ -> true));
+      storage.modify(
+          queue,
+          closed,
+          writer -> {
+            LOG.debug("moving messages of queue {} below offset {} into blocks", queue, end);
+            moved[0] = writer.append(end, _ -> true);
+            LOG.debug("moved messages of queue {} below offset {}", queue, moved[0]);
+          });
     } catch (CancellationException _) {
       return 0; // The next broker continues the move.
     }
