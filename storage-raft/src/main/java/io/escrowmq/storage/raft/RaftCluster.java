@@ -99,7 +99,7 @@ final class RaftCluster implements SharedStore {
           "escrowmq.cluster.shards is " + shards + ", but this server's store has more shards",
           "Restore the previous value: the number of shards may grow, but never shrink.");
     }
-    RaftOptions options = RaftOptions.of(settings.options());
+    RaftOptions options = RaftOptions.of(settings.options(), settings.retention());
     StandbyFile standbyFile = new StandbyFile(settings.directory());
     standbyFile.checkStart(options.standby(), Files.exists(directory(settings, 0)));
     options.members().forEach(member -> standbyFile.requireNotFormer(member.toString()));

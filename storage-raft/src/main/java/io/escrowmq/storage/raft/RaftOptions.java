@@ -2,6 +2,7 @@ package io.escrowmq.storage.raft;
 
 import com.alipay.sofa.jraft.util.Endpoint;
 import io.escrowmq.spi.storage.OptionReader;
+import io.escrowmq.spi.storage.RetentionPolicy;
 import io.escrowmq.spi.storage.StorageOption;
 import io.escrowmq.storage.commitlog.CommitLogStorageProvider;
 import io.escrowmq.storage.raft.library.MemberTls;
@@ -92,6 +93,9 @@ record RaftOptions(
           false,
           "`true` for a server in a second data centre that replicates the store without a vote."
               + " Its `members` are the voting members, and `address` is its own `host:port`.");
+  private static final int CHECKPOINTS_PER_SIZE_LIMIT = 16;
+  private static final long MIN_DEFAULT_CHECKPOINT_BYTES = 32L << 20;
+
   private static final StorageOption CHECKPOINT_BYTES = commitLog("checkpoint-log-bytes");
   private static final StorageOption CHECKPOINT_INTERVAL = commitLog("checkpoint-interval-ms");
 
@@ -115,7 +119,7 @@ record RaftOptions(
   }
 
   /** Parses a store's options. Throws {@code InvalidOptions} if an option is unknown or invalid. */
-  static RaftOptions of(Map<String, String> options) {
+  static RaftOptions of(Map<String, String> options, RetentionPolicy retention) {
     OptionReader reader = new OptionReader(RaftStorageProvider.ID, options);
     Map<String, String> commitLog = ofCommitLog(options);
     commitLog.keySet().forEach(key -> reader.verbatim(key, "")); // the commitlog validates these
@@ -131,7 +135,11 @@ record RaftOptions(
     GroupSettings.Timing timing =
         new GroupSettings.Timing(
             Duration.ofMillis(reader.number(ELECTION, 200, 60_000)),
-            reader.number(CHECKPOINT_BYTES, 64 * 1024, Long.MAX_VALUE),
+            reader.number(
+                CHECKPOINT_BYTES.key(),
+                defaultCheckpointBytes(retention),
+                64 * 1024,
+                Long.MAX_VALUE),
             Duration.ofMillis(reader.number(CHECKPOINT_INTERVAL, 1, Integer.MAX_VALUE)));
     boolean witness = witness(reader, members);
     long witnessBytes = reader.number(WITNESS_BYTES, 1 << 20, Long.MAX_VALUE);
@@ -169,6 +177,14 @@ record RaftOptions(
               + " needs two members that have one");
     }
     return witness;
+  }
+
+  /** The Raft log keeps the entries of two checkpoints, in addition to the store's size limit. */
+  private static long defaultCheckpointBytes(RetentionPolicy retention) {
+    return Math.clamp(
+        retention.maxBytes() / CHECKPOINTS_PER_SIZE_LIMIT,
+        MIN_DEFAULT_CHECKPOINT_BYTES,
+        Long.parseLong(CHECKPOINT_BYTES.standard()));
   }
 
   /** Returns the options for the members' commitlogs. */

@@ -30,7 +30,7 @@ public final class RaftStorageProvider implements StorageProvider {
 
   @Override
   public void check(StorageSettings settings) {
-    RaftOptions options = RaftOptions.of(settings.options());
+    RaftOptions options = RaftOptions.of(settings.options(), settings.retention());
     new CommitLogStorageProvider().check(settings.withOptions(options.commitLog()));
   }
 

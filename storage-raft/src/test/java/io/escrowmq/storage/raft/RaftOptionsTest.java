@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.escrowmq.spi.storage.InvalidOptions;
+import io.escrowmq.spi.storage.RetentionPolicy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -95,8 +96,18 @@ final class RaftOptionsTest {
     refuses(wrong, "tls-certificate", "must name readable PEM files");
   }
 
+  @Test
+  void onlyTheDefaultCheckpointSizeFollowsTheSizeLimit() {
+    RetentionPolicy limit = new RetentionPolicy(Duration.ofDays(3), 1L << 30);
+    Map<String, String> options =
+        new HashMap<>(Map.of("members", HERE, "address", "127.0.0.1:9871"));
+    assertThat(RaftOptions.of(options, limit).timing().checkpointBytes()).isEqualTo(64 << 20);
+    options.put("checkpoint-log-bytes", "268435456");
+    assertThat(RaftOptions.of(options, limit).timing().checkpointBytes()).isEqualTo(256 << 20);
+  }
+
   private static RaftOptions read(Map<String, String> options) {
-    return RaftOptions.of(options);
+    return RaftOptions.of(options, RetentionPolicy.DEFAULT);
   }
 
   private static void refuses(Map<String, String> options, String key, String why) {
