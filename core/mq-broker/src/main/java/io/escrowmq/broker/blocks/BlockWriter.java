@@ -2,6 +2,7 @@ package io.escrowmq.broker.blocks;
 
 import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.broker.runtime.ChunkedWrite;
+import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Maintenance;
 import io.escrowmq.spi.storage.Message;
@@ -13,9 +14,12 @@ import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.StorageHealth;
 import io.escrowmq.spi.storage.WriteBatch;
+import io.escrowmq.spi.storage.WriteReceipt;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
@@ -31,6 +35,8 @@ public final class BlockWriter {
 
   private static final int MAX_REPLACED_BLOCKS = 128;
   private static final int MAX_READ_MESSAGES = 1024;
+  private static final Duration OVERLOAD_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration OVERLOAD_BACKOFF = Duration.ofMillis(10);
 
   /** The rest of a full disk is for decisions and consumer offsets. */
   private static final int MAX_DISK_PERCENT = 97;
@@ -232,19 +238,35 @@ public final class BlockWriter {
   }
 
   private void write(List<Mutation> mutations) {
-    checkNotCancelled();
     WriteBatch batch =
         WriteBatch.builder()
             .add(new Mutation.Require(BlockQueue.TABLE, BlockQueue.keyOf(queue.id()), rowVersion))
             .addAll(mutations)
             .add(queue.put())
             .build();
-    if (!BrokerExceptions.await(engine.write(batch)).applied()) {
+    if (!writeWithBackoff(batch).applied()) {
       throw StorageException.retriable(
           "a delayed write has changed the blocks of queue " + queue.id(),
           "No action is needed: the next retention pass continues.");
     }
     load();
+  }
+
+  /**
+   * A failed move stops the retention of all topics, just when producers fill the store fastest.
+   */
+  private WriteReceipt writeWithBackoff(WriteBatch batch) {
+    for (long retries = OVERLOAD_TIMEOUT.dividedBy(OVERLOAD_BACKOFF); ; retries--) {
+      checkNotCancelled();
+      try {
+        return BrokerExceptions.await(engine.write(batch));
+      } catch (BrokerException e) {
+        if (retries == 0 || !(e.getCause() instanceof StorageException.Overloaded)) {
+          throw e;
+        }
+        LockSupport.parkNanos(OVERLOAD_BACKOFF.toNanos());
+      }
+    }
   }
 
   private void load() {

@@ -43,6 +43,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -171,6 +172,27 @@ final class BlockModelTest {
           }
         };
     assertThat(new BlockStorage(racing).log().offsetAt(QUEUE, 1)).isZero();
+  }
+
+  @Test
+  void aMoveWaitsForAnOverloadedEngine() {
+    send("a", 10);
+    storage =
+        new BlockStorage(
+            new ForwardingStorage(memory) {
+              private int writes;
+
+              @Override
+              public CompletionStage<WriteReceipt> write(WriteBatch batch) {
+                return ++writes % 3 == 0
+                    ? super.write(batch)
+                    : CompletableFuture.failedFuture(
+                        new StorageException.Overloaded("full", Duration.ofMillis(1)));
+              }
+            });
+    storage.modify(
+        QUEUE, () -> false, writer -> assertThat(writer.append(1, _ -> true)).isEqualTo(1));
+    assertThat(new BlockStorage(memory).extent(QUEUE).endOffset()).isEqualTo(1);
   }
 
   @Test
