@@ -51,7 +51,7 @@ public final class LdapLogin {
     this.recheckInterval = settings.recheckInterval();
     this.timeout = settings.timeout();
     this.time = time;
-    this.salt = Digests.encode(random.bytes(SALT_BYTES));
+    this.salt = LoginTokenEncoder.encode(random.bytes(SALT_BYTES));
   }
 
   /**
@@ -81,7 +81,7 @@ public final class LdapLogin {
         || password.length() > User.MAX_SECRET_LENGTH) {
       return Optional.empty();
     }
-    String key = Digests.sha256(salt + login.name() + "\n" + password);
+    String key = LoginTokenEncoder.sha256(salt + login.name() + "\n" + password);
     return recall(key)
         .or(() -> {
           Optional<Principal> person = check(ExternalNames.account(login.name()), password);

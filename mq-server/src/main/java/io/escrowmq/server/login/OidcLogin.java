@@ -70,7 +70,7 @@ public final class OidcLogin {
    * @throws ApiException if the provider fails (503)
    */
   public StartedFlow start(String redirectUri, boolean reauthenticate) {
-    String seed = Digests.encode(random.bytes(SEED_BYTES));
+    String seed = LoginTokenEncoder.encode(random.bytes(SEED_BYTES));
     OAuth2AuthorizationRequest.Builder request = request(provider.readClient(), seed, redirectUri);
     if (reauthenticate) {
       request.additionalParameters(Map.of("prompt", "login"));
@@ -129,13 +129,13 @@ public final class OidcLogin {
                 OidcParameterNames.NONCE,
                 derived("nonce", seed),
                 PkceParameterNames.CODE_CHALLENGE,
-                Digests.sha256(verifier),
+                LoginTokenEncoder.sha256(verifier),
                 PkceParameterNames.CODE_CHALLENGE_METHOD,
                 "S256"));
   }
 
   private static String derived(String purpose, String seed) {
-    return Digests.sha256(purpose + " " + seed);
+    return LoginTokenEncoder.sha256(purpose + " " + seed);
   }
 
   private static ApiException refused(String problem) {

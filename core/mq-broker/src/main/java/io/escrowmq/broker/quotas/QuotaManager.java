@@ -37,7 +37,7 @@ public final class QuotaManager implements QuotaLimiter, AutoCloseable {
   private final RateQuotas usersOut;
   private final QuotaScope topicScope;
   private final ConnectionQuotas connections = new ConnectionQuotas();
-  private final Throttle throttle;
+  private final RequestThrottler throttler;
   private final SenderContention contention;
 
   /** Creates a manager without quotas. */
@@ -56,7 +56,7 @@ public final class QuotaManager implements QuotaLimiter, AutoCloseable {
             outbound(QuotaEntity.Type.TOPIC, time, inherits),
             "",
             topics);
-    this.throttle = new Throttle(runtime);
+    this.throttler = new RequestThrottler(runtime);
   }
 
   private static RateQuotas inbound(
@@ -75,17 +75,17 @@ public final class QuotaManager implements QuotaLimiter, AutoCloseable {
 
   /** Returns the services with the quotas of topics. */
   public SendServices throttled(SendServices sending) {
-    return new ThrottledSending(sending, topicScope, throttle);
+    return new ThrottledSending(sending, topicScope, throttler);
   }
 
   /** Returns the services with the quotas of topics. */
   public ConsumeServices throttled(ConsumeServices consuming) {
-    return new ThrottledConsuming(consuming, topicScope, throttle);
+    return new ThrottledConsuming(consuming, topicScope, throttler);
   }
 
   /** Returns the services with the quotas of topics. */
   public StreamServices throttled(StreamServices streams) {
-    return new ThrottledStreams(streams, topicScope, throttle);
+    return new ThrottledStreams(streams, topicScope, throttler);
   }
 
   @Override
@@ -93,7 +93,7 @@ public final class QuotaManager implements QuotaLimiter, AutoCloseable {
     return user.isEmpty()
         ? services
         : new ThrottledBroker(
-            services, new QuotaScope(usersIn, usersOut, user, topicScope.topics()), throttle);
+            services, new QuotaScope(usersIn, usersOut, user, topicScope.topics()), throttler);
   }
 
   @Override
@@ -109,7 +109,7 @@ public final class QuotaManager implements QuotaLimiter, AutoCloseable {
 
   private <T> CompletionStage<T> send(
       @Nullable RateQuota quota, long bytes, Supplier<CompletionStage<T>> send) {
-    return quota == null ? send.get() : throttle.send(quota, 1, bytes, send);
+    return quota == null ? send.get() : throttler.send(quota, 1, bytes, send);
   }
 
   @Override
@@ -182,6 +182,6 @@ public final class QuotaManager implements QuotaLimiter, AutoCloseable {
   /** Ends all delays. Idempotent. */
   @Override
   public void close() {
-    throttle.close();
+    throttler.close();
   }
 }

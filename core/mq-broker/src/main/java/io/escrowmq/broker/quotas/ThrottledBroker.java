@@ -14,22 +14,22 @@ import io.escrowmq.spi.protocol.security.Authority;
 import io.escrowmq.spi.protocol.security.Caller;
 
 /** A broker's services, whose messages count against the quota of one user. */
-record ThrottledBroker(BrokerServices broker, QuotaScope scope, Throttle throttle)
+record ThrottledBroker(BrokerServices broker, QuotaScope scope, RequestThrottler throttler)
     implements BrokerServices {
 
   @Override
   public SendServices sending() {
-    return new ThrottledSending(broker.sending(), scope, throttle);
+    return new ThrottledSending(broker.sending(), scope, throttler);
   }
 
   @Override
   public ConsumeServices consuming() {
-    return new ThrottledConsuming(broker.consuming(), scope, throttle);
+    return new ThrottledConsuming(broker.consuming(), scope, throttler);
   }
 
   @Override
   public StreamServices streams() {
-    return new ThrottledStreams(broker.streams(), scope, throttle);
+    return new ThrottledStreams(broker.streams(), scope, throttler);
   }
 
   @Override

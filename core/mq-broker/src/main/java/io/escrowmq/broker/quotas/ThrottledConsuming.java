@@ -19,7 +19,7 @@ import java.util.function.Function;
  * Applies quotas to pulls. A pull is served at once and its response is delayed, because the offset
  * that a pull commits would be stale after a wait.
  */
-record ThrottledConsuming(ConsumeServices consuming, QuotaScope scope, Throttle throttle)
+record ThrottledConsuming(ConsumeServices consuming, QuotaScope scope, RequestThrottler throttler)
     implements ConsumeServices {
 
   /** A pull without a byte limit gets the broker's own limit, which a quota must not raise. */
@@ -42,12 +42,12 @@ record ThrottledConsuming(ConsumeServices consuming, QuotaScope scope, Throttle 
       return pull.apply(request);
     }
     if (quota.isExhausted()) {
-      return throttle.refuse(quota);
+      return throttler.refuse(quota);
     }
     return BrokerExceptions.unwrapped(
         pull.apply(narrowed(request, quota))
             .thenCompose(
-                answer -> throttle.after(charge(quota, request, answer)).thenApply(_ -> answer)));
+                answer -> throttler.after(charge(quota, request, answer)).thenApply(_ -> answer)));
   }
 
   private static PullRequest narrowed(PullRequest request, RateQuota quota) {
@@ -92,7 +92,7 @@ record ThrottledConsuming(ConsumeServices consuming, QuotaScope scope, Throttle 
 
   @Override
   public PopServices popping() {
-    return new ThrottledPopping(consuming.popping(), scope, throttle);
+    return new ThrottledPopping(consuming.popping(), scope, throttler);
   }
 
   @Override

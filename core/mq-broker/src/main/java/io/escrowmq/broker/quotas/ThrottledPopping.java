@@ -15,7 +15,7 @@ import java.util.concurrent.CompletionStage;
  * Applies quotas to pops. A pop waits before it leases messages, because a delayed response would
  * use up the lease. Acknowledgements and lease changes pass unchanged.
  */
-record ThrottledPopping(PopServices popping, QuotaScope scope, Throttle throttle)
+record ThrottledPopping(PopServices popping, QuotaScope scope, RequestThrottler throttler)
     implements PopServices {
 
   @Override
@@ -24,7 +24,7 @@ record ThrottledPopping(PopServices popping, QuotaScope scope, Throttle throttle
     if (quota == null) {
       return popping.pop(request);
     }
-    return throttle.readWhenRepaid(
+    return throttler.readWhenRepaid(
         quota,
         request.waitMs(),
         waitMs ->

@@ -18,7 +18,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /** Applies quotas to new messages. Decisions, send-backs and recalls pass unchanged. */
-record ThrottledSending(SendServices sending, QuotaScope scope, Throttle throttle)
+record ThrottledSending(SendServices sending, QuotaScope scope, RequestThrottler throttler)
     implements SendServices {
 
   @Override
@@ -28,8 +28,8 @@ record ThrottledSending(SendServices sending, QuotaScope scope, Throttle throttl
       return sending.send(request);
     }
     return isHalf(request)
-        ? throttle.sendAfterDelay(quota, bytesOf(request), request, sending::send)
-        : throttle.send(quota, 1, bytesOf(request), () -> sending.send(request));
+        ? throttler.sendAfterDelay(quota, bytesOf(request), request, sending::send)
+        : throttler.send(quota, 1, bytesOf(request), () -> sending.send(request));
   }
 
   @Override
@@ -46,7 +46,7 @@ record ThrottledSending(SendServices sending, QuotaScope scope, Throttle throttl
           pipeline.flush();
           return ThrottledSending.this.send(request);
         }
-        return throttle.send(quota, 1, bytesOf(request), () -> pipeline.send(request));
+        return throttler.send(quota, 1, bytesOf(request), () -> pipeline.send(request));
       }
 
       @Override
@@ -69,7 +69,7 @@ record ThrottledSending(SendServices sending, QuotaScope scope, Throttle throttl
         return sending.manual().sendAll(requests, firstKey);
       }
       return BrokerExceptions.await(
-          quota.isExhausted() ? throttle.refuse(quota) : sendUntilDelay(quota, requests, firstKey));
+          quota.isExhausted() ? throttler.refuse(quota) : sendUntilDelay(quota, requests, firstKey));
     };
   }
 
@@ -87,7 +87,7 @@ record ThrottledSending(SendServices sending, QuotaScope scope, Throttle throttl
     try {
       ManualSends.Result result = sending.manual().sendAll(requests.subList(0, charged), firstKey);
       stored = result.stored();
-      return throttle.delay(CompletableFuture.completedStage(result), delayMs);
+      return throttler.delay(CompletableFuture.completedStage(result), delayMs);
     } finally {
       requests.subList(stored, charged).forEach(request -> quota.refund(1, bytesOf(request)));
     }
@@ -109,9 +109,9 @@ record ThrottledSending(SendServices sending, QuotaScope scope, Throttle throttl
           return repeatable.send(request, repeated);
         }
         return isHalf(request)
-            ? throttle.sendAfterDelay(
+            ? throttler.sendAfterDelay(
                 quota, bytesOf(request), request, owned -> repeatable.send(owned, repeated))
-            : throttle.send(quota, 1, bytesOf(request), () -> repeatable.send(request, repeated));
+            : throttler.send(quota, 1, bytesOf(request), () -> repeatable.send(request, repeated));
       }
 
       @Override
@@ -119,7 +119,7 @@ record ThrottledSending(SendServices sending, QuotaScope scope, Throttle throttl
         RateQuota quota = scope.ofSend(request.topic());
         return quota == null
             ? repeatable.sendRecordBatches(request, repeated)
-            : throttle.send(
+            : throttler.send(
                 quota,
                 RecordBatch.declaredEntries(request.body()),
                 bytesOf(request),
@@ -138,7 +138,7 @@ record ThrottledSending(SendServices sending, QuotaScope scope, Throttle throttl
     for (BatchSendRequest.Entry entry : request.entries()) {
       bytes += entry.body().remaining() + (long) entry.propertiesText().length();
     }
-    return throttle.send(quota, request.entries().size(), bytes, () -> sending.sendBatch(request));
+    return throttler.send(quota, request.entries().size(), bytes, () -> sending.sendBatch(request));
   }
 
   @Override
@@ -189,7 +189,7 @@ record ThrottledSending(SendServices sending, QuotaScope scope, Throttle throttl
 
   private <T> CompletionStage<T> single(SendRequest request, Supplier<CompletionStage<T>> send) {
     RateQuota quota = scope.ofSend(request.topic());
-    return quota == null ? send.get() : throttle.send(quota, 1, bytesOf(request), send);
+    return quota == null ? send.get() : throttler.send(quota, 1, bytesOf(request), send);
   }
 
   private static long bytesOf(SendRequest request) {

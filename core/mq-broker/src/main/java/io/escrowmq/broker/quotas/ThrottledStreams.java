@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * Applies quotas to the input that stream applications read. A commit decides a transaction, so it
  * passes unchanged together with its output.
  */
-record ThrottledStreams(StreamServices streams, QuotaScope scope, Throttle throttle)
+record ThrottledStreams(StreamServices streams, QuotaScope scope, RequestThrottler throttler)
     implements StreamServices {
 
   @Override
@@ -27,7 +27,7 @@ record ThrottledStreams(StreamServices streams, QuotaScope scope, Throttle throt
     for (ReadEvents.Cursor cursor : request.cursors()) {
       RateQuota quota = quotaOf(cursor);
       if (quota != null && quota.isExhausted()) {
-        return BrokerExceptions.await(throttle.<ReadEvents.Answer>refuse(quota));
+        return BrokerExceptions.await(throttler.<ReadEvents.Answer>refuse(quota));
       }
       cursors.add(quota == null ? cursor : narrowed(cursor, quota));
     }
@@ -50,7 +50,7 @@ record ThrottledStreams(StreamServices streams, QuotaScope scope, Throttle throt
       }
     }
     return BrokerExceptions.await(
-        throttle.delay(CompletableFuture.completedFuture(answer), delayMs));
+        throttler.delay(CompletableFuture.completedFuture(answer), delayMs));
   }
 
   /** Repartitioned events were counted when the application read its input. */

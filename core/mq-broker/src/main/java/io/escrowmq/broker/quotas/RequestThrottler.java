@@ -16,7 +16,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Delays and refuses the requests that exceed a {@link RateQuota}. Thread-safe; never blocks. */
-final class Throttle implements AutoCloseable {
+final class RequestThrottler implements AutoCloseable {
 
   private final BrokerRuntime runtime;
 
@@ -25,7 +25,7 @@ final class Throttle implements AutoCloseable {
 
   private volatile boolean closed;
 
-  Throttle(BrokerRuntime runtime) {
+  RequestThrottler(BrokerRuntime runtime) {
     this.runtime = runtime;
   }
 

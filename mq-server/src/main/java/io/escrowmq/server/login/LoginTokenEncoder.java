@@ -6,9 +6,9 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
 
 /** Encodes random values and hashes for URLs and cookies. */
-final class Digests {
+final class LoginTokenEncoder {
 
-  private Digests() {}
+  private LoginTokenEncoder() {}
 
   /** Returns the SHA-256 hash of the text, as RFC 7636 encodes a code challenge. */
   static String sha256(String text) {
