@@ -31,6 +31,7 @@ public final class LastCommitFile {
 
   private final Path file;
   private final String store;
+  private final boolean hasDirectory;
   private CommitMark written = CommitMark.NONE;
   private boolean warned;
 
@@ -42,12 +43,14 @@ public final class LastCommitFile {
   /**
    * Names the file of a store.
    *
+   * @param directory the empty path for a tool without a data directory, which uses no file
    * @param store the database and schema, without the host, which changes at a failover
    */
   public LastCommitFile(Path directory, String store) {
     UUID name = UUID.nameUUIDFromBytes(store.getBytes(StandardCharsets.UTF_8));
     this.file = directory.toAbsolutePath().resolve("last-commit-" + name);
     this.store = store;
+    this.hasDirectory = !directory.toString().isEmpty();
   }
 
   String store() {
@@ -55,7 +58,7 @@ public final class LastCommitFile {
   }
 
   synchronized Content read() {
-    if (!Files.exists(file)) {
+    if (!hasDirectory || !Files.exists(file)) {
       return Content.EMPTY;
     }
     try {
@@ -76,7 +79,7 @@ public final class LastCommitFile {
    */
   synchronized void write(CommitMark mark, Supplier<Map<QueueId, Long>> ends) {
     Path directory = file.resolveSibling("");
-    if (mark.equals(written) || !Files.isDirectory(directory.resolveSibling(""))) {
+    if (!hasDirectory || mark.equals(written) || !Files.isDirectory(directory.resolveSibling(""))) {
       return;
     }
     Path temporary = file.resolveSibling(file.getFileName() + ".tmp");

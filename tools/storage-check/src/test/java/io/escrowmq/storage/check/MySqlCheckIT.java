@@ -36,6 +36,7 @@ final class MySqlCheckIT {
       Run run = Run.of(arguments);
       assertThat(run.code()).as("%s", run).isZero();
       assertThat(run.out()).containsPattern("dialect +mysql");
+      assertThat(Path.of("").toAbsolutePath()).isDirectoryNotContaining("glob:**/last-commit-*");
 
       try (Handle handle = Jdbi.open(mySql.adminUrl("checked"))) {
         assertThat(handle.select("show tables").mapTo(String.class).list()).isEmpty();
