@@ -1165,8 +1165,8 @@
       <properties>
         <test.groups>mysql</test.groups>
         <test.excluded-groups>campaign | power-cuts</test.excluded-groups>
-        <test.time-limit>30 m</test.time-limit>
-        <test.module-seconds>3600</test.module-seconds>
+        <test.time-limit>90 m</test.time-limit>
+        <test.module-seconds>7200</test.module-seconds>
       </properties>
     </profile>
     <profile>

@@ -31,15 +31,18 @@ public final class ConnectionFactory {
 
   private final JdbcOptions options;
   private final DatabaseDriver driver;
+  private final DriverConnections.Connector connector;
   private final Optional<LeasedShard> shard;
   private volatile @Nullable SqlDialect dialect;
 
   /** Creates a factory for the schema that the URL names. */
   public ConnectionFactory(JdbcOptions options) {
-    this(options, Optional.empty());
+    this(options, DriverConnections.connector(options.url()), Optional.empty());
   }
 
-  private ConnectionFactory(JdbcOptions options, Optional<LeasedShard> shard) {
+  private ConnectionFactory(
+      JdbcOptions options, DriverConnections.Connector connector, Optional<LeasedShard> shard) {
+    this.connector = connector;
     this.options = options;
     this.driver = DatabaseDriver.of(options.url());
     this.shard = shard;
@@ -47,7 +50,7 @@ public final class ConnectionFactory {
 
   /** Returns a factory for a shard of the same database. */
   public ConnectionFactory forShard(LeasedShard part) {
-    return new ConnectionFactory(options, Optional.of(part));
+    return new ConnectionFactory(options, connector, Optional.of(part));
   }
 
   public JdbcOptions options() {
@@ -177,7 +180,7 @@ public final class ConnectionFactory {
 
   private Handle connect(String host, Properties properties, boolean oneOfSeveral)
       throws SQLException {
-    Handle handle = jdbi(() -> DriverConnections.open(host, properties)).open();
+    Handle handle = jdbi(() -> connector.open(host, properties)).open();
     try {
       if (oneOfSeveral && !driver.acceptsWrites(handle)) {
         throw new SQLNonTransientConnectionException(host + " is read-only", "08001");

@@ -26,8 +26,20 @@ public final class DriverConnections {
   private DriverConnections() {}
 
   /** Returns a source of new connections, for a pool. */
-  public static DataSource dataSource(String url, Properties properties) {
-    return new PlainDataSource(() -> open(url, properties));
+  public static DataSource dataSource(JdbcUrl url, Properties properties) {
+    Connector connector = connector(url);
+    return new PlainDataSource(() -> connector.open(url.text(), properties));
+  }
+
+  /** Opens connections to the hosts of one URL. */
+  interface Connector {
+    Connection open(String host, Properties properties) throws SQLException;
+  }
+
+  static Connector connector(JdbcUrl url) {
+    return url.mySql().isPresent()
+        ? new MySqlUrlConnector(url.mySql().get())::open
+        : DriverConnections::open;
   }
 
   static Connection open(String url, Properties properties) throws SQLException {

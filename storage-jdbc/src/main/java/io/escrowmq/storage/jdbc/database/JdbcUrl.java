@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -18,8 +19,10 @@ import java.util.regex.Pattern;
  *
  * @param text the URL without the parts that may be secret; safe to show
  * @param parameters the remaining parameters, as the driver would parse them
+ * @param mySql present for a {@code jdbc:mysql:} URL, whose meaning depends on the database product
  */
-public record JdbcUrl(String text, Map<String, String> parameters) {
+public record JdbcUrl(
+    String text, Map<String, String> parameters, Optional<MySqlUrlVariants> mySql) {
 
   private static final Pattern SCHEME = Pattern.compile("jdbc:[a-z0-9+]+:");
   private static final String HOST = "(?:\\[[0-9A-Fa-f:.%]+]|[^/@:?,;=()\\s]*)(?::\\d+)?";
@@ -55,6 +58,10 @@ public record JdbcUrl(String text, Map<String, String> parameters) {
     parameters = Map.copyOf(parameters);
   }
 
+  JdbcUrl(String text, Map<String, String> parameters) {
+    this(text, parameters, Optional.empty());
+  }
+
   /**
    * Parses a URL.
    *
@@ -75,9 +82,10 @@ public record JdbcUrl(String text, Map<String, String> parameters) {
     }
     if (known.startsWith(MYSQL)) {
       String[] halves = ("jdbc:mariadb:" + known.substring(MYSQL.length())).split("\\?", 2);
-      return new JdbcUrl(
-          checked(halves[0], MARIADB, "jdbc:mysql://host:3306/database?name=value&name=value"),
-          MySqlUrlParameters.translate(parameters(halves, false)));
+      String place =
+          checked(halves[0], MARIADB, "jdbc:mysql://host:3306/database?name=value&name=value");
+      MySqlUrlVariants variants = MySqlUrlParameters.translate(parameters(halves, false));
+      return new JdbcUrl(place, variants.forMySql(), Optional.of(variants));
     }
     if (known.startsWith("jdbc:h2:")) {
       return ofH2(known);
@@ -157,10 +165,20 @@ public record JdbcUrl(String text, Map<String, String> parameters) {
             setting.substring(0, equals).toLowerCase(Locale.ROOT),
             setting.substring(equals + 1).replaceAll("\\\\(.)", "$1"));
       } else if (equals > 0) {
-        text.append(';').append(setting);
+        text.append(';').append(withoutPassword(setting, form));
       }
     }
     return new JdbcUrl(text.toString(), separate);
+  }
+
+  /**
+   * A backslash at the end of a value, as in a Windows path, joins the next setting to that value.
+   */
+  private static String withoutPassword(String setting, String form) {
+    if (setting.toLowerCase(Locale.ROOT).contains(";password=")) {
+      throw refused(form + ", with \\\\ for a \\ in a value");
+    }
+    return setting;
   }
 
   /** Splits the URL at unescaped semicolons, without unescaping the parts. */

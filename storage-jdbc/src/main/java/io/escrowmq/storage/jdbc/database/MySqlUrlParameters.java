@@ -1,11 +1,13 @@
 package io.escrowmq.storage.jdbc.database;
 
+import static io.escrowmq.storage.jdbc.database.MySqlUrlVariants.strictness;
 import static java.util.stream.Collectors.toSet;
 
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -19,8 +21,9 @@ import java.util.regex.Pattern;
 
 /**
  * Translates the parameters of a {@code jdbc:mysql:} URL, which are written for MySQL Connector/J,
- * into those of MariaDB Connector/J. That driver ignores unknown parameters, so they are refused
- * here. Names are compared without case, as that driver does. Not thread-safe.
+ * into those of MariaDB Connector/J. That driver ignores unknown parameters, so they are reported
+ * here, and refused if they concern security. Names are compared without case, as that driver does.
+ * Not thread-safe.
  */
 final class MySqlUrlParameters {
 
@@ -69,17 +72,28 @@ final class MySqlUrlParameters {
 
   private static final Map<String, String> TLS_MODES =
       Map.of(
-          "disabled", "disable",
-          "required", "trust",
-          "verify_ca", "verify-ca",
-          "verify_identity", "verify-full",
-          "false", "disable",
-          "0", "disable",
-          "true", "verify-full",
-          "1", "verify-full");
+          "disabled",
+          "disable",
+          "required",
+          "trust",
+          "verify_ca",
+          "verify-ca",
+          "verify_identity",
+          "verify-full",
+          "verify_full",
+          "verify-full",
+          "false",
+          "disable",
+          "0",
+          "disable",
+          "true",
+          "verify-full",
+          "1",
+          "verify-full");
 
-  private static final Set<String> UNVERIFIED_MODES =
-      Set.of("disable", "trust", DriverConnections.PREFERRED_TLS);
+  /** Matches the names of parameters without which a connection may be less protected. */
+  private static final Pattern SECURITY =
+      Pattern.compile("ssl|tls|cert|trust|keystore|verif|auth|socks|fips|crypt|secur");
 
   /** The options that the driver reads, but does not list. */
   private static final Set<String> UNLISTED = names("userKey pwdKey password2 password3");
@@ -99,6 +113,8 @@ final class MySqlUrlParameters {
   private final Set<String> driverOptions = driverOptions();
   private final Map<String, String> translated = new HashMap<>();
   private final Map<String, String> tls = new HashMap<>();
+  private final Map<String, String> forMariaDb = new HashMap<>();
+  private final List<String> problems = new ArrayList<>();
   private boolean afterPassword;
 
   private MySqlUrlParameters() {}
@@ -107,60 +123,82 @@ final class MySqlUrlParameters {
    * Returns the parameters for the driver.
    *
    * @param given the names and values, in the order and spelling of the URL
-   * @throws IllegalArgumentException if a parameter cannot be honored; the message has no value
+   * @throws IllegalArgumentException if a security parameter cannot be honored; the message has no
+   *     value
    */
-  static Map<String, String> translate(Map<String, String> given) {
+  static MySqlUrlVariants translate(Map<String, String> given) {
     MySqlUrlParameters parameters = new MySqlUrlParameters();
     // A URL from an XML file has &amp; between its parameters.
-    given.forEach((name, value) -> parameters.add(name.replaceFirst("^amp;", ""), decoded(value)));
-    parameters.addTlsMode();
-    return parameters.translated;
+    given.forEach((name, value) -> parameters.add(name.replaceFirst("^amp;", ""), value));
+    parameters.addTlsModes();
+    return new MySqlUrlVariants(parameters.translated, parameters.forMariaDb, parameters.problems);
   }
 
   private void add(String name, String value) {
     String key = name.toLowerCase(Locale.ROOT);
+    String word = decoded(value).toLowerCase(Locale.ROOT);
     List<String> allowed = FIXED.get(key);
     if (allowed != null) {
-      if (!allowed.contains(value.toLowerCase(Locale.ROOT))) {
-        throw refused(name + " can only be " + allowed.getFirst() + ": correct or remove it");
+      if (!allowed.contains(word)) {
+        problems.add(
+            describe(name + " can only be " + allowed.getFirst() + ": correct or remove it"));
       }
     } else if (TLS.contains(key)) {
-      tls.put(key, value.toLowerCase(Locale.ROOT));
+      tls.put(key, word);
     } else if (RENAMED.containsKey(key)) {
-      translated.put(RENAMED.get(key), value);
-    } else if (!WITHOUT_EFFECT.contains(key)) {
-      if (!driverOptions.contains(key) && !UNLISTED.contains(key)) {
-        throw unknown(name, key);
-      }
-      translated.put(name, value);
+      pass(RENAMED.get(key), value);
+    } else if (WITHOUT_EFFECT.contains(key)) {
+      forMariaDb.put(name, value);
+    } else if (driverOptions.contains(key) || UNLISTED.contains(key)) {
+      pass(name, value);
+    } else if (SECURITY.matcher(key).find()) {
+      throw new IllegalArgumentException(describeUnknown(name, key));
+    } else {
+      problems.add(describeUnknown(name, key));
+      forMariaDb.put(name, value); // a plugin of the driver may read the parameter
     }
     afterPassword |= key.contains("password");
   }
 
-  /** Text after a password may be the rest of a password that contains an ampersand. */
-  private IllegalArgumentException unknown(String name, String key) {
-    if (UNSUPPORTED.contains(key) || (!afterPassword && PLAIN_NAME.matcher(name).matches())) {
-      return refused(name + " is not supported: remove it");
-    }
-    return new IllegalArgumentException(
-        "the database's URL has an unsupported parameter, whose name is not shown because it may be"
-            + " part of a password: write %26 for an & in a password, and put the password last"
-            + " to see the name");
+  private void pass(String name, String value) {
+    translated.put(name, decoded(value));
+    forMariaDb.put(name, value);
   }
 
-  private void addTlsMode() {
+  /** Text after a password may be the rest of a password that contains an ampersand. */
+  private String describeUnknown(String name, String key) {
+    if (UNSUPPORTED.contains(key) || (!afterPassword && PLAIN_NAME.matcher(name).matches())) {
+      return describe(name + " is not supported: remove it");
+    }
+    return "the database's URL has an unsupported parameter, whose name is not shown because it may be"
+        + " part of a password: use the separate setting for the password to see the name";
+  }
+
+  private void addTlsModes() {
     String explicit = tls.get("sslmode");
     String mode = explicit == null ? legacyTlsMode() : TLS_MODES.getOrDefault(explicit, explicit);
-    if (UNVERIFIED_MODES.contains(mode)) {
-      if (hasTrustedCertificates()) {
-        throw refused(
-            "sslMode must be VERIFY_CA or VERIFY_IDENTITY, or the trusted certificates that the URL"
-                + " names would not be checked");
-      }
-    } else if (!Set.of("verify-ca", "verify-full", "verify_full").contains(mode)) {
+    if (strictness(mode) < 0) {
       throw refused("sslMode must be DISABLED, PREFERRED, REQUIRED, VERIFY_CA or VERIFY_IDENTITY");
     }
+    if (!mode.startsWith("verify") && hasTrustedCertificates()) {
+      problems.add(
+          describe(
+              "sslMode must be VERIFY_CA or VERIFY_IDENTITY, or the trusted certificates that the URL"
+                  + " names may not be checked"));
+    }
     translated.put("sslMode", mode);
+    boolean isDefault = explicit == null && mode.equals(DriverConnections.PREFERRED_TLS);
+    String ofDriver = driverTlsMode();
+    forMariaDb.put(
+        "sslMode", isDefault || strictness(ofDriver) > strictness(mode) ? ofDriver : mode);
+  }
+
+  /** Follows MariaDB Connector/J, in which {@code useSSL=true} overrides {@code sslMode}. */
+  private String driverTlsMode() {
+    if (!flag("useSSL").orElse(false)) {
+      return "disable";
+    }
+    return flag("trustServerCertificate").orElse(false) ? "trust" : verifiedMode();
   }
 
   private boolean hasTrustedCertificates() {
@@ -215,8 +253,11 @@ final class MySqlUrlParameters {
   }
 
   private static IllegalArgumentException refused(String reason) {
-    return new IllegalArgumentException(
-        "in the database's URL, the parameter " + reason + " (see docs/operating/mysql.md)");
+    return new IllegalArgumentException(describe(reason));
+  }
+
+  private static String describe(String reason) {
+    return "in the database's URL, the parameter " + reason + " (see docs/operating/mysql.md)";
   }
 
   private static Set<String> driverOptions() {

@@ -68,7 +68,7 @@ public final class JournalCheck implements AutoCloseable {
       // A standby lacks the newest transactions and accepts no tombstones.
       properties.put("targetServerType", "primary");
     }
-    config.setDataSource(DriverConnections.dataSource(url.text(), properties));
+    config.setDataSource(DriverConnections.dataSource(url, properties));
     config.setInitializationFailTimeout(-1);
     config.setAutoCommit(true);
     // Under repeatable read, MariaDB deadlocks here, and a row that the check waited for stays

@@ -5,8 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.util.List;
 import java.util.Map;
+import java.util.Properties;
 import java.util.Random;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -64,18 +69,60 @@ final class MySqlUrlParametersTest {
 
   @ParameterizedTest
   @CsvSource({
-    "usessl2=true, usessl2 is not supported",
     "password=s3cret&queryInterceptors=x, queryInterceptors is not supported",
     "characterEncoding=gbk, characterEncoding can only be utf8",
     "useAffectedRows=true, useAffectedRows can only be false",
     "allowLoadLocalInfile=true, allowLoadLocalInfile can only be false",
-    "useSSL=maybe, useSSL must be true or false",
-    "sslMode=s3cret, sslMode must be DISABLED",
     "trustCertificateKeyStoreUrl=file:/ca.p12, sslMode must be VERIFY_CA",
-    "password=a&s3cret=1, write %26",
-    "password=a&s3cret, write %26"
+    "password=a&s3cret=1, name is not shown",
+    "password=a&s3cret, name is not shown"
   })
-  void aParameterThatCannotBeHonoredIsRefused(String query, String reason) {
+  void aParameterWithoutEffectIsReported(String query, String reason) {
+    assertThat(variants(query).problems())
+        .singleElement()
+        .asString()
+        .contains(reason)
+        .doesNotContain("s3cret");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "",
+        "useSSL=false",
+        "useSSL=true",
+        "useSSL=true&verifyServerCertificate=false",
+        "sslMode=trust&useSsl=true",
+        "useSsl&trustServerCertificate",
+        "sslMode=REQUIRED&serverSslCert=/ca.pem",
+        "user=a%26b&password=100%25",
+        "characterEncoding=gbk&maxReconnects=3&connectTimeout=7",
+        "rewriteBatchedStatements=true&nullCatalogMeansCurrent=true",
+        "sslMode=VERIFY_CA&clientCertificateKeyStoreUrl=file:/me.p12"
+      })
+  void forMariaDbTheDriverIsConfiguredAsByAMariaDbUrl(String query) throws SQLException {
+    assertThat(driverOptions(variants(query).forMariaDb()))
+        .isEqualTo(driverOptions(JdbcUrl.of("jdbc:mariadb://db/mq?" + query).parameters()));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "requireSSL=true, trust",
+    "verifyServerCertificate=true, verify-ca",
+    "user=a&amp;useSSL=true, verify-full"
+  })
+  void protectionThatTheDriverWouldIgnoreAlsoAppliesToMariaDb(String query, String mode) {
+    assertThat(variants(query).forMariaDb()).containsEntry("sslMode", mode);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "usessl2=true, usessl2 is not supported",
+    "password=s3cret&socksProxyHost=x, socksProxyHost is not supported",
+    "useSSL=maybe, useSSL must be true or false",
+    "sslMode=s3cret, sslMode must be DISABLED"
+  })
+  void aSecurityParameterThatCannotBeHonoredIsRefused(String query, String reason) {
     assertThatThrownBy(() -> parameters(query))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining(reason)
@@ -94,6 +141,23 @@ final class MySqlUrlParametersTest {
       assertThat(parameters("password=" + escaped)).containsEntry("password", password);
     }
     assertThat(parameters("password=a+b%zz%")).containsEntry("password", "a+b%zz%");
+  }
+
+  private static List<String> driverOptions(Map<String, String> parameters) throws SQLException {
+    String url = "jdbc:mariadb://db/mq";
+    Properties properties = new Properties();
+    properties.putAll(parameters);
+    return Stream.of(DriverManager.getDriver(url).getPropertyInfo(url, properties))
+        .filter(option ->
+            !option.name.equals("nonMappedOptions")
+                && !option.name.equals("initialUrl")
+                && !option.name.equals("codecs"))
+        .map(option -> option.name + "=" + option.value)
+        .toList();
+  }
+
+  private static MySqlUrlVariants variants(String query) {
+    return JdbcUrl.of("jdbc:mysql://db:3306/mq?" + query).mySql().orElseThrow();
   }
 
   private static Map<String, String> parameters(String query) {

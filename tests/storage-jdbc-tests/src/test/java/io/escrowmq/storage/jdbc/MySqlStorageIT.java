@@ -257,6 +257,22 @@ class MySqlStorageIT {
   }
 
   @Test
+  void aParameterWithoutEffectIsRefused() {
+    assertThatThrownBy(
+            () -> open(Map.of("url", bareUrl() + "?maxReconnects=3&" + DevMySql.CREDENTIALS)))
+        .hasMessageContaining("maxReconnects is not supported");
+  }
+
+  @Test
+  void aUrlIsReadAsByMySqlsOwnDriver() {
+    execute("create user encoded identified by 'a&b' require ssl; grant all on *.* to encoded");
+    String query = "?useSSL=true&verifyServerCertificate=false&user=encoded&password=a%26b";
+    try (Storage storage = open(Map.of("url", bareUrl() + query))) {
+      assertThat(append(storage, "m")).isZero();
+    }
+  }
+
+  @Test
   void aServerWithoutTlsIsReachedAndAReplicaIsSkipped() {
     try (DevMySql other = DevMySql.start("--tls-version=")) {
       String database = PostgresServer.schemaOf(directory);

@@ -1,0 +1,98 @@
+package io.escrowmq.storage.jdbc.database;
+
+import java.net.ConnectException;
+import java.net.NoRouteToHostException;
+import java.net.SocketTimeoutException;
+import java.net.UnknownHostException;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.SQLNonTransientException;
+import java.sql.Statement;
+import java.util.Properties;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Connects with the variant of a {@code jdbc:mysql:} URL that belongs to the database product. Only
+ * a session reveals the product, so the first call opens an additional connection. Both variants
+ * have all protection that the URL requires. Thread-safe.
+ */
+final class MySqlUrlConnector {
+
+  private static final Logger LOG = LoggerFactory.getLogger(MySqlUrlConnector.class);
+
+  private final MySqlUrlVariants variants;
+  private volatile @Nullable Boolean isMariaDb;
+
+  MySqlUrlConnector(MySqlUrlVariants variants) {
+    this.variants = variants;
+  }
+
+  /** Opens a connection. The URL's parameters override the defaults. */
+  Connection open(String host, Properties defaults) throws SQLException {
+    Boolean mariaDb = isMariaDb;
+    if (mariaDb == null) {
+      mariaDb = detectMariaDb(host, defaults);
+      if (!mariaDb && !variants.problems().isEmpty()) {
+        throw new SQLNonTransientException(String.join("; ", variants.problems()));
+      }
+      variants.problems().forEach(problem -> LOG.warn("{}", problem));
+      isMariaDb = mariaDb;
+    }
+    return connect(host, defaults, mariaDb);
+  }
+
+  /** Tries the variant with the stricter TLS mode first. */
+  private boolean detectMariaDb(String host, Properties defaults) throws SQLException {
+    boolean mariaDbFirst = variants.isStricterForMariaDb();
+    try {
+      return queryIsMariaDb(host, defaults, mariaDbFirst);
+    } catch (SQLException first) {
+      if (!mayOtherVariantSucceed(first)) {
+        throw first;
+      }
+      try {
+        return queryIsMariaDb(host, defaults, !mariaDbFirst);
+      } catch (SQLException second) {
+        SQLException forMySql = mariaDbFirst ? second : first;
+        forMySql.addSuppressed(mariaDbFirst ? first : second);
+        throw forMySql;
+      }
+    }
+  }
+
+  /** A refused password is not sent again, and an unreachable host costs only one timeout. */
+  private boolean mayOtherVariantSucceed(SQLException failure) {
+    for (Throwable cause : failure) {
+      if (cause instanceof ConnectException
+          || cause instanceof NoRouteToHostException
+          || cause instanceof SocketTimeoutException
+          || cause instanceof UnknownHostException) {
+        return false;
+      }
+    }
+    boolean refusedByServer = failure.getErrorCode() > 0;
+    return variants.forMySql().entrySet().stream()
+        .filter(it -> !refusedByServer || !it.getKey().equals("sslMode"))
+        .anyMatch(it -> !it.getValue().equals(variants.forMariaDb().get(it.getKey())));
+  }
+
+  private boolean queryIsMariaDb(String host, Properties defaults, boolean asMariaDb)
+      throws SQLException {
+    try (Connection connection = connect(host, defaults, asMariaDb);
+        Statement statement = connection.createStatement();
+        ResultSet version = statement.executeQuery("select version()")) {
+      return version.next() && DatabaseProduct.likeMySql(version.getString(1)).isMariaDb();
+    }
+  }
+
+  private Connection connect(String host, Properties defaults, boolean asMariaDb)
+      throws SQLException {
+    Properties properties = new Properties();
+    properties.putAll(defaults);
+    properties.putAll(asMariaDb ? variants.forMariaDb() : variants.forMySql());
+    return DriverConnections.open(host, properties);
+  }
+}
