@@ -204,7 +204,7 @@
 # Maximum total size of the in-flight requests per connection, with the same effect.
 #escrowmq.remoting.max-in-flight-size-per-connection: 64MB
 # The same limit while other clients send too. Their messages wait behind this much data of a flooding connection.
-#escrowmq.remoting.max-in-flight-size-when-shared: 1MB
+#escrowmq.remoting.max-in-flight-size-when-shared: 256KB
 # Maximum number of groups and subscriptions that clients register on one connection; a heartbeat with more is rejected.
 #escrowmq.remoting.max-subscriptions-per-client: 2000
 # Maximum number of long-polling pulls and pops per connection; more are rejected as overload.

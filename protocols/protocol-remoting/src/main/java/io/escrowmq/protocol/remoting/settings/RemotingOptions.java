@@ -45,7 +45,7 @@ public final class RemotingOptions {
   static final StorageOption MAX_IN_FLIGHT_SIZE_WHEN_SHARED =
       StorageOption.size(
           "max-in-flight-size-when-shared",
-          1 << 20,
+          256 << 10,
           "The same limit while other clients send too. Their messages wait behind this much data of a flooding connection.");
   static final StorageOption MAX_SUBSCRIPTIONS =
       StorageOption.number(
