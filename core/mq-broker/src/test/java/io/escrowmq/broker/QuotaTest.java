@@ -48,6 +48,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** The quotas of users and topics, on a broker with a manual clock. */
 final class QuotaTest {
@@ -144,6 +146,37 @@ final class QuotaTest {
     PopFixture member = new PopFixture(fixture, "g", "orders");
     assertThat(rate(3, () -> member.wait(4, 600_000, 20_000).thenApply(List::size)))
         .isCloseTo(20, withinPercentage(3));
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"MESSAGES_OUT", "BYTES_OUT"})
+  void manyPopsTogetherKeepTheQuota(QuotaKind kind) {
+    IntStream.range(0, 200).forEach(_ -> fixture.send("orders", "m"));
+    long size = fixture.messages(QUEUE).getFirst().size();
+    limit(ORDERS, kind, kind == QuotaKind.BYTES_OUT ? 100 * size : 100);
+
+    List<CompletableFuture<Integer>> pops = new ArrayList<>();
+    for (int group = 0; group < 200; group++) {
+      PopFixture member = new PopFixture(fixture, "g" + group, "orders");
+      pops.add(member.wait(32, 600_000, 20_000).thenApply(List::size).toCompletableFuture());
+    }
+    fixture.pass(Duration.ofSeconds(1));
+    assertThat(pops).allMatch(CompletableFuture::isDone);
+    // The burst, the second that has passed, and at least one message for each reader.
+    assertThat(pops.stream().mapToInt(CompletableFuture::join).sum()).isBetween(200, 500);
+  }
+
+  @Test
+  void aReaderWithSlowRoundTripsReachesTheQuota() {
+    IntStream.range(0, 700).forEach(_ -> fixture.send("orders", "m"));
+    limit(ORDERS, QuotaKind.MESSAGES_OUT, 20);
+    PopFixture member = new PopFixture(fixture, "g", "orders");
+    int received = 0;
+    for (int trip = 0; trip < 75; trip++) {
+      received += member.pop(32, 600_000).size();
+      fixture.pass(Duration.ofMillis(400));
+    }
+    assertThat(received).isCloseTo(600, withinPercentage(3));
   }
 
   @Test

@@ -28,15 +28,23 @@ final class RateQuota {
   static final long REFUSAL_DELAY_MS = 500;
 
   /**
-   * A read gets a tenth of a second's quota at most, so that concurrent reads make a small debt.
+   * Without unused tokens, a read gets at most a tenth of a second's quota, so that its debt is
+   * small.
    */
   private static final int READS_PER_SECOND = 10;
+
+  /** Concurrent reads share half a second's quota, so that their debt causes no refusal. */
+  private static final int SHARES_PER_READ = 2;
 
   private final QuotaEntity entity;
   private final TimeSource time;
   private final TokenBucket messages;
   private final TokenBucket bytes;
   private long usedNanos;
+  private int openReads;
+
+  /** The mean size of the last counted messages; until then, a pop gets one message. */
+  private long messageBytes = Long.MAX_VALUE;
 
   RateQuota(QuotaEntity entity, QuotaKind messageKind, QuotaKind byteKind, TimeSource time) {
     this.entity = entity;
@@ -85,6 +93,9 @@ final class RateQuota {
     long _ = debtMs();
     messages.take(messageCount);
     bytes.take(byteCount);
+    if (messageCount > 0) {
+      messageBytes = Math.max(1, byteCount / messageCount);
+    }
   }
 
   /** Reverses {@link #charge} for a request that another quota has refused. */
@@ -111,6 +122,23 @@ final class RateQuota {
         : messages;
   }
 
+  /** Counts a read as open, also while the read waits, until {@link #closeRead}. */
+  synchronized void openRead() {
+    openReads++;
+  }
+
+  synchronized void closeRead() {
+    openReads--;
+  }
+
+  /** Like {@link #maxReadMessages}, but includes the limit on bytes, which a pop cannot express. */
+  synchronized int maxPopMessages(int requested) {
+    int byCount = maxReadMessages(requested);
+    return bytes.isLimited()
+        ? (int) Math.min(byCount, Math.max(1, share(bytes) / messageBytes))
+        : byCount;
+  }
+
   /** Returns the number of messages that one read may return. */
   synchronized int maxReadMessages(int requested) {
     return maxRead(messages, requested);
@@ -121,10 +149,15 @@ final class RateQuota {
     return maxRead(bytes, requested);
   }
 
-  private static int maxRead(TokenBucket bucket, int requested) {
-    return bucket.isLimited()
-        ? (int) Math.min(requested, Math.max(1, bucket.limit() / READS_PER_SECOND))
-        : requested;
+  private int maxRead(TokenBucket bucket, int requested) {
+    return bucket.isLimited() ? (int) Math.min(requested, share(bucket)) : requested;
+  }
+
+  /** A reader with slow round trips needs the unused tokens to reach the quota. */
+  private long share(TokenBucket bucket) {
+    int shares = SHARES_PER_READ * Math.max(1, openReads);
+    long base = Math.max(1, bucket.limit() / Math.max(READS_PER_SECOND, shares));
+    return Math.max(base, bucket.balance() / shares);
   }
 
   /** Advances the window of the current rates, and returns whether the quota can be forgotten. */

@@ -90,6 +90,17 @@ final class RequestThrottler implements AutoCloseable {
   }
 
   /**
+   * Runs a read that shares the quota with the other open reads. A read is charged only after its
+   * end.
+   */
+  static <T> CompletionStage<T> sharedRead(RateQuota quota, Supplier<CompletionStage<T>> read) {
+    quota.openRead();
+    CompletionStage<T> result = BrokerExceptions.translateStage(read);
+    var _ = result.whenComplete((_, _) -> quota.closeRead());
+    return result;
+  }
+
+  /**
    * Starts a read once the debt is repaid, or refuses the read when its wait time is over.
    *
    * @param read receives the remaining wait time in milliseconds; may block

@@ -44,10 +44,13 @@ record ThrottledConsuming(ConsumeServices consuming, QuotaScope scope, RequestTh
     if (quota.isExhausted()) {
       return throttler.refuse(quota);
     }
-    return BrokerExceptions.unwrapped(
-        pull.apply(narrowed(request, quota))
-            .thenCompose(
-                answer -> throttler.after(charge(quota, request, answer)).thenApply(_ -> answer)));
+    return RequestThrottler.sharedRead(
+        quota,
+        () ->
+            BrokerExceptions.unwrapped(
+                pull.apply(narrowed(request, quota))
+                    .thenCompose(answer ->
+                        throttler.after(charge(quota, request, answer)).thenApply(_ -> answer))));
   }
 
   private static PullRequest narrowed(PullRequest request, RateQuota quota) {

@@ -24,6 +24,10 @@ record ThrottledPopping(PopServices popping, QuotaScope scope, RequestThrottler 
     if (quota == null) {
       return popping.pop(request);
     }
+    return RequestThrottler.sharedRead(quota, () -> popWhenRepaid(request, quota));
+  }
+
+  private CompletionStage<PopAnswer> popWhenRepaid(PopRequest request, RateQuota quota) {
     return throttler.readWhenRepaid(
         quota,
         request.waitMs(),
@@ -41,7 +45,7 @@ record ThrottledPopping(PopServices popping, QuotaScope scope, RequestThrottler 
         request.topic(),
         request.queue(),
         request.stride(),
-        quota.maxReadMessages(request.maxMessages()),
+        quota.maxPopMessages(request.maxMessages()),
         request.invisibleMs(),
         waitMs,
         request.fromEnd(),

@@ -69,7 +69,9 @@ record ThrottledSending(SendServices sending, QuotaScope scope, RequestThrottler
         return sending.manual().sendAll(requests, firstKey);
       }
       return BrokerExceptions.await(
-          quota.isExhausted() ? throttler.refuse(quota) : sendUntilDelay(quota, requests, firstKey));
+          quota.isExhausted()
+              ? throttler.refuse(quota)
+              : sendUntilDelay(quota, requests, firstKey));
     };
   }
 

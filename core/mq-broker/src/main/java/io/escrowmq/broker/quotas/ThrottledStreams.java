@@ -12,6 +12,7 @@ import io.escrowmq.stream.coordinator.Take;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +24,17 @@ record ThrottledStreams(StreamServices streams, QuotaScope scope, RequestThrottl
 
   @Override
   public ReadEvents.Answer events(ReadEvents request) {
+    List<RateQuota> quotas =
+        request.cursors().stream().flatMap(cursor -> Stream.ofNullable(quotaOf(cursor))).toList();
+    quotas.forEach(RateQuota::openRead);
+    try {
+      return throttledEvents(request);
+    } finally {
+      quotas.forEach(RateQuota::closeRead);
+    }
+  }
+
+  private ReadEvents.Answer throttledEvents(ReadEvents request) {
     List<ReadEvents.Cursor> cursors = new ArrayList<>();
     for (ReadEvents.Cursor cursor : request.cursors()) {
       RateQuota quota = quotaOf(cursor);

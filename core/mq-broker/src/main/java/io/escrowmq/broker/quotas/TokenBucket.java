@@ -59,6 +59,11 @@ final class TokenBucket {
     return tokens >= 0 ? 0 : (long) Math.ceil(-tokens * 1000 / (double) limit);
   }
 
+  /** Returns the unused tokens at the last call of {@link #debtMs}; negative during a debt. */
+  long balance() {
+    return (long) tokens;
+  }
+
   void take(long amount) {
     tokens -= (double) amount;
     total += amount;

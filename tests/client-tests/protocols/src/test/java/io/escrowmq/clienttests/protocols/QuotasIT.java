@@ -14,10 +14,15 @@ import io.escrowmq.spi.protocol.testkit.ProtocolUnderTest;
 import io.escrowmq.spi.protocol.testkit.Sender;
 import io.escrowmq.spi.protocol.testkit.ServerUnderTest;
 import io.escrowmq.spi.protocol.testkit.SteadyRate;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -35,11 +40,14 @@ import org.junit.jupiter.api.TestInstance;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class QuotasIT {
 
-  private static final int IN = 40;
-  private static final int OUT = 20;
+  private static final int IN = 20;
+  private static final int OUT = 10;
 
   /** After a stall a client may use one second's quota at once, which must be well below 5 %. */
-  private static final int SECONDS = 40;
+  private static final int SECONDS = 60;
+
+  /** On a busy machine, one sender that waits for its responses stays below the quota by itself. */
+  private static final int SENDERS = 4;
 
   private static final Duration DEADLINE = Duration.ofMinutes(3);
 
@@ -67,13 +75,7 @@ final class QuotasIT {
    */
   @Test
   void everyProtocolKeepsTheQuotaOfAUserWithinFivePercent() throws Exception {
-    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-      List<Future<Boolean>> runs =
-          protocols.stream().map(it -> threads.submit(() -> keepsRates(it))).toList();
-      for (Future<Boolean> run : runs) {
-        assertThat(run.get()).isTrue();
-      }
-    }
+    runAll(protocols.stream().<Callable<Boolean>>map(it -> () -> keepsRates(it)).toList());
     assertThat(rest.call("GET", "/actuator/prometheus", "").body())
         .containsPattern(
             "escrowmq_quota_delays_total\\{.*name=\"rate-grpc\",quota=\"messages-in\".*} [1-9]");
@@ -84,14 +86,10 @@ final class QuotasIT {
     Login login = user(name, "{\"messagesIn\":%s,\"messagesOut\":%s}".formatted(IN, OUT));
     SteadyRate sent = new SteadyRate(3 * IN, SECONDS * IN);
     SteadyRate received = new SteadyRate(4 * OUT, SECONDS * OUT);
-    try (Sender sender = protocol.sender(server, login);
-        AutoCloseable _ =
-            protocol.receiver(
-                server,
-                login,
-                new ProtocolUnderTest.Wish(name, name, false),
-                _ -> received.count())) {
-      sendUntilComplete(sender, name, sent);
+    try (AutoCloseable _ =
+        protocol.receiver(
+            server, login, new ProtocolUnderTest.Wish(name, name, false), _ -> received.count())) {
+      sendUntilComplete(protocol, server, login, sent);
       await().atMost(DEADLINE).until(received::isComplete);
     }
     assertRate(name + " in", sent, IN);
@@ -131,6 +129,63 @@ final class QuotasIT {
   }
 
   @Test
+  void eachOfTwoBrokersKeepsTheQuotaAfterAKill() throws Exception {
+    List<ProtocolUnderTest> routing =
+        List.of(new RemotingProtocol(), new LightProtocol(), new GrpcProtocol());
+    try (ServerUnderTest.Mortal cluster = twoBrokers().mortal(routing)) {
+      RestClient admin = new RestClient(cluster, RestProtocol.ID, WholeServer.ADMINISTRATOR);
+      await()
+          .atMost(DEADLINE)
+          .until(() ->
+              admin.call("PUT", "/api/v1/quotas/defaults/users", "{\"messagesIn\":10}").status()
+                  == 200);
+      List<Callable<Boolean>> runs = new ArrayList<>();
+      for (ProtocolUnderTest protocol : routing) {
+        Login login = new Login(protocol.id(), "secret-of-a-sender");
+        String _ =
+            admin.post("/api/v1/topics", "{\"name\":\"%s\",\"queues\":1}".formatted(login.user()));
+        assertThat(
+                admin
+                    .call(
+                        "PUT",
+                        "/api/v1/users/" + login.user(),
+                        "{\"secret\":\"%s\",\"type\":\"SUPER\"}".formatted(login.secret()))
+                    .status())
+            .isBetween(200, 201);
+        runs.add(() -> {
+          SteadyRate sent = new SteadyRate(60, SECONDS * 20);
+          sendUntilComplete(protocol, cluster, login, sent);
+          assertRate(protocol.id() + " in, two brokers", sent, 20);
+          return true;
+        });
+      }
+      cluster.kill();
+      cluster.restart();
+      for (String broker : List.of("escrowmq-0", "escrowmq-1")) {
+        await()
+            .atMost(DEADLINE)
+            .until(() ->
+                admin
+                    .call("GET", "/api/v1/quotas?broker=" + broker, "")
+                    .body()
+                    .contains("\"messagesIn\":10"));
+      }
+      runAll(runs);
+    }
+  }
+
+  private static WholeServers twoBrokers() throws IOException {
+    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      String member = "127.0.0.1:" + free.getLocalPort();
+      return new WholeServers(
+          "--escrowmq.storage.type=raft",
+          "--escrowmq.storage.raft.members=" + member,
+          "--escrowmq.storage.raft.address=" + member,
+          "--escrowmq.cluster.shards=2");
+    }
+  }
+
+  @Test
   void aConnectionBeyondTheQuotaIsRefusedUntilAnotherCloses() throws Exception {
     Login login = user("single", "{\"connections\":1}");
     List<ProtocolUnderTest> others =
@@ -159,11 +214,27 @@ final class QuotasIT {
     }
   }
 
-  private static void sendUntilComplete(Sender sender, String topic, SteadyRate sent)
+  private static void sendUntilComplete(
+      ProtocolUnderTest protocol, ServerUnderTest target, Login login, SteadyRate sent)
       throws Exception {
-    while (!sent.isComplete()) {
-      sender.send(message(topic));
-      sent.count();
+    Callable<Boolean> sending =
+        () -> {
+          try (Sender sender = protocol.sender(target, login)) {
+            while (!sent.isComplete()) {
+              sender.send(message(login.user()));
+              sent.count();
+            }
+            return true;
+          }
+        };
+    runAll(Collections.nCopies(SENDERS, sending));
+  }
+
+  private static void runAll(List<Callable<Boolean>> tasks) throws Exception {
+    try (ExecutorService threads = Executors.newCachedThreadPool()) {
+      for (Future<Boolean> run : threads.invokeAll(tasks)) {
+        assertThat(run.get()).isTrue();
+      }
     }
   }
 
