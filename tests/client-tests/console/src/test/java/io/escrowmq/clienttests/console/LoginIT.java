@@ -252,6 +252,8 @@ final class LoginIT {
       signIn(browser);
       browser.sees("Ask for membership");
 
+      invalidTokensAreExplained(browser);
+
       logIn(browser, "hal", "wrong");
       browser.sees("The name or the secret is wrong");
       logIn(browser, "BANK\\Hal", password("hal"));
@@ -267,6 +269,22 @@ final class LoginIT {
       logIn(browser, "admin", "admin-secret");
       browser.sees("Log out");
     }
+  }
+
+  private static void invalidTokensAreExplained(Browser browser) {
+    provider.setAccount("Ida", "operator");
+    provider.setAudience("payroll");
+    signIn(browser);
+    browser.sees("The token has the audience [payroll], not mq.bank", "audience mapper");
+
+    provider.setAccount("Ida", "operator");
+    signIn(browser);
+    browser.sees("sso/ida", "Log out");
+    provider.expireTokens();
+    browser.open("topics");
+    browser.sees("This session has ended", "The token expired at");
+    signIn(browser);
+    browser.sees("The token is not valid", "compare the clocks");
   }
 
   private static void signIn(Browser browser) {

@@ -7,6 +7,7 @@ import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,6 +38,7 @@ final class OpenIdServer implements AutoCloseable {
   private final TcpGate gate;
   private final String issuer;
   private volatile Map<String, Object> account = Map.of();
+  private volatile List<String> audience = List.of("account", CLIENT);
 
   /** Serves HTTPS if there is an authority. */
   OpenIdServer(Path folder, PrivateAuthority authority) throws IOException {
@@ -72,6 +74,20 @@ final class OpenIdServer implements AutoCloseable {
   /** Sets the name and the roles in the tokens of all further logins and refreshes. */
   void setAccount(String name, String... roles) {
     account = claims(name, roles);
+    audience = List.of("account", CLIENT);
+  }
+
+  /** Sets the audience of access tokens, until the next {@link #setAccount}. */
+  void setAudience(String only) {
+    audience = List.of(only);
+  }
+
+  /** Makes all tokens expired, until the next {@link #setAccount}. */
+  void expireTokens() {
+    long past = Instant.now().minusSeconds(120).getEpochSecond();
+    Map<String, Object> expired = new HashMap<>(account);
+    expired.putAll(Map.of("iat", past - 60, "nbf", past - 60, "exp", past));
+    account = expired;
   }
 
   /** Makes the provider refuse codes and refresh tokens. */
@@ -130,7 +146,7 @@ final class OpenIdServer implements AutoCloseable {
 
     @Override
     public List<String> audience(TokenRequest request) {
-      return List.of("account", CLIENT);
+      return audience;
     }
 
     @Override
