@@ -294,12 +294,6 @@
           <artifactId>jazzer-junit</artifactId>
           <scope>test</scope>
         </dependency>
-        <dependency>
-          <groupId>io.escrowmq</groupId>
-          <artifactId>escrowmq-light</artifactId>
-          <version>${project.version}</version>
-          <scope>test</scope>
-        </dependency>
       </dependencies>
       <build>
         <plugins>

@@ -31,6 +31,11 @@
       <groupId>io.escrowmq</groupId>
       <artifactId>tx-coordinator</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.escrowmq</groupId>
+      <artifactId>escrowmq-light</artifactId>
+      <version>${project.version}</version>
+    </dependency>
   </dependencies>
 
   <profiles>

@@ -30,7 +30,53 @@
       <artifactId>org.eclipse.paho.client.mqttv3</artifactId>
       <version>${paho.version}</version>
     </dependency>
+    <!-- Used only by the demo. -->
+    <dependency>
+      <groupId>io.escrowmq</groupId>
+      <artifactId>demo</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.escrowmq</groupId>
+      <artifactId>escrowmq-server-process</artifactId>
+    </dependency>
   </dependencies>
+
+  <build>
+    <finalName>meter</finalName>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <configuration>
+          <archive>
+            <manifest>
+              <mainClass>io.escrowmq.samples.meter.demo.EdgeDemo</mainClass>
+              <addClasspath>true</addClasspath>
+              <classpathPrefix>lib/</classpathPrefix>
+            </manifest>
+          </archive>
+        </configuration>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>run-time-libraries</id>
+            <phase>package</phase>
+            <goals>
+              <goal>copy-dependencies</goal>
+            </goals>
+            <configuration>
+              <includeScope>runtime</includeScope>
+              <outputDirectory>${project.build.directory}/lib</outputDirectory>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 
   <profiles>
     <profile>
@@ -53,11 +99,6 @@
               <artifactId>*</artifactId>
             </exclusion>
           </exclusions>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <groupId>io.escrowmq</groupId>
-          <artifactId>escrowmq-server-process</artifactId>
           <scope>test</scope>
         </dependency>
       </dependencies>

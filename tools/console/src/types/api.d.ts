@@ -453,6 +453,30 @@ interface QuotaUsage {
   broker?: string;
 }
 
+interface SiteLink {
+  site: string;
+  connected: boolean;
+  lastContact?: string;
+  error: string;
+  server: {version: string; usedBytes: number; freeBytes: number};
+  inbound: number;
+  outbound: number;
+  oldestAgeMs: number;
+  problems: Array<{code: string; text: string}>;
+  queues: LinkQueue[];
+}
+
+interface LinkQueue {
+  direction: 'inbound' | 'outbound';
+  sourceBroker: string;
+  topic: string;
+  queue: number;
+  position: number;
+  waiting: number;
+  stopReason: string;
+  skippable: boolean;
+}
+
 interface Device {
   clientId: string;
   user?: string;

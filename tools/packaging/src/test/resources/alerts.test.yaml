@@ -268,6 +268,55 @@ tests:
               summary: "Prometheus knows no server of the job escrowmq: no other alert can come"
               runbook: docs/operating/alerts.md#escrowmqnotwatched
 
+  - name: links
+    interval: 1m
+    input_series:
+      - {series: 'escrowmq_broker_link_sites_silent{job="escrowmq",instance="a"}', values: '0x10 2x10'}
+      - {series: 'escrowmq_broker_link_sites_stopped{job="escrowmq",instance="a"}', values: '0x10 2x10'}
+      - {series: 'escrowmq_broker_link_sites_with_gap{job="escrowmq",instance="a"}', values: '0x10 2x10'}
+      - {series: 'escrowmq_broker_link_sites_reset{job="escrowmq",instance="a"}', values: '0x10 2x10'}
+      - {series: 'escrowmq_broker_link_sites_duplicated{job="escrowmq",instance="a"}', values: '0x10 2x10'}
+    alert_rule_test:
+      - {eval_time: 10m, alertname: EscrowMQLinkSilent, exp_alerts: []}
+      - eval_time: 15m
+        alertname: EscrowMQLinkSilent
+        exp_alerts:
+          - exp_labels: {severity: ticket, job: escrowmq}
+            exp_annotations:
+              summary: 2 linked sites have had no contact for 15 minutes
+              runbook: docs/operating/alerts.md#escrowmqlinksilent
+      - {eval_time: 10m, alertname: EscrowMQLinkStopped, exp_alerts: []}
+      - eval_time: 15m
+        alertname: EscrowMQLinkStopped
+        exp_alerts:
+          - exp_labels: {severity: page, job: escrowmq}
+            exp_annotations:
+              summary: 2 linked sites have a queue or topic that is not being copied
+              runbook: docs/operating/alerts.md#escrowmqlinkstopped
+      - {eval_time: 10m, alertname: EscrowMQLinkGap, exp_alerts: []}
+      - eval_time: 15m
+        alertname: EscrowMQLinkGap
+        exp_alerts:
+          - exp_labels: {severity: page, job: escrowmq}
+            exp_annotations:
+              summary: 2 linked sites have missed messages during the last day
+              runbook: docs/operating/alerts.md#escrowmqlinkgap
+      - {eval_time: 10m, alertname: EscrowMQLinkSiteReset, exp_alerts: []}
+      - eval_time: 15m
+        alertname: EscrowMQLinkSiteReset
+        exp_alerts:
+          - exp_labels: {severity: ticket, job: escrowmq}
+            exp_annotations:
+              summary: 2 linked sites were wiped or restored, or lost writes, during the last day
+              runbook: docs/operating/alerts.md#escrowmqlinksitereset
+      - {eval_time: 10m, alertname: EscrowMQLinkSiteTwice, exp_alerts: []}
+      - eval_time: 15m
+        alertname: EscrowMQLinkSiteTwice
+        exp_alerts:
+          - exp_labels: {severity: page, job: escrowmq}
+            exp_annotations:
+              summary: 2 linked sites have a name that two stores use
+              runbook: docs/operating/alerts.md#escrowmqlinksitetwice
   - name: troubles of devices are alarms, but not a client id that was shared for a moment
     interval: 1m
     input_series:

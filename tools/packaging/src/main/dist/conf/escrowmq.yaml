@@ -17,6 +17,8 @@
 #escrowmq.shutdown-grace: 20s
 # Also writes the log to <data-dir>/logs/escrowmq.log.
 #escrowmq.log-to-file: false
+# Name of this server or cluster in [links](edge.md), and its user at other sites: lower-case letters, digits and hyphens.
+#escrowmq.site: centre
 
 # ---- cluster ----
 
@@ -422,6 +424,33 @@
 #escrowmq.intake.bank.schema:
 # Topics to which its messages may go, separated by commas; orders-* means all names that begin so. Rows for other topics are rejected.
 #escrowmq.intake.bank.topics: '*'
+
+# ---- link <name> ----
+
+# Product at the other site; rocketmq [continues a migration](live-migration.md).
+#escrowmq.link.bank.kind: escrowmq
+# Name servers of the site <name>, as host:port, separated by semicolons. Default: required.
+#escrowmq.link.bank.servers:
+# Access key at the RocketMQ cluster, with kind=rocketmq only. Default: none.
+#escrowmq.link.bank.user:
+# Secret of this site's user at the other site. Default: requests are not signed.
+#escrowmq.link.bank.secret:
+# File whose first line is the value of secret; only the server should be able to read it. Default: none.
+#escrowmq.link.bank.secret-file:
+# Encrypts the connections, and verifies the other site's certificate and host name. Default: true, except for loopback addresses without tls-authority.
+#escrowmq.link.bank.tls:
+# PEM file of the authority that issued the other site's certificate. Default: the authorities that Java trusts.
+#escrowmq.link.bank.tls-authority:
+# Topics to copy to the other site, separated by commas. A>B renames a topic, A>B/path also puts a path before each tag, and {site} stands for this site's name. Default: none.
+#escrowmq.link.bank.up:
+# Topics to copy from the other site, written as for up. Default: none.
+#escrowmq.link.bank.down:
+# Tags or an [SQL92 expression](../filters.md) for the source topic with the second name. Other messages are not copied. Default: all messages.
+#escrowmq.link.bank.filter.bank:
+# Maximum compressed bytes per second, for each direction and broker of this site. Default: no limit.
+#escrowmq.link.bank.max-rate:
+# Pause after the link has caught up, at most 10m. A pause makes batches larger, which saves traffic.
+#escrowmq.link.bank.gather: 0s
 
 # ---- backup ----
 

@@ -30,6 +30,7 @@ export const PAGES = [
   {name: 'dead-letters', view: DeadLetters, count: 'deadLetters'},
   {name: 'delayed', view: Delayed},
   {name: 'devices', view: Devices},
+  {name: 'links', view: lazy(async () => (await import('./links.js')).Links)},
   {name: 'cluster', view: ClusterPage},
   {name: 'access', view: lazy(async () => (await import('./access.js')).Access)},
   {name: 'quotas', view: lazy(async () => (await import('./quotas.js')).Quotas)},

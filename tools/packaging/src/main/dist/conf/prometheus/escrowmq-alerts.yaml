@@ -275,6 +275,46 @@ groups:
         annotations:
           summary: "devices use at least 80 % of a limit on filters, sessions, retained messages or observations"
           runbook: docs/operating/alerts.md#escrowmqdevicelimitsnear
+      - alert: EscrowMQLinkSilent
+        expr: max without (instance) (escrowmq_broker_link_sites_silent) > 0
+        for: 2m
+        labels:
+          severity: ticket
+        annotations:
+          summary: "{{ $value }} linked sites have had no contact for 15 minutes"
+          runbook: docs/operating/alerts.md#escrowmqlinksilent
+      - alert: EscrowMQLinkStopped
+        expr: max without (instance) (escrowmq_broker_link_sites_stopped) > 0
+        for: 2m
+        labels:
+          severity: page
+        annotations:
+          summary: "{{ $value }} linked sites have a queue or topic that is not being copied"
+          runbook: docs/operating/alerts.md#escrowmqlinkstopped
+      - alert: EscrowMQLinkGap
+        expr: max without (instance) (escrowmq_broker_link_sites_with_gap) > 0
+        for: 2m
+        labels:
+          severity: page
+        annotations:
+          summary: "{{ $value }} linked sites have missed messages during the last day"
+          runbook: docs/operating/alerts.md#escrowmqlinkgap
+      - alert: EscrowMQLinkSiteReset
+        expr: max without (instance) (escrowmq_broker_link_sites_reset) > 0
+        for: 2m
+        labels:
+          severity: ticket
+        annotations:
+          summary: "{{ $value }} linked sites were wiped or restored, or lost writes, during the last day"
+          runbook: docs/operating/alerts.md#escrowmqlinksitereset
+      - alert: EscrowMQLinkSiteTwice
+        expr: max without (instance) (escrowmq_broker_link_sites_duplicated) > 0
+        for: 2m
+        labels:
+          severity: page
+        annotations:
+          summary: "{{ $value }} linked sites have a name that two stores use"
+          runbook: docs/operating/alerts.md#escrowmqlinksitetwice
       - alert: EscrowMQReplicaBehind
         expr: >-
           max without (instance) (escrowmq_replica_lag_ms) > 60000

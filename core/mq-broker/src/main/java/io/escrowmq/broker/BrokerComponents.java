@@ -7,6 +7,8 @@ import io.escrowmq.broker.intake.IntakeManager;
 import io.escrowmq.broker.intake.IntakeMover;
 import io.escrowmq.broker.intake.IntakeRowConverter;
 import io.escrowmq.broker.letters.BrokerMessageAdmin;
+import io.escrowmq.broker.links.LinkDependencies;
+import io.escrowmq.broker.links.LinkEngine;
 import io.escrowmq.broker.members.MembershipService;
 import io.escrowmq.broker.members.StartOffsets;
 import io.escrowmq.broker.messages.DeliveryTimes;
@@ -53,6 +55,7 @@ import io.escrowmq.spi.storage.Registration;
 import io.escrowmq.spi.storage.StorageHealth;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.tx.OperatorDecisions;
+import io.escrowmq.tx.RandomBytesSource;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -94,8 +97,8 @@ final class BrokerComponents {
   private final AtomicReference<@Nullable Registration> registrations =
       new AtomicReference<>(() -> {});
 
-  /** The engines that run sagas, stream applications and the cleanup of topics. */
-  record Engines(SagaEngine sagas, StreamEngine streams, TopicCleaner cleaner) {}
+  /** The engines that run sagas, stream applications, links and the cleanup of topics. */
+  record Engines(SagaEngine sagas, StreamEngine streams, TopicCleaner cleaner, LinkEngine links) {}
 
   BrokerComponents(BrokerCore core) {
     this.core = core;
@@ -143,11 +146,13 @@ final class BrokerComponents {
     membershipService = createMembershipService(readContext);
     brokerOffsetService = createOffsetService(readContext);
     rates = new CounterRates(core.brokerCounters(), time);
+    LinkEngine links = links(readContext, sendDependencies);
     engines =
         new Engines(
             new SagaEngine(sagaDependencies()),
             streams(readContext, messageWriter, encoder, admission),
-            core.newTopicCleaner());
+            core.newTopicCleaner(links.guarding(core.unread())),
+            links);
     operations = operations(readContext, messageWriter, encoder, sendBackDeduplicator);
     periodicTaskRunner = new PeriodicTaskRunner(core.brokerRuntime(), core.brokerCounters());
   }
@@ -243,6 +248,18 @@ final class BrokerComponents {
             core.clock()));
   }
 
+  private LinkEngine links(ReadContext readContext, SendService.Dependencies sendDependencies) {
+    return new LinkEngine(
+        new LinkDependencies(
+            core.settings(),
+            readContext,
+            sendDependencies,
+            deviceSupport,
+            core.authority(),
+            core.quotas().manager()),
+        RandomBytesSource.system());
+  }
+
   private SagaEngine.Dependencies sagaDependencies() {
     SendRequestEncoder encoder = new SendRequestEncoder(identity::get);
     SagaMessageEncoder sagaEncoder =
@@ -333,10 +350,11 @@ final class BrokerComponents {
   }
 
   void start() {
+    engines.links().start();
     BrokerRuntime brokerRuntime = core.brokerRuntime();
     MessageLog log = core.storage().log();
     Registration waiting = log.onAppend((queue, _) -> appended(queue));
-    Registration readers = engines.cleaner().start(core.unread());
+    Registration readers = engines.cleaner().start(engines.links().guarding(core.unread()));
     AppendPoller poll = new AppendPoller(log, brokerRuntime, this::watchedQueues, this::appended);
     registrations.set(() -> {
       waiting.close();
@@ -375,6 +393,7 @@ final class BrokerComponents {
     pullService.appended(queue);
     engines.sagas().appended(queue);
     engines.streams().appended(queue);
+    engines.links().appended(queue);
     deviceSupport.appended(queue);
   }
 
@@ -382,6 +401,7 @@ final class BrokerComponents {
     Set<QueueId> all = new HashSet<>(pullService.watchedQueues());
     all.addAll(engines.sagas().watchedQueues());
     all.addAll(engines.streams().watchedQueues());
+    all.addAll(engines.links().watchedQueues());
     all.addAll(deviceSupport.watchedQueues());
     return all;
   }
@@ -408,6 +428,7 @@ final class BrokerComponents {
     pullService.addTo(statistics);
     deviceSupport.addTo(statistics);
     engines.sagas().addTo(statistics);
+    engines.links().addTo(statistics);
     return statistics;
   }
 
@@ -415,6 +436,7 @@ final class BrokerComponents {
     engines.sagas().close();
     core.brokerAdmissionControl().close();
     engines.streams().close();
+    engines.links().close();
     pullService.close();
     core.quotas().manager().close();
   }

@@ -32,6 +32,7 @@ import io.escrowmq.broker.settings.TransactionRules;
 import io.escrowmq.broker.topics.GroupTable;
 import io.escrowmq.broker.topics.TopicManager;
 import io.escrowmq.spi.protocol.security.Authority;
+import io.escrowmq.spi.storage.QueueReaders;
 import io.escrowmq.spi.storage.RetentionClock;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.StorageException;
@@ -208,14 +209,14 @@ record BrokerCore(
         .orElseGet(() -> new RetentionClock(time, 0, storage.tables(), storage::write));
   }
 
-  TopicCleaner newTopicCleaner() {
+  TopicCleaner newTopicCleaner(QueueReaders readers) {
     return new TopicCleaner(
         storage,
         new TopicRetention(
             storage,
             topicManager,
             retentionClock,
-            unread,
+            readers,
             settings.retention().store(),
             unread.sizes()),
         brokerRuntime.time());

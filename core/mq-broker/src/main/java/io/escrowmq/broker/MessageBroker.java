@@ -4,6 +4,7 @@ import io.escrowmq.broker.blocks.BlockStorage;
 import io.escrowmq.broker.intake.IntakeManager;
 import io.escrowmq.broker.intake.IntakeTopicAllowlist;
 import io.escrowmq.broker.intake.RelayedIntake;
+import io.escrowmq.broker.links.LinkEngine;
 import io.escrowmq.broker.quotas.QuotaManager;
 import io.escrowmq.broker.runtime.BrokerRuntime;
 import io.escrowmq.broker.runtime.DelayScheduler;
@@ -15,6 +16,7 @@ import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.ConsumeServices;
 import io.escrowmq.spi.protocol.DeviceServices;
 import io.escrowmq.spi.protocol.GroupServices;
+import io.escrowmq.spi.protocol.LinkServices;
 import io.escrowmq.spi.protocol.OffsetServices;
 import io.escrowmq.spi.protocol.Operations;
 import io.escrowmq.spi.protocol.QuotaLimiter;
@@ -218,6 +220,11 @@ public final class MessageBroker implements BrokerServices, AutoCloseable {
     return components.deviceSupport.servicesFor(this);
   }
 
+  /** Returns the component through which a node runs the links of its settings. */
+  public LinkEngine linkEngine() {
+    return components.engines.links();
+  }
+
   @Override
   public BrokerIdentity identity() {
     return components.identity.get();
@@ -251,6 +258,11 @@ public final class MessageBroker implements BrokerServices, AutoCloseable {
   @Override
   public StreamServices streams() {
     return streams;
+  }
+
+  @Override
+  public LinkServices links() {
+    return linkEngine().services();
   }
 
   @Override

@@ -147,6 +147,8 @@ final class MessageAdmissionTest {
 
   private static Set<SendOrigin> allBut(SendOrigin... exempt) {
     Set<SendOrigin> origins = EnumSet.allOf(SendOrigin.class);
+    // A link stops a queue instead of failing a request; see LinkMessagesTest.
+    origins.remove(SendOrigin.LINK);
     List.of(exempt).forEach(origins::remove);
     return origins;
   }
@@ -167,7 +169,7 @@ final class MessageAdmissionTest {
   }
 
   @ParameterizedTest
-  @EnumSource
+  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "LINK")
   void aMissingTopicIsCreatedAndTheBrokerAddsItsProperties(SendOrigin origin) {
     send(origin, order().build());
 
@@ -183,7 +185,7 @@ final class MessageAdmissionTest {
   }
 
   @ParameterizedTest
-  @EnumSource
+  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "LINK")
   void aMissingTopicIsRefusedWithoutAutoCreation(SendOrigin origin) {
     fixture.close();
     fixture =
@@ -251,6 +253,7 @@ final class MessageAdmissionTest {
           case INTAKE -> enqueue(request);
           case STREAM -> commitAsStreamOutput(request);
           case SAGA -> startSagaWithStep(request);
+          case LINK -> throw new IllegalArgumentException("a link needs two brokers");
         };
   }
 

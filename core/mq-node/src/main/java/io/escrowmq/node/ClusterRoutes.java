@@ -135,6 +135,11 @@ final class ClusterRoutes implements Routes {
   }
 
   @Override
+  public int shardCount() {
+    return settings.shards();
+  }
+
+  @Override
   public boolean isCutOff() {
     return store.register().isCutOff() || !view.get().trouble().isEmpty();
   }
@@ -164,11 +169,6 @@ final class ClusterRoutes implements Routes {
       here.forEach(topic -> all.putIfAbsent(topic.name(), topic));
     }
     return List.copyOf(all.values());
-  }
-
-  @Override
-  public boolean hasSeparateNameServers() {
-    return true;
   }
 
   @Override

@@ -4,6 +4,7 @@ import io.escrowmq.broker.MessageBroker;
 import io.escrowmq.broker.StoredAddresses;
 import io.escrowmq.broker.encryption.EncryptionKeyException;
 import io.escrowmq.broker.encryption.KeyRingSource;
+import io.escrowmq.node.links.LinkRunner;
 import io.escrowmq.node.names.NamedBroker;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.DevicePlace;
@@ -96,6 +97,7 @@ final class NodeBootstrap {
       rejectUnfinishedCopy(storage);
       MessageBroker broker = startBroker(storage);
       broker.serveWhile(mayServe);
+      configureLinks(broker);
       new IntakeOpener(settings, context.time()).open(broker, storage);
       List<RunningProtocol> running =
           settings.moreBrokerNames().isEmpty()
@@ -108,6 +110,7 @@ final class NodeBootstrap {
         StoredAddresses.write(storage, broker.identity());
       }
       broker.startIntakes();
+      LinkRunner.startAll(settings.site(), broker, context.time());
       complete = true;
       return new EscrowNode(settings, context.time(), storage, broker, running);
     } catch (ServiceConfigurationError e) {
@@ -207,6 +210,15 @@ final class NodeBootstrap {
       }
     }
     return running;
+  }
+
+  private void configureLinks(MessageBroker broker) {
+    try {
+      LinkRunner.configure(settings.site(), broker);
+    } catch (BrokerException e) {
+      throw new NodeStartException(
+          "A link cannot be used", "escrowmq.link", text(e), e.remedy(), e);
+    }
   }
 
   private void rejectUnfinishedCopy(Storage storage) {

@@ -1,6 +1,7 @@
 package io.escrowmq.node;
 
 import io.escrowmq.broker.settings.BrokerSettings;
+import io.escrowmq.node.links.SiteSettings;
 import io.escrowmq.spi.protocol.ListenerRules;
 import io.escrowmq.spi.storage.StorageSettings;
 import java.nio.file.Path;
@@ -23,6 +24,7 @@ import java.util.Map;
  *     protocol runs with its defaults; a protocol with {@code enabled=false} does not run
  * @param shutdownGrace how long a shutdown may take to complete the accepted requests
  * @param intakes the intake tables by name
+ * @param site the name of this site, and its links
  */
 public record NodeSettings(
     String bindAddress,
@@ -33,7 +35,8 @@ public record NodeSettings(
     List<String> moreBrokerNames,
     Map<String, Map<String, String>> protocols,
     Duration shutdownGrace,
-    Map<String, IntakeSettings> intakes) {
+    Map<String, IntakeSettings> intakes,
+    SiteSettings site) {
 
   public static final String DEFAULT_STORAGE_TYPE = "commitlog";
 
@@ -77,7 +80,8 @@ public record NodeSettings(
         List.of(),
         Map.of(),
         DEFAULT_SHUTDOWN_GRACE,
-        Map.of());
+        Map.of(),
+        SiteSettings.DEFAULT);
   }
 
   private NodeSettings with(
@@ -88,7 +92,16 @@ public record NodeSettings(
       Duration grace,
       Map<String, IntakeSettings> tables) {
     return new NodeSettings(
-        bindAddress, advertisedAddress, engine, storage, changed, names, options, grace, tables);
+        bindAddress,
+        advertisedAddress,
+        engine,
+        storage,
+        changed,
+        names,
+        options,
+        grace,
+        tables,
+        site);
   }
 
   public NodeSettings withStorageType(String id) {
@@ -121,6 +134,20 @@ public record NodeSettings(
 
   public NodeSettings withIntakes(Map<String, IntakeSettings> changed) {
     return with(storageType, broker, moreBrokerNames, protocols, shutdownGrace, changed);
+  }
+
+  public NodeSettings withSite(SiteSettings changed) {
+    return new NodeSettings(
+        bindAddress,
+        advertisedAddress,
+        storageType,
+        storage,
+        broker,
+        moreBrokerNames,
+        protocols,
+        shutdownGrace,
+        intakes,
+        changed);
   }
 
   boolean enabled(String protocol) {

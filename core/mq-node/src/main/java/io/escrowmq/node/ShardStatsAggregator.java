@@ -41,6 +41,13 @@ public final class ShardStatsAggregator<S> {
           "broker-consumers",
           "broker-producers",
           "broker-shared-client-ids",
+          "broker-link-sites",
+          "broker-link-sites-connected",
+          "broker-link-sites-silent",
+          "broker-link-sites-stopped",
+          "broker-link-sites-with-gap",
+          "broker-link-sites-reset",
+          "broker-link-sites-duplicated",
           "storage-disk-used-percent",
           "storage-groups-written");
 

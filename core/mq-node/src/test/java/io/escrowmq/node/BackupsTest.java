@@ -12,6 +12,7 @@ import io.escrowmq.node.backup.BackupRestore;
 import io.escrowmq.node.backup.BackupRestore.Restored;
 import io.escrowmq.node.backup.BackupState;
 import io.escrowmq.node.backup.BackupState.Phase;
+import io.escrowmq.node.links.SiteSettings;
 import io.escrowmq.spi.storage.Disk;
 import io.escrowmq.spi.storage.HoldKind;
 import io.escrowmq.spi.storage.MessageProperties;
@@ -237,7 +238,8 @@ final class BackupsTest {
         List.of(),
         Map.of("remoting", Map.of("enabled", "false")),
         defaults.shutdownGrace(),
-        Map.of());
+        Map.of(),
+        SiteSettings.DEFAULT);
   }
 
   /** Whoever measures a time with it waits for the test first, as a backup does when it begins. */

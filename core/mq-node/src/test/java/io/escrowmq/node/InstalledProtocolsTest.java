@@ -2,6 +2,7 @@ package io.escrowmq.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.escrowmq.node.links.SiteSettings;
 import io.escrowmq.spi.protocol.ListenerPlace;
 import io.escrowmq.spi.protocol.ProtocolContext;
 import io.escrowmq.spi.protocol.ProtocolProvider;
@@ -92,7 +93,8 @@ final class InstalledProtocolsTest {
             List.of(),
             protocols.optionsAt(ListenerPlace.FIRST, plan(Map.of(), false)),
             NodeSettings.DEFAULT_SHUTDOWN_GRACE,
-            Map.of());
+            Map.of(),
+            SiteSettings.DEFAULT);
     assertThat(open.address("paper")).isEqualTo("127.0.0.1");
     assertThat(open.address("remoting")).isEqualTo("0.0.0.0");
     assertThat(open.options("paper")).doesNotContainKey(NodeSettings.ADDRESS);

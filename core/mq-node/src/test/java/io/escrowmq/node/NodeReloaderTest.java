@@ -3,6 +3,7 @@ package io.escrowmq.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.escrowmq.node.links.SiteSettings;
 import io.escrowmq.spi.storage.QueueId;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -62,7 +63,8 @@ final class NodeReloaderTest {
         defaults.moreBrokerNames(),
         Map.of("remoting", Map.of("name-server-port", "0", "port", "0", "vip-port", "false")),
         defaults.shutdownGrace(),
-        defaults.intakes());
+        defaults.intakes(),
+        SiteSettings.DEFAULT);
   }
 
   private static void loseAllMessages(String url) throws Exception {

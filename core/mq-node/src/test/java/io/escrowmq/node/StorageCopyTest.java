@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.escrowmq.node.StorageCopy.StoreLocation;
 import io.escrowmq.node.StorageCopyException.Reason;
+import io.escrowmq.node.links.SiteSettings;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.SendReceipt;
 import io.escrowmq.spi.protocol.TransactionHandle;
@@ -356,7 +357,8 @@ final class StorageCopyTest {
         List.of(),
         Map.of("remoting", Map.of("enabled", "false")),
         defaults.shutdownGrace(),
-        Map.of());
+        Map.of(),
+        SiteSettings.DEFAULT);
   }
 
   /** Flips a bit of the first message. */

@@ -75,6 +75,7 @@ public final class BrokerInspection {
             applications.stream().map(BrokerStreamSnapshot::name).collect(Collectors.toSet()));
     long deadLetters = inspection.deadLetters();
     inspection.devices();
+    new LinkInspection(broker, inspection).run();
     losses.retention();
     new EncryptionInspection(inspection).secrets(statistics);
     inspection.load();

@@ -38,7 +38,7 @@ record DetailsLink(String page, String command) {
    * broker itself.
    */
   String commandFor(String broker) {
-    return command.matches("(?s)(doctor|device|streams|user keys)\\b.*")
+    return command.matches("(?s)(doctor|device|link|streams|user keys)\\b.*")
         ? command
         : command + " --broker " + broker;
   }

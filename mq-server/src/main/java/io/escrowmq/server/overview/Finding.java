@@ -107,6 +107,16 @@ public record Finding(
      * Other brokers hold part of a topic that devices read, and devices do not receive that part.
      */
     DEVICE_TOPIC_ELSEWHERE(Severity.ACT),
+    /** A linked site has had no contact for 15 minutes. */
+    LINK_SILENT(Severity.ACT),
+    /** A queue or topic of a link is not being copied. */
+    LINK_STOPPED(Severity.ACT),
+    /** The source of a link deleted messages before they were copied. */
+    LINK_GAP(Severity.ACT),
+    /** A linked store was wiped or restored, or lost its last writes. */
+    LINK_SITE_RESET(Severity.LOOK),
+    /** Two stores use one site name, and one of them is refused. */
+    LINK_SITE_TWICE(Severity.ACT),
     /** Messages of a group became dead letters in the last 24 hours and have not been resent. */
     DEAD_LETTERS(Severity.LOOK),
     /** The database went back in time within the last day, and lost acknowledged writes. */

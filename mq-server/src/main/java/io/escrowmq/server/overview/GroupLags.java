@@ -3,6 +3,7 @@ package io.escrowmq.server.overview;
 import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.GroupProgress;
+import io.escrowmq.spi.protocol.LinkServices;
 import io.escrowmq.spi.protocol.Subscription;
 import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.storage.Message;
@@ -128,7 +129,8 @@ public final class GroupLags {
    * otherwise.
    */
   public Cause cause(String group, long nowMs) {
-    if (lag(group) == 0) {
+    // The group of a link has no members, and links have their own findings.
+    if (group.startsWith(LinkServices.GROUP_PREFIX) || lag(group) == 0) {
       return Cause.NONE;
     }
     if (broker.groups().members(group).isEmpty()) {

@@ -82,6 +82,8 @@ final class RouteResolverTest {
             "DELETE /api/v1/devices/retained FIRST_BROKER",
             "GET /api/v1/encryption-keys THIS_SERVER",
             "POST /api/v1/groups EACH_BROKER",
+            "PUT /api/v1/links/{site} EACH_BROKER",
+            "DELETE /api/v1/links/{site} EACH_BROKER",
             "GET /api/v1/openapi.json THIS_SERVER",
             "GET /api/v1/quotas ANY_BROKER",
             "PUT /api/v1/quotas/defaults/{type} EACH_BROKER",

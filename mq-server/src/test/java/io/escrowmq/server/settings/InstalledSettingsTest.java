@@ -67,8 +67,9 @@ final class InstalledSettingsTest {
     String all =
         text()
             .lines()
-            // An intake exists by being named, and a port for gRPC that is set has to be free.
-            .filter(line -> !line.matches("#escrowmq.(intake.*|grpc.port: .*)"))
+            // An intake or link exists by being named, and a port for gRPC that is set has to be
+            // free.
+            .filter(line -> !line.matches("#escrowmq.(intake.*|link.*|grpc.port: .*)"))
             .map(line -> line.matches("#[a-z.-]+: .+") ? line.substring(1) : line)
             .collect(Collectors.joining("\n"));
     assertThat(all).contains("\nescrowmq.storage.type: commitlog\n");

@@ -46,6 +46,14 @@ public interface BrokerServices {
         "Send the request to a broker listed in the topic's route.");
   }
 
+  /** Links to other sites. */
+  default LinkServices links() {
+    throw new BrokerException(
+        ErrorCode.ILLEGAL_OPERATION,
+        "this server does not support links",
+        "Send the request to a broker.");
+  }
+
   /** Monitoring and administration. */
   Operations operations();
 

@@ -40,9 +40,12 @@ public interface Routes {
     return false;
   }
 
-  /** Whether name servers have listeners of their own, which serve no broker. Cheap. */
-  default boolean hasSeparateNameServers() {
-    return false;
+  /**
+   * Returns the number of shards of the cluster, or 0 for a standalone server. The name servers of
+   * a cluster have listeners of their own, which serve no broker. Cheap.
+   */
+  default int shardCount() {
+    return 0;
   }
 
   /** Returns these routes for one caller; see {@link BrokerServices#as}. */

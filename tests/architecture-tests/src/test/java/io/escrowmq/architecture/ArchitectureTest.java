@@ -63,6 +63,8 @@ final class ArchitectureTest {
       new ClassFileImporter()
           .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
           .withImportOption(location -> !location.contains(GENERATED))
+          // Links use the frame codec of this client library, which has its own rules.
+          .withImportOption(location -> !location.contains("/io/escrowmq/light/"))
           .importPackages("io.escrowmq");
 
   @Test

@@ -31,6 +31,7 @@ import picocli.CommandLine.ScopeType;
       SagaCommand.class,
       StreamsCommand.class,
       DeviceCommand.class,
+      LinkCommand.class,
       ClusterCommand.class,
       LoginCommand.class,
       LogoutCommand.class,

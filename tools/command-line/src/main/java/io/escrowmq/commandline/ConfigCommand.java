@@ -125,7 +125,7 @@ final class ConfigCommand extends ParentCommand {
     String value = line.value();
     if (line.setting().matches(".*\\.(url|endpoint)")) {
       value = StoreOption.withoutSecrets(value);
-    } else if (isSecret(line) || isUnknownIntakeSetting(line.setting())) {
+    } else if (isSecret(line) || isUnknownNamedSetting(line.setting())) {
       value = HIDDEN;
     }
     return new SettingsReport.Line(line.setting(), value, line.origin());
@@ -137,9 +137,15 @@ final class ConfigCommand extends ParentCommand {
         || line.value().contains("PRIVATE KEY-----");
   }
 
-  /** Whether an intake has no such setting. The name may be a misspelling of {@code password}. */
-  private static boolean isUnknownIntakeSetting(String setting) {
-    String key = setting.replaceFirst("^escrowmq\\.intake\\.[^.]+", "escrowmq.intake.<name>");
+  /**
+   * Whether an intake or link has no such setting. The name may be a misspelling of {@code
+   * password}.
+   */
+  private static boolean isUnknownNamedSetting(String setting) {
+    String key =
+        setting
+            .replaceFirst("^escrowmq\\.(intake|link)\\.[^.]+", "escrowmq.$1.<name>")
+            .replaceFirst("(<name>\\.filter).+", "$1.<name>");
     return !key.equals(setting)
         && SettingsCatalog.instance().settings().stream()
             .noneMatch(known -> normalize(known.key()).equals(normalize(key)));

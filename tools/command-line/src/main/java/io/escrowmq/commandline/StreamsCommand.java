@@ -292,7 +292,7 @@ final class StreamsCommand extends ParentCommand {
   }
 
   /** Formats an age in its two largest units. */
-  private static String age(JsonNode ms) {
+  static String age(JsonNode ms) {
     if (!ms.isNumber()) {
       return "-";
     }
@@ -309,7 +309,7 @@ final class StreamsCommand extends ParentCommand {
   }
 
   /** Formats a size in the units of the settings, where a KB has 1,024 bytes. */
-  private static String size(JsonNode bytes) {
+  static String size(JsonNode bytes) {
     long size = bytes.asLong();
     int power = Math.min(4, (63 - Long.numberOfLeadingZeros(Math.max(1, size))) / 10);
     return power == 0

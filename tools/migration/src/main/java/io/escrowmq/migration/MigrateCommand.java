@@ -70,6 +70,13 @@ final class MigrateCommand implements Callable<Integer> {
   @Option(names = "--dry-run", description = "Prints what would be done, and does nothing.")
   private boolean dryRun;
 
+  @Option(
+      names = "--follow",
+      description =
+          "Prepares the store for a link that keeps copying while the server runs. The topics refuse"
+              + " sends until they are released. See docs/operating/live-migration.md.")
+  private boolean follow;
+
   private final Map<String, String> environment;
   private final TimeSource time = TimeSource.system();
 
@@ -89,7 +96,7 @@ final class MigrateCommand implements Callable<Integer> {
         new CopyProgress(spec.commandLine().getErr(), time, CopyProgress.isTerminal());
     try (SourceCluster source = SourceCluster.connect(settings)) {
       MigrationJob migrationJob =
-          new MigrationJob(source, target, filters, StorageContext.system());
+          new MigrationJob(source, target, filters, StorageContext.system(), follow);
       if (dryRun) {
         MigrationPlan plan = migrationJob.plan();
         text.plan(plan);
@@ -129,6 +136,13 @@ final class MigrateCommand implements Callable<Integer> {
         result.plan().offsets().size(),
         result.copied(),
         seconds);
+    if (follow) {
+      out.println(
+          "start the server on "
+              + to
+              + " with escrowmq.link.old.kind=rocketmq and the cluster in escrowmq.link.old.servers");
+      return ExitCode.OK;
+    }
     if (result.newMessages() + result.movedOffsets() > 0) {
       out.printf(
           Locale.ROOT,

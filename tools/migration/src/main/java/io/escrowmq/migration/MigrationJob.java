@@ -1,6 +1,7 @@
 package io.escrowmq.migration;
 
 import io.escrowmq.broker.InitialStateRows;
+import io.escrowmq.broker.links.MigratedQueue;
 import io.escrowmq.commandline.StoreOption;
 import io.escrowmq.migration.MigrationException.Reason;
 import io.escrowmq.node.OfflineStore;
@@ -8,6 +9,7 @@ import io.escrowmq.node.StorageCopy;
 import io.escrowmq.node.StorageCopy.StoreLocation;
 import io.escrowmq.spi.protocol.GroupConfig;
 import io.escrowmq.spi.protocol.TopicConfig;
+import io.escrowmq.spi.protocol.messages.MessageOrigin;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
@@ -39,7 +41,8 @@ record MigrationJob(
     SourceCluster source,
     StoreLocation to,
     MigrationPlanner.Filters choice,
-    StorageContext context) {
+    StorageContext context,
+    boolean follow) {
 
   private static final int MAX_CONCURRENT_REQUESTS = 32;
   private static final int ROWS_PER_BATCH = 1000;
@@ -89,6 +92,7 @@ record MigrationJob(
     StoreOption.createDirectory(to);
     try (TargetStore target = TargetStore.open(to, context)) {
       target.check(name);
+      requireSameMode(target);
       plan = plan(snapshot, target.progress().values());
       planned.accept(plan);
       requireNoObstacles(plan.obstacles());
@@ -96,6 +100,21 @@ record MigrationJob(
       listener.onPhase("copying into " + to.name());
       copied = new MessageTransfer(source, target, listener).run(plan.queues());
       rows = rows(plan);
+      if (follow) {
+        Map<QueueId, QueueProgress> progress = target.progress();
+        plan.queues().stream()
+            .map(it -> Objects.requireNonNull(progress.get(it.target())))
+            .map(it ->
+                new MigratedQueue(
+                        it.target(),
+                        it.source().broker(),
+                        it.source().number(),
+                        it.next(),
+                        it.next(),
+                        0)
+                    .put())
+            .forEach(rows::add);
+      }
       write(target, rows, listener);
       target.checkpoint();
     }
@@ -175,13 +194,28 @@ record MigrationJob(
     }
   }
 
+  /** A run without the option would leave the positions of the link behind the copied messages. */
+  private void requireSameMode(TargetStore target) {
+    if (!follow && target.storage().tables().names().contains(MigratedQueue.TABLE)) {
+      throw new MigrationException(
+          Reason.NOT_POSSIBLE,
+          to.name() + " was prepared for a link by an earlier run",
+          "Add --follow again, or migrate into a new store.");
+    }
+  }
+
+  /** Closes a followed topic to sends, so that its offsets stay equal to those of the source. */
+  private TopicConfig initialConfig(TopicConfig topic) {
+    return follow && !MessageOrigin.holdsFailed(topic.name()) ? topic.closedToSenders() : topic;
+  }
+
   /** Returns the rows for topics, groups and offsets. */
-  private static List<Mutation.Put> rows(MigrationPlan plan) {
+  private List<Mutation.Put> rows(MigrationPlan plan) {
     List<Mutation.Put> rows = new ArrayList<>();
     Set<String> topics = new HashSet<>();
     for (MigrationPlan.Topic topic : plan.topics()) {
       topics.add(topic.config().name());
-      rows.add(InitialStateRows.topic(topic.config()));
+      rows.add(InitialStateRows.topic(initialConfig(topic.config())));
     }
     for (GroupConfig group : plan.groups()) {
       rows.add(InitialStateRows.group(group, CREATED_UNKNOWN_MS));

@@ -26,7 +26,8 @@ final class HaltedMigration {
               source,
               StoreOption.location("--to", args[1], List.of()),
               filters,
-              StorageContext.system())
+              StorageContext.system(),
+              false)
           .run(new Dying(last), _ -> {});
     }
   }

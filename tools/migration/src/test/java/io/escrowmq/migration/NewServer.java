@@ -31,6 +31,10 @@ final class NewServer implements AutoCloseable {
     process = ServerProcess.start(data, all.toArray(String[]::new));
   }
 
+  ServerProcess process() {
+    return process;
+  }
+
   String nameServer() {
     return process.nameServer();
   }

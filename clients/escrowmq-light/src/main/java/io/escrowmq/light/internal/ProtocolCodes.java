@@ -32,6 +32,7 @@ public final class ProtocolCodes {
   public static final int OPEN_TRANSACTION = 30_001;
   public static final int ADD_TO_TRANSACTION = 30_002;
   public static final int DECIDE_TRANSACTION = 30_003;
+  public static final int LINK_SHARDS = 30_016;
   public static final int VIEW_SAGA = 30_020;
   public static final int CANCEL_SAGA = 30_021;
   public static final int SEND_RECORD_BATCHES = 30_030;
@@ -54,6 +55,7 @@ public final class ProtocolCodes {
   public static final int OFFSET_MOVED = 21;
   public static final int NOTHING_STORED = 22;
   public static final int INVALID_FILTER = 23;
+  public static final int SUBSCRIPTION_NOT_LATEST = 25;
   public static final int NO_GROUP = 26;
   public static final int INVALID_PARAMETER = 29;
   public static final int NOT_ONLINE = 206;

@@ -7,6 +7,7 @@ import io.escrowmq.broker.sending.SendService;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.Delivery;
+import io.escrowmq.spi.protocol.DevicePaths;
 import io.escrowmq.spi.protocol.DeviceSend;
 import io.escrowmq.spi.protocol.DeviceServices;
 import io.escrowmq.spi.protocol.SendRequest;
@@ -22,6 +23,8 @@ import io.escrowmq.spi.protocol.devices.RetainedMessages;
 import io.escrowmq.spi.protocol.security.Authority;
 import io.escrowmq.spi.protocol.security.Caller;
 import io.escrowmq.spi.protocol.tracing.SpanRecorder;
+import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.Registration;
 import io.escrowmq.spi.storage.RetentionClock;
@@ -30,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 
 /**
  * Provides the services that device protocols need in addition to the standard broker services.
@@ -83,6 +87,28 @@ public final class DeviceSupport {
   public DeviceServices servicesFor(BrokerServices broker) {
     return new ProtocolDeviceServices(
         broker.as(Caller.NOBODY), broker, sending, queues, tables, retained, groups, admin, spans);
+  }
+
+  /**
+   * Adds the rows that make a message from another site the retained message of its path. May
+   * block.
+   *
+   * @return must be called once after the write, with true only if the write took effect
+   */
+  public Consumer<Boolean> retain(
+      Message message, String user, boolean mayExpire, List<Mutation> rows) {
+    retained.load();
+    RetainedMessageStore.PathChange change =
+        DevicePaths.pathOf(message)
+            .map(path -> {
+              DevicePaths.checkPath(path);
+              return message.bodyLength() > 0
+                  ? retained.put(path, user, message, mayExpire)
+                  : retained.delete(path);
+            })
+            .orElse(RetainedMessageStore.PathChange.NONE);
+    rows.addAll(change.mutations());
+    return change.completed();
   }
 
   /** Returns the admin service for device sessions. */

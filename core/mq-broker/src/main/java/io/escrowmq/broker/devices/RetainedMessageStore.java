@@ -86,7 +86,7 @@ final class RetainedMessageStore implements RetainedMessages {
     return CompletableFuture.runAsync(this::load, workers);
   }
 
-  private void load() {
+  void load() {
     if (loaded) {
       return;
     }

@@ -4,6 +4,7 @@ import io.escrowmq.spi.protocol.BrokerIdentity;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.ConsumeServices;
 import io.escrowmq.spi.protocol.GroupServices;
+import io.escrowmq.spi.protocol.LinkServices;
 import io.escrowmq.spi.protocol.OffsetServices;
 import io.escrowmq.spi.protocol.Operations;
 import io.escrowmq.spi.protocol.QuotaLimiter;
@@ -55,6 +56,11 @@ record ThrottledBroker(BrokerServices broker, QuotaScope scope, RequestThrottler
   @Override
   public OffsetServices offsets() {
     return broker.offsets();
+  }
+
+  @Override
+  public LinkServices links() {
+    return broker.links();
   }
 
   @Override

@@ -112,7 +112,9 @@ public record TopicRetention(
   private long trim(String topic, CleanupPolicy policy, Map<QueueId, Long> newMinOffsets) {
     List<Mutation> trims = new ArrayList<>();
     Map<QueueId, QueueBounds> deleted = new HashMap<>();
-    newMinOffsets.forEach((queue, first) -> {
+    Map<QueueId, Long> kept = readers.keptFrom(newMinOffsets);
+    newMinOffsets.forEach((queue, expiredBelow) -> {
+      long first = Math.min(expiredBelow, kept.getOrDefault(queue, expiredBelow));
       long min = storage.log().bounds(queue).min();
       if (first > min) {
         trims.add(new Mutation.Trim(queue, first));

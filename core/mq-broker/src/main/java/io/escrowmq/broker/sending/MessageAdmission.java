@@ -16,13 +16,16 @@ import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.SendRequest;
 import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.messages.PropertyNames;
+import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageFormat;
+import io.escrowmq.spi.storage.MessageProperties;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.spi.storage.batch.EntryCursor;
 import io.escrowmq.spi.storage.batch.RecordBatch;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -47,6 +50,8 @@ public final class MessageAdmission {
           PropertyNames.SENDER_CLIENT_ID,
           PropertyNames.SENDER_USER,
           PropertyNames.DEVICE,
+          PropertyNames.LINK_VIA,
+          PropertyNames.LINK_WAITED,
           "\uFFFD");
 
   private final BrokerSettings settings;
@@ -184,7 +189,7 @@ public final class MessageAdmission {
       }
       checkKind(topic, scan, origin);
       CompactionKeys.require(topic, request.propertiesText());
-      if (scan.hasDelay()) {
+      if (scan.hasDelay() && origin != SendOrigin.LINK) {
         deliverAtMs = deliveryTimes.of(scan, time.nowMs());
       }
     }
@@ -258,7 +263,7 @@ public final class MessageAdmission {
     origin.checkTopic(request.topic());
     checkSize(request);
     PropertyScan scan = origin.scan(request);
-    if (scan.isTransactional() && origin != SendOrigin.CLIENT) {
+    if (scan.isTransactional() && origin != SendOrigin.CLIENT && origin != SendOrigin.LINK) {
       throw origin.unsupportedKind();
     }
     return scan;
@@ -269,7 +274,9 @@ public final class MessageAdmission {
    * not rejected, because consumers forward messages with all their properties.
    */
   private static String withoutForgedSender(String text, SendOrigin origin) {
-    return origin == SendOrigin.DEVICE ? text : PropertyNames.withoutSender(text);
+    return origin == SendOrigin.DEVICE || origin == SendOrigin.LINK
+        ? text
+        : PropertyNames.withoutSender(text);
   }
 
   private void checkTakesSagaMessages(TopicConfig topic) {
@@ -282,6 +289,21 @@ public final class MessageAdmission {
     }
   }
 
+  /**
+   * Admits a record batch from another site, whose payload is the request's body. Returns empty if
+   * the entries must be admitted as single messages.
+   */
+  public Optional<Message> admitLinkedBatch(SendRequest request, TopicConfig topic, String via) {
+    Message envelope =
+        encoder
+            .builder(request, queueFor(request, topic))
+            .body(request.body())
+            .propertiesText(
+                MessageProperties.append("", PropertyNames.LINK_VIA, via) + properties.common())
+            .buildRecordBatch();
+    return Optional.of(envelope).filter(it -> admitsUnchanged(RecordBatch.of(it), topic));
+  }
+
   /** Rejects a topic whose message type excludes plain messages, if type checking is enabled. */
   public void checkTakesPlainMessages(TopicConfig topic) {
     checkKind(topic, PLAIN, SendOrigin.CLIENT);
@@ -290,6 +312,7 @@ public final class MessageAdmission {
   /** Rejects a message whose type the topic does not accept, if type checking is enabled. */
   private void checkKind(TopicConfig topic, PropertyScan scan, SendOrigin origin) {
     if (!settings.topics().checkMessageType()
+        || origin == SendOrigin.LINK
         || (origin == SendOrigin.TRANSACTION && TopicAttributes.isTransactionTopic(topic))) {
       return;
     }

@@ -24,6 +24,9 @@ public enum SendOrigin {
   DEVICE,
   /** A row of an application's intake table. */
   INTAKE,
+  /** A message that is already visible at another site, so its delay or transaction is over. */
+  LINK,
+
   /** An output record of a stream application. */
   STREAM,
   /**
@@ -46,7 +49,7 @@ public enum SendOrigin {
               ErrorCode.INVALID_PARAMETER,
               "a transaction cannot add messages to the retry or dead-letter topic " + topic,
               "Send to the original topic.");
-      case CLIENT, DEVICE, INTAKE, STREAM, SAGA ->
+      case CLIENT, DEVICE, INTAKE, LINK, STREAM, SAGA ->
           illegal(
               "the topic " + topic + " belongs to a consumer group", "Use an application topic.");
     };
@@ -79,7 +82,7 @@ public enum SendOrigin {
                   + " delayed",
               "Send the message without a transaction, and either without a delay or"
                   + " without retaining it.");
-      case CLIENT, INTAKE, STREAM, SAGA ->
+      case CLIENT, INTAKE, LINK, STREAM, SAGA ->
           illegal(
               "a message that was enqueued in a transaction cannot be a half message",
               "Remove the property " + MessageProperties.TRANSACTION + ".");

@@ -5,6 +5,7 @@ import io.escrowmq.spi.protocol.BrokerIdentity;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.ConsumeServices;
 import io.escrowmq.spi.protocol.GroupServices;
+import io.escrowmq.spi.protocol.LinkServices;
 import io.escrowmq.spi.protocol.OffsetServices;
 import io.escrowmq.spi.protocol.Operations;
 import io.escrowmq.spi.protocol.QuotaLimiter;
@@ -145,6 +146,11 @@ public final class NamedBroker implements BrokerServices {
   @Override
   public StreamServices streams() {
     return broker.streams();
+  }
+
+  @Override
+  public LinkServices links() {
+    return broker.links();
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.escrowmq.server.settings;
 
 import io.escrowmq.broker.intake.IntakeTopicAllowlist;
+import io.escrowmq.broker.links.LinkEngine;
 import io.escrowmq.broker.settings.RetainedLimits;
 import io.escrowmq.node.EscrowNode;
 import java.nio.file.Path;
@@ -27,6 +28,7 @@ public record EscrowSettings(
     @DefaultValue("false") boolean allowInsecureBind,
     @DefaultValue("20s") Duration shutdownGrace,
     @DefaultValue("false") boolean logToFile,
+    @DefaultValue(LinkEngine.DEFAULT_SITE) String site,
     @DefaultValue Cluster cluster,
     @DefaultValue Storage storage,
     @PluginSettings.Of(PluginSettings.PROTOCOLS) Map<String, Map<String, String>> protocols,
@@ -35,6 +37,7 @@ public record EscrowSettings(
     @DefaultValue Streams streams,
     @DefaultValue Retained retained,
     Map<String, Intake> intake,
+    Map<String, LinkOptions> link,
     @DefaultValue Backup backup,
     @DefaultValue TracingSettings tracing,
     @DefaultValue AccessSettings security) {
@@ -42,6 +45,7 @@ public record EscrowSettings(
   public EscrowSettings {
     protocols = protocols == null ? Map.of() : Collections.unmodifiableMap(protocols);
     intake = intake == null ? Map.of() : Map.copyOf(intake);
+    link = link == null ? Map.of() : Map.copyOf(link);
     RangeValidator rangeValidator =
         RangeValidator.of(PREFIX + ".").notNegative("shutdown-grace", shutdownGrace);
     // Validate at startup, and not when another server's shard is taken over.
@@ -80,6 +84,7 @@ public record EscrowSettings(
         allowInsecureBind,
         shutdownGrace,
         logToFile,
+        site,
         cluster,
         storage.withEngines(engines),
         clients,
@@ -88,6 +93,7 @@ public record EscrowSettings(
         streams,
         retained,
         intake,
+        link,
         backup,
         tracing,
         security);

@@ -52,7 +52,8 @@ public final class NodeSettingsFactory {
         settings.cluster().additionalBrokerNames(),
         protocols(settings),
         settings.shutdownGrace(),
-        IntakeSettingsFactory.from(settings.intake()));
+        IntakeSettingsFactory.from(settings.intake()),
+        SiteSettingsFactory.from(settings));
   }
 
   /**
@@ -121,6 +122,7 @@ public final class NodeSettingsFactory {
             IntakeSettingsFactory.ofShard(node.intakes(), shard, settings.cluster().shards()))
         .withBroker(node.broker().withName(node.broker().name() + "-" + shard))
         .withProtocols(PROTOCOLS.optionsAt(place, plan(settings)))
+        .withSite(node.site().ofShard(shard))
         .withShutdownGrace(Duration.ofSeconds(5));
   }
 

@@ -72,8 +72,10 @@ public record SettingsCatalog(List<SettingDescriptor> settings) {
     if (name < 0) {
       return key.equals(text);
     }
-    String end = key.substring(name + NAME.length());
-    return text.matches(Pattern.quote(key.substring(0, name)) + names + Pattern.quote(end));
+    return text.matches(
+        Stream.of(key.split("(?i)" + NAME, -1))
+            .map(Pattern::quote)
+            .collect(Collectors.joining(names)));
   }
 
   /** The environment variable that sets a key. */
@@ -111,9 +113,13 @@ public record SettingsCatalog(List<SettingDescriptor> settings) {
         found.addAll(collect(key, component.getType(), texts));
       } else if (component.getGenericType() instanceof ParameterizedType map
           && map.getRawType() == Map.class) {
-        // The map's keys are names that the operator chooses, and its values are records.
+        // The map's keys are names that the operator chooses, and its values are records or texts.
         Class<?> values = (Class<?>) map.getActualTypeArguments()[1];
-        found.addAll(collect(key + "." + NAME, values, texts));
+        String named = key + "." + NAME;
+        found.addAll(
+            values.isRecord()
+                ? collect(named, values, texts)
+                : List.of(setting(named, component, texts)));
       } else {
         found.add(setting(key, component, texts));
       }
@@ -131,7 +137,7 @@ public record SettingsCatalog(List<SettingDescriptor> settings) {
     @Nullable DefaultValue value = canonicalDefault(component);
     return new SettingDescriptor(
         key,
-        typeName(component.getType()),
+        typeName(component.getType() == Map.class ? String.class : component.getType()),
         value == null || value.value().length == 0
             ? texts.getProperty(name + ".default", "")
             : "`" + value.value()[0] + "`",

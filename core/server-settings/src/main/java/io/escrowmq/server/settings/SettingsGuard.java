@@ -140,6 +140,7 @@ final class SettingsGuard implements EnvironmentPostProcessor, Ordered {
         () -> LoginSettingsCheck.check(settings.security(), settings.transactions().fourEyes()),
         SECURITY);
     problems.check(() -> IntakeSettingsFactory.from(settings.intake()), INTAKE);
+    problems.check(() -> SiteSettingsFactory.from(settings), SiteSettingsFactory.LINK);
     problems.check(() -> CollectorCredentials.read(settings.tracing()), TracingSettings.PREFIX);
     List<Path> secrets = new ArrayList<>(settings.tracing().secretFiles());
     @Nullable Path checks = settings.transactions().checksFile();
@@ -161,6 +162,10 @@ final class SettingsGuard implements EnvironmentPostProcessor, Ordered {
         PluginSettings.ENGINES
             .secretFiles(settings.storage().type(), settings.storage().options())
             .values());
+    settings.link().values().stream()
+        .map(LinkOptions::secretFile)
+        .filter(Objects::nonNull)
+        .forEach(secrets::add);
     settings.intake().values().stream()
         .map(EscrowSettings.Intake::passwordFile)
         .filter(Objects::nonNull)

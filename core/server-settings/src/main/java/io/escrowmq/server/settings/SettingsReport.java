@@ -38,7 +38,7 @@ public record SettingsReport(
 
   /** Matches the settings whose names are not all in the catalog. */
   private static final Pattern NAMED =
-      Pattern.compile("(escrowmq\\.intake|server|management|logging)\\..*");
+      Pattern.compile("(escrowmq\\.intake|escrowmq\\.link|server|management|logging)\\..*");
 
   private static final Pattern FILE_URL = Pattern.compile("\\[(file:/.*)]");
 

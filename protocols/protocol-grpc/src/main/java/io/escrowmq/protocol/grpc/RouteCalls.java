@@ -63,9 +63,7 @@ final class RouteCalls {
         QueryAssignmentResponse.newBuilder().setStatus(GrpcStatuses.OK);
     // Clients send this request to a broker, but name the endpoints that they were configured with.
     Endpoints reached =
-        from.routes().hasSeparateNameServers()
-            ? Endpoints.getDefaultInstance()
-            : request.getEndpoints();
+        from.routes().shardCount() > 0 ? Endpoints.getDefaultInstance() : request.getEndpoints();
     for (TopicBroker broker : brokers(request.getTopic(), reached, from)) {
       if (!broker.topic().readable()) {
         continue;

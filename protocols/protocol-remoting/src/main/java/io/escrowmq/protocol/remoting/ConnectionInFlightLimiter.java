@@ -31,6 +31,7 @@ final class ConnectionInFlightLimiter {
     return request instanceof Pull
         || PopRequestHandler.isLongPoll(command.code())
         || command.code() == RequestCodes.READ_EVENTS
+        || command.code() == RequestCodes.LINK_READ
         || command.code() == RequestCodes.VIEW_SAGA;
   }
 

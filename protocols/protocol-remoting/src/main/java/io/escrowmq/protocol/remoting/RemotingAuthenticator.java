@@ -110,6 +110,8 @@ final class RemotingAuthenticator {
               RequestCodes.OPEN_TRANSACTION,
               RequestCodes.ADD_TO_TRANSACTION,
               RequestCodes.TAKE_TASKS,
+              RequestCodes.LINK_READ,
+              RequestCodes.LINK_STORE,
               RequestCodes.READ_EVENTS ->
               true;
           default -> false;

@@ -64,6 +64,7 @@ final class RequestDispatcher {
           multiMessage.handle(fields, body, from);
       case RemotingRequest.Streaming(int code, ByteBuffer body) ->
           StreamsRequestHandler.handle(services, code, body, from);
+      case RemotingRequest.Link link -> LinkRequestHandler.handle(services, routes, link, from);
       case RemotingRequest.Saga(RequestFields fields) ->
           SagaRequestHandler.handle(services, fields, from);
       case RemotingRequest.Route route -> from.runConcurrently(() -> topics.route(route));

@@ -64,7 +64,7 @@ final class EveryRequest {
     for (String text :
         words(
             "clientID clientId msgId key namespace value cluster brokerName "
-                + "recallHandle statsName statsKey readable filterGroups username saga reason")) {
+                + "recallHandle statsName statsKey readable filterGroups username saga reason site")) {
       fields.put(text, "x");
     }
     fields.put("subject", "User:x");

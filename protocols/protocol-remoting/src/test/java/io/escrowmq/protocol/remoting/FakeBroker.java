@@ -10,6 +10,7 @@ import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.GroupProgress;
 import io.escrowmq.spi.protocol.GroupServices;
 import io.escrowmq.spi.protocol.Heartbeat;
+import io.escrowmq.spi.protocol.LinkServices;
 import io.escrowmq.spi.protocol.OffsetServices;
 import io.escrowmq.spi.protocol.Operations;
 import io.escrowmq.spi.protocol.PopServices;
@@ -619,6 +620,11 @@ final class FakeBroker
   @Override
   public StreamServices streams() {
     return new FakeStreams();
+  }
+
+  @Override
+  public LinkServices links() {
+    return new FakeLinks();
   }
 
   @Override

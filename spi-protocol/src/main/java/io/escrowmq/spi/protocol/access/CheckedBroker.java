@@ -4,6 +4,7 @@ import io.escrowmq.spi.protocol.BrokerIdentity;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.ConsumeServices;
 import io.escrowmq.spi.protocol.GroupServices;
+import io.escrowmq.spi.protocol.LinkServices;
 import io.escrowmq.spi.protocol.OffsetServices;
 import io.escrowmq.spi.protocol.Operations;
 import io.escrowmq.spi.protocol.ProtocolContext;
@@ -110,6 +111,11 @@ public final class CheckedBroker implements BrokerServices {
   @Override
   public StreamServices streams() {
     return new CheckedStreams(broker.streams(), permissionChecker);
+  }
+
+  @Override
+  public LinkServices links() {
+    return new CheckedLinks(broker.links(), permissionChecker);
   }
 
   @Override

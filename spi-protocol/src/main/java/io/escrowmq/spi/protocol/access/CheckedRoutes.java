@@ -48,7 +48,7 @@ record CheckedRoutes(Routes routes, PermissionChecker permissionChecker) impleme
   }
 
   @Override
-  public boolean hasSeparateNameServers() {
-    return routes.hasSeparateNameServers();
+  public int shardCount() {
+    return routes.shardCount();
   }
 }

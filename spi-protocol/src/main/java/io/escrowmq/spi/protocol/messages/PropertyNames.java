@@ -4,6 +4,7 @@ import io.escrowmq.spi.protocol.letters.AttemptHistory;
 import io.escrowmq.spi.protocol.letters.DeathReason;
 import io.escrowmq.spi.storage.MessageProperties;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /**
  * The reserved names of message properties (source: Apache RocketMQ 5.x, {@code MessageConst};
@@ -35,6 +36,17 @@ public final class PropertyNames {
    */
   public static final String SENDER_USER = "mq-user";
 
+  /**
+   * The sites that a message has left through links, in order and separated by commas. The server
+   * removes the property from all other messages.
+   */
+  public static final String LINK_VIA = "EMQ_VIA";
+
+  /** The milliseconds that a device message with an expiry has spent at earlier sites. */
+  public static final String LINK_WAITED = "EMQ_WAITED";
+
+  private static final Pattern MILLISECONDS = Pattern.compile("[0-9]{1,15}");
+
   private static final Set<String> RESERVED =
       Set.of(
           """
@@ -54,9 +66,19 @@ public final class PropertyNames {
 
   private PropertyNames() {}
 
-  /** Returns the properties text without the properties that identify a sending device. */
+  /** Returns the properties text without the properties that identify a sending device or site. */
   public static String withoutSender(String text) {
-    return MessageProperties.remove(MessageProperties.remove(text, SENDER_CLIENT_ID), SENDER_USER);
+    String own =
+        MessageProperties.remove(MessageProperties.remove(text, SENDER_CLIENT_ID), SENDER_USER);
+    return MessageProperties.remove(MessageProperties.remove(own, LINK_VIA), LINK_WAITED);
+  }
+
+  /** Returns the value of {@link #LINK_WAITED} in a properties text, or 0. */
+  public static long waitedMs(String text) {
+    return MessageProperties.find(text, LINK_WAITED)
+        .filter(MILLISECONDS.asMatchPredicate())
+        .map(Long::parseLong)
+        .orElse(0L);
   }
 
   /** Whether the server or official clients reserve the name. */

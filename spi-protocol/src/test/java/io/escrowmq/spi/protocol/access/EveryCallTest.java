@@ -37,9 +37,10 @@ final class EveryCallTest {
           // Shows each caller what it may decide about.
           "PullChecks.open",
           // A client without the right must get as far as the refusal that says so.
-          "Routes.hasSeparateNameServers",
+
           "Routes.isCutOff",
           "Routes.of",
+          "Routes.shardCount",
           "TopicServices.route");
 
   static final Principal NOBODY =

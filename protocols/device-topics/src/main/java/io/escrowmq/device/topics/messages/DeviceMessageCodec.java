@@ -118,11 +118,15 @@ public final class DeviceMessageCodec {
    */
   public static PublishedMessage of(Message message, String path) {
     Map<String, String> stored = MessageProperties.parse(message.propertiesText());
+    // The stamp and the publisher are valid only at the site where the device is connected.
+    boolean linked = stored.containsKey(PropertyNames.LINK_VIA);
     Optional<Stamped> stamped =
         Optional.ofNullable(stored.get(PropertyNames.DEVICE))
             .flatMap(DeviceMessageCodec::decode)
-            .map(
-                it -> stored.containsKey(PropertyNames.SENDER_CLIENT_ID) ? it : it.withoutOrigin());
+            .map(it ->
+                stored.containsKey(PropertyNames.SENDER_CLIENT_ID) && !linked
+                    ? it
+                    : it.withoutOrigin());
     DeviceEnvelope envelope = stamped.map(Stamped::envelope).orElse(DeviceEnvelope.FOREIGN);
     PublishProperties fields =
         ExposedProperties.take(stored, envelope.publishProperties(), stamped.isEmpty());
@@ -142,7 +146,7 @@ public final class DeviceMessageCodec {
     return new PublishedMessage(
         deviceMessage,
         envelope.publisher(),
-        sinceMs,
+        linked ? sinceMs - PropertyNames.waitedMs(message.propertiesText()) : sinceMs,
         stamped.map(Stamped::stamp).orElse(MessageStamp.NONE));
   }
 
@@ -154,6 +158,7 @@ public final class DeviceMessageCodec {
   public static long sequenceOf(Message message) {
     String properties = message.propertiesText();
     return MessageProperties.find(properties, PropertyNames.SENDER_CLIENT_ID)
+        .filter(_ -> MessageProperties.find(properties, PropertyNames.LINK_VIA).isEmpty())
         .flatMap(_ -> MessageProperties.find(properties, PropertyNames.DEVICE))
         .flatMap(DeviceMessageCodec::decode)
         .map(it -> it.stamp().sequence())

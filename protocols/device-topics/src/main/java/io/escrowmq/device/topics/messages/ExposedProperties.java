@@ -23,7 +23,13 @@ final class ExposedProperties {
   private static final String REPLY_TAG = "mq-reply-tag";
 
   private static final Set<String> SET_BY_SERVER =
-      Set.of(PropertyNames.SENDER_CLIENT_ID, PropertyNames.SENDER_USER, REPLY_TOPIC, REPLY_TAG);
+      Set.of(
+          PropertyNames.SENDER_CLIENT_ID,
+          PropertyNames.SENDER_USER,
+          PropertyNames.LINK_VIA,
+          PropertyNames.LINK_WAITED,
+          REPLY_TOPIC,
+          REPLY_TAG);
 
   /**
    * Longer values are only in the envelope, because the properties of a message have a size limit.

@@ -138,6 +138,9 @@ public sealed interface RemotingRequest {
   /** Any request of a stream application instance. */
   record Streaming(int code, ByteBuffer body) implements Unparsed {}
 
+  /** Any request of a link from another site. */
+  record Link(int code, String site, ByteBuffer body) implements Unparsed {}
+
   /** An application's query or cancellation of a saga. */
   record Saga(RequestFields fields) implements Unparsed {}
 

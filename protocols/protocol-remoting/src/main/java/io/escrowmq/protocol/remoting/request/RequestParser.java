@@ -81,6 +81,14 @@ public final class RequestParser {
           RequestCodes.DECIDE_TRANSACTION,
           RequestCodes.VIEW_TRANSACTION ->
           new RemotingRequest.MultiMessage(fields, body);
+      case RequestCodes.LINK_SHARDS -> new RemotingRequest.Link(command.code(), "", body);
+      case RequestCodes.LINK_DESCRIBE,
+          RequestCodes.LINK_OPEN,
+          RequestCodes.LINK_READ,
+          RequestCodes.LINK_STORE,
+          RequestCodes.LINK_POSITIONS,
+          RequestCodes.LINK_REPORT ->
+          new RemotingRequest.Link(command.code(), fields.text("site"), body);
       case RequestCodes.VIEW_SAGA, RequestCodes.CANCEL_SAGA -> new RemotingRequest.Saga(fields);
       case RequestCodes.TAKE_TASKS,
           RequestCodes.COMMIT_TASKS,

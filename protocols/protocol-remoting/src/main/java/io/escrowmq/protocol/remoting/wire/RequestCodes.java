@@ -118,6 +118,13 @@ public final class RequestCodes {
   public static final int READ_STATE = StreamRequests.READ_STATE;
   public static final int READ_EVENTS = StreamRequests.READ_EVENTS;
   public static final int OPEN_STREAMS = StreamRequests.OPEN_STREAMS;
+  public static final int LINK_DESCRIBE = 30_010;
+  public static final int LINK_OPEN = 30_011;
+  public static final int LINK_READ = 30_012;
+  public static final int LINK_STORE = 30_013;
+  public static final int LINK_POSITIONS = 30_014;
+  public static final int LINK_REPORT = 30_015;
+  public static final int LINK_SHARDS = 30_016;
   public static final int VIEW_SAGA = 30_020;
   public static final int CANCEL_SAGA = 30_021;
   public static final int SEND_RECORD_BATCHES = 30_030;

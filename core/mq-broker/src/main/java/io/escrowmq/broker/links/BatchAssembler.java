@@ -1,0 +1,172 @@
+package io.escrowmq.broker.links;
+
+import io.escrowmq.broker.filter.MessageFilter;
+import io.escrowmq.broker.links.protocol.LinkBatch;
+import io.escrowmq.broker.links.protocol.LinkLimits;
+import io.escrowmq.broker.links.protocol.MessageFingerprint;
+import io.escrowmq.broker.messages.StoredProperties;
+import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.MessageBatch;
+import io.escrowmq.spi.storage.QueueBounds;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.ReadLimits;
+import io.escrowmq.spi.storage.batch.RecordBatch;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * Fills one batch with a share for each queue. Short backlogs come first, so that an urgent message
+ * does not wait behind the backlog of another queue. For use by one request.
+ */
+final class BatchAssembler {
+
+  /** A retained message needs two rows at the receiver in addition to its append. */
+  private static final int RETAINED_MUTATIONS = 3;
+
+  private final LinkDependencies dependencies;
+  private final LinkPeer peer;
+  private final String brokerProperties;
+  private int freeBytes;
+  private int freeMessages = LinkLimits.MAX_BATCH_MESSAGES;
+  private boolean empty = true;
+
+  /** A queue with offsets to copy. */
+  record Backlog(QueueId queue, long from, QueueBounds bounds, MessageFilter filter) {}
+
+  BatchAssembler(LinkDependencies dependencies, LinkPeer peer, int maxBytes) {
+    this.dependencies = dependencies;
+    this.peer = peer;
+    this.freeBytes = maxBytes;
+    this.brokerProperties =
+        new StoredProperties(dependencies.settings().cluster(), dependencies.settings().region())
+            .common();
+  }
+
+  LinkBatch assemble(List<Backlog> backlogs, int sequence) {
+    List<Backlog> order = new ArrayList<>(backlogs);
+    // Only the first message of a batch may exceed the size limit, so each queue gets a turn.
+    Backlog first = order.remove(sequence % order.size());
+    order.sort(Comparator.comparingLong(it -> it.bounds().sizeFrom(it.from())));
+    order.addFirst(first);
+    int count = Math.min(order.size(), LinkLimits.MAX_BATCH_QUEUES);
+    List<LinkBatch.QueuePart> parts = new ArrayList<>();
+    int drained = 0;
+    for (int i = 0; i < count && freeBytes > 0 && freeMessages > 0; i++) {
+      Backlog backlog = order.get(i);
+      LinkBatch.QueuePart part =
+          read(
+              backlog,
+              new ReadLimits(
+                  Math.ceilDiv(freeMessages, count - i), Math.ceilDiv(freeBytes, count - i)));
+      if (part.next() > part.from()) {
+        parts.add(part);
+      }
+      drained += part.next() >= backlog.bounds().max() ? 1 : 0;
+    }
+    return new LinkBatch(parts, drained < order.size());
+  }
+
+  private LinkBatch.QueuePart read(Backlog backlog, ReadLimits share) {
+    long start = Math.max(backlog.from(), backlog.bounds().min());
+    try (MessageBatch batch =
+        dependencies.storage().log().readRecordBatches(backlog.queue(), start, share)) {
+      List<Message> records = new ArrayList<>();
+      Message last = null;
+      for (Message record : candidates(batch.messages(), start, backlog.filter(), share)) {
+        boolean wanted =
+            backlog.filter().matches(record)
+                && !LinkProperties.wouldLoop(record.propertiesText(), peer.site());
+        if (wanted && !add(record, records)) {
+          break;
+        }
+        last = record;
+      }
+      count(backlog.queue().topic(), records);
+      MessageFingerprint fingerprint =
+          last == null ? MessageFingerprint.NONE : MessageFingerprint.of(last);
+      return new LinkBatch.QueuePart(
+          backlog.queue(),
+          backlog.from(),
+          Math.max(start, fingerprint.offset() + 1),
+          start - backlog.from(),
+          fingerprint,
+          records,
+          "");
+    }
+  }
+
+  /** Keeps each record batch that can cross as a whole, and unpacks the others. */
+  private List<Message> candidates(
+      List<Message> stored, long start, MessageFilter filter, ReadLimits share) {
+    List<Message> candidates = new ArrayList<>();
+    long bytes = 0;
+    for (Message record : stored) {
+      int known = candidates.size();
+      int skipped = (int) Math.max(0, start - record.queueOffset());
+      RecordBatch batch = record.isRecordBatch() ? RecordBatch.verified(record) : null;
+      if (batch == null
+          || (skipped == 0 && filter.matchesAll() && record.size() <= share.maxBytes())) {
+        candidates.add(record);
+      } else {
+        candidates.addAll(batch.unpack(skipped, batch.count(), share.maxBytes() - bytes));
+        if (candidates.size() - known < batch.count() - skipped) {
+          break;
+        }
+      }
+      bytes += candidates.subList(known, candidates.size()).stream().mapToLong(Message::size).sum();
+      if (bytes >= share.maxBytes()) {
+        break;
+      }
+    }
+    return candidates;
+  }
+
+  private boolean add(Message record, List<Message> records) {
+    String properties = record.propertiesText();
+    int messages =
+        LinkProperties.isRetained(properties)
+            ? RETAINED_MUTATIONS
+            : RecordBatch.messageCount(record);
+    if (!empty && (record.size() > freeBytes || messages > freeMessages)) {
+      return false;
+    }
+    empty = false;
+    freeBytes -= record.size();
+    freeMessages -= messages;
+    // The receiver assigns its own position and store time, and zeros compress better.
+    records.add(
+        (record.isRecordBatch() ? record : forTransfer(record, properties))
+            .stamped(record.queueOffset(), 0, 0));
+    return true;
+  }
+
+  private Message forTransfer(Message message, String properties) {
+    String text =
+        properties.endsWith(brokerProperties)
+            ? properties.substring(0, properties.length() - brokerProperties.length())
+            : properties;
+    if (LinkProperties.hasExpiry(text)) {
+      text = LinkProperties.withWaitingTime(text, dependencies.nowMs() - message.storeTimeMs());
+    }
+    return message.toBuilder().propertiesText(text).build();
+  }
+
+  private void count(String topic, List<Message> records) {
+    int messages = 0;
+    long bytes = 0;
+    for (Message record : records) {
+      int entries = RecordBatch.messageCount(record);
+      for (int i = 0; i < entries; i++) {
+        dependencies
+            .quotas()
+            .delivered(peer.permissions().user(), topic, record.bodyLength() / entries);
+      }
+      messages += entries;
+      bytes += record.size();
+    }
+    dependencies
+        .reading()
+        .recordDelivery(OutboundTopics.groupOf(peer.site()), topic, messages, bytes);
+  }
+}

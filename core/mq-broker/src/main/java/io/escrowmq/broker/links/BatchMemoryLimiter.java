@@ -1,0 +1,39 @@
+package io.escrowmq.broker.links;
+
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.ErrorCode;
+import java.util.concurrent.Semaphore;
+import java.util.function.Supplier;
+
+/**
+ * Bounds the memory of the batches in progress, because all sites may reconnect at once.
+ * Thread-safe.
+ */
+final class BatchMemoryLimiter {
+
+  private static final long ACQUIRE_TIMEOUT_MS = 10_000;
+
+  /** A batch is in memory as compressed bytes, plain bytes, records and admitted messages. */
+  private static final int COPIES = 4;
+
+  private final int capacityBytes;
+  private final Semaphore freeBytes;
+
+  BatchMemoryLimiter(long maxInFlightBytes) {
+    this.capacityBytes = Math.clamp(maxInFlightBytes / COPIES, 1, Integer.MAX_VALUE);
+    this.freeBytes = new Semaphore(capacityBytes, true);
+  }
+
+  <T> T run(int sizeBytes, Supplier<T> work) {
+    int permits = Math.min(sizeBytes, capacityBytes);
+    if (!ReadWaiters.await(freeBytes, permits, ACQUIRE_TIMEOUT_MS)) {
+      throw new BrokerException(
+          ErrorCode.OVERLOADED, "too many link batches are in progress", "Retry later.");
+    }
+    try {
+      return work.get();
+    } finally {
+      freeBytes.release(permits);
+    }
+  }
+}

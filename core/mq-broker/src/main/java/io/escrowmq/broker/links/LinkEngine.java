@@ -1,0 +1,225 @@
+package io.escrowmq.broker.links;
+
+import io.escrowmq.broker.links.protocol.LinkEndpoint;
+import io.escrowmq.broker.links.protocol.SiteReport;
+import io.escrowmq.broker.runtime.BrokerExceptions;
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.ClientConnection;
+import io.escrowmq.spi.protocol.ErrorCode;
+import io.escrowmq.spi.protocol.LinkServices;
+import io.escrowmq.spi.protocol.TopicConfig;
+import io.escrowmq.spi.protocol.access.LinkPermissions;
+import io.escrowmq.spi.protocol.links.LinkAdmin;
+import io.escrowmq.spi.protocol.links.LinkStatus;
+import io.escrowmq.spi.protocol.security.Caller;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.QueueReaders;
+import io.escrowmq.tx.RandomBytesSource;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Composes the link components of one broker. Has no threads and opens no connections. Thread-safe.
+ */
+public final class LinkEngine {
+
+  /** The name of a site whose settings give none. */
+  public static final String DEFAULT_SITE = "centre";
+
+  private static final long DISK_SAMPLE_INTERVAL_MS = 5_000;
+
+  private final LinkDependencies dependencies;
+  private final LongSupplier randomIds;
+  private final LinkSource source;
+  private final SiteRegistry sites;
+  private final LinkInspector inspector;
+  private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
+  private volatile String ownSite = DEFAULT_SITE;
+  private volatile String version = "";
+  private LinkStatus.@Nullable ServerInfo server;
+  private long serverSampledAtMs;
+
+  public LinkEngine(LinkDependencies dependencies, RandomBytesSource random) {
+    this.dependencies = dependencies;
+    this.randomIds = () -> ByteBuffer.wrap(random.bytes(Long.BYTES)).getLong();
+    OutboundTopics outbound = new OutboundTopics(dependencies);
+    this.source =
+        new LinkSource(
+            dependencies,
+            new IncarnationLog(dependencies, randomIds.getAsLong()),
+            outbound,
+            new ReadWaiters(),
+            new BatchMemoryLimiter(dependencies.settings().limits().maxInFlightBytes()));
+    this.sites = new SiteRegistry(dependencies);
+    this.inspector = new LinkInspector(dependencies, outbound, dependencies.nowMs());
+  }
+
+  /**
+   * Loads the rows and records this incarnation. Must run before the broker appends any message.
+   */
+  public void start() {
+    source.incarnations().start(source.outbound().load());
+    sites.load();
+  }
+
+  /**
+   * Applies the server's settings. Call once, before protocols start.
+   *
+   * @param outboundTopics by receiving site; retention keeps their messages until they are copied
+   * @param inboundTopics the targets of inbound messages. Missing topics of both kinds are created
+   */
+  public void configure(
+      String site,
+      String serverVersion,
+      Map<String, List<String>> outboundTopics,
+      List<String> inboundTopics) {
+    ownSite = site;
+    version = serverVersion;
+    Stream.concat(outboundTopics.values().stream().flatMap(List::stream), inboundTopics.stream())
+        .forEach(topic -> {
+          dependencies.requireApplicationTopic(topic);
+          TopicConfig _ = BrokerExceptions.await(dependencies.topics().ensure(topic));
+        });
+    source.outbound().guard(outboundTopics);
+  }
+
+  /** Registers a link whose connections this server opens, and returns the local end. */
+  public LinkEndpoint connect(String site, ConnectorState connector) {
+    LinkedSite linked = sites.ensure(site);
+    linked.setConnector(connector);
+    return new LocalEndpoint(source, linked, new LinkPeer(site, LinkPermissions.ALL), randomIds);
+  }
+
+  LocalEndpoint accept(LinkPeer peer, ClientConnection from) {
+    dependencies.checkOpen();
+    if (peer.site().equals(ownSite)
+        || sites.find(peer.site()).flatMap(LinkedSite::connector).isPresent()) {
+      throw new BrokerException(
+          ErrorCode.INVALID_PARAMETER,
+          "site %s accepts no link from %s, which is its own name or a site to which it connects itself"
+              .formatted(ownSite, peer.site()),
+          "Give each site its own escrowmq.site, and declare a link at only one of its two sites.");
+    }
+    LinkedSite site = sites.ensure(peer.site());
+    site.onRequest(from);
+    return new LocalEndpoint(source, site, peer, randomIds);
+  }
+
+  LinkPermissions permissionsOf(Caller caller) {
+    return LinkPermissions.of(dependencies.authority(), dependencies.settings().cluster(), caller);
+  }
+
+  /** Returns this broker's view of its link with a site. */
+  public SiteReport reportFor(String name) {
+    LinkedSite site = sites.ensure(name);
+    return new SiteReport(
+        ownSite,
+        dependencies.settings().name(),
+        serverInfo(),
+        SiteReport.selectQueues(inspector.localQueues(site)),
+        inspector.localProblems(site),
+        List.of());
+  }
+
+  private synchronized LinkStatus.ServerInfo serverInfo() {
+    long nowMs = dependencies.reading().time().steadyMs();
+    if (server == null || nowMs - serverSampledAtMs >= DISK_SAMPLE_INTERVAL_MS) {
+      Map<String, Long> store = dependencies.storage().maintenance().statistics();
+      server =
+          new LinkStatus.ServerInfo(
+              version,
+              store.getOrDefault("used-bytes", -1L),
+              store.getOrDefault("free-bytes", -1L));
+      serverSampledAtMs = nowMs;
+    }
+    return server;
+  }
+
+  /** Records the response to a report, and carries out its commands. */
+  public void onReportResponse(SiteReport response) {
+    LinkedSite site = sites.ensure(response.site());
+    site.onReport(response);
+    for (SiteReport.RepairCommand command : response.commands()) {
+      LinkReceiver receiver = site.receiver(response.broker());
+      boolean _ =
+          switch (command) {
+            case SiteReport.Skip skip -> receiver.skip(skip.source(), skip.offset());
+            case SiteReport.Resume resume -> receiver.resume(resume.fromMs());
+          };
+    }
+  }
+
+  /** Returns the services without permission checks. */
+  public LinkServices services() {
+    return new LinkRequestDispatcher(this, LinkPermissions.ALL);
+  }
+
+  /** Creates the local end of a link from RocketMQ. */
+  public MigrationReceiver migrationReceiver() {
+    return new MigrationReceiver(dependencies);
+  }
+
+  LinkAdmin admin() {
+    return new BrokerLinkAdmin(dependencies, sites, inspector);
+  }
+
+  /** Returns readers that also keep the messages that wait for a link. */
+  public QueueReaders guarding(QueueReaders readers) {
+    return new GuardedQueueReaders(readers, source.outbound());
+  }
+
+  /** Wakes the reads that wait for the queue. Does not block. */
+  public void appended(QueueId queue) {
+    source.waiters().wake(queue.topic());
+  }
+
+  /** Returns the queues for which reads are waiting. */
+  public List<QueueId> watchedQueues() {
+    return source.waiters().topics().stream()
+        .flatMap(topic ->
+            IntStream.range(0, dependencies.queueCount(topic))
+                .mapToObj(queue -> new QueueId(topic, queue)))
+        .toList();
+  }
+
+  /** Adds the gauges for metrics. Served from memory. */
+  public void addTo(Map<String, Long> statistics) {
+    List<LinkedSite> all = sites.listed();
+    statistics.put("link-sites", (long) all.size());
+    statistics.put("link-sites-connected", all.stream().filter(LinkedSite::isConnected).count());
+    Map<LinkStatus.ProblemKind, Long> counts =
+        all.stream()
+            .flatMap(
+                site -> inspector.problems(site).stream().map(LinkStatus.Problem::kind).distinct())
+            .collect(Collectors.groupingBy(it -> it, Collectors.counting()));
+    for (LinkStatus.ProblemKind kind : LinkStatus.ProblemKind.values()) {
+      String name =
+          switch (kind) {
+            case SILENT -> "link-sites-silent";
+            case STOPPED -> "link-sites-stopped";
+            case GAP -> "link-sites-with-gap";
+            case SITE_RESET -> "link-sites-reset";
+            case SITE_TWICE -> "link-sites-duplicated";
+          };
+      statistics.put(name, counts.getOrDefault(kind, 0L));
+    }
+  }
+
+  /** Ends the waiting reads. Call after the broker has stopped serving. */
+  public void close() {
+    closed.complete(true);
+    source.waiters().topics().forEach(source.waiters()::wake);
+  }
+
+  /** Runs a non-blocking task when the broker stops serving. */
+  public void whenClosed(Runnable task) {
+    var _ = closed.thenRun(task);
+  }
+}

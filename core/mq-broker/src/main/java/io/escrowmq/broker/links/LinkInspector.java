@@ -1,0 +1,219 @@
+package io.escrowmq.broker.links;
+
+import io.escrowmq.broker.links.protocol.LinkPosition;
+import io.escrowmq.broker.links.protocol.SiteReport;
+import io.escrowmq.spi.protocol.links.LinkStatus;
+import io.escrowmq.spi.protocol.links.LinkStatus.Direction;
+import io.escrowmq.spi.protocol.links.LinkStatus.Problem;
+import io.escrowmq.spi.protocol.links.LinkStatus.ProblemKind;
+import io.escrowmq.spi.protocol.links.LinkStatus.QueueStatus;
+import io.escrowmq.spi.storage.MessageBatch;
+import io.escrowmq.spi.storage.QueueBounds;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.ReadLimits;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Derives the status of a link. Only the source knows the backlog, and only the receiver knows why
+ * a queue is stopped, so each broker combines its own state with the other site's reports.
+ */
+record LinkInspector(LinkDependencies dependencies, OutboundTopics outbound, long startedAtMs) {
+
+  private static final Duration SILENCE_TIMEOUT = Duration.ofMinutes(15);
+  private static final long NOTICE_DURATION_MS = Duration.ofDays(1).toMillis();
+
+  private record QueueKey(boolean inbound, String sourceBroker, QueueId source) {}
+
+  LinkStatus status(LinkedSite site) {
+    Map<QueueKey, QueueStatus> queues = new LinkedHashMap<>();
+    localQueues(site)
+        .forEach(it ->
+            queues.put(
+                new QueueKey(it.direction() == Direction.INBOUND, it.sourceBroker(), it.source()),
+                it));
+    LinkStatus.ServerInfo server = LinkStatus.ServerInfo.UNKNOWN;
+    for (LinkedSite.ReceivedReport received : site.reports()) {
+      server = received.report().server();
+      long reportAgeMs = Math.max(0, dependencies.nowMs() - received.atMs());
+      for (QueueStatus remote : received.report().queues()) {
+        queues.computeIfPresent(
+            new QueueKey(
+                remote.direction() == Direction.OUTBOUND, remote.sourceBroker(), remote.source()),
+            (_, local) -> combined(local, remote, reportAgeMs));
+      }
+    }
+    return new LinkStatus(
+        site.name(),
+        site.isConnected(),
+        site.lastContactMs(),
+        error(site),
+        server,
+        List.copyOf(queues.values()),
+        problems(site));
+  }
+
+  private static String error(LinkedSite site) {
+    return site.connector().map(ConnectorState::error).orElse("");
+  }
+
+  private static QueueStatus combined(QueueStatus local, QueueStatus remote, long reportAgeMs) {
+    boolean inbound = local.direction() == Direction.INBOUND;
+    QueueStatus source = inbound ? remote : local;
+    QueueStatus receiver = inbound ? local : remote;
+    long position = receiver.stopReason().isEmpty() ? local.position() : receiver.position();
+    long waiting =
+        Math.max(0, source.position() + source.waiting() - Math.max(position, source.position()));
+    long ageMs = source.oldestAgeMs() + (inbound ? reportAgeMs : 0);
+    return new QueueStatus(
+        local.direction(),
+        local.sourceBroker(),
+        local.source(),
+        position,
+        waiting,
+        waiting == 0 ? 0 : ageMs,
+        receiver.missed(),
+        receiver.stopReason(),
+        receiver.skippable());
+  }
+
+  List<QueueStatus> localQueues(LinkedSite site) {
+    List<QueueStatus> queues = new ArrayList<>(connectorQueues(site));
+    for (LinkReceiver receiver : site.receivers()) {
+      for (LinkPosition position : receiver.lastKnown().positions().values()) {
+        queues.add(
+            new QueueStatus(
+                Direction.INBOUND,
+                receiver.sourceBroker(),
+                position.source(),
+                position.next(),
+                0,
+                0,
+                position.missed(),
+                position.reason(),
+                position.state() == LinkPosition.State.REFUSED));
+      }
+    }
+    for (QueueId queue : outbound.queuesOf(site.name())) {
+      QueueBounds bounds = dependencies.storage().log().bounds(queue);
+      long position = Math.max(bounds.min(), outbound.acknowledgedOffset(site.name(), queue));
+      long waiting = bounds.sizeFrom(position);
+      queues.add(
+          new QueueStatus(
+              Direction.OUTBOUND,
+              dependencies.settings().name(),
+              queue,
+              position,
+              waiting,
+              waiting == 0 ? 0 : ageMs(queue, position),
+              0,
+              "",
+              false));
+    }
+    return queues;
+  }
+
+  private static List<QueueStatus> connectorQueues(LinkedSite site) {
+    return site.connector().map(ConnectorState::queues).orElse(List.of());
+  }
+
+  private long ageMs(QueueId queue, long offset) {
+    try (MessageBatch batch =
+        dependencies.storage().log().read(queue, offset, new ReadLimits(1, 1))) {
+      return batch.messages().stream()
+          .mapToLong(it -> Math.max(0, dependencies.nowMs() - it.storeTimeMs()))
+          .findFirst()
+          .orElse(0);
+    }
+  }
+
+  /** Returns the problems of both sides. Served from memory. */
+  List<Problem> problems(LinkedSite site) {
+    List<Problem> problems = new ArrayList<>();
+    boolean expected = site.lastContactMs() > 0 || site.connector().isPresent();
+    long sinceMs = site.lastContactMs() > 0 ? site.lastContactMs() : startedAtMs;
+    if (expected && dependencies.nowMs() - sinceMs >= SILENCE_TIMEOUT.toMillis()) {
+      problems.add(
+          new Problem(
+              ProblemKind.SILENT,
+              "There has been no contact with site %s for more than %s minutes. Check the server and its network. %s"
+                  .formatted(site.name(), SILENCE_TIMEOUT.toMinutes(), error(site))
+                  .strip()));
+    }
+    problems.addAll(localProblems(site));
+    site.reports().stream()
+        .flatMap(it -> it.report().problems().stream())
+        .distinct()
+        .forEach(it ->
+            problems.add(new Problem(it.kind(), "Site " + site.name() + " reports: " + it.text())));
+    return problems;
+  }
+
+  List<Problem> localProblems(LinkedSite site) {
+    List<Problem> problems = new ArrayList<>();
+    for (LinkReceiver receiver : site.receivers()) {
+      PositionStore.Snapshot state = receiver.lastKnown();
+      if (receiver.hasConflict()) {
+        problems.add(new Problem(ProblemKind.SITE_TWICE, receiver.conflictText()));
+      }
+      if (isRecent(state.history().resetAtMs())) {
+        problems.add(
+            new Problem(
+                ProblemKind.SITE_RESET,
+                ("The store of site %s or of its receiver was wiped or restored, or lost its last writes."
+                        + " The link has resumed, but messages that existed only in the lost store are gone.")
+                    .formatted(site.name())));
+      }
+      addQueueProblems(site.name(), state.positions().values(), problems);
+    }
+    addGap(
+        site.name(), connectorQueues(site).stream().mapToLong(QueueStatus::missed).sum(), problems);
+    site.connector()
+        .ifPresent(it ->
+            it.obstacles().forEach(text -> problems.add(new Problem(ProblemKind.STOPPED, text))));
+    return problems.stream().distinct().limit(SiteReport.MAX_PROBLEMS).toList();
+  }
+
+  private void addQueueProblems(
+      String site, Collection<LinkPosition> positions, List<Problem> problems) {
+    List<LinkPosition> stopped = positions.stream().filter(it -> !it.reason().isEmpty()).toList();
+    if (!stopped.isEmpty()) {
+      LinkPosition first = stopped.getFirst();
+      problems.add(
+          new Problem(
+              ProblemKind.STOPPED,
+              "Queue %s of topic %s from site %s%s is stopped at offset %s: %s"
+                  .formatted(
+                      first.source().queue(),
+                      first.source().topic(),
+                      site,
+                      stopped.size() == 1 ? "" : " (one of " + stopped.size() + ")",
+                      first.next(),
+                      first.reason())));
+    }
+    long missed =
+        positions.stream()
+            .filter(it -> isRecent(it.missedAtMs()))
+            .mapToLong(LinkPosition::missed)
+            .sum();
+    addGap(site, missed, problems);
+  }
+
+  private static void addGap(String site, long missed, List<Problem> problems) {
+    if (missed > 0) {
+      problems.add(
+          new Problem(
+              ProblemKind.GAP,
+              "Site %s deleted %s messages before the link had copied them. Give that site a longer retention or a larger disk."
+                  .formatted(site, missed)));
+    }
+  }
+
+  private boolean isRecent(long atMs) {
+    return atMs > 0 && dependencies.nowMs() - atMs < NOTICE_DURATION_MS;
+  }
+}

@@ -1,0 +1,6 @@
+package io.escrowmq.broker.links;
+
+import io.escrowmq.spi.protocol.access.LinkPermissions;
+
+/** The other site of a request, with its permissions on this broker. */
+record LinkPeer(String site, LinkPermissions permissions) {}

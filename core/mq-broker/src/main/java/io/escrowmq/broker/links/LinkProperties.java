@@ -1,0 +1,90 @@
+package io.escrowmq.broker.links;
+
+import io.escrowmq.broker.links.protocol.LinkLimits;
+import io.escrowmq.spi.protocol.messages.PropertyNames;
+import io.escrowmq.spi.storage.MessageProperties;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+
+/** Reads and changes the message properties that concern links. Stateless. */
+final class LinkProperties {
+
+  /** Flags in the second byte of a device envelope; see {@code docs/formats/devices.md}. */
+  private static final int RETAIN = 0x04;
+
+  private static final int HAS_EXPIRY = 0x10;
+  private static final int ENVELOPE_HEAD_CHARS = 4;
+
+  private LinkProperties() {}
+
+  /** Whether copying the message to the site would close a loop or exceed the limit of hops. */
+  static boolean wouldLoop(String properties, String site) {
+    return MessageProperties.find(properties, PropertyNames.LINK_VIA)
+        .map(via -> List.of(via.split(",", -1)))
+        .filter(sites -> sites.contains(site) || sites.size() >= LinkLimits.MAX_HOPS)
+        .isPresent();
+  }
+
+  /** Returns the sites that the message has left, including the sending site. */
+  static String via(String properties, String site) {
+    return MessageProperties.find(properties, PropertyNames.LINK_VIA)
+        .map(via -> via + "," + site)
+        .orElse(site);
+  }
+
+  /**
+   * Returns the properties as the receiver stores them. The device's user gets the site as a
+   * prefix, because a site can vouch only for its own users.
+   */
+  static String received(String properties, String site, String tagPrefix) {
+    String text = properties;
+    if (!tagPrefix.isEmpty()) {
+      String tag = tagOf(text);
+      text =
+          MessageProperties.set(
+              text,
+              MessageProperties.TAGS,
+              tag.isEmpty() ? tagPrefix : tagPrefix + "/" + (tag.equals("+") ? "" : tag));
+    }
+    Optional<String> user = MessageProperties.find(text, PropertyNames.SENDER_USER);
+    if (user.isPresent()) {
+      text = MessageProperties.set(text, PropertyNames.SENDER_USER, site + "/" + user.get());
+    }
+    return MessageProperties.set(text, PropertyNames.LINK_VIA, via(text, site));
+  }
+
+  static String tagOf(String properties) {
+    return MessageProperties.find(properties, MessageProperties.TAGS).orElse("");
+  }
+
+  /** Adds to the time for which the message has waited at earlier sites. */
+  static String withWaitingTime(String properties, long waitedMs) {
+    return MessageProperties.set(
+        properties,
+        PropertyNames.LINK_WAITED,
+        Long.toString(PropertyNames.waitedMs(properties) + Math.max(0, waitedMs)));
+  }
+
+  static boolean isRetained(String properties) {
+    return (deviceFlags(properties) & RETAIN) != 0;
+  }
+
+  static boolean hasExpiry(String properties) {
+    return (deviceFlags(properties) & HAS_EXPIRY) != 0;
+  }
+
+  private static int deviceFlags(String properties) {
+    String envelope = MessageProperties.find(properties, PropertyNames.DEVICE).orElse("");
+    if (envelope.length() < ENVELOPE_HEAD_CHARS) {
+      return 0;
+    }
+    try {
+      byte[] head = Base64.getDecoder().decode(envelope.substring(0, ENVELOPE_HEAD_CHARS));
+      return head.length > 1 && head[0] == 1 ? head[1] : 0;
+    } catch (IllegalArgumentException _) {
+      // No device wrote this property.
+      return 0;
+    }
+  }
+}

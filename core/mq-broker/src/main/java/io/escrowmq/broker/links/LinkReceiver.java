@@ -1,0 +1,247 @@
+package io.escrowmq.broker.links;
+
+import io.escrowmq.broker.links.protocol.Incarnation;
+import io.escrowmq.broker.links.protocol.LinkBatch;
+import io.escrowmq.broker.links.protocol.LinkEndpoint;
+import io.escrowmq.broker.links.protocol.LinkLimits;
+import io.escrowmq.broker.links.protocol.LinkPosition;
+import io.escrowmq.broker.links.protocol.LinkPosition.State;
+import io.escrowmq.broker.links.protocol.OpenRequest;
+import io.escrowmq.broker.links.protocol.PositionsRequest;
+import io.escrowmq.broker.links.protocol.ResumeRules;
+import io.escrowmq.broker.links.protocol.SourceDescription.SourceQueue;
+import io.escrowmq.broker.links.protocol.SourceHistory;
+import io.escrowmq.broker.links.protocol.StoreRequest;
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.ErrorCode;
+import io.escrowmq.spi.storage.QueueId;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Receives the messages of one source broker. Thread-safe; serves one request at a time. */
+final class LinkReceiver {
+
+  private static final Logger LOG = LoggerFactory.getLogger(LinkReceiver.class);
+  private static final long NO_SESSION = 0;
+  private static final long CONFLICT_TIMEOUT_MS = TimeUnit.MINUTES.toMillis(15);
+
+  private final LinkDependencies dependencies;
+  private final String site;
+  private final String sourceBroker;
+  private final PositionStore store;
+  private long offeredSessionId = NO_SESSION;
+  private volatile @Nullable RefusedSource refused;
+
+  private record RefusedSource(List<Incarnation> incarnations, long atMs) {}
+
+  LinkReceiver(LinkDependencies dependencies, String site, String sourceBroker) {
+    this.dependencies = dependencies;
+    this.site = site;
+    this.sourceBroker = sourceBroker;
+    this.store = new PositionStore(dependencies, site, sourceBroker);
+  }
+
+  String sourceBroker() {
+    return sourceBroker;
+  }
+
+  PositionStore.Snapshot lastKnown() {
+    return store.lastKnown();
+  }
+
+  /** Whether a source with a replaced history has tried to connect recently. */
+  boolean hasConflict() {
+    RefusedSource last = refused;
+    return last != null
+        && dependencies.reading().time().steadyMs() - last.atMs() < CONFLICT_TIMEOUT_MS;
+  }
+
+  synchronized PositionsRequest.Response positions(List<String> targetTopics, long randomId) {
+    PositionStore.Snapshot state = store.current();
+    Map<String, Long> writeQueues = new HashMap<>();
+    targetTopics.forEach(topic ->
+        dependencies
+            .topics()
+            .configured(topic)
+            .ifPresent(it -> writeQueues.put(topic, (long) it.writeQueues())));
+    offeredSessionId = randomId | 1;
+    return new PositionsRequest.Response(
+        offeredSessionId,
+        state.history().incarnations(),
+        List.copyOf(state.positions().values()),
+        writeQueues);
+  }
+
+  synchronized List<LinkPosition> open(OpenRequest request) {
+    requireSession(request.sessionId(), offeredSessionId);
+    offeredSessionId = NO_SESSION;
+    PositionStore.Snapshot before = store.current();
+    List<Incarnation> incarnations = request.source().incarnations();
+    ResumeRules rules = new ResumeRules(before.history(), incarnations);
+    if (rules.isConflict()) {
+      refused = new RefusedSource(incarnations, dependencies.reading().time().steadyMs());
+      throw new BrokerException(ErrorCode.ILLEGAL_OPERATION, conflictText(), "");
+    }
+    Map<QueueId, LinkPosition> positions = resumed(before.positions(), rules, request);
+    SourceHistory history = before.history().accept(incarnations);
+    if (!history.abandoned().equals(before.history().abandoned())
+        || request.source().queues().stream()
+            .anyMatch(it -> isReset(before.positions().get(it.id()), positions.get(it.id()), it))) {
+      LOG.warn(
+          "the store of site {} or of this broker was wiped or restored, or has lost writes; the link resumes",
+          site);
+      history = history.withResetAt(dependencies.nowMs());
+    }
+    store.write(request.sessionId(), history, positions.values(), List.of());
+    return List.copyOf(positions.values());
+  }
+
+  String conflictText() {
+    return ("A server of site %1$s is refused, because another store has replaced its store: two servers have the same"
+            + " escrowmq.site, or a backup was restored after a different store had connected. Rename one server, or stop the other one and"
+            + " accept the refused server with './mq link resume SITE --from TIME'.")
+        .formatted(site);
+  }
+
+  private static Map<QueueId, LinkPosition> resumed(
+      Map<QueueId, LinkPosition> known, ResumeRules rules, OpenRequest request) {
+    Map<QueueId, LinkPosition> positions = new TreeMap<>();
+    known.forEach((queue, position) -> positions.put(queue, rules.resumeUndescribed(position)));
+    for (SourceQueue queue : request.source().queues()) {
+      LinkPosition old = known.get(queue.id());
+      LinkPosition.Target target = request.targets().get(queue.id());
+      if (old != null) {
+        positions.put(
+            queue.id(),
+            rules.resume(old, queue).withTarget(Objects.requireNonNullElse(target, old.target())));
+      } else if (target != null) {
+        positions.put(queue.id(), LinkPosition.initial(queue.id(), target, queue.startOffset()));
+      }
+    }
+    if (positions.size() > LinkLimits.MAX_QUEUES) {
+      throw new BrokerException(
+          ErrorCode.INVALID_PARAMETER,
+          "the link would have positions for more than " + LinkLimits.MAX_QUEUES + " queues",
+          "Link fewer topics.");
+    }
+    return positions;
+  }
+
+  /** Whether the source has lost copied messages, or this broker has lost its position. */
+  private static boolean isReset(
+      @Nullable LinkPosition old, @Nullable LinkPosition now, SourceQueue queue) {
+    if (now == null) {
+      return false;
+    }
+    return old == null
+        ? now.next() > queue.bounds().min()
+        : old.isVerified() && now.next() < old.next();
+  }
+
+  synchronized List<StoreRequest.Progress> store(LinkPeer peer, StoreRequest request) {
+    PositionStore.Snapshot before = store.current();
+    requireSession(request.sessionId(), before.sessionId());
+    List<LinkPosition> changed = new ArrayList<>();
+    try (InboundWrite write = new InboundWrite(dependencies, peer)) {
+      for (LinkBatch.QueuePart part : request.batch().parts()) {
+        LinkPosition position = before.positions().get(part.source());
+        if (position == null || !position.isVerified() || position.next() != part.from()) {
+          throw LinkEndpoint.staleSession(
+              "the batch does not begin at the position of " + part.source());
+        }
+        changed.add(write.add(position, part));
+      }
+      store.write(before.sessionId(), before.history(), changed, write.mutations());
+      write.onStored();
+    }
+    changed.stream()
+        .filter(
+            it -> it.state() == State.REFUSED && !it.equals(before.positions().get(it.source())))
+        .forEach(it ->
+            LOG.warn(
+                "queue {} of site {} is stopped at offset {}: {}",
+                it.source(),
+                site,
+                it.next(),
+                it.reason()));
+    return changed.stream()
+        .map(it -> new StoreRequest.Progress(it.source(), it.next(), it.state() == State.REFUSED))
+        .toList();
+  }
+
+  private static void requireSession(long presented, long expected) {
+    if (presented != expected || expected == NO_SESSION) {
+      throw LinkEndpoint.staleSession("a later session has replaced this one");
+    }
+  }
+
+  /** Returns false unless the message at this offset stops the queue. */
+  synchronized boolean skip(QueueId queue, long offset) {
+    PositionStore.Snapshot before = store.current();
+    LinkPosition position = before.positions().get(queue);
+    if (position == null || position.state() != State.REFUSED || position.next() != offset) {
+      return false;
+    }
+    repair(
+        before.history(),
+        List.of(position.movedTo(offset + 1, position.last())),
+        "link.skip",
+        Map.of(
+            "sourceBroker",
+            sourceBroker,
+            "queue",
+            queue.toString(),
+            "offset",
+            offset,
+            "refusal",
+            position.reason()));
+    return true;
+  }
+
+  /** Accepts the refused source if there is one, and otherwise restarts the diverged queues. */
+  synchronized boolean resume(long fromMs) {
+    PositionStore.Snapshot before = store.current();
+    RefusedSource accepted = hasConflict() ? refused : null;
+    List<LinkPosition> changed =
+        before.positions().values().stream()
+            .filter(it -> accepted != null || it.state() == State.DIVERGED)
+            .map(it -> it.resumingFrom(fromMs))
+            .toList();
+    if (accepted == null && changed.isEmpty()) {
+      return false;
+    }
+    repair(
+        accepted == null ? before.history() : before.history().accept(accepted.incarnations()),
+        changed,
+        "link.resume",
+        Map.of(
+            "sourceBroker",
+            sourceBroker,
+            "from",
+            Instant.ofEpochMilli(fromMs).toString(),
+            "queues",
+            changed.size()));
+    refused = null;
+    return true;
+  }
+
+  private void repair(
+      SourceHistory history, List<LinkPosition> changed, String action, Map<String, ?> details) {
+    offeredSessionId = NO_SESSION;
+    store.write(NO_SESSION, history, changed, List.of(dependencies.audit(action, site, details)));
+  }
+
+  synchronized void delete() {
+    offeredSessionId = NO_SESSION;
+    store.delete();
+  }
+}

@@ -1,0 +1,217 @@
+package io.escrowmq.broker.links;
+
+import io.escrowmq.broker.filter.MessageFilter;
+import io.escrowmq.broker.links.protocol.DescribeRequest;
+import io.escrowmq.broker.links.protocol.Incarnation;
+import io.escrowmq.broker.links.protocol.LinkBatch;
+import io.escrowmq.broker.links.protocol.LinkEndpoint;
+import io.escrowmq.broker.links.protocol.LinkLimits;
+import io.escrowmq.broker.links.protocol.LinkPosition;
+import io.escrowmq.broker.links.protocol.MessageFingerprint;
+import io.escrowmq.broker.links.protocol.ReadRequest;
+import io.escrowmq.broker.links.protocol.ResumeRules;
+import io.escrowmq.broker.links.protocol.SourceDescription;
+import io.escrowmq.broker.links.protocol.SourceDescription.Comparison;
+import io.escrowmq.broker.links.protocol.SourceDescription.SourceQueue;
+import io.escrowmq.broker.topics.ReadChecks;
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.TopicConfig;
+import io.escrowmq.spi.storage.MessageBatch;
+import io.escrowmq.spi.storage.MessageLog;
+import io.escrowmq.spi.storage.QueueBounds;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.ReadLimits;
+import io.escrowmq.spi.storage.TimeSource;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.Semaphore;
+import org.jspecify.annotations.Nullable;
+
+/** Describes and reads this broker's queues for other sites. Thread-safe; blocks. */
+record LinkSource(
+    LinkDependencies dependencies,
+    IncarnationLog incarnations,
+    OutboundTopics outbound,
+    ReadWaiters waiters,
+    BatchMemoryLimiter memory) {
+
+  private static final long QUOTA_POLL_MS = 50;
+
+  SourceDescription describe(LinkPeer peer, DescribeRequest request) {
+    dependencies.checkOpen();
+    Map<String, String> refusals = refusals(peer, request.topics());
+    // A topic that is refused for a while keeps its offsets and its protection from retention.
+    outbound.link(
+        peer.site(),
+        request.topics().stream()
+            .filter(topic ->
+                outbound.isActive(peer.site(), topic)
+                    || (!refusals.containsKey(topic) && dependencies.queueCount(topic) > 0))
+            .toList());
+    List<Incarnation> history = incarnations.history();
+    Map<String, List<Long>> forkOffsets =
+        ResumeRules.firstUnknown(request.incarnations(), history)
+            .map(incarnations::endsAtStartOf)
+            .orElse(Map.of());
+    Map<QueueId, LinkPosition> positions = new HashMap<>();
+    request.positions().forEach(it -> positions.put(it.source(), it));
+    List<SourceQueue> queues =
+        outbound.queuesOf(peer.site()).stream()
+            .filter(queue ->
+                request.topics().contains(queue.topic()) && !refusals.containsKey(queue.topic()))
+            .map(queue ->
+                describe(peer, queue, positions.get(queue), forkOffset(forkOffsets, queue)))
+            .toList();
+    return new SourceDescription(history, queues, refusals);
+  }
+
+  private SourceQueue describe(
+      LinkPeer peer, QueueId queue, @Nullable LinkPosition position, long forkOffset) {
+    MessageLog log = dependencies.storage().log();
+    long start =
+        position != null && position.state() == LinkPosition.State.RESUMING
+            ? log.offsetAt(queue, position.resumeFromMs())
+            : outbound.acknowledgedOffset(peer.site(), queue);
+    QueueBounds bounds = log.bounds(queue);
+    return new SourceQueue(
+        queue,
+        bounds,
+        forkOffset,
+        compare(queue, position == null ? MessageFingerprint.NONE : position.last()),
+        Math.min(start, bounds.max()));
+  }
+
+  private Map<String, String> refusals(LinkPeer peer, List<String> topics) {
+    Map<String, String> refusals = new TreeMap<>();
+    int queues = 0;
+    for (String topic : topics) {
+      try {
+        requireReadable(peer, topic);
+        queues += dependencies.queueCount(topic);
+        if (queues > LinkLimits.MAX_QUEUES) {
+          refusals.put(
+              topic,
+              "the link would have more than "
+                  + LinkLimits.MAX_QUEUES
+                  + " queues. Link fewer topics.");
+        }
+      } catch (BrokerException e) {
+        refusals.put(topic, e.describe());
+      }
+    }
+    return refusals;
+  }
+
+  private void requireReadable(LinkPeer peer, String topic) {
+    peer.permissions().requireToRead(topic);
+    dependencies.requireApplicationTopic(topic);
+    ReadChecks checks = dependencies.reading().checks();
+    checks.requireConsumable(OutboundTopics.groupOf(peer.site()), topic);
+    if (dependencies.queueCount(topic) > 0) {
+      TopicConfig _ = checks.readable(topic);
+    }
+  }
+
+  private static long forkOffset(Map<String, List<Long>> endsByTopic, QueueId queue) {
+    List<Long> ends = endsByTopic.get(queue.topic());
+    if (ends == null) {
+      return -1;
+    }
+    return queue.queue() < ends.size() ? ends.get(queue.queue()) : 0;
+  }
+
+  private Comparison compare(QueueId queue, MessageFingerprint expected) {
+    if (expected.offset() < 0) {
+      return Comparison.UNAVAILABLE;
+    }
+    try (MessageBatch batch =
+        dependencies.storage().log().read(queue, expected.offset(), new ReadLimits(1, 1))) {
+      return batch.messages().stream()
+          .filter(it -> it.queueOffset() == expected.offset())
+          .findFirst()
+          .map(it ->
+              MessageFingerprint.of(it).equals(expected) ? Comparison.MATCHES : Comparison.DIFFERS)
+          .orElse(Comparison.UNAVAILABLE);
+    }
+  }
+
+  LinkBatch read(LinkPeer peer, ReadRequest request) {
+    if (request.incarnationId() != incarnations.currentId()) {
+      throw LinkEndpoint.staleSession("the source has restarted");
+    }
+    TimeSource time = dependencies.reading().time();
+    long deadlineMs = time.steadyMs() + request.waitMs();
+    Semaphore appended = new Semaphore(0);
+    try (var _ =
+        waiters.register(
+            peer.site(),
+            request.topics().stream().map(ReadRequest.TopicCursors::topic).toList(),
+            appended)) {
+      for (boolean first = true; ; first = false) {
+        int _ = appended.drainPermits();
+        List<BatchAssembler.Backlog> backlogs = backlogs(peer, request, first);
+        boolean throttled =
+            backlogs.removeIf(it ->
+                !dependencies.quotas().mayDeliver(peer.permissions().user(), it.queue().topic()));
+        if (!backlogs.isEmpty()) {
+          return memory.run(
+              request.maxBytes(),
+              () ->
+                  new BatchAssembler(dependencies, peer, request.maxBytes())
+                      .assemble(backlogs, request.sequence()));
+        }
+        long leftMs = deadlineMs - time.steadyMs();
+        if (leftMs <= 0
+            || !(ReadWaiters.await(appended, 1, throttled ? QUOTA_POLL_MS : leftMs) || throttled)) {
+          return LinkBatch.EMPTY;
+        }
+      }
+    }
+  }
+
+  /** Checks the permissions on each call, because a site may lose a permission during a wait. */
+  private List<BatchAssembler.Backlog> backlogs(
+      LinkPeer peer, ReadRequest request, boolean acknowledge) {
+    dependencies.checkOpen();
+    List<BatchAssembler.Backlog> backlogs = new ArrayList<>();
+    for (ReadRequest.TopicCursors topic : request.topics()) {
+      requireUnchanged(peer, topic);
+      MessageFilter filter =
+          dependencies
+              .reading()
+              .filters()
+              .of(LinkFilters.subscription(topic.topic(), topic.filter()));
+      for (ReadRequest.Cursor cursor : topic.cursors()) {
+        QueueId queue = new QueueId(topic.topic(), cursor.queue());
+        QueueBounds bounds = dependencies.storage().log().bounds(queue);
+        if (cursor.offset() > bounds.max()) {
+          throw LinkEndpoint.staleSession("the position in " + queue + " is beyond the end");
+        }
+        if (acknowledge) {
+          outbound.acknowledge(peer.site(), queue, cursor.offset());
+        }
+        if (!cursor.paused() && cursor.offset() < bounds.max()) {
+          backlogs.add(new BatchAssembler.Backlog(queue, cursor.offset(), bounds, filter));
+        }
+      }
+    }
+    return backlogs;
+  }
+
+  /** The next session reports a refused topic, and continues with the other topics. */
+  private void requireUnchanged(LinkPeer peer, ReadRequest.TopicCursors topic) {
+    try {
+      requireReadable(peer, topic.topic());
+    } catch (BrokerException e) {
+      throw LinkEndpoint.staleSession(e.describe());
+    }
+    if (dependencies.queueCount(topic.topic()) != topic.queueCount()
+        || (topic.queueCount() > 0 && !outbound.isActive(peer.site(), topic.topic()))) {
+      throw LinkEndpoint.staleSession(
+          "the linked queues of topic " + topic.topic() + " have changed");
+    }
+  }
+}

@@ -1,0 +1,184 @@
+package io.escrowmq.broker.links;
+
+import io.escrowmq.broker.links.protocol.LinkLimits;
+import io.escrowmq.broker.links.protocol.SiteReport;
+import io.escrowmq.codec.ByteReader;
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.ClientConnection;
+import io.escrowmq.spi.protocol.ErrorCode;
+import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.TableRow;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * This broker's knowledge of another site: its receivers, last contact and reports. Thread-safe.
+ */
+final class LinkedSite {
+
+  static final String TABLE = "link-sites";
+  private static final long SAVE_INTERVAL_MS = 60_000;
+
+  private final LinkDependencies dependencies;
+  private final String name;
+  private final Map<String, LinkReceiver> receivers = new ConcurrentSkipListMap<>();
+  private final Map<String, ReceivedReport> reports = new ConcurrentSkipListMap<>();
+  private final Map<String, Long> savedAtMs = new ConcurrentHashMap<>();
+  private final Map<String, List<SiteReport.RepairCommand>> pendingCommands =
+      new ConcurrentHashMap<>();
+  private volatile long lastContactMs;
+  private volatile boolean listed;
+  private volatile @Nullable ClientConnection connection;
+  private volatile @Nullable ConnectorState connector;
+
+  /** The last report of one of the site's brokers. */
+  record ReceivedReport(SiteReport report, long atMs) {}
+
+  LinkedSite(LinkDependencies dependencies, String name) {
+    this.dependencies = dependencies;
+    this.name = name;
+  }
+
+  String name() {
+    return name;
+  }
+
+  /** False for a removed site, of which only the positions remain. */
+  boolean isListed() {
+    return listed || connector != null;
+  }
+
+  long lastContactMs() {
+    return Math.max(lastContactMs, connector().map(ConnectorState::lastContactMs).orElse(0L));
+  }
+
+  boolean isConnected() {
+    ClientConnection last = connection;
+    return connector().map(ConnectorState::isConnected).orElse(last != null && last.isOpen());
+  }
+
+  /** Present if this server opens the connections. */
+  Optional<ConnectorState> connector() {
+    return Optional.ofNullable(connector);
+  }
+
+  void setConnector(ConnectorState state) {
+    connector = state;
+  }
+
+  Collection<LinkReceiver> receivers() {
+    return receivers.values();
+  }
+
+  Collection<ReceivedReport> reports() {
+    return reports.values();
+  }
+
+  LinkReceiver receiver(String sourceBroker) {
+    return receivers.computeIfAbsent(
+        sourceBroker,
+        _ -> {
+          requireRoom(receivers);
+          return new LinkReceiver(dependencies, name, sourceBroker);
+        });
+  }
+
+  private void requireRoom(Map<String, ?> byBroker) {
+    if (byBroker.size() >= LinkLimits.MAX_BROKERS_PER_SITE) {
+      throw new BrokerException(
+          ErrorCode.INVALID_PARAMETER,
+          "site %s has used more than %s broker names"
+              .formatted(name, LinkLimits.MAX_BROKERS_PER_SITE),
+          "Keep the names of its brokers constant.");
+    }
+  }
+
+  void load(TableRow row) {
+    listed = true;
+    ByteReader in = LinkDependencies.valueOf(row);
+    if (in.hasMore()) {
+      long atMs = in.number();
+      SiteReport report = SiteReport.read(in);
+      reports.put(report.broker(), new ReceivedReport(report, atMs));
+      lastContactMs = Math.max(lastContactMs, atMs);
+    }
+  }
+
+  void register() {
+    if (!listed) {
+      dependencies.write(
+          List.of(
+              LinkDependencies.put(TABLE, name + "@", _ -> {}),
+              dependencies.audit("link.add", name, Map.of())));
+      listed = true;
+    }
+  }
+
+  void onRequest(ClientConnection from) {
+    register();
+    connection = from;
+    lastContactMs = dependencies.nowMs();
+  }
+
+  void onReport(SiteReport report) {
+    String broker = report.broker();
+    if (!reports.containsKey(broker)) {
+      requireRoom(reports);
+    }
+    long nowMs = dependencies.nowMs();
+    lastContactMs = nowMs;
+    SiteReport kept = report.withCommands(List.of());
+    reports.put(broker, new ReceivedReport(kept, nowMs));
+    // A full disk must not end the connection, because copying is what frees the disk.
+    if (Math.abs(nowMs - savedAtMs.getOrDefault(broker, 0L)) >= SAVE_INTERVAL_MS
+        && dependencies.storage().maintenance().health().writable()) {
+      savedAtMs.put(broker, nowMs);
+      dependencies.write(
+          List.of(
+              LinkDependencies.put(
+                  TABLE, name + "@" + broker, out -> kept.write(out.number(nowMs)))));
+    }
+  }
+
+  /** Keeps a command in memory until that broker of the site reports. */
+  void sendLater(String broker, SiteReport.RepairCommand command) {
+    pendingCommands.merge(
+        broker,
+        List.of(command),
+        (earlier, added) -> {
+          if (earlier.size() >= SiteReport.MAX_COMMANDS) {
+            throw new BrokerException(
+                ErrorCode.OVERLOADED,
+                SiteReport.MAX_COMMANDS + " commands are waiting for site " + name,
+                "Retry after the site has reported.");
+          }
+          return Stream.concat(earlier.stream(), added.stream()).distinct().toList();
+        });
+  }
+
+  List<SiteReport.RepairCommand> takeCommands(String broker) {
+    return Objects.requireNonNullElse(pendingCommands.remove(broker), List.of());
+  }
+
+  void remove(boolean forget) {
+    List<Mutation> changes = new ArrayList<>(dependencies.deletions(TABLE, name + "@"));
+    changes.add(dependencies.audit("link.remove", name, Map.of("forget", forget)));
+    dependencies.write(changes);
+    listed = false;
+    lastContactMs = 0;
+    reports.clear();
+    savedAtMs.clear();
+    pendingCommands.clear();
+    if (forget) {
+      receivers.values().forEach(LinkReceiver::delete);
+    }
+  }
+}

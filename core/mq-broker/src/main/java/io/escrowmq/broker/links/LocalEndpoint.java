@@ -1,0 +1,49 @@
+package io.escrowmq.broker.links;
+
+import io.escrowmq.broker.links.protocol.DescribeRequest;
+import io.escrowmq.broker.links.protocol.LinkBatch;
+import io.escrowmq.broker.links.protocol.LinkEndpoint;
+import io.escrowmq.broker.links.protocol.LinkPosition;
+import io.escrowmq.broker.links.protocol.OpenRequest;
+import io.escrowmq.broker.links.protocol.PositionsRequest;
+import io.escrowmq.broker.links.protocol.ReadRequest;
+import io.escrowmq.broker.links.protocol.SourceDescription;
+import io.escrowmq.broker.links.protocol.StoreRequest;
+import java.util.List;
+import java.util.function.LongSupplier;
+
+/** This broker as the source and the receiver for one site. */
+record LocalEndpoint(LinkSource source, LinkedSite site, LinkPeer peer, LongSupplier randomIds)
+    implements LinkEndpoint {
+
+  @Override
+  public PositionsRequest.Response positions(PositionsRequest request) {
+    return receiver(request.sourceBroker())
+        .positions(request.targetTopics(), randomIds.getAsLong());
+  }
+
+  @Override
+  public SourceDescription describe(DescribeRequest request) {
+    return source.describe(peer, request);
+  }
+
+  @Override
+  public List<LinkPosition> open(OpenRequest request) {
+    return receiver(request.sourceBroker()).open(request);
+  }
+
+  @Override
+  public LinkBatch read(ReadRequest request) {
+    return source.read(peer, request);
+  }
+
+  @Override
+  public List<StoreRequest.Progress> store(StoreRequest request) {
+    return receiver(request.sourceBroker()).store(peer, request);
+  }
+
+  private LinkReceiver receiver(String sourceBroker) {
+    source.dependencies().checkOpen();
+    return site.receiver(sourceBroker);
+  }
+}

@@ -1,0 +1,63 @@
+package io.escrowmq.broker.links;
+
+import io.escrowmq.codec.ByteReader;
+import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.TableRow;
+
+/**
+ * The position of a link in one queue of a RocketMQ cluster. {@code ./mq migrate --follow} writes
+ * the first position.
+ *
+ * @param next the next offset to copy
+ * @param alignedUntil the offsets below this one are the same in both queues
+ * @param missed the number of messages that RocketMQ deleted before they were copied
+ */
+public record MigratedQueue(
+    QueueId target,
+    String sourceBroker,
+    int sourceQueue,
+    long next,
+    long alignedUntil,
+    long missed) {
+
+  public static final String TABLE = "link-migrated-queues";
+
+  /** Returns the mutation that stores this position. */
+  public Mutation.Put put() {
+    return LinkDependencies.put(
+        TABLE,
+        target.topic() + "@" + target.queue(),
+        out ->
+            out.text(target.topic())
+                .number(target.queue())
+                .text(sourceBroker)
+                .number(sourceQueue)
+                .number(next)
+                .number(alignedUntil)
+                .number(missed));
+  }
+
+  static MigratedQueue of(TableRow row) {
+    ByteReader in = LinkDependencies.valueOf(row);
+    return new MigratedQueue(
+        new QueueId(in.text(), in.count()),
+        in.text(),
+        in.count(),
+        in.number(),
+        in.number(),
+        in.number());
+  }
+
+  /** Returns the queue as its RocketMQ broker numbers it. */
+  public QueueId source() {
+    return new QueueId(target.topic(), sourceQueue);
+  }
+
+  /** Local sends only lengthen the target queue, so equal ends prove that there were none. */
+  MigratedQueue withTargetEnd(long end) {
+    return missed == 0 && end == next
+        ? new MigratedQueue(target, sourceBroker, sourceQueue, next, next, 0)
+        : this;
+  }
+}

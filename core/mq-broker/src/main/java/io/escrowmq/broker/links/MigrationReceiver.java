@@ -1,0 +1,118 @@
+package io.escrowmq.broker.links;
+
+import io.escrowmq.broker.offsets.OffsetTable;
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.ErrorCode;
+import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.TableRow;
+import io.escrowmq.spi.storage.WriteBatch;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Stores the messages and consumer offsets that a link reads from a RocketMQ cluster. As in the
+ * migration itself, messages are stored unchanged. Thread-safe; blocks.
+ */
+public final class MigrationReceiver {
+
+  private static final String MOVED_GROUPS_TABLE = "link-moved-groups";
+
+  private final LinkDependencies dependencies;
+  private final Set<String> movedGroups = ConcurrentHashMap.newKeySet();
+
+  MigrationReceiver(LinkDependencies dependencies) {
+    this.dependencies = dependencies;
+    dependencies.rows(MOVED_GROUPS_TABLE, "").forEach(it -> movedGroups.add(it.key().asUtf8()));
+  }
+
+  /** Returns the stored positions of all queues. */
+  public List<MigratedQueue> queues() {
+    return dependencies.rows(MigratedQueue.TABLE, "").stream().map(MigratedQueue::of).toList();
+  }
+
+  /** Returns the stored position of a queue. */
+  public MigratedQueue reload(MigratedQueue queue) {
+    return positionIn(rowOf(queue));
+  }
+
+  private TableRow rowOf(MigratedQueue queue) {
+    return dependencies
+        .storage()
+        .tables()
+        .get(MigratedQueue.TABLE, queue.put().key())
+        .orElseThrow();
+  }
+
+  private MigratedQueue positionIn(TableRow row) {
+    MigratedQueue stored = MigratedQueue.of(row);
+    return stored.withTargetEnd(dependencies.storage().log().bounds(stored.target()).max());
+  }
+
+  /**
+   * Appends messages and stores the position in one write, unless the position has changed.
+   *
+   * @param messages the source's messages from {@code from.next()} to {@code next}
+   * @param storeHost the address of this broker
+   */
+  public void store(
+      MigratedQueue from, List<Message> messages, long next, InetSocketAddress storeHost) {
+    dependencies.checkOpen();
+    QueueId target = from.target();
+    if (target.queue() >= dependencies.queueCount(target.topic())) {
+      throw new BrokerException(
+          ErrorCode.TOPIC_NOT_FOUND,
+          "the queue " + target + " no longer exists on this server",
+          "Restore the topic with its original number of queues.");
+    }
+    TableRow row = rowOf(from);
+    MigratedQueue stored = positionIn(row);
+    if (stored.next() != from.next()) {
+      return;
+    }
+    WriteBatch.Builder batch =
+        WriteBatch.builder()
+            .add(new Mutation.Require(MigratedQueue.TABLE, row.key(), row.version()))
+            .add(
+                new MigratedQueue(
+                        target,
+                        from.sourceBroker(),
+                        from.sourceQueue(),
+                        next,
+                        Math.max(from.alignedUntil(), stored.alignedUntil()),
+                        stored.missed() + next - from.next() - messages.size())
+                    .put());
+    messages.forEach(
+        it -> batch.add(new Mutation.Append(target, it.withPlace(target.queue(), storeHost))));
+    if (dependencies.sending().messageWriter().writeAndWait(batch.build()).applied()) {
+      dependencies
+          .sending()
+          .counters()
+          .sent(target.topic(), messages.size(), messages.stream().mapToLong(Message::size).sum());
+    }
+  }
+
+  /**
+   * Whether a migrated group still gets its offsets from RocketMQ. Its first member here ends that
+   * for good.
+   */
+  public boolean followsGroup(String group, boolean hasMembers) {
+    if (hasMembers && !movedGroups.contains(group)) {
+      dependencies.write(List.of(LinkDependencies.put(MOVED_GROUPS_TABLE, group, _ -> {})));
+      movedGroups.add(group);
+    }
+    return !movedGroups.contains(group) && dependencies.sending().groups().contains(group);
+  }
+
+  /** Moves a group's offset forward to RocketMQ's, but only as far as both queues are equal. */
+  public void advanceOffset(String group, MigratedQueue queue, long sourceOffset) {
+    long offset = Math.min(sourceOffset, queue.alignedUntil());
+    OffsetTable offsets = dependencies.reading().offsets();
+    if (offset > offsets.find(group, queue.target()).orElse(-1)) {
+      offsets.commitAsync(group, queue.target(), offset);
+    }
+  }
+}

@@ -1,0 +1,217 @@
+package io.escrowmq.broker.links;
+
+import io.escrowmq.broker.settings.TopicNames;
+import io.escrowmq.broker.topics.GroupTable;
+import io.escrowmq.codec.ByteReader;
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.ErrorCode;
+import io.escrowmq.spi.protocol.GroupConfig;
+import io.escrowmq.spi.protocol.LinkServices;
+import io.escrowmq.spi.storage.Capability;
+import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.RetentionGuard;
+import io.escrowmq.spi.storage.StorageHealth;
+import io.escrowmq.spi.storage.TableRow;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/**
+ * The topics that other sites read from this broker. A site's positions are mirrored as the offsets
+ * of its consumer group, so lag and the rules for a full disk apply to links too. Thread-safe.
+ */
+final class OutboundTopics {
+
+  private static final String TABLE = "link-topics";
+  private static final String GUARD_OWNER = "links";
+
+  private final LinkDependencies dependencies;
+  private final Map<String, Map<String, LinkedTopic>> bySite = new ConcurrentHashMap<>();
+  private final Map<String, Map<QueueId, Long>> acknowledged = new ConcurrentHashMap<>();
+
+  /**
+   * A topic that a site reads or has read.
+   *
+   * @param queues the highest number of queues that the topic had while linked
+   * @param active whether the site still requests the topic
+   * @param guarded whether retention must keep the messages that the site has not received
+   */
+  private record LinkedTopic(int queues, boolean active, boolean guarded) {}
+
+  OutboundTopics(LinkDependencies dependencies) {
+    this.dependencies = dependencies;
+  }
+
+  static String groupOf(String site) {
+    return LinkServices.GROUP_PREFIX + site;
+  }
+
+  /** Loads the rows, and returns the number of queues of each topic that was ever linked. */
+  Map<String, Integer> load() {
+    Map<String, Integer> queueCounts = new HashMap<>();
+    for (TableRow row : dependencies.rows(TABLE, "")) {
+      String[] key = row.key().asUtf8().split("@", 2);
+      ByteReader in = LinkDependencies.valueOf(row);
+      LinkedTopic topic = new LinkedTopic(in.count(), in.flag(), in.flag());
+      topicsOf(key[0]).put(key[1], topic);
+      queueCounts.merge(
+          key[1], Math.max(topic.queues(), dependencies.queueCount(key[1])), Math::max);
+    }
+    return queueCounts;
+  }
+
+  private Map<String, LinkedTopic> topicsOf(String site) {
+    return bySite.computeIfAbsent(site, _ -> new ConcurrentHashMap<>());
+  }
+
+  /** Protects exactly these topics from retention, by receiving site. */
+  void guard(Map<String, List<String>> topicsBySite) {
+    Set<String> before =
+        bySite.keySet().stream().filter(this::isGuarded).collect(Collectors.toSet());
+    boolean needed = topicsBySite.values().stream().anyMatch(it -> !it.isEmpty());
+    if (needed && !dependencies.storage().capabilities().contains(Capability.RETENTION_GUARD)) {
+      throw new BrokerException(
+          ErrorCode.ILLEGAL_OPERATION,
+          "this storage engine cannot keep messages until a link has copied them",
+          "Use one of the bundled engines, or remove the setting 'up'.");
+    }
+    if (needed == before.isEmpty()) {
+      dependencies.write(
+          List.of(
+              needed ? RetentionGuard.require(GUARD_OWNER) : RetentionGuard.release(GUARD_OWNER)));
+    }
+    before.stream()
+        .filter(site -> !topicsBySite.containsKey(site))
+        .forEach(site -> replace(site, List.of(), false));
+    topicsBySite.forEach((site, topics) -> replace(site, topics, true));
+  }
+
+  private boolean isGuarded(String site) {
+    return topicsOf(site).values().stream().anyMatch(LinkedTopic::guarded);
+  }
+
+  boolean isActive(String site, String topic) {
+    LinkedTopic linked = topicsOf(site).get(topic);
+    return linked != null && linked.active();
+  }
+
+  /** Records the topics that a site requests at the start of a session. */
+  void link(String site, List<String> topics) {
+    replace(site, topics, isGuarded(site));
+  }
+
+  private void replace(String site, List<String> topics, boolean guarded) {
+    Map<String, LinkedTopic> known = topicsOf(site);
+    synchronized (known) {
+      Map<String, LinkedTopic> changed = new HashMap<>();
+      known.forEach((name, old) -> changed.put(name, new LinkedTopic(old.queues(), false, false)));
+      for (String name : topics) {
+        changed.merge(
+            name,
+            new LinkedTopic(dependencies.queueCount(name), true, guarded),
+            (old, now) -> new LinkedTopic(Math.max(old.queues(), now.queues()), true, guarded));
+      }
+      changed.entrySet().removeAll(known.entrySet());
+      if (changed.values().stream().anyMatch(it -> !it.active())) {
+        dependencies.reading().offsets().delete(groupOf(site), topic -> !topics.contains(topic));
+      }
+      dependencies.write(
+          changed.entrySet().stream().map(it -> row(site, it.getKey(), it.getValue())).toList());
+      known.putAll(changed);
+      initializeGroup(site);
+    }
+  }
+
+  private static Mutation row(String site, String name, LinkedTopic topic) {
+    return LinkDependencies.put(
+        TABLE,
+        site + "@" + name,
+        out -> out.number(topic.queues()).flag(topic.active()).flag(topic.guarded()));
+  }
+
+  private void initializeGroup(String site) {
+    List<QueueId> queues = queuesOf(site);
+    GroupTable groups = dependencies.sending().groups();
+    if (!queues.isEmpty() && !groups.contains(groupOf(site))) {
+      groups.put(GroupConfig.of(groupOf(site), 0), dependencies.topics());
+    }
+    acknowledged.remove(site);
+    Map<QueueId, Long> offsets = offsetsOf(site);
+    queues.stream()
+        .filter(queue -> !offsets.containsKey(queue))
+        .forEach(
+            queue -> acknowledge(site, queue, dependencies.storage().log().bounds(queue).min()));
+  }
+
+  /** Returns the queues that the site reads, in order. */
+  List<QueueId> queuesOf(String site) {
+    return topicsOf(site).entrySet().stream()
+        .filter(it -> it.getValue().active())
+        .map(Map.Entry::getKey)
+        .sorted()
+        .flatMap(topic ->
+            IntStream.range(0, dependencies.queueCount(topic))
+                .mapToObj(queue -> new QueueId(topic, queue)))
+        .toList();
+  }
+
+  private Map<QueueId, Long> offsetsOf(String site) {
+    return acknowledged.computeIfAbsent(
+        site, _ -> new ConcurrentHashMap<>(dependencies.reading().offsets().all(groupOf(site))));
+  }
+
+  long acknowledgedOffset(String site, QueueId queue) {
+    return offsetsOf(site).getOrDefault(queue, 0L);
+  }
+
+  void acknowledge(String site, QueueId queue, long offset) {
+    if (!Objects.equals(offsetsOf(site).put(queue, offset), offset)) {
+      dependencies.reading().offsets().commitAsync(groupOf(site), queue, offset);
+    }
+  }
+
+  /** Returns the first offset that retention must keep, for the guarded ones of these queues. */
+  Map<QueueId, Long> keptFrom(Set<QueueId> queues) {
+    Map<QueueId, Long> kept = new HashMap<>();
+    for (String site : bySite.keySet().stream().filter(this::isGuarded).toList()) {
+      for (QueueId queue : queues) {
+        LinkedTopic topic = topicsOf(site).get(queue.topic());
+        if (topic != null && topic.guarded()) {
+          kept.merge(queue, acknowledgedOffset(site, queue), Math::min);
+        }
+      }
+    }
+    return kept.isEmpty() || mayDeleteUnread() ? Map.of() : kept;
+  }
+
+  private boolean mayDeleteUnread() {
+    if (!dependencies.settings().retention().unreadWhenFull()) {
+      return false;
+    }
+    StorageHealth.State state = dependencies.storage().maintenance().health().state();
+    return state == StorageHealth.State.FULL;
+  }
+
+  /**
+   * Deletes the site's group. Unless forgotten, the site's topics stay in the incarnation records.
+   */
+  void remove(String site, boolean forget) {
+    replace(site, List.of(), false);
+    String group = groupOf(site);
+    if (dependencies.sending().groups().contains(group)) {
+      dependencies.topics().delete(TopicNames.retryOf(group));
+      dependencies.sending().groups().remove(group);
+    }
+    if (forget) {
+      dependencies.write(dependencies.deletions(TABLE, site + "@"));
+      bySite.remove(site);
+    }
+    acknowledged.remove(site);
+  }
+}

@@ -1,0 +1,120 @@
+package io.escrowmq.broker.links;
+
+import io.escrowmq.broker.links.protocol.LinkEndpoint;
+import io.escrowmq.broker.links.protocol.LinkPosition;
+import io.escrowmq.broker.links.protocol.SourceHistory;
+import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.TableRow;
+import io.escrowmq.spi.storage.WriteBatch;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * The receiver's rows for one source broker, with a cache. Every write requires and renews the
+ * version of the session row, so a write whose outcome was unknown cannot be applied twice. Writers
+ * must hold one lock; {@link #lastKnown} needs none.
+ */
+final class PositionStore {
+
+  static final String SESSIONS_TABLE = "link-sessions";
+  private static final String SOURCES_TABLE = "link-sources";
+  private static final String POSITIONS_TABLE = "link-positions";
+
+  private final LinkDependencies dependencies;
+  private final String key;
+  private volatile Snapshot snapshot;
+  private boolean uncertain;
+
+  /** The rows at one version of the session row. */
+  record Snapshot(
+      long version, long sessionId, SourceHistory history, Map<QueueId, LinkPosition> positions) {}
+
+  PositionStore(LinkDependencies dependencies, String site, String sourceBroker) {
+    this.dependencies = dependencies;
+    this.key = site + "@" + sourceBroker;
+    this.snapshot = load();
+  }
+
+  Snapshot lastKnown() {
+    return snapshot;
+  }
+
+  Snapshot current() {
+    if (uncertain) {
+      snapshot = load();
+      uncertain = false;
+    }
+    return snapshot;
+  }
+
+  private Snapshot load() {
+    // The session row is read first, so that a concurrent write makes its version obsolete.
+    Optional<TableRow> session = row(SESSIONS_TABLE);
+    Map<QueueId, LinkPosition> positions = new TreeMap<>();
+    for (TableRow row : dependencies.rows(POSITIONS_TABLE, key + "@")) {
+      LinkPosition position = LinkPosition.read(LinkDependencies.valueOf(row));
+      positions.put(position.source(), position);
+    }
+    return new Snapshot(
+        session.map(TableRow::version).orElse(Mutation.Require.ABSENT),
+        session.map(it -> LinkDependencies.valueOf(it).int64()).orElse(0L),
+        row(SOURCES_TABLE)
+            .map(it -> SourceHistory.read(LinkDependencies.valueOf(it)))
+            .orElse(SourceHistory.EMPTY),
+        positions);
+  }
+
+  private Optional<TableRow> row(String table) {
+    return dependencies.storage().tables().get(table, Bytes.utf8(key));
+  }
+
+  /**
+   * Writes the changes and {@code others} atomically, unless the rows have changed since {@link
+   * #current}.
+   */
+  void write(
+      long sessionId,
+      SourceHistory history,
+      Collection<LinkPosition> changed,
+      List<Mutation> others) {
+    Snapshot before = snapshot;
+    WriteBatch.Builder batch =
+        WriteBatch.builder()
+            .add(new Mutation.Require(SESSIONS_TABLE, Bytes.utf8(key), before.version()))
+            .add(LinkDependencies.put(SESSIONS_TABLE, key, out -> out.int64(sessionId)))
+            .addAll(others);
+    if (!history.equals(before.history())) {
+      batch.add(LinkDependencies.put(SOURCES_TABLE, key, history::write));
+    }
+    Map<QueueId, LinkPosition> positions = new TreeMap<>(before.positions());
+    for (LinkPosition position : changed) {
+      QueueId queue = position.source();
+      if (!position.equals(positions.put(queue, position))) {
+        batch.add(
+            LinkDependencies.put(
+                POSITIONS_TABLE, key + "@" + queue.topic() + "@" + queue.queue(), position::write));
+      }
+    }
+    uncertain = true;
+    if (!dependencies.sending().messageWriter().writeAndWait(batch.build()).applied()) {
+      throw LinkEndpoint.staleSession("an earlier write has changed the positions");
+    }
+    snapshot =
+        new Snapshot(row(SESSIONS_TABLE).orElseThrow().version(), sessionId, history, positions);
+    uncertain = false;
+  }
+
+  void delete() {
+    List<Mutation> deletions = new ArrayList<>(dependencies.deletions(POSITIONS_TABLE, key + "@"));
+    deletions.add(new Mutation.Delete(SOURCES_TABLE, Bytes.utf8(key)));
+    deletions.add(new Mutation.Delete(SESSIONS_TABLE, Bytes.utf8(key)));
+    uncertain = true;
+    dependencies.write(deletions);
+  }
+}

@@ -1,0 +1,63 @@
+package io.escrowmq.broker.links;
+
+import io.escrowmq.broker.links.protocol.LinkLimits;
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.ErrorCode;
+import io.escrowmq.spi.storage.TableRow;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentSkipListMap;
+
+/** The sites that this broker knows. Thread-safe. */
+final class SiteRegistry {
+
+  private final LinkDependencies dependencies;
+  private final Map<String, LinkedSite> sites = new ConcurrentSkipListMap<>();
+
+  SiteRegistry(LinkDependencies dependencies) {
+    this.dependencies = dependencies;
+  }
+
+  void load() {
+    dependencies.rows(LinkedSite.TABLE, "").forEach(row -> add(keyOf(row)[0]).load(row));
+    dependencies
+        .rows(PositionStore.SESSIONS_TABLE, "")
+        .forEach(row -> add(keyOf(row)[0]).receiver(keyOf(row)[1]));
+  }
+
+  private static String[] keyOf(TableRow row) {
+    return row.key().asUtf8().split("@", 2);
+  }
+
+  /** Returns a site, and adds the site if it is unknown. */
+  LinkedSite ensure(String name) {
+    return find(name)
+        .orElseGet(() -> {
+          LinkLimits.checkSite(name);
+          if (sites.size() >= LinkLimits.MAX_SITES) {
+            throw new BrokerException(
+                ErrorCode.ILLEGAL_OPERATION,
+                "this broker already has " + LinkLimits.MAX_SITES + " sites",
+                "Delete unused sites with './mq link remove SITE --forget'.");
+          }
+          return add(name);
+        });
+  }
+
+  private LinkedSite add(String name) {
+    return sites.computeIfAbsent(name, _ -> new LinkedSite(dependencies, name));
+  }
+
+  Optional<LinkedSite> find(String name) {
+    return Optional.ofNullable(sites.get(name));
+  }
+
+  List<LinkedSite> listed() {
+    return sites.values().stream().filter(LinkedSite::isListed).toList();
+  }
+
+  void forget(String name) {
+    sites.remove(name);
+  }
+}

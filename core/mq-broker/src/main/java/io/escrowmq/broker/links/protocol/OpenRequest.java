@@ -1,0 +1,37 @@
+package io.escrowmq.broker.links.protocol;
+
+import io.escrowmq.codec.ByteReader;
+import io.escrowmq.codec.ByteWriter;
+import io.escrowmq.spi.storage.QueueId;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Starts a session at a receiver.
+ *
+ * @param targets by source queue, for the queues that this receiver stores
+ */
+public record OpenRequest(
+    String sourceBroker,
+    long sessionId,
+    SourceDescription source,
+    Map<QueueId, LinkPosition.Target> targets) {
+
+  public void write(ByteWriter out) {
+    source.write(out.text(sourceBroker).int64(sessionId));
+    out.list(targets.entrySet(), (it, to) -> it.getValue().write(LinkCodec.write(it.getKey(), to)));
+  }
+
+  public static OpenRequest read(ByteReader in) {
+    return new OpenRequest(
+        LinkCodec.name(in), in.int64(), SourceDescription.read(in), readTargets(in));
+  }
+
+  private static Map<QueueId, LinkPosition.Target> readTargets(ByteReader in) {
+    Map<QueueId, LinkPosition.Target> targets = new TreeMap<>();
+    for (int left = in.between(0, LinkLimits.MAX_QUEUES); left > 0; left--) {
+      targets.put(LinkCodec.queue(in), LinkPosition.Target.read(in));
+    }
+    return targets;
+  }
+}

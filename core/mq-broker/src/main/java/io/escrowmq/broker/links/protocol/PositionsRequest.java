@@ -1,0 +1,44 @@
+package io.escrowmq.broker.links.protocol;
+
+import io.escrowmq.codec.ByteReader;
+import io.escrowmq.codec.ByteWriter;
+import java.util.List;
+import java.util.Map;
+
+/** Requests a receiver's state for one source broker, and the queue counts of the target topics. */
+public record PositionsRequest(String sourceBroker, List<String> targetTopics) {
+
+  /**
+   * The receiver's state.
+   *
+   * @param sessionId the only id with which the next session can be opened
+   * @param writeQueues by target topic; a missing topic has no entry
+   */
+  public record Response(
+      long sessionId,
+      List<Incarnation> incarnations,
+      List<LinkPosition> positions,
+      Map<String, Long> writeQueues) {
+
+    public void write(ByteWriter out) {
+      out.int64(sessionId)
+          .list(incarnations, Incarnation::write)
+          .list(positions, LinkPosition::write)
+          .numbers(writeQueues);
+    }
+
+    public static Response read(ByteReader in) {
+      return new Response(
+          in.int64(), Incarnation.readAll(in), LinkPosition.readAll(in), in.numbers());
+    }
+  }
+
+  public void write(ByteWriter out) {
+    out.text(sourceBroker).texts(targetTopics);
+  }
+
+  public static PositionsRequest read(ByteReader in) {
+    return new PositionsRequest(
+        LinkCodec.name(in), LinkCodec.list(in, LinkLimits.MAX_QUEUES, LinkCodec::name));
+  }
+}

@@ -1,0 +1,111 @@
+package io.escrowmq.broker.links.protocol;
+
+import io.escrowmq.broker.links.protocol.LinkPosition.State;
+import io.escrowmq.broker.links.protocol.SourceDescription.Comparison;
+import io.escrowmq.broker.links.protocol.SourceDescription.SourceQueue;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Decides where a queue resumes. The rule: take the source's incarnation after the last one that
+ * both sides know, and resume where the queue ended at that start, or at the position if the
+ * position is lower. If the rule cannot be applied, the fingerprint must confirm the position.
+ */
+public final class ResumeRules {
+
+  private final SourceHistory history;
+  private final List<Incarnation> source;
+  private final Optional<Incarnation> common;
+
+  /** Compares the receiver's history with the incarnations that the source has. */
+  public ResumeRules(SourceHistory history, List<Incarnation> source) {
+    this.history = history;
+    this.source = source;
+    this.common = lastCommon(history.incarnations(), source);
+  }
+
+  /**
+   * Returns the source's incarnation after the last common one. Empty if there is none, or if
+   * either side has already dropped the incarnations at that point.
+   */
+  public static Optional<Incarnation> firstUnknown(
+      List<Incarnation> known, List<Incarnation> source) {
+    return lastCommon(known, source)
+        .filter(it -> it.equals(known.getLast()) || successor(known, it).isPresent())
+        .flatMap(it -> successor(source, it));
+  }
+
+  private static Optional<Incarnation> lastCommon(
+      List<Incarnation> known, List<Incarnation> source) {
+    return source.reversed().stream().filter(known::contains).findFirst();
+  }
+
+  private static Optional<Incarnation> successor(List<Incarnation> all, Incarnation previous) {
+    return all.stream().filter(it -> it.number() == previous.number() + 1).findFirst();
+  }
+
+  /**
+   * Whether the source contains a history that another store has replaced. The positions then
+   * describe that other store, so they cannot show which of this source's messages were copied.
+   */
+  public boolean isConflict() {
+    if (source.stream().anyMatch(it -> history.abandoned().contains(it.id()))) {
+      return true;
+    }
+    if (common.isEmpty() || common.get().equals(history.incarnations().getLast())) {
+      return false;
+    }
+    Optional<Incarnation> accepted = successor(history.incarnations(), common.get());
+    Optional<Incarnation> offered = successor(source, common.get());
+    // A later backup of the common incarnation has messages that the accepted store never had.
+    return common.get().equals(source.getLast())
+        || (accepted.isPresent()
+            && offered.isPresent()
+            && offered.get().endOffsetSum() > accepted.get().endOffsetSum());
+  }
+
+  /** Returns the position of a queue that the source has not described. */
+  public LinkPosition resumeUndescribed(LinkPosition position) {
+    if (common.isEmpty()) {
+      return position.movedTo(0, MessageFingerprint.NONE);
+    }
+    return hasRestarted() && position.isVerified() && position.next() > 0
+        ? position.withState(State.UNVERIFIED, "")
+        : position;
+  }
+
+  /** Returns the position at which a described queue resumes or stops. */
+  public LinkPosition resume(LinkPosition position, SourceQueue queue) {
+    if (common.isEmpty()) {
+      return position.movedTo(0, MessageFingerprint.NONE);
+    }
+    return switch (position.state()) {
+      case DIVERGED -> position;
+      case RESUMING -> position.movedTo(queue.startOffset(), MessageFingerprint.NONE);
+      case UNVERIFIED -> verify(position.withState(State.ACTIVE, ""), queue, true);
+      case ACTIVE, REFUSED ->
+          queue.forkOffset() >= 0 && queue.forkOffset() < position.next()
+              ? position.movedTo(queue.forkOffset(), MessageFingerprint.NONE)
+              : verify(position, queue, hasRestarted() && queue.forkOffset() < 0);
+    };
+  }
+
+  private boolean hasRestarted() {
+    return !common.equals(Optional.of(source.getLast()));
+  }
+
+  private static LinkPosition verify(
+      LinkPosition position, SourceQueue queue, boolean needsFingerprint) {
+    if (queue.comparison() == Comparison.DIFFERS || position.next() > queue.bounds().max()) {
+      return position.withState(
+          State.DIVERGED,
+          "the source no longer has the message that was copied last, for example because a snapshot of its machine was resumed");
+    }
+    if (needsFingerprint && position.next() > 0 && queue.comparison() == Comparison.UNAVAILABLE) {
+      return position.withState(
+          State.DIVERGED,
+          "the position cannot be verified: the source has restarted, and has neither a record of that start nor the message that was copied last");
+    }
+    return position;
+  }
+}

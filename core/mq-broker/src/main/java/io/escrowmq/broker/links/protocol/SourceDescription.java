@@ -1,0 +1,77 @@
+package io.escrowmq.broker.links.protocol;
+
+import io.escrowmq.codec.ByteReader;
+import io.escrowmq.codec.ByteWriter;
+import io.escrowmq.spi.storage.QueueBounds;
+import io.escrowmq.spi.storage.QueueId;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * A source broker's history and queues.
+ *
+ * @param incarnations oldest first; the last one is running
+ * @param refusals the reason for each topic that may not be read
+ */
+public record SourceDescription(
+    List<Incarnation> incarnations, List<SourceQueue> queues, Map<String, String> refusals) {
+
+  /** The result of comparing a position's fingerprint. The order is part of the wire format. */
+  public enum Comparison {
+    MATCHES,
+    DIFFERS,
+    UNAVAILABLE
+  }
+
+  /**
+   * One queue of the source.
+   *
+   * @param forkOffset the queue's end at the start of {@link ResumeRules#firstUnknown}; negative if
+   *     not recorded
+   * @param startOffset where a new or resuming position begins
+   */
+  public record SourceQueue(
+      QueueId id, QueueBounds bounds, long forkOffset, Comparison comparison, long startOffset) {
+
+    void write(ByteWriter out) {
+      LinkCodec.write(id, out)
+          .number(bounds.min())
+          .number(bounds.max())
+          .number(forkOffset)
+          .number(LinkCodec.indexOf(comparison, Comparison.values()))
+          .number(startOffset);
+    }
+
+    static SourceQueue read(ByteReader in) {
+      return new SourceQueue(
+          LinkCodec.queue(in),
+          new QueueBounds(LinkCodec.offset(in), LinkCodec.offset(in)),
+          in.number(),
+          LinkCodec.oneOf(in, Comparison.values()),
+          LinkCodec.offset(in));
+    }
+  }
+
+  public SourceDescription {
+    if (incarnations.isEmpty()) {
+      throw new IllegalArgumentException("a source has no incarnation");
+    }
+  }
+
+  public void write(ByteWriter out) {
+    out.list(incarnations, Incarnation::write)
+        .list(queues, SourceQueue::write)
+        .list(refusals.entrySet(), (it, to) -> to.text(it.getKey()).text(it.getValue()));
+  }
+
+  public static SourceDescription read(ByteReader in) {
+    List<Incarnation> incarnations = Incarnation.readAll(in);
+    List<SourceQueue> queues = LinkCodec.list(in, LinkLimits.MAX_QUEUES, SourceQueue::read);
+    Map<String, String> refusals = new TreeMap<>();
+    for (int left = in.between(0, LinkLimits.MAX_QUEUES); left > 0; left--) {
+      refusals.put(LinkCodec.name(in), LinkCodec.text(in));
+    }
+    return new SourceDescription(incarnations, queues, refusals);
+  }
+}

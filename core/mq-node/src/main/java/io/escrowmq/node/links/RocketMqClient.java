@@ -1,0 +1,119 @@
+package io.escrowmq.node.links;
+
+import io.escrowmq.light.internal.ClientFrameCodec;
+import io.escrowmq.light.internal.InboundFrame;
+import io.escrowmq.light.internal.OutboundRequest;
+import io.escrowmq.light.internal.ProtocolCodes;
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.ErrorCode;
+import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.QueueId;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The read-only requests to one RocketMQ broker (source: Apache RocketMQ 4.x/5.x remoting
+ * protocol).
+ */
+record RocketMqClient(LinkConnection connection, String broker) {
+
+  private static final int GET_ALL_CONSUMER_OFFSETS = 43;
+
+  /** Every broker has this group, and the pulls commit no offsets. */
+  private static final String GROUP = "TOOLS_CONSUMER";
+
+  private static final int SUSPEND_AND_SUBSCRIPTION_FLAGS = 0x2 | 0x4;
+  private static final int LONG_POLL_MS = 15_000;
+  private static final int MAX_PULL_MESSAGES = 1_000;
+  private static final int MAX_PULL_BYTES = 256 << 10;
+
+  /** The result of a pull. {@code next} skips the offsets that the broker has deleted. */
+  record PulledPage(List<Message> messages, long next, long end) {}
+
+  PulledPage pull(QueueId queue, long offset) {
+    InboundFrame response =
+        connection.call(
+            about(ProtocolCodes.PULL, queue)
+                .with("consumerGroup", GROUP)
+                .with("queueOffset", offset)
+                .with("maxMsgNums", MAX_PULL_MESSAGES)
+                .with("maxMsgBytes", MAX_PULL_BYTES)
+                .with("sysFlag", SUSPEND_AND_SUBSCRIPTION_FLAGS)
+                .with("commitOffset", 0)
+                .with("suspendTimeoutMillis", LONG_POLL_MS)
+                .with("subscription", "*")
+                .with("subVersion", 0)
+                .with("expressionType", "TAG"),
+            LONG_POLL_MS);
+    if (!ProtocolCodes.NOTHING_PULLED.contains(response.code())) {
+      List<Message> messages = split(connection.require(response).body(), offset);
+      return new PulledPage(
+          messages,
+          messages.isEmpty() ? offset : messages.getLast().queueOffset() + 1,
+          response.number("maxOffset"));
+    }
+    long end = response.number("maxOffset");
+    if (end < offset) {
+      throw new BrokerException(
+          ErrorCode.ILLEGAL_OPERATION,
+          "the queue ends at offset %s in RocketMQ, but %s offsets were copied"
+              .formatted(end, offset),
+          "The RocketMQ broker has lost messages and reuses their offsets. Consume the rest of this queue in the old cluster.");
+    }
+    return new PulledPage(List.of(), Math.max(offset, response.number("minOffset")), end);
+  }
+
+  private static List<Message> split(ByteBuffer records, long firstOffset) {
+    List<Message> messages = new ArrayList<>();
+    for (long next = firstOffset;
+        records.hasRemaining();
+        next = messages.getLast().queueOffset() + 1) {
+      messages.add(
+          Message.wrap(ClientFrameCodec.take(records, records.getInt(records.position()))));
+      if (messages.getLast().queueOffset() < next) {
+        throw new IllegalArgumentException("RocketMQ returned offsets out of order");
+      }
+    }
+    return messages;
+  }
+
+  long endOffset(QueueId queue) {
+    return connection
+        .require(connection.call(about(ProtocolCodes.MAX_OFFSET, queue), 0))
+        .number("offset");
+  }
+
+  /** Returns the committed offsets by group and queue. */
+  Map<String, Map<QueueId, Long>> consumerOffsets() {
+    Map<String, Map<QueueId, Long>> offsets = new HashMap<>();
+    connection
+        .require(connection.call(new OutboundRequest(GET_ALL_CONSUMER_OFFSETS), 0))
+        .jsonElement()
+        .get("offsetTable")
+        .members()
+        .forEach((key, queues) -> {
+          String[] topicAndGroup = key.split("@", 2);
+          queues
+              .members()
+              .forEach((queue, offset) -> {
+                int number = Integer.parseInt(queue);
+                if (number >= 0 && topicAndGroup[0].length() <= QueueId.MAX_TOPIC_LENGTH) {
+                  offsets
+                      .computeIfAbsent(topicAndGroup[1], _ -> new HashMap<>())
+                      .put(new QueueId(topicAndGroup[0], number), Long.parseLong(offset.text()));
+                }
+              });
+        });
+    return offsets;
+  }
+
+  private OutboundRequest about(int code, QueueId queue) {
+    return new OutboundRequest(code)
+        .with("topic", queue.topic())
+        .with("queueId", queue.queue())
+        .with("bname", broker);
+  }
+}

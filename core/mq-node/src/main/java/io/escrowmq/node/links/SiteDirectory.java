@@ -1,0 +1,52 @@
+package io.escrowmq.node.links;
+
+import io.escrowmq.light.internal.OutboundRequest;
+import io.escrowmq.light.internal.ProtocolCodes;
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.ErrorCode;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The brokers of another site.
+ *
+ * @param brokers the address of each broker, by name
+ * @param connection the open connection, if the site is a single server. That server is reached at
+ *     its configured address, so that one forwarded port is enough. The caller closes the
+ *     connection
+ */
+record SiteDirectory(SortedMap<String, String> brokers, @Nullable LinkConnection connection) {
+
+  static SiteDirectory query(LinkContext link, int attempt) {
+    LinkConnection nameServer = link.connectToNameServer(attempt);
+    boolean kept = false;
+    try {
+      long shards =
+          nameServer
+              .require(nameServer.call(new OutboundRequest(ProtocolCodes.LINK_SHARDS), 0))
+              .number("shards");
+      if (shards > 0) {
+        // Every broker has this topic.
+        SortedMap<String, String> brokers = nameServer.brokersOf(ProtocolCodes.TRANSACTION_TOPIC);
+        if (brokers.size() < shards) {
+          throw new BrokerException(
+              ErrorCode.NOT_SERVING,
+              "only %s of %s brokers have started".formatted(brokers.size(), shards),
+              "");
+        }
+        return new SiteDirectory(brokers, null);
+      }
+      String broker =
+          link.exchangeReports(nameServer, link.engine().reportFor(link.settings().site()))
+              .broker();
+      kept = true;
+      return new SiteDirectory(new TreeMap<>(Map.of(broker, "")), nameServer);
+    } finally {
+      if (!kept) {
+        nameServer.close();
+      }
+    }
+  }
+}

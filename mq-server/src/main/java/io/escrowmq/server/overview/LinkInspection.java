@@ -1,0 +1,44 @@
+package io.escrowmq.server.overview;
+
+import io.escrowmq.spi.protocol.BrokerServices;
+import io.escrowmq.spi.protocol.links.LinkStatus;
+import java.util.List;
+import java.util.Map;
+
+/** Reports the problems of links, one finding for each site and kind. */
+record LinkInspection(BrokerServices broker, BrokerInspection inspection) {
+
+  void run() {
+    List<LinkStatus> sites = broker.links().admin().list();
+    for (LinkStatus.ProblemKind kind : LinkStatus.ProblemKind.values()) {
+      sites.stream()
+          .flatMap(site ->
+              site.problems().stream()
+                  .filter(it -> it.kind() == kind)
+                  .limit(1)
+                  .map(it -> Map.entry(site, it)))
+          .limit(BrokerInspection.MAX_FINDINGS_PER_CODE)
+          .forEach(it -> report(it.getKey(), it.getValue()));
+    }
+  }
+
+  private void report(LinkStatus site, LinkStatus.Problem problem) {
+    Finding.Code code =
+        switch (problem.kind()) {
+          case SILENT -> Finding.Code.LINK_SILENT;
+          case STOPPED -> Finding.Code.LINK_STOPPED;
+          case GAP -> Finding.Code.LINK_GAP;
+          case SITE_RESET -> Finding.Code.LINK_SITE_RESET;
+          case SITE_TWICE -> Finding.Code.LINK_SITE_TWICE;
+        };
+    Long sinceMs =
+        code == Finding.Code.LINK_SILENT && site.lastContactMs() > 0
+            ? (Long) site.lastContactMs()
+            : null;
+    inspection.add(
+        code,
+        new BrokerInspection.FindingSubject(null, site.site(), sinceMs),
+        problem.text(),
+        new DetailsLink("links?open=" + site.site(), "link show " + site.site()));
+  }
+}

@@ -1,0 +1,28 @@
+package io.escrowmq.spi.protocol;
+
+import io.escrowmq.spi.protocol.links.LinkAdmin;
+import io.escrowmq.spi.protocol.links.LinkCall;
+import io.escrowmq.spi.protocol.security.Caller;
+
+/**
+ * The broker's side of links. Protocols pass the bodies on without decoding them. Thread-safe;
+ * blocks.
+ */
+public interface LinkServices {
+
+  /** The prefix of the consumer group whose offsets show how far another site has received. */
+  String GROUP_PREFIX = "%LINK%";
+
+  /**
+   * Serves a request of another site and returns the body of the response.
+   *
+   * @param site the name of the requesting site, which must be the name of the caller's user
+   */
+  byte[] handle(LinkCall call, String site, byte[] body, ClientConnection from);
+
+  /** Returns services that check each topic and message against the caller's permissions. */
+  LinkServices as(Caller caller);
+
+  /** Returns the operations for operators. */
+  LinkAdmin admin();
+}
