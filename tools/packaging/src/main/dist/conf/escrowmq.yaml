@@ -67,7 +67,7 @@
 #escrowmq.storage.commitlog.direct-io: false
 # With direct-io, memory outside the heap from which the newest messages are read; 1 MB to 1 GB.
 #escrowmq.storage.commitlog.direct-io-cache-bytes: 64MB
-# Memory for writes that wait to be written to disk; a power of two, 1 MB to 1 GB.
+# Memory for writes that wait to be written to disk; a power of two, 1 MB to 1 GB. The default shrinks with a heap below 512 MB.
 #escrowmq.storage.commitlog.ring-bytes: 64MB
 # Maximum number of bytes written before one sync.
 #escrowmq.storage.commitlog.group-bytes: 1MB
@@ -145,7 +145,7 @@
 #escrowmq.storage.raft.direct-io: false
 # With direct-io, memory outside the heap from which the newest messages are read; 1 MB to 1 GB.
 #escrowmq.storage.raft.direct-io-cache-bytes: 64MB
-# Memory for writes that wait to be written to disk; a power of two, 1 MB to 1 GB.
+# Memory for writes that wait to be written to disk; a power of two, 1 MB to 1 GB. The default shrinks with a heap below 512 MB.
 #escrowmq.storage.raft.ring-bytes: 64MB
 # Maximum number of bytes written before one sync.
 #escrowmq.storage.raft.group-bytes: 1MB

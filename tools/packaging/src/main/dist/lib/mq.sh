@@ -15,6 +15,10 @@ SERVER_FLAGS="$JAVA_FLAGS -XX:MaxTenuringThreshold=1 -XX:G1PeriodicGCInterval=60
 # JIT compiler and RocksDB have freed.
 [ "$(uname)" != Linux ] || SERVER_FLAGS="$SERVER_FLAGS -XX:+UseTransparentHugePages -XX:TrimNativeHeapInterval=5000"
 
+# For --small: the collector and the compiler that need the least memory, and no huge pages.
+SMALL_FLAGS="$JAVA_FLAGS -XX:+UseSerialGC -XX:NewRatio=4 -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=32m -Xms16m"
+[ "$(uname)" != Linux ] || SMALL_FLAGS="$SMALL_FLAGS -XX:TrimNativeHeapInterval=5000"
+
 die() { echo "mq: $*" >&2; exit 1; }
 
 # called PATH: prints the path, quoted as one shell word if necessary.
@@ -103,12 +107,14 @@ prepare_start_cache() {
 # server OPTIONS...: translates the options into settings and runs the server.
 server() {
   count=$#
+  small=
   while [ "$count" -gt 0 ]; do
     option=$1; shift; count=$((count - 1))
     case "$option" in
       --data|--storage|--set|--config)
         [ "$count" -gt 0 ] || die "server: $option needs a value"
         value=$1; shift; count=$((count - 1)) ;;
+      --small) small=yes; continue ;;
       -h|--help)
         echo "usage: ${MQ_COMMAND:-mq} server [options]"
         help | sed -n '/^  server /,/^  config /p' | sed '$d'
@@ -134,8 +140,16 @@ server() {
     case "$CONFIG" in *.yaml|*.yml|*.properties) ;; *) die "server: $CONFIG has to be called something.yaml or something.properties" ;; esac
     set -- "--spring.config.additional-location=file:$CONFIG" "$@"
   fi
+  # The class cache would take about 100 MB.
+  # shellcheck disable=SC2034
+  [ -z "$small" ] || MQ_FAST_START=no
   prepare_server
   set -- -XX:+ExitOnOutOfMemoryError -jar "$SERVER_JAR" "$@"
+  if [ -n "$small" ]; then
+    export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-2}"
+    JAVA_FLAGS=$SMALL_FLAGS
+    java_exec "${MQ_HEAP:-64m}" "$@"
+  fi
   [ ! -f "$START_CACHE" ] || set -- "-XX:AOTCache=$START_CACHE" "$@"
   JAVA_FLAGS=$SERVER_FLAGS
   java_exec "${MQ_HEAP:-1g}" "$@"

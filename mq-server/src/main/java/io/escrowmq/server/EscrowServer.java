@@ -50,7 +50,8 @@ public class EscrowServer {
   public static ConfigurableApplicationContext run(
       NodeEnvironment nodeEnvironment, String... args) {
     try {
-      return application(nodeEnvironment).run(args);
+      HeapSizeCheck.require();
+return application(nodeEnvironment).run(args);
     } catch (RuntimeException e) {
       StartFailureFormatter.print(e);
       System.exit(1);

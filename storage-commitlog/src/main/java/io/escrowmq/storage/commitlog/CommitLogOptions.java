@@ -4,6 +4,7 @@ import io.escrowmq.rocksdb.files.FileStoreOptions;
 import io.escrowmq.spi.storage.OptionReader;
 import io.escrowmq.spi.storage.RetentionPolicy;
 import io.escrowmq.spi.storage.StorageOption;
+import io.escrowmq.spi.storage.engine.HeapScaling;
 import io.escrowmq.storage.commitlog.coldread.ColdReadLoader;
 import io.escrowmq.storage.commitlog.log.DiskPressure;
 import io.escrowmq.storage.commitlog.log.SegmentOptions;
@@ -26,6 +27,7 @@ record CommitLogOptions(
   private static final long MIB = 1024 * 1024;
   private static final long DEFAULT_SEGMENT_BYTES = 256 * MIB;
   private static final long DEFAULT_SPARE_BYTES = 1024 * MIB;
+  private static final long DEFAULT_RING_BYTES = 64 * MIB;
 
   // The defaults are at most these fractions of the store's size limit.
   private static final int SEGMENT_DIVISOR = 32;
@@ -58,9 +60,9 @@ record CommitLogOptions(
           "With direct-io, memory outside the heap from which the newest messages are read; 1 MB to 1 GB.");
   private static final StorageOption RING =
       StorageOption.size(
-          "ring-bytes",
-          64 * MIB,
-          "Memory for writes that wait to be written to disk; a power of two, 1 MB to 1 GB.");
+          "ring-bytes", DEFAULT_RING_BYTES,
+          "Memory for writes that wait to be written to disk; a power of two, 1 MB to 1 GB."
++ " The default shrinks with a heap below 512 MB.");
   private static final StorageOption GROUP =
       StorageOption.size("group-bytes", MIB, "Maximum number of bytes written before one sync.");
   private static final StorageOption CHECKPOINT_LOG =
@@ -119,7 +121,7 @@ record CommitLogOptions(
         Math.min(
             DEFAULT_SEGMENT_BYTES, Math.max(firstBytes, retention.maxBytes() / SEGMENT_DIVISOR));
     long segmentBytes = reader.number(SEGMENT.key(), defaultSegmentBytes, 64 * 1024, 4096 * MIB);
-    long ringBytes = reader.number(RING, MIB, 1024 * MIB);
+    long ringBytes = reader.number(RING.key(), HeapScaling.scale(DEFAULT_RING_BYTES), MIB, 1024 * MIB);
     if (Long.bitCount(ringBytes) != 1) {
       reader.refuse(RING.key(), "must be a power of two, got " + OptionReader.size(ringBytes));
     }

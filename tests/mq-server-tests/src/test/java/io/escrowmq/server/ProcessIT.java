@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.escrowmq.commandline.CliRun;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -60,4 +61,11 @@ final class ProcessIT {
           .doesNotContain("\tat ");
     }
   }
+
+@Test void aHeapThatIsTooSmallIsRefusedWithTheNeededSize() throws Exception {
+try (ServerProcess server = ServerProcess.start(List.of("-Xmx24m"), directory)) {
+assertThat(server.awaitExit()).isEqualTo(1);
+assertThat(server.errors()).contains("the heap has 24 MB", "MQ_HEAP=64m").doesNotContain("\tat ");
+}
+}
 }

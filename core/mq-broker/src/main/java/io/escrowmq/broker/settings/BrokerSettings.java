@@ -1,5 +1,6 @@
 package io.escrowmq.broker.settings;
 
+import io.escrowmq.spi.storage.engine.HeapScaling;
 import io.escrowmq.stream.coordinator.StreamLimits;
 import io.escrowmq.tx.rules.CheckPolicy;
 import java.time.Duration;
@@ -230,7 +231,7 @@ public record BrokerSettings(
     /** Generous limits for one server with a 1 GB heap. */
     public static final Limits DEFAULT =
         new Limits(
-            4 * MIB, 128L * MIB, 1024, 256 * KIB, 4 * MIB, 100_000, 4096, Duration.ofDays(365));
+            4 * MIB, HeapScaling.scale(128L * MIB), 1024, 256 * KIB, 4 * MIB, 100_000, 4096, Duration.ofDays(365));
 
     public Limits {
       Positive.require("maxMessageBytes", maxMessageBytes);

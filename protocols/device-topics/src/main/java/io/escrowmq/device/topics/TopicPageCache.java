@@ -4,6 +4,7 @@ import io.escrowmq.device.topics.rows.QueueOffsets;
 import io.escrowmq.spi.protocol.devices.DeviceLog;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.ReadLimits;
+import io.escrowmq.spi.storage.engine.HeapScaling;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -21,7 +22,7 @@ final class TopicPageCache {
   private static final ReadLimits LONG_PAGE = new ReadLimits(16_384, 4 << 20);
 
   private static final int LONG_PAGE_MIN_SESSIONS = 1_000;
-  private static final long MAX_CACHED_BYTES = 32 << 20;
+  private static final long MAX_CACHED_BYTES = HeapScaling.scale(32 << 20);
 
   private final DeviceLog log;
   private final Deque<Page> cached = new ArrayDeque<>();

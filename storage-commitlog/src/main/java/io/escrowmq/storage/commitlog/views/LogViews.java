@@ -4,6 +4,7 @@ import io.escrowmq.rocksdb.files.RowKeys;
 import io.escrowmq.rocksdb.files.StoredTables;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.Tables;
+import io.escrowmq.spi.storage.engine.HeapScaling;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -15,7 +16,7 @@ import java.util.function.LongUnaryOperator;
  */
 public final class LogViews implements AutoCloseable {
 
-  private static final long MAX_UNFLUSHED_BYTES = 64L << 20;
+  private static final long MAX_UNFLUSHED_BYTES = HeapScaling.scale(64L << 20);
 
   private final ViewStore store;
   private final QueuesView queuesView;

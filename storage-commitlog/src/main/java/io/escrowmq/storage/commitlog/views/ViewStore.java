@@ -15,6 +15,7 @@ import io.escrowmq.rocksdb.files.RowVisitor;
 import io.escrowmq.rocksdb.files.StoredTables;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.Tables;
+import io.escrowmq.spi.storage.engine.HeapScaling;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -49,7 +50,7 @@ import org.rocksdb.WriteOptions;
  */
 public final class ViewStore implements AutoCloseable {
 
-  private static final long CACHE_BYTES = 64L << 20;
+  private static final long CACHE_BYTES = HeapScaling.scale(64L << 20);
   private static final long NEVER_FULL_BYTES = 1L << 30;
   private static final long ARENA_BLOCK_BYTES = 256L << 10;
   private static final int BLOOM_BITS_PER_KEY = 10;
