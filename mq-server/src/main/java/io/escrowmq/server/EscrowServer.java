@@ -51,7 +51,7 @@ public class EscrowServer {
       NodeEnvironment nodeEnvironment, String... args) {
     try {
       HeapSizeCheck.require();
-return application(nodeEnvironment).run(args);
+      return application(nodeEnvironment).run(args);
     } catch (RuntimeException e) {
       StartFailureFormatter.print(e);
       System.exit(1);

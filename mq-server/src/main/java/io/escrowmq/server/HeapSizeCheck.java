@@ -6,18 +6,29 @@ import java.lang.management.ManagementFactory;
 
 /** Refuses a heap in which the server cannot run, before the framework runs out of memory. */
 final class HeapSizeCheck {
-private static final long MIN_HEAP_MB = 64;
+  private static final long MIN_HEAP_MB = 64;
 
-private HeapSizeCheck() {}
+  private HeapSizeCheck() {}
 
-static void require() {
-long heapMb = Runtime.getRuntime().maxMemory() >> 20;
-if (heapMb < MIN_HEAP_MB) {
-// Some collectors report less than the configured size.
-heapMb = Long.parseLong(ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class).getVMOption("MaxHeapSize").getValue()) >> 20; }
-if (heapMb < MIN_HEAP_MB) {
-throw new NodeStartException("The heap is too small", "MQ_HEAP, or Java's option -Xmx", "the heap has %s MB, and a server needs at least %s MB".formatted(heapMb, MIN_HEAP_MB),
-"Set MQ_HEAP=%sm or more. The option --small also reduces the memory outside the heap.".formatted(MIN_HEAP_MB), null);
-}
-}
+  static void require() {
+    long heapMb = Runtime.getRuntime().maxMemory() >> 20;
+    if (heapMb < MIN_HEAP_MB) {
+      // Some collectors report less than the configured size.
+      heapMb =
+          Long.parseLong(
+                  ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class)
+                      .getVMOption("MaxHeapSize")
+                      .getValue())
+              >> 20;
+    }
+    if (heapMb < MIN_HEAP_MB) {
+      throw new NodeStartException(
+          "The heap is too small",
+          "MQ_HEAP, or Java's option -Xmx",
+          "the heap has %s MB, and a server needs at least %s MB".formatted(heapMb, MIN_HEAP_MB),
+          "Set MQ_HEAP=%sm or more. The option --small also reduces the memory outside the heap."
+              .formatted(MIN_HEAP_MB),
+          null);
+    }
+  }
 }

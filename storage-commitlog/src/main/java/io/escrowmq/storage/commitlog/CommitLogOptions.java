@@ -60,9 +60,10 @@ record CommitLogOptions(
           "With direct-io, memory outside the heap from which the newest messages are read; 1 MB to 1 GB.");
   private static final StorageOption RING =
       StorageOption.size(
-          "ring-bytes", DEFAULT_RING_BYTES,
+          "ring-bytes",
+          DEFAULT_RING_BYTES,
           "Memory for writes that wait to be written to disk; a power of two, 1 MB to 1 GB."
-+ " The default shrinks with a heap below 512 MB.");
+              + " The default shrinks with a heap below 512 MB.");
   private static final StorageOption GROUP =
       StorageOption.size("group-bytes", MIB, "Maximum number of bytes written before one sync.");
   private static final StorageOption CHECKPOINT_LOG =
@@ -121,7 +122,8 @@ record CommitLogOptions(
         Math.min(
             DEFAULT_SEGMENT_BYTES, Math.max(firstBytes, retention.maxBytes() / SEGMENT_DIVISOR));
     long segmentBytes = reader.number(SEGMENT.key(), defaultSegmentBytes, 64 * 1024, 4096 * MIB);
-    long ringBytes = reader.number(RING.key(), HeapScaling.scale(DEFAULT_RING_BYTES), MIB, 1024 * MIB);
+    long ringBytes =
+        reader.number(RING.key(), HeapScaling.scale(DEFAULT_RING_BYTES), MIB, 1024 * MIB);
     if (Long.bitCount(ringBytes) != 1) {
       reader.refuse(RING.key(), "must be a power of two, got " + OptionReader.size(ringBytes));
     }

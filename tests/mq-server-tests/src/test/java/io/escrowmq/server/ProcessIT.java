@@ -62,10 +62,13 @@ final class ProcessIT {
     }
   }
 
-@Test void aHeapThatIsTooSmallIsRefusedWithTheNeededSize() throws Exception {
-try (ServerProcess server = ServerProcess.start(List.of("-Xmx24m"), directory)) {
-assertThat(server.awaitExit()).isEqualTo(1);
-assertThat(server.errors()).contains("the heap has 24 MB", "MQ_HEAP=64m").doesNotContain("\tat ");
-}
-}
+  @Test
+  void aHeapThatIsTooSmallIsRefusedWithTheNeededSize() throws Exception {
+    try (ServerProcess server = ServerProcess.start(List.of("-Xmx24m"), directory)) {
+      assertThat(server.awaitExit()).isEqualTo(1);
+      assertThat(server.errors())
+          .contains("the heap has 24 MB", "MQ_HEAP=64m")
+          .doesNotContain("\tat ");
+    }
+  }
 }

@@ -231,7 +231,14 @@ public record BrokerSettings(
     /** Generous limits for one server with a 1 GB heap. */
     public static final Limits DEFAULT =
         new Limits(
-            4 * MIB, HeapScaling.scale(128L * MIB), 1024, 256 * KIB, 4 * MIB, 100_000, 4096, Duration.ofDays(365));
+            4 * MIB,
+            HeapScaling.scale(128L * MIB),
+            1024,
+            256 * KIB,
+            4 * MIB,
+            100_000,
+            4096,
+            Duration.ofDays(365));
 
     public Limits {
       Positive.require("maxMessageBytes", maxMessageBytes);

@@ -2,20 +2,22 @@ package io.escrowmq.spi.storage.engine;
 
 /** Scales buffers and caches down with the heap, so that one setting sizes a small server. */
 public final class HeapScaling {
-/** The smallest heap with which everything has its full size. */
-private static final long FULL_SIZE_HEAP_BYTES = 512L << 20;
+  /** The smallest heap with which everything has its full size. */
+  private static final long FULL_SIZE_HEAP_BYTES = 512L << 20;
 
-private static final int MAX_DIVISOR = 8;
+  private static final int MAX_DIVISOR = 8;
 
-private HeapScaling() {}
+  private HeapScaling() {}
 
-/** Returns a size for this JVM's heap. A power of two stays a power of two. */
-public static long scale(long fullBytes) { return scale(fullBytes, Runtime.getRuntime().maxMemory()); }
+  /** Returns a size for this JVM's heap. A power of two stays a power of two. */
+  public static long scale(long fullBytes) {
+    return scale(fullBytes, Runtime.getRuntime().maxMemory());
+  }
 
-static long scale(long fullBytes, long heapBytes) {
-long heap = Math.min(heapBytes, FULL_SIZE_HEAP_BYTES);
-// Some collectors report the heap without one survivor space.
-long rounded = Long.highestOneBit(heap + heap / 6);
-return fullBytes / Math.min(MAX_DIVISOR, FULL_SIZE_HEAP_BYTES / rounded);
-}
+  static long scale(long fullBytes, long heapBytes) {
+    long heap = Math.min(heapBytes, FULL_SIZE_HEAP_BYTES);
+    // Some collectors report the heap without one survivor space.
+    long rounded = Long.highestOneBit(heap + heap / 6);
+    return fullBytes / Math.min(MAX_DIVISOR, FULL_SIZE_HEAP_BYTES / rounded);
+  }
 }

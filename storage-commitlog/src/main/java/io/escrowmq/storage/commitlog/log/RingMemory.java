@@ -18,7 +18,10 @@ final class RingMemory {
 
   private static final int PAGE_BYTES = 4096;
 
-  /** For a smaller ring, linking the C library would cost more than it saves. An arena's memory counts against the limit of direct memory, which a small heap makes small too. */
+  /**
+   * For a smaller ring, linking the C library would cost more than it saves. An arena's memory
+   * counts against the limit of direct memory, which a small heap makes small too.
+   */
   static final int MIN_LAZY_BYTES = 8 << 20;
 
   private RingMemory() {}
