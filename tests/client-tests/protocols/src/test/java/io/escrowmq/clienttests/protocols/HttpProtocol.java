@@ -47,7 +47,7 @@ record HttpProtocol() implements ProtocolUnderTest {
     return thread::interrupt;
   }
 
-  /** Asks for messages, and acknowledges each one. */
+  /** Asks for messages, and acknowledges those of a response together. */
   private record Receiver(RestClient client, Wish wish, Consumer<PlainMessage> inbox) {
 
     private static final JsonMapper JSON = new JsonMapper();
@@ -66,9 +66,10 @@ record HttpProtocol() implements ProtocolUnderTest {
     void run(JsonNode first) {
       try {
         for (JsonNode messages = first; !Thread.interrupted(); messages = receive(5_000)) {
-          for (JsonNode message : messages) {
-            inbox.accept(plain(message));
-            String _ = ask("ack", Map.of("receipts", message.path("receipt")));
+          messages.forEach(message -> inbox.accept(plain(message)));
+          List<JsonNode> receipts = messages.valueStream().map(it -> it.path("receipt")).toList();
+          if (!receipts.isEmpty()) {
+            String _ = ask("ack", Map.of("receipts", receipts));
           }
         }
       } catch (IllegalStateException | UncheckedIOException e) {
