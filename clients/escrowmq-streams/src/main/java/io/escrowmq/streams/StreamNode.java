@@ -1,5 +1,6 @@
 package io.escrowmq.streams;
 
+import java.util.function.BiFunction;
 import static java.util.Objects.requireNonNull;
 
 import io.escrowmq.streams.internal.EventTimeSource;
@@ -118,7 +119,9 @@ final class StreamNode<V> implements Stream<V>, CompiledTopology.Sink<V> {
     return changed;
   }
 
-  @Override
+  @Override public <R> Stream<R> mapWithTime(BiFunction<V, Instant, R> change, Format<R> values) { StreamNode<R> changed = then("map with time", values); next.add((value, input, context) -> changed.accept(change.apply(value, Instant.ofEpochMilli(context.timeMs())), context)); return changed; }
+
+@Override
   public <R> Stream<R> flatMap(Function<V, List<R>> change, Format<R> values) {
     StreamNode<R> changed = then("flat map", values);
     next.add((value, input, processingContext) ->
@@ -188,4 +191,5 @@ final class StreamNode<V> implements Stream<V>, CompiledTopology.Sink<V> {
     next.add((value, input, processingContext) ->
         StandardFormats.send(topic, format, value, processingContext));
   }
+
 }

@@ -1,0 +1,57 @@
+package io.escrowmq.sql;
+
+import io.escrowmq.sql.row.ScalarText;
+import io.escrowmq.sql.script.ScriptParser;
+import io.escrowmq.sql.table.TableInference;
+import io.escrowmq.streams.Topology;
+import java.util.Comparator;
+import java.util.List;
+
+/** Compiles SQL scripts to stream topologies. {@code docs/sql-reference.md} describes the language. Thread-safe. */
+public final class Sql {
+  /** The maximum size of a script in UTF-8. */
+  public static final int MAX_SCRIPT_BYTES = ScriptParser.MAX_SCRIPT_BYTES;
+
+  private Sql() {}
+
+  /**
+   * Compiles a script for an application or for {@code TestStreams}. A topology does not carry the settings
+   * {@code on-error} and {@code idle-after}; for a script with these, use {@link #compile}.
+   *
+   * @param application the name of the stream application
+   * @throws SqlScriptException if the script is invalid, or has a destination or one of these settings
+   */
+  public static Topology topology(String application, String script, SqlFunction... functions) {
+    CompiledScript compiled = compile(application, script, List.of(functions));
+    compiled.requireNoInstanceSettings();
+    return compiled.applicationTopology();
+  }
+
+  /**
+   * Compiles a script.
+   *
+   * @param job 1 to 48 letters, digits, {@code -} and {@code _}
+   * @throws SqlScriptException if the script is invalid
+   * @throws IllegalArgumentException if the job's name or a function's declaration is invalid
+   */
+  public static CompiledScript compile(String job, String script, List<SqlFunction> functions) {
+    return SqlScriptException.reporting(() -> new ScriptCompiler(job, ScriptParser.parse(script), functions, false).compile());
+  }
+
+  /**
+   * Decodes a script file in UTF-8, or in UTF-16 with a byte-order mark.
+   *
+   * @throws IllegalArgumentException if the file has another encoding
+   */
+  public static String scriptText(byte[] file) { return ScalarText.decode(file); }
+
+  /**
+   * Returns a CREATE TABLE statement that fits messages of a topic.
+   *
+   * @throws IllegalArgumentException if the sample is empty
+   */
+  public static String describe(String topic, List<SqlMessage> sample) {
+    if (sample.isEmpty()) { throw new IllegalArgumentException("the topic " + topic + " has no messages to infer columns from; send a message, or write its CREATE TABLE"); }
+    return TableInference.createTable(topic, sample.stream().sorted(Comparator.comparing(SqlMessage::arrived)).map(SqlMessage::body).toList(), sample.stream().anyMatch(it -> !it.tag().isEmpty()));
+  }
+}

@@ -1,0 +1,16 @@
+package io.escrowmq.sql;
+
+import java.util.List;
+import java.util.Map;
+
+/**
+ * A table that a script writes, or delivers to a destination.
+ *
+ * @param format {@code json} or {@code raw}
+ * @param columns the columns of the message body; in a trial run, also the written metadata
+ * @param options the table's WITH clause
+ * @param written false if no INSERT writes the table
+ * @param updating whether a row replaces the earlier row with the same ordering key
+ * @param line the line of the table's declaration, or else of its INSERT
+ */
+public record SqlOutput(String table, String topic, String format, List<SqlColumn> columns, List<String> primaryKey, Map<String, String> options, boolean written, boolean updating, int line, int column) {}

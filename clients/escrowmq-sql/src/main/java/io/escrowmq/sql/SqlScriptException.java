@@ -1,0 +1,42 @@
+package io.escrowmq.sql;
+
+import io.escrowmq.sql.script.InvalidScriptException;
+import io.escrowmq.sql.script.Position;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Thrown for a script that is wrong or unsupported. The message has the line, the column and the reason. */
+public final class SqlScriptException extends IllegalArgumentException {
+  private static final long serialVersionUID = 1L;
+
+  private final int line;
+  private final int column;
+  private final String reason;
+
+  SqlScriptException(Position position, String reason, @Nullable Throwable cause) {
+    super(position + ": " + reason, cause);
+    this.line = position.line();
+    this.column = position.column();
+    this.reason = reason;
+  }
+
+  static <T> T reporting(Supplier<T> compilation) {
+    try {
+      return compilation.get();
+    } catch (InvalidScriptException e) {
+      throw new SqlScriptException(e.position().or(Position.START), e.reason(), e.getCause());
+    } catch (StackOverflowError e) {
+      // Chains of joins, unions or views need no parentheses, so the parser's limit misses them.
+      throw new SqlScriptException(Position.START, "the script is nested too deeply; split it into several jobs", null);
+    }
+  }
+
+  /** Returns the line, counted from 1. */
+  public int line() { return line; }
+
+  /** Returns the column, counted from 1 in UTF-16 code units. */
+  public int column() { return column; }
+
+  /** Returns the cause and the remedy, without the place. */
+  public String reason() { return reason; }
+}

@@ -1,0 +1,123 @@
+package io.escrowmq.sql.expression;
+
+import static java.util.Objects.requireNonNull;
+
+import io.escrowmq.sql.row.Row;
+import io.escrowmq.sql.row.RowException;
+import io.escrowmq.sql.row.SqlTypes;
+import io.escrowmq.sql.row.SqlValues;
+import java.math.BigDecimal;
+import java.math.RoundingMode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.apache.calcite.rel.type.RelDataType;
+import org.apache.calcite.sql.SqlKind;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An aggregate over the values that are not NULL. Accumulators are immutable values that {@link
+ * RowFormat} can store ({@code docs/formats/sql.md}); null is the empty accumulator.
+ */
+public final class AggregateFunction {
+  public static final int MAX_DISTINCT_VALUES = 1_000;
+
+  private static final Set<SqlKind> SUMMING = Set.of(SqlKind.COUNT, SqlKind.SUM, SqlKind.AVG);
+  private static final Set<SqlKind> SELECTING = Set.of(SqlKind.MIN, SqlKind.MAX, SqlKind.FIRST_VALUE, SqlKind.LAST_VALUE);
+
+  private final SqlKind kind;
+  private final boolean distinct;
+  private final RelDataType type;
+
+  private AggregateFunction(SqlKind kind, boolean distinct, RelDataType type) {
+    this.kind = kind;
+    this.distinct = distinct;
+    this.type = type;
+  }
+
+  /** Throws {@link IllegalArgumentException} if the aggregate is not supported. */
+  public static AggregateFunction of(SqlKind kind, boolean distinct, RelDataType resultType) {
+    if (!SUMMING.contains(kind) && !SELECTING.contains(kind)) {
+      throw new IllegalArgumentException("the aggregate " + kind + " is not supported; use COUNT, SUM, AVG, MIN, MAX, FIRST_VALUE or LAST_VALUE");
+    }
+    if (distinct && kind == SqlKind.LAST_VALUE) { throw new IllegalArgumentException("LAST_VALUE does not support DISTINCT; remove DISTINCT"); }
+    return new AggregateFunction(kind, distinct && SUMMING.contains(kind), resultType);
+  }
+
+  public boolean usesTime() { return kind == SqlKind.FIRST_VALUE || kind == SqlKind.LAST_VALUE; }
+
+  public @Nullable Object add(@Nullable Object state, @Nullable Object value, long timeMs) {
+    return value == null ? state : merge(state, distinct ? List.of(value) : single(value, timeMs));
+  }
+
+  private Object single(Object value, long timeMs) {
+    return switch (kind) {
+      case COUNT -> 1L;
+      case AVG -> Row.of(1L, value instanceof Long integer ? BigDecimal.valueOf(integer) : value);
+      case FIRST_VALUE, LAST_VALUE -> Row.of(timeMs, value);
+      default -> value;
+    };
+  }
+
+  public @Nullable Object merge(@Nullable Object earlier, @Nullable Object later) {
+    if (earlier == null || later == null) { return earlier == null ? later : earlier; }
+    try {
+      return distinct ? union((List<?>) earlier, (List<?>) later) : combine(earlier, later);
+    } catch (ArithmeticException | IllegalArgumentException e) {
+      throw overflow();
+    }
+  }
+
+  private Object combine(Object earlier, Object later) {
+    return switch (kind) {
+      case MIN -> SqlValues.compare(earlier, later) <= 0 ? earlier : later;
+      case MAX -> SqlValues.compare(earlier, later) >= 0 ? earlier : later;
+      case FIRST_VALUE -> head(earlier) <= head(later) ? earlier : later;
+      case LAST_VALUE -> head(earlier) > head(later) ? earlier : later;
+      case AVG -> Row.of(head(earlier) + head(later), sum(payload(earlier), payload(later)));
+      default -> sum(earlier, later);
+    };
+  }
+
+  /** Returns the count of an average, or the time of a first or last value. */
+  private static long head(Object pair) { return ((Row) pair).getLong(0); }
+
+  private static Object payload(Object pair) { return requireNonNull(((Row) pair).get(1)); }
+
+  private Object sum(Object left, Object right) {
+    if (left instanceof Long integer) { return Math.addExact(integer, (Long) right); }
+    else if (left instanceof Double floating) { return SqlValues.finite(floating + (Double) right); }
+    BigDecimal sum = ((BigDecimal) left).add((BigDecimal) right);
+    return kind == SqlKind.AVG ? sum : SqlValues.exact(sum, type);
+  }
+
+  private List<?> union(List<?> earlier, List<?> later) {
+    List<Object> all = new ArrayList<>(earlier);
+    later.stream().filter(it -> !earlier.contains(it)).forEach(all::add);
+    if (all.size() > MAX_DISTINCT_VALUES) {
+      throw new RowException(kind + "(DISTINCT ...) has more than " + MAX_DISTINCT_VALUES + " values in one group; apply " + kind + " to a subquery with SELECT DISTINCT");
+    }
+    return all;
+  }
+
+  public @Nullable Object result(@Nullable Object state) {
+    if (state == null) { return kind == SqlKind.COUNT ? Long.valueOf(0) : null; }
+    try {
+      Object total = distinct ? ((List<?>) state).stream().map(it -> single(it, 0)).reduce(this::combine).orElseThrow() : state;
+      return switch (kind) {
+        case AVG -> average(payload(total), head(total));
+        case FIRST_VALUE, LAST_VALUE -> payload(total);
+        default -> total;
+      };
+    } catch (ArithmeticException | IllegalArgumentException e) {
+      throw overflow();
+    }
+  }
+
+  private Object average(Object sum, long count) {
+    if (sum instanceof Double floating) { return SqlValues.finite(floating / (double) count); }
+    return SqlValues.exact(((BigDecimal) sum).divide(BigDecimal.valueOf(count), type.getScale(), RoundingMode.HALF_UP), type);
+  }
+
+  private RowException overflow() { return new RowException(kind + " is out of range for " + SqlTypes.name(type) + "; CAST its argument to a wider type"); }
+}

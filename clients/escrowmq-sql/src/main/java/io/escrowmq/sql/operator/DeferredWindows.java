@@ -1,0 +1,56 @@
+package io.escrowmq.sql.operator;
+
+import io.escrowmq.sql.plan.WindowAssignment;
+import io.escrowmq.sql.plan.WindowSpec;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.calcite.plan.RelOptUtil;
+import org.apache.calcite.rel.RelNode;
+import org.apache.calcite.rel.core.Aggregate;
+import org.apache.calcite.rel.core.Filter;
+import org.apache.calcite.rel.core.Project;
+import org.apache.calcite.rex.RexInputRef;
+import org.apache.calcite.rex.RexNode;
+import org.apache.calcite.util.ImmutableBitSet;
+
+/**
+ * The input of an aggregate that can assign its own windows, so that a row of a HOP is repartitioned
+ * only once. Only projections and filters that do not read the window columns may lie in between.
+ *
+ * @param sources for each column of the input, its index in the window function's result, or -1 if it is computed
+ */
+record DeferredWindows(RelNode input, WindowAssignment assignment, List<Integer> sources) {
+  static Optional<RelNode> inputOf(Aggregate aggregate) { return find(aggregate.getInput()).filter(it -> it.suits(aggregate)).map(DeferredWindows::input); }
+
+  private static Optional<DeferredWindows> find(RelNode node) {
+    if (node instanceof WindowAssignment assignment) {
+      return Optional.of(new DeferredWindows(assignment.defer(), assignment, ImmutableBitSet.range(node.getRowType().getFieldCount()).asList()));
+    } else if (node instanceof Filter filter) {
+      return find(filter.getInput()).filter(it -> !it.readsWindow(RelOptUtil.InputFinder.bits(filter.getCondition()).asList())).map(it -> it.below(node, it.sources));
+    } else if (node instanceof Project project && !project.containsOver()) {
+      List<RexNode> computed = project.getProjects().stream().filter(it -> !(it instanceof RexInputRef)).toList();
+      return find(project.getInput()).filter(it -> !it.readsWindow(RelOptUtil.InputFinder.bits(computed, null).asList()))
+          .map(it -> it.below(node, project.getProjects().stream().map(each -> each instanceof RexInputRef column ? it.sources.get(column.getIndex()) : Integer.valueOf(-1)).toList()));
+    }
+    return Optional.empty();
+  }
+
+  private DeferredWindows below(RelNode parent, List<Integer> parentSources) {
+    return new DeferredWindows(parent.copy(parent.getTraitSet(), List.of(input)), assignment, parentSources);
+  }
+
+  private int windowStart() { return assignment.getInput().getRowType().getFieldCount(); }
+
+  private boolean readsWindow(List<Integer> columns) { return columns.stream().anyMatch(it -> sources.get(it) >= windowStart()); }
+
+  private boolean suits(Aggregate aggregate) {
+    Set<Integer> grouped = new HashSet<>();
+    aggregate.getGroupSet().forEach(it -> grouped.add(sources.get(it)));
+    boolean byWindow = grouped.remove(windowStart()) && grouped.remove(windowStart() + 1);
+    grouped.remove(windowStart() + 2);
+    return byWindow && aggregate.getAggCallList().stream().noneMatch(it -> readsWindow(it.getArgList()))
+        && (assignment.call().spec().kind() != WindowSpec.Kind.SESSION || grouped.equals(Set.copyOf(assignment.call().partitionKey())));
+  }
+}

@@ -1,0 +1,31 @@
+package io.escrowmq.sql.operator;
+
+import io.escrowmq.sql.expression.Expression;
+import io.escrowmq.sql.script.Position;
+import java.util.Optional;
+import java.util.concurrent.atomic.LongAdder;
+import org.apache.calcite.plan.RelOptUtil;
+import org.apache.calcite.rel.RelNode;
+import org.apache.calcite.rel.core.Filter;
+import org.apache.calcite.rex.RexNode;
+import org.apache.calcite.util.ImmutableBitSet;
+
+/** Translates WHERE and HAVING. */
+final class FilterTranslator implements OperatorTranslator {
+  @Override public Optional<Relation> translate(RelNode node, ImmutableBitSet needed, TranslationContext context) {
+    if (!(node instanceof Filter filter)) { return Optional.empty(); }
+    Relation input = context.appendOnly(filter.getInput(), needed.union(RelOptUtil.InputFinder.bits(filter.getCondition())), "a filter");
+    return Optional.of(apply(input, filter.getCondition(), context));
+  }
+
+  static Relation apply(Relation input, RexNode condition, TranslationContext context) {
+    input.requireValues(RelOptUtil.InputFinder.bits(condition), Position.of(condition));
+    Expression test = context.expressions().compile(condition);
+    LongAdder filtered = context.filtered();
+    return input.with(input.rows().filter(row -> {
+      boolean passes = test.isTrue(row);
+      if (!passes) { filtered.increment(); }
+      return passes;
+    }), input.columns());
+  }
+}

@@ -1,0 +1,47 @@
+package io.escrowmq.sql.operator;
+
+import io.escrowmq.sql.row.Row;
+import io.escrowmq.sql.row.RowFormat;
+import io.escrowmq.sql.table.MessageReader;
+import io.escrowmq.streams.InputMessage;
+import io.escrowmq.streams.Stream;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.LongAdder;
+
+/** Reads a topic with its metadata for one or more tables. The library allows one timestamp step per topic. */
+final class SharedTopic {
+  private final List<Member> members = new ArrayList<>();
+  private final LongAdder filtered;
+
+  /** The index of a member, the event time, and the member's row. */
+  private final Stream<Row> tagged;
+
+  private record Member(MessageReader reader, int timeColumn) {}
+
+  SharedTopic(Stream<InputMessage<byte[]>> messages, LongAdder filtered) {
+    this.filtered = filtered;
+    this.tagged = messages.flatMap(this::read, RowFormat.INSTANCE).timestamps(it -> Instant.ofEpochMilli(it.getLong(1)));
+  }
+
+  /** Adds a table, before the topology starts, and returns its rows. */
+  Stream<Row> add(MessageReader reader, int timeColumn) {
+    int index = members.size();
+    members.add(new Member(reader, timeColumn));
+    return tagged.filter(it -> it.getLong(0) == index).map(it -> it.getRow(2), RowFormat.INSTANCE);
+  }
+
+  private List<Row> read(InputMessage<byte[]> message) {
+    List<Row> rows = new ArrayList<>(1);
+    for (int i = 0; i < members.size(); i++) {
+      Member member = members.get(i);
+      if (member.reader().accepts(message)) {
+        Row row = member.reader().read(message);
+        rows.add(Row.of((long) i, member.timeColumn() < 0 ? message.sent().toEpochMilli() : row.getLong(member.timeColumn()), row));
+      }
+    }
+    if (rows.isEmpty()) { filtered.increment(); }
+    return rows;
+  }
+}

@@ -1,0 +1,57 @@
+package io.escrowmq.sql.pattern;
+
+import static java.util.Objects.requireNonNull;
+
+import io.escrowmq.sql.row.Row;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The stored state of one partition ({@code docs/formats/sql.md}). */
+final class MatchState {
+  /** The attempts that are not yet decided, in the order of their first rows. */
+  final List<Attempt> attempts = new ArrayList<>();
+
+  /** The rows that PREV can still read, newest first. Each row begins with its event time. */
+  final List<Row> recent = new ArrayList<>();
+
+  /** The number of the last row, counted from 1 since the state was last empty. */
+  long rowNumber;
+
+  /** One way to continue an attempt, which waits at an instruction. */
+  record PartialMatch(int instruction, long resumeAt, Row accumulators) {
+    Row toRow() { return Row.of((long) instruction, resumeAt, accumulators); }
+
+    static PartialMatch of(Row row) { return new PartialMatch((int) row.getLong(0), row.getLong(1), row.getRow(2)); }
+  }
+
+  /**
+   * The search for the match that starts at one row.
+   *
+   * @param deadlineMs the last event time that the match can include
+   * @param partials in order of preference; each is preferred to {@code best}
+   * @param best the best complete match so far
+   */
+  record Attempt(long firstRow, long deadlineMs, List<PartialMatch> partials, @Nullable PartialMatch best) {
+    Attempt with(List<PartialMatch> remaining, @Nullable PartialMatch complete) { return new Attempt(firstRow, deadlineMs, remaining, complete); }
+
+    Row toRow() { return Row.of(firstRow, deadlineMs, partials.stream().map(PartialMatch::toRow).toList(), best == null ? null : best.toRow()); }
+
+    static Attempt of(Row row) {
+      return new Attempt(row.getLong(0), row.getLong(1), rows(row, 2).stream().map(PartialMatch::of).toList(), row.get(3) instanceof Row best ? PartialMatch.of(best) : null);
+    }
+  }
+
+  MatchState(@Nullable Row stored) {
+    if (stored != null) {
+      rowNumber = stored.getLong(0);
+      rows(stored, 1).forEach(it -> attempts.add(Attempt.of(it)));
+      recent.addAll(rows(stored, 2));
+    }
+  }
+
+  @Nullable Row toRow() { return attempts.isEmpty() && recent.isEmpty() ? null : Row.of(rowNumber, attempts.stream().map(Attempt::toRow).toList(), recent); }
+
+  @SuppressWarnings("unchecked")
+  private static List<Row> rows(Row row, int index) { return (List<Row>) requireNonNull(row.get(index)); }
+}

@@ -1,0 +1,137 @@
+package io.escrowmq.sql.pattern;
+
+import io.escrowmq.sql.expression.Expression;
+import io.escrowmq.sql.pattern.MatchState.Attempt;
+import io.escrowmq.sql.pattern.MatchState.PartialMatch;
+import io.escrowmq.sql.row.Row;
+import io.escrowmq.sql.row.RowException;
+import io.escrowmq.streams.Context;
+import io.escrowmq.streams.Processor;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the matches in the rows of a partition, which arrive in event-time order and begin with
+ * their event time. Emits the key and the terms of each match. Every row starts an attempt, whose
+ * partial matches advance together in the standard's order of preference, as in a Pike VM.
+ */
+public final class PatternMatcher implements Processor<Row, Row, Row, Row> {
+  private static final int MAX_PARTIAL_MATCHES = 1_000;
+  private static final long NO_TIMER = Long.MAX_VALUE;
+
+  private final PatternDefinition pattern;
+  private final TermEvaluator terms;
+  private final List<Expression> conditions;
+  private final List<List<Integer>> closures;
+  private final List<PartialMatch> initial;
+  private final int maxLag;
+
+  /** Partial matches with equal futures accept the same rows, so only the preferred one is kept. */
+  private record Future(int instruction, List<@Nullable Object> conditionAccumulators) {}
+
+  public PatternMatcher(PatternDefinition pattern, List<Expression> arguments, List<Expression> conditions) {
+    this.pattern = pattern;
+    this.terms = new TermEvaluator(pattern.terms(), arguments);
+    this.conditions = conditions;
+    this.closures = IntStream.rangeClosed(0, pattern.program().instructions().size()).mapToObj(pattern.program()::closure).toList();
+    this.initial = closures.get(0).stream().map(it -> new PartialMatch(it, 0, Row.nulls(pattern.terms().size()))).toList();
+    this.maxLag = pattern.terms().stream().mapToInt(PatternTerm::lag).max().orElse(0);
+  }
+
+  @Override public void event(Row key, Row row, Context<Row, Row> context) {
+    MatchState state = new MatchState(context.state());
+    long timerMs = timerMs(state);
+    long timeMs = row.getLong(0);
+    // An attempt outlives its deadline only if its timer failed and was skipped.
+    state.attempts.removeIf(it -> it.deadlineMs() < timeMs);
+    state.recent.removeIf(it -> deadlineMs(it) < timeMs);
+    state.recent.add(0, row);
+    state.rowNumber++;
+    state.attempts.add(new Attempt(state.rowNumber, deadlineMs(row), initial, null));
+    state.attempts.replaceAll(it -> advance(it, state));
+    state.recent.subList(Math.min(maxLag, state.recent.size()), state.recent.size()).clear();
+    emitDecided(key, state, context);
+    checkSize(state.attempts.stream().mapToInt(it -> Math.max(1, it.partials().size())).sum());
+    save(state, timerMs, context);
+  }
+
+  @Override public void timer(Row key, Instant due, Context<Row, Row> context) {
+    MatchState state = new MatchState(context.state());
+    long timeMs = due.toEpochMilli();
+    state.attempts.replaceAll(it -> it.deadlineMs() <= timeMs ? it.with(List.of(), it.best()) : it);
+    state.recent.removeIf(it -> deadlineMs(it) <= timeMs);
+    emitDecided(key, state, context);
+    save(state, timeMs, context);
+  }
+
+  private Attempt advance(Attempt attempt, MatchState state) {
+    List<PartialMatch> next = new ArrayList<>();
+    Set<Future> futures = new HashSet<>();
+    int shared = pattern.conditionTerms();
+    for (PartialMatch partial : attempt.partials()) {
+      int variable = pattern.program().variableAt(partial.instruction());
+      Row tested = terms.add(partial.accumulators(), variable, state.recent, 0, shared);
+      if (!conditions.get(variable).isTrue(terms.values(tested, shared, variable, state.recent, 0))) { continue; }
+      Row accumulators = terms.add(tested, variable, state.recent, shared, tested.size());
+      long resumeAt = pattern.skip().resumeAt(partial.resumeAt(), variable, state.rowNumber);
+      for (int instruction : closures.get(partial.instruction() + 1)) {
+        PartialMatch moved = new PartialMatch(instruction, resumeAt, accumulators);
+        if (instruction == PatternProgram.ACCEPT) { return attempt.with(next, moved); }
+        else if (futures.add(new Future(instruction, Arrays.asList(Arrays.copyOf(tested.toArray(), shared))))) { next.add(moved); }
+      }
+    }
+    return attempt.with(next, attempt.best());
+  }
+
+  /** Emits each match that can neither grow nor be skipped by an earlier match. */
+  private void emitDecided(Row key, MatchState state, Context<Row, Row> context) {
+    List<Attempt> undecided = new ArrayList<>();
+    long resumeAt = 0;
+    for (Attempt attempt : state.attempts) {
+      PartialMatch best = attempt.best();
+      if (attempt.firstRow() < resumeAt) { continue; }
+      if (best == null) {
+        if (!attempt.partials().isEmpty()) { undecided.add(attempt); }
+      } else if (!undecided.isEmpty() && pattern.skip().kind() != PatternDefinition.SkipKind.TO_NEXT_ROW) { undecided.add(attempt); }
+      else if (attempt.partials().isEmpty()) {
+        context.emit(terms.values(best.accumulators(), pattern.terms().size(), PatternTerm.ANY_VARIABLE, List.of(), context.time().toEpochMilli()).concat(key));
+        resumeAt = best.resumeAt();
+      } else {
+        undecided.add(attempt);
+        // A better match ends later, so the rows of this match are skipped in any case.
+        resumeAt = pattern.skip().kind() == PatternDefinition.SkipKind.PAST_LAST_ROW ? best.resumeAt() : resumeAt;
+      }
+    }
+    state.attempts.clear();
+    state.attempts.addAll(undecided);
+  }
+
+  private static void checkSize(int partialMatches) {
+    if (partialMatches > MAX_PARTIAL_MATCHES) {
+      throw new RowException("MATCH_RECOGNIZE has more than " + MAX_PARTIAL_MATCHES + " partial matches for one key; shorten WITHIN, narrow the first variable's condition, or bound a repetition, as in A{3,10}");
+    }
+  }
+
+  /** Stores the state. A state that is not empty has exactly one timer. */
+  private void save(MatchState state, long previousTimerMs, Context<Row, Row> context) {
+    long timerMs = timerMs(state);
+    if (timerMs != NO_TIMER || previousTimerMs != NO_TIMER) { context.state(state.toRow()); }
+    if (timerMs != previousTimerMs) {
+      if (previousTimerMs != NO_TIMER) { context.cancelTimer(Instant.ofEpochMilli(previousTimerMs)); }
+      if (timerMs != NO_TIMER) { context.scheduleTimer(Instant.ofEpochMilli(timerMs)); }
+    }
+  }
+
+  private long timerMs(MatchState state) {
+    if (!state.attempts.isEmpty()) { return state.attempts.get(0).deadlineMs(); }
+    return state.recent.isEmpty() ? NO_TIMER : deadlineMs(state.recent.get(0));
+  }
+
+  private long deadlineMs(Row row) { return row.getLong(0) + pattern.withinMs() - 1; }
+}

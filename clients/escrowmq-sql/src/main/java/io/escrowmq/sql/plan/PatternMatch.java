@@ -1,0 +1,35 @@
+package io.escrowmq.sql.plan;
+
+import io.escrowmq.sql.pattern.PatternDefinition;
+import java.util.List;
+import org.apache.calcite.plan.RelTraitSet;
+import org.apache.calcite.rel.RelFieldCollation;
+import org.apache.calcite.rel.RelNode;
+import org.apache.calcite.rel.SingleRel;
+import org.apache.calcite.rel.type.RelDataType;
+import org.apache.calcite.rex.RexNode;
+
+/** A MATCH_RECOGNIZE clause: the columns of PARTITION BY, followed by the measures. */
+public final class PatternMatch extends SingleRel {
+  private final Clause clause;
+
+  /**
+   * The planned clause.
+   *
+   * @param order the event time, and then the columns that order rows of the same time
+   * @param arguments the expressions over an input row that the pattern's terms read
+   * @param conditions the condition of each variable, over the terms
+   * @param measures expressions over the terms
+   */
+  public record Clause(List<Integer> partitionKey, List<RelFieldCollation> order, PatternDefinition pattern, List<RexNode> arguments, List<RexNode> conditions, List<RexNode> measures) {}
+
+  PatternMatch(RelNode input, RelDataType rowType, Clause clause) {
+    super(input.getCluster(), input.getCluster().traitSet(), input);
+    this.rowType = rowType;
+    this.clause = clause;
+  }
+
+  public Clause clause() { return clause; }
+
+  @Override public RelNode copy(RelTraitSet traits, List<RelNode> inputs) { return new PatternMatch(sole(inputs), getRowType(), clause); }
+}

@@ -1,0 +1,54 @@
+package io.escrowmq.sql.row;
+
+import static java.util.Objects.requireNonNull;
+
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** An immutable sequence of values. {@link ValueKind} lists their classes; null is SQL's NULL. */
+public final class Row {
+  private final @Nullable Object[] values;
+
+  private Row(@Nullable Object[] values) { this.values = values; }
+
+  /** Wraps the values without copying them. */
+  public static Row of(@Nullable Object... values) { return new Row(values); }
+
+  public static Row copyOf(Collection<? extends @Nullable Object> values) { return new Row(values.toArray()); }
+
+  public static Row nulls(int size) { return new Row(new Object[size]); }
+
+  public int size() { return values.length; }
+
+  public @Nullable Object get(int index) { return values[index]; }
+
+  public long getLong(int index) { return (Long) requireNonNull(values[index]); }
+
+  public Row getRow(int index) { return (Row) requireNonNull(values[index]); }
+
+  public Row select(List<Integer> indexes) {
+    @Nullable Object[] selected = new Object[indexes.size()];
+    for (int i = 0; i < selected.length; i++) { selected[i] = values[indexes.get(i)]; }
+    return new Row(selected);
+  }
+
+  public Row concat(Row other) {
+    @Nullable Object[] both = Arrays.copyOf(values, values.length + other.values.length);
+    System.arraycopy(other.values, 0, both, values.length, other.values.length);
+    return new Row(both);
+  }
+
+  /** Returns a copy of the values. */
+  public @Nullable Object[] toArray() { return values.clone(); }
+
+  public List<@Nullable Object> asList() { return Collections.unmodifiableList(Arrays.asList(values)); }
+
+  @Override public boolean equals(@Nullable Object other) { return other instanceof Row row && Arrays.equals(values, row.values); }
+
+  @Override public int hashCode() { return Arrays.hashCode(values); }
+
+  @Override public String toString() { return Arrays.toString(values); }
+}

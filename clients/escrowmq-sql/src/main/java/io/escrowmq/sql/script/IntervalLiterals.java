@@ -1,0 +1,35 @@
+package io.escrowmq.sql.script;
+
+import io.escrowmq.sql.row.SqlTypes;
+import java.time.Duration;
+import org.apache.calcite.runtime.CalciteContextException;
+import org.apache.calcite.sql.SqlIntervalLiteral;
+import org.apache.calcite.sql.SqlNode;
+import org.apache.calcite.sql.type.SqlTypeName;
+
+/** Reads the constant durations of watermarks, windows and patterns. */
+public final class IntervalLiterals {
+  static final long MAX_MS = Duration.ofDays(3_650).toMillis();
+
+  private IntervalLiterals() {}
+
+  public static long millis(SqlNode node, long minMs) {
+    if (!(node instanceof SqlIntervalLiteral literal) || !SqlTypeName.DAY_INTERVAL_TYPES.contains(literal.getTypeName())) {
+      throw Position.of(node).refuse("expected a constant interval in SECOND, MINUTE, HOUR or DAY, such as INTERVAL '5' MINUTE");
+    }
+    SqlIntervalLiteral.IntervalValue value = literal.getValueAs(SqlIntervalLiteral.IntervalValue.class);
+    long millis = value.getSign() * unsignedMillis(value, node);
+    if (millis < minMs || millis > MAX_MS) { throw Position.of(node).refuse("the interval must be from " + minMs + " ms to ten years"); }
+    return millis;
+  }
+
+  private static long unsignedMillis(SqlIntervalLiteral.IntervalValue value, SqlNode node) {
+    try {
+      // The parts are the sign inside the quotes, days, hours, minutes, seconds and milliseconds.
+      int[] parts = value.getIntervalQualifier().evaluateIntervalLiteral(value.getIntervalLiteral(), node.getParserPosition(), SqlTypes.FACTORY.getTypeSystem());
+      return parts[0] * Duration.ofDays(parts[1]).plusHours(parts[2]).plusMinutes(parts[3]).plusSeconds(parts[4]).plusMillis(parts[5]).toMillis();
+    } catch (CalciteContextException e) {
+      throw Position.of(node).refuse("the interval is malformed; write it like INTERVAL '5' MINUTE or INTERVAL '0.5' SECOND");
+    }
+  }
+}

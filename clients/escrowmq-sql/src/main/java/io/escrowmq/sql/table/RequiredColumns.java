@@ -1,0 +1,33 @@
+package io.escrowmq.sql.table;
+
+import io.escrowmq.sql.row.Row;
+import io.escrowmq.sql.script.ColumnDefinition;
+import io.escrowmq.sql.script.TableDefinition;
+import java.util.function.Predicate;
+
+/** Checks the columns of a table that must not be NULL. */
+public final class RequiredColumns {
+  private final TableDefinition table;
+  private final int[] required;
+
+  /** Covers the NOT NULL, PRIMARY KEY and WATERMARK columns that pass a test. */
+  public RequiredColumns(TableDefinition table, Predicate<ColumnDefinition> test) {
+    this.table = table;
+    this.required = table.indexesOf(test).stream().mapToInt(it -> it).filter(it -> isRequired(table, it)).toArray();
+  }
+
+  public static boolean isRequired(TableDefinition table, int column) {
+    return table.columns().get(column).notNull() || table.primaryKey().contains(column) || column == table.timeColumn();
+  }
+
+  /** Checks a row with all columns of the table, and throws {@link IllegalArgumentException}. */
+  public Row check(Row row) {
+    for (int index : required) {
+      if (row.get(index) == null) {
+        String rule = table.primaryKey().contains(index) ? "in the PRIMARY KEY" : "NOT NULL";
+        throw new IllegalArgumentException("column " + table.columns().get(index).name() + " is missing or null, but is " + (index == table.timeColumn() ? "the WATERMARK column" : rule));
+      }
+    }
+    return row;
+  }
+}
