@@ -69,6 +69,7 @@
     <module>clients/escrowmq-client</module>
     <module>clients/escrowmq-saga</module>
     <module>clients/escrowmq-streams</module>
+    <module>clients/escrowmq-sql</module>
     <module>clients/escrowmq-spring</module>
     <module>clients/escrowmq-spring-boot-starter</module>
     <module>clients/escrowmq-spring-boot-3-starter</module>
@@ -1137,6 +1138,7 @@
       <modules>
         <module>kits/dev-rocketmq-4x</module>
         <module>benchmarks/kafka</module>
+        <module>tests/flink-tests</module>
       </modules>
       <properties>
         <escrowmq.campaign>true</escrowmq.campaign>

@@ -32,7 +32,12 @@ public final class CompiledScript {
   private final List<SqlOutput> outputs;
   private final List<String> warnings;
 
-  CompiledScript(Topology topology, TranslationContext translation, Map<String, TableDefinition> tables, List<SqlOutput> outputs, List<String> warnings) {
+  CompiledScript(
+      Topology topology,
+      TranslationContext translation,
+      Map<String, TableDefinition> tables,
+      List<SqlOutput> outputs,
+      List<String> warnings) {
     this.topology = topology;
     this.translation = translation;
     this.outputs = outputs;
@@ -41,7 +46,9 @@ public final class CompiledScript {
   }
 
   /** Returns the topology, or empty if the script only delivers existing topics. */
-  public Optional<Topology> topology() { return inputTopics().isEmpty() ? Optional.empty() : Optional.of(topology); }
+  public Optional<Topology> topology() {
+    return inputTopics().isEmpty() ? Optional.empty() : Optional.of(topology);
+  }
 
   /**
    * Returns the topology for an application, which has no destinations.
@@ -51,7 +58,11 @@ public final class CompiledScript {
   public Topology applicationTopology() {
     for (SqlOutput output : outputs) {
       if (output.options().containsKey("deliver-to")) {
-        throw new SqlScriptException(new Position(output.line(), output.column()), "'deliver-to' works only in a job on the server; in an application, write a listener for the topic " + output.topic(), null);
+        throw new SqlScriptException(
+            new Position(output.line(), output.column()),
+            "'deliver-to' works only in a job on the server; in an application, write a listener for the topic "
+                + output.topic(),
+            null);
       }
     }
     return topology;
@@ -59,64 +70,122 @@ public final class CompiledScript {
 
   void requireNoInstanceSettings() {
     if (onError() != OnPoison.STOP || translation.settings().idleAfter().isPresent()) {
-      throw new SqlScriptException(Position.START, "a Topology cannot carry 'on-error' or 'idle-after'; call Sql.compile, and pass the Streams.Builder to configure", null);
+      throw new SqlScriptException(
+          Position.START,
+          "a Topology cannot carry 'on-error' or 'idle-after'; call Sql.compile, and pass the Streams.Builder to configure",
+          null);
     }
   }
 
-  /** Applies the settings {@code on-error} and {@code idle-after}, or their defaults, and returns the builder. */
+  /**
+   * Applies the settings {@code on-error} and {@code idle-after}, or their defaults, and returns
+   * the builder.
+   */
   public Streams.Builder configure(Streams.Builder builder) {
-    long graceMs = translation.sources().tables().stream().mapToLong(TableDefinition::graceMs).reduce(MIN_IDLE_MS, Math::max);
-    return builder.onPoison(onError()).idleAfter(translation.settings().idleAfter().orElse(Duration.ofMillis(graceMs)));
+    long graceMs =
+        translation.sources().tables().stream()
+            .mapToLong(TableDefinition::graceMs)
+            .reduce(MIN_IDLE_MS, Math::max);
+    return builder
+        .onPoison(onError())
+        .idleAfter(translation.settings().idleAfter().orElse(Duration.ofMillis(graceMs)));
   }
 
-  public OnPoison onError() { return translation.settings().onError(); }
+  public OnPoison onError() {
+    return translation.settings().onError();
+  }
 
   /** Returns the topics that the topology reads. */
-  public List<String> inputTopics() { return translation.sources().tables().stream().map(TableDefinition::topic).distinct().toList(); }
+  public List<String> inputTopics() {
+    return translation.sources().tables().stream().map(TableDefinition::topic).distinct().toList();
+  }
 
-  /** Returns the topics that the topology writes, including the topic of late rows if it can have any. */
-  public List<String> outputTopics() { return translation.outputTopics(); }
+  /**
+   * Returns the topics that the topology writes, including the topic of late rows if it can have
+   * any.
+   */
+  public List<String> outputTopics() {
+    return translation.outputTopics();
+  }
 
-  public List<SqlOutput> outputs() { return outputs; }
+  public List<SqlOutput> outputs() {
+    return outputs;
+  }
 
-  /** Returns the signature of each store. Another version can continue with a store only if the signatures are equal. */
-  public Map<String, String> stateSignatures() { return translation.state().signatures(); }
+  /**
+   * Returns the signature of each store. Another version can continue with a store only if the
+   * signatures are equal.
+   */
+  public Map<String, String> stateSignatures() {
+    return translation.state().signatures();
+  }
 
   /** Returns the stores that never delete a key. */
-  public List<String> unboundedState() { return translation.state().unbounded(); }
+  public List<String> unboundedState() {
+    return translation.state().unbounded();
+  }
 
-  public List<String> warnings() { return warnings; }
+  public List<String> warnings() {
+    return warnings;
+  }
 
-  long filteredRows() { return translation.filtered().sum(); }
+  long filteredRows() {
+    return translation.filtered().sum();
+  }
 
-  /** Returns a warning for each input column that none of the messages has, which usually is a misspelling. */
+  /**
+   * Returns a warning for each input column that none of the messages has, which usually is a
+   * misspelling.
+   */
   public List<String> sampleWarnings(List<SqlMessage> recent) {
     List<String> found = new ArrayList<>();
     for (TableDefinition table : translation.sources().tables()) {
       TagFilter tags = TagFilter.of(table.options().getOrDefault("tags", "#"));
-      JsonShape shape = JsonShape.ofObjects(recent.stream().filter(it -> it.topic().equals(table.topic()) && tags.matches(it.tag())).map(SqlMessage::body).toList());
+      JsonShape shape =
+          JsonShape.ofObjects(
+              recent.stream()
+                  .filter(it -> it.topic().equals(table.topic()) && tags.matches(it.tag()))
+                  .map(SqlMessage::body)
+                  .toList());
       if (!table.isRaw() && shape.count() > 0 && !shape.isTruncated()) {
-        table.columns().stream().filter(it -> it.isInBody() && !shape.members().containsKey(it.name())).forEach(it ->
-            found.add("line " + it.position().line() + ": no recent message of " + table.topic() + " has the member " + it.name() + "; the messages have " + String.join(", ", shape.members().keySet())));
+        table.columns().stream()
+            .filter(it -> it.isInBody() && !shape.members().containsKey(it.name()))
+            .forEach(it ->
+                found.add(
+                    "line "
+                        + it.position().line()
+                        + ": no recent message of "
+                        + table.topic()
+                        + " has the member "
+                        + it.name()
+                        + "; the messages have "
+                        + String.join(", ", shape.members().keySet())));
       }
     }
     return found;
   }
 
   /**
-   * Reads a message of an output. Returns a value for each of its {@link SqlOutput#columns}, in the classes that
-   * {@link SqlFunction} lists; an ARRAY, MAP or ROW is a string of JSON. Thread-safe.
+   * Reads a message of an output. Returns a value for each of its {@link SqlOutput#columns}, in the
+   * classes that {@link SqlFunction} lists; an ARRAY, MAP or ROW is a string of JSON. Thread-safe.
    *
    * @throws IllegalArgumentException if the body does not fit the table
    */
   public List<@Nullable Object> values(String table, byte[] body) {
-    SqlOutput output = outputs.stream().filter(it -> it.table().equals(table)).findFirst().orElseThrow(() -> new IllegalArgumentException("the script has no output " + table));
+    SqlOutput output =
+        outputs.stream()
+            .filter(it -> it.table().equals(table))
+            .findFirst()
+            .orElseThrow(() -> new IllegalArgumentException("the script has no output " + table));
     BodyCodec codec = requireNonNull(codecs.get(table));
     Row row = codec.read(body);
     List<@Nullable Object> values = new ArrayList<>();
     for (RelDataTypeField field : codec.rowType().getFieldList()) {
       Object value = row.get(field.getIndex());
-      if (value == null && !output.columns().get(field.getIndex()).nullable()) { throw new IllegalArgumentException("column " + field.getName() + " is missing or null, but requires a value"); }
+      if (value == null && !output.columns().get(field.getIndex()).nullable()) {
+        throw new IllegalArgumentException(
+            "column " + field.getName() + " is missing or null, but requires a value");
+      }
       values.add(JavaValues.toJava(value, field.getType()));
     }
     return values;

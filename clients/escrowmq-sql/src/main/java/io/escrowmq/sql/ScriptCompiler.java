@@ -39,7 +39,8 @@ final class ScriptCompiler {
   private final Map<String, TableDefinition> tables = new LinkedHashMap<>();
   private final Map<String, SqlOutput> outputs = new LinkedHashMap<>();
 
-  ScriptCompiler(String job, ParsedScript script, List<SqlFunction> javaFunctions, boolean isTrial) {
+  ScriptCompiler(
+      String job, ParsedScript script, List<SqlFunction> javaFunctions, boolean isTrial) {
     FunctionRegistry functions = new FunctionRegistry();
     javaFunctions.forEach(it -> functions.add(declaration(it)));
     this.script = script;
@@ -51,18 +52,34 @@ final class ScriptCompiler {
 
   private static JavaFunction declaration(SqlFunction function) {
     if (!QueryParser.quoteName(function.name()).equals(function.name())) {
-      throw new IllegalArgumentException("the name of the Java function '" + function.name() + "' must consist of letters, digits and _, and must not be a reserved word");
+      throw new IllegalArgumentException(
+          "the name of the Java function '"
+              + function.name()
+              + "' must consist of letters, digits and _, and must not be a reserved word");
     }
-    return new JavaFunction(function.name(), function.parameterTypes().stream().map(it -> scalarType(it, function)).toList(), scalarType(function.resultType(), function), function::apply);
+    return new JavaFunction(
+        function.name(),
+        function.parameterTypes().stream().map(it -> scalarType(it, function)).toList(),
+        scalarType(function.resultType(), function),
+        function::apply);
   }
 
   private static RelDataType scalarType(String text, SqlFunction function) {
     try {
       RelDataType type = TypeParser.parse(text);
-      if (ValueKind.of(type).isNested()) { throw Position.UNKNOWN.refuse("only scalar types are supported"); }
+      if (ValueKind.of(type).isNested()) {
+        throw Position.UNKNOWN.refuse("only scalar types are supported");
+      }
       return type;
     } catch (InvalidScriptException e) {
-      throw new IllegalArgumentException("the Java function " + function.name() + " declares the type '" + text + "': " + e.reason(), e);
+      throw new IllegalArgumentException(
+          "the Java function "
+              + function.name()
+              + " declares the type '"
+              + text
+              + "': "
+              + e.reason(),
+          e);
     }
   }
 
@@ -75,64 +92,141 @@ final class ScriptCompiler {
         throw e.orAt(statement.position());
       }
     }
-    tables.values().stream().filter(TableDefinition::isDelivered).forEach(it -> outputs.putIfAbsent(it.name(), output(it, false, false)));
-    if (outputs.isEmpty()) { throw Position.START.refuse("the script has no result; add INSERT INTO a_topic SELECT ..."); }
+    tables.values().stream()
+        .filter(TableDefinition::isDelivered)
+        .forEach(it -> outputs.putIfAbsent(it.name(), output(it, false, false)));
+    if (outputs.isEmpty()) {
+      throw Position.START.refuse("the script has no result; add INSERT INTO a_topic SELECT ...");
+    }
     for (TableDefinition input : context.sources().tables()) {
       if (context.outputTopics().contains(input.topic())) {
-        throw input.position().refuse("the script both reads and writes the topic " + input.topic() + "; write to another topic, and use CREATE VIEW for intermediate results");
+        throw input
+            .position()
+            .refuse(
+                "the script both reads and writes the topic "
+                    + input.topic()
+                    + "; write to another topic, and use CREATE VIEW for intermediate results");
       }
     }
     return new CompiledScript(topology, context, tables, List.copyOf(outputs.values()), warnings());
   }
 
   private void translate(ScriptStatement statement) {
-    if (statement instanceof ScriptStatement.CreateView view) { planner.addView(view); }
-    else if (statement instanceof ScriptStatement.Insert insert) { insert(insert, false); }
-    else if (statement instanceof ScriptStatement.Select select) {
-      if (!isTrial) { throw select.position().refuse("a job needs a topic for its results; write INSERT INTO a_topic before SELECT"); }
+    if (statement instanceof ScriptStatement.CreateView view) {
+      planner.addView(view);
+    } else if (statement instanceof ScriptStatement.Insert insert) {
+      insert(insert, false);
+    } else if (statement instanceof ScriptStatement.Select select) {
+      if (!isTrial) {
+        throw select
+            .position()
+            .refuse("a job needs a topic for its results; write INSERT INTO a_topic before SELECT");
+      }
       String name = "result";
-      for (int i = 2; tables.containsKey(name) || isView(name); i++) { name = "result-" + i; }
+      for (int i = 2; tables.containsKey(name) || isView(name); i++) {
+        name = "result-" + i;
+      }
       insert(new ScriptStatement.Insert(name, select.position(), List.of(), select.query()), true);
     }
   }
 
-  private boolean isView(String name) { return script.statements().stream().anyMatch(it -> it instanceof ScriptStatement.CreateView view && view.name().equals(name)); }
+  private boolean isView(String name) {
+    return script.statements().stream()
+        .anyMatch(it -> it instanceof ScriptStatement.CreateView view && view.name().equals(name));
+  }
 
   private void insert(ScriptStatement.Insert insert, boolean isBareSelect) {
-    if (isView(insert.table())) { throw insert.position().refuse(insert.table() + " is a view; insert into a table, or give the view another name"); }
+    if (isView(insert.table())) {
+      throw insert
+          .position()
+          .refuse(
+              insert.table() + " is a view; insert into a table, or give the view another name");
+    }
     PlannedQuery query = planner.plan(insert.query());
     TableDefinition table = tables.get(insert.table());
     if (table == null) {
       table = impliedTable(insert, query.named(insert.columns(), insert.position()), isBareSelect);
       tables.put(table.name(), table);
     }
-    List<String> columns = insert.columns().isEmpty() ? table.rowType(ColumnDefinition::isWritable).getFieldNames() : insert.columns();
-    TableSink sink = new TableSink(context, table, query.named(columns, insert.position()), insert.position());
-    if (isTrial) { sink.preview().map(json -> Row.of(insert.table(), json), RowFormat.INSTANCE).to(TRIAL_TOPIC); } else { sink.write(); }
-    outputs.merge(table.name(), output(table, true, sink.isUpdating()), (earlier, later) -> earlier.updating() ? earlier : later);
+    List<String> columns =
+        insert.columns().isEmpty()
+            ? table.rowType(ColumnDefinition::isWritable).getFieldNames()
+            : insert.columns();
+    TableSink sink =
+        new TableSink(context, table, query.named(columns, insert.position()), insert.position());
+    if (isTrial) {
+      sink.preview().map(json -> Row.of(insert.table(), json), RowFormat.INSTANCE).to(TRIAL_TOPIC);
+    } else {
+      sink.write();
+    }
+    outputs.merge(
+        table.name(),
+        output(table, true, sink.isUpdating()),
+        (earlier, later) -> earlier.updating() ? earlier : later);
   }
 
-  private TableDefinition impliedTable(ScriptStatement.Insert insert, PlannedQuery query, boolean isBareSelect) {
+  private TableDefinition impliedTable(
+      ScriptStatement.Insert insert, PlannedQuery query, boolean isBareSelect) {
     Position position = insert.position();
     for (String declared : tables.keySet()) {
-      if (declared.equalsIgnoreCase(insert.table())) { throw position.refuse("the table is declared as " + declared + ", not " + insert.table() + "; names are case-sensitive"); }
+      if (declared.equalsIgnoreCase(insert.table())) {
+        throw position.refuse(
+            "the table is declared as "
+                + declared
+                + ", not "
+                + insert.table()
+                + "; names are case-sensitive");
+      }
     }
     List<ColumnDefinition> columns = new ArrayList<>();
     for (RelDataType type : query.types()) {
       String name = query.names().get(columns.size());
-      if (name.startsWith("EXPR$") && !isBareSelect) { throw position.refuse("column " + (columns.size() + 1) + " of the query has no name; add AS and a name"); }
-      if (ValueKind.of(type).isInterval()) { throw position.refuse("the column " + name + " is an interval, which a message cannot hold; use TIMESTAMPDIFF"); }
+      if (name.startsWith("EXPR$") && !isBareSelect) {
+        throw position.refuse(
+            "column " + (columns.size() + 1) + " of the query has no name; add AS and a name");
+      }
+      if (ValueKind.of(type).isInterval()) {
+        throw position.refuse(
+            "the column "
+                + name
+                + " is an interval, which a message cannot hold; use TIMESTAMPDIFF");
+      }
       columns.add(new ColumnDefinition(name, position, type, false, new ColumnDefinition.Body()));
     }
     return new TableDefinition(insert.table(), position, columns, List.of(), -1, 0, Map.of());
   }
 
   private SqlOutput output(TableDefinition table, boolean written, boolean updating) {
-    List<SqlColumn> columns = table.indexesOf(it -> isTrial ? it.isWritable() : it.isInBody()).stream().map(i -> new SqlColumn(table.columns().get(i).name(), SqlTypes.name(table.columns().get(i).type()), !RequiredColumns.isRequired(table, i))).toList();
-    return new SqlOutput(table.name(), table.topic(), table.isRaw() ? "raw" : "json", columns, table.primaryKey().stream().map(table.columnNames()::get).toList(), table.options(), written, updating, table.position().line(), table.position().column());
+    List<SqlColumn> columns =
+        table.indexesOf(it -> isTrial ? it.isWritable() : it.isInBody()).stream()
+            .map(i ->
+                new SqlColumn(
+                    table.columns().get(i).name(),
+                    SqlTypes.name(table.columns().get(i).type()),
+                    !RequiredColumns.isRequired(table, i)))
+            .toList();
+    return new SqlOutput(
+        table.name(),
+        table.topic(),
+        table.isRaw() ? "raw" : "json",
+        columns,
+        table.primaryKey().stream().map(table.columnNames()::get).toList(),
+        table.options(),
+        written,
+        updating,
+        table.position().line(),
+        table.position().column());
   }
 
   private List<String> warnings() {
-    return tables.values().stream().filter(it -> !outputs.containsKey(it.name()) && !context.sources().tables().contains(it)).map(it -> "line " + it.position().line() + ": the table " + it.name() + " is neither read nor written").toList();
+    return tables.values().stream()
+        .filter(it -> !outputs.containsKey(it.name()) && !context.sources().tables().contains(it))
+        .map(it ->
+            "line "
+                + it.position().line()
+                + ": the table "
+                + it.name()
+                + " is neither read nor written")
+        .toList();
   }
 }

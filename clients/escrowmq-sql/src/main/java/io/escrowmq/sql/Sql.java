@@ -7,7 +7,10 @@ import io.escrowmq.streams.Topology;
 import java.util.Comparator;
 import java.util.List;
 
-/** Compiles SQL scripts to stream topologies. {@code docs/sql-reference.md} describes the language. Thread-safe. */
+/**
+ * Compiles SQL scripts to stream topologies. {@code docs/sql-reference.md} describes the language.
+ * Thread-safe.
+ */
 public final class Sql {
   /** The maximum size of a script in UTF-8. */
   public static final int MAX_SCRIPT_BYTES = ScriptParser.MAX_SCRIPT_BYTES;
@@ -15,11 +18,13 @@ public final class Sql {
   private Sql() {}
 
   /**
-   * Compiles a script for an application or for {@code TestStreams}. A topology does not carry the settings
-   * {@code on-error} and {@code idle-after}; for a script with these, use {@link #compile}.
+   * Compiles a script for an application or for {@code TestStreams}. A topology does not carry the
+   * settings {@code on-error} and {@code idle-after}; for a script with these, use {@link
+   * #compile}.
    *
    * @param application the name of the stream application
-   * @throws SqlScriptException if the script is invalid, or has a destination or one of these settings
+   * @throws SqlScriptException if the script is invalid, or has a destination or one of these
+   *     settings
    */
   public static Topology topology(String application, String script, SqlFunction... functions) {
     CompiledScript compiled = compile(application, script, List.of(functions));
@@ -35,7 +40,8 @@ public final class Sql {
    * @throws IllegalArgumentException if the job's name or a function's declaration is invalid
    */
   public static CompiledScript compile(String job, String script, List<SqlFunction> functions) {
-    return SqlScriptException.reporting(() -> new ScriptCompiler(job, ScriptParser.parse(script), functions, false).compile());
+    return SqlScriptException.reporting(
+        () -> new ScriptCompiler(job, ScriptParser.parse(script), functions, false).compile());
   }
 
   /**
@@ -43,7 +49,9 @@ public final class Sql {
    *
    * @throws IllegalArgumentException if the file has another encoding
    */
-  public static String scriptText(byte[] file) { return ScalarText.decode(file); }
+  public static String scriptText(byte[] file) {
+    return ScalarText.decode(file);
+  }
 
   /**
    * Returns a CREATE TABLE statement that fits messages of a topic.
@@ -51,7 +59,18 @@ public final class Sql {
    * @throws IllegalArgumentException if the sample is empty
    */
   public static String describe(String topic, List<SqlMessage> sample) {
-    if (sample.isEmpty()) { throw new IllegalArgumentException("the topic " + topic + " has no messages to infer columns from; send a message, or write its CREATE TABLE"); }
-    return TableInference.createTable(topic, sample.stream().sorted(Comparator.comparing(SqlMessage::arrived)).map(SqlMessage::body).toList(), sample.stream().anyMatch(it -> !it.tag().isEmpty()));
+    if (sample.isEmpty()) {
+      throw new IllegalArgumentException(
+          "the topic "
+              + topic
+              + " has no messages to infer columns from; send a message, or write its CREATE TABLE");
+    }
+    return TableInference.createTable(
+        topic,
+        sample.stream()
+            .sorted(Comparator.comparing(SqlMessage::arrived))
+            .map(SqlMessage::body)
+            .toList(),
+        sample.stream().anyMatch(it -> !it.tag().isEmpty()));
   }
 }

@@ -12,22 +12,43 @@ import org.jspecify.annotations.Nullable;
  * BigDecimal}, {@code Double}, {@code Instant}, {@code LocalDate} and {@code byte[]}; NULL is null.
  */
 public interface SqlFunction {
-  /** Returns the name, in which letter case does not matter. It must not be that of a built-in function. */
+  /**
+   * Returns the name, in which letter case does not matter. It must not be that of a built-in
+   * function.
+   */
   String name();
 
-  /** Returns the scalar SQL types of the parameters, such as {@code STRING} or {@code DECIMAL(12,2)}. */
+  /**
+   * Returns the scalar SQL types of the parameters, such as {@code STRING} or {@code
+   * DECIMAL(12,2)}.
+   */
   List<String> parameterTypes();
 
   /** Returns the scalar SQL type of the result. A result that would need rounding is an error. */
   String resultType();
 
-  /** Computes the result, also for NULL arguments. An exception fails the row, and {@code on-error} applies. */
+  /**
+   * Computes the result, also for NULL arguments. An exception fails the row, and {@code on-error}
+   * applies.
+   */
   @Nullable Object apply(List<@Nullable Object> arguments);
 
   /** Returns a function with the given declaration. */
-  static SqlFunction of(String name, List<String> parameterTypes, String resultType, Function<List<@Nullable Object>, @Nullable Object> body) {
-    record Declared(String name, List<String> parameterTypes, String resultType, Function<List<@Nullable Object>, @Nullable Object> body) implements SqlFunction {
-      @Override public @Nullable Object apply(List<@Nullable Object> arguments) { return body.apply(arguments); }
+  static SqlFunction of(
+      String name,
+      List<String> parameterTypes,
+      String resultType,
+      Function<List<@Nullable Object>, @Nullable Object> body) {
+    record Declared(
+        String name,
+        List<String> parameterTypes,
+        String resultType,
+        Function<List<@Nullable Object>, @Nullable Object> body)
+        implements SqlFunction {
+      @Override
+      public @Nullable Object apply(List<@Nullable Object> arguments) {
+        return body.apply(arguments);
+      }
     }
     return new Declared(name, List.copyOf(parameterTypes), resultType, body);
   }

@@ -13,4 +13,14 @@ import java.util.Map;
  * @param updating whether a row replaces the earlier row with the same ordering key
  * @param line the line of the table's declaration, or else of its INSERT
  */
-public record SqlOutput(String table, String topic, String format, List<SqlColumn> columns, List<String> primaryKey, Map<String, String> options, boolean written, boolean updating, int line, int column) {}
+public record SqlOutput(
+    String table,
+    String topic,
+    String format,
+    List<SqlColumn> columns,
+    List<String> primaryKey,
+    Map<String, String> options,
+    boolean written,
+    boolean updating,
+    int line,
+    int column) {}

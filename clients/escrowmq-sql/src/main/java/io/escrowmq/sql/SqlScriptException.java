@@ -5,7 +5,10 @@ import io.escrowmq.sql.script.Position;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Thrown for a script that is wrong or unsupported. The message has the line, the column and the reason. */
+/**
+ * Thrown for a script that is wrong or unsupported. The message has the line, the column and the
+ * reason.
+ */
 public final class SqlScriptException extends IllegalArgumentException {
   private static final long serialVersionUID = 1L;
 
@@ -27,16 +30,23 @@ public final class SqlScriptException extends IllegalArgumentException {
       throw new SqlScriptException(e.position().or(Position.START), e.reason(), e.getCause());
     } catch (StackOverflowError e) {
       // Chains of joins, unions or views need no parentheses, so the parser's limit misses them.
-      throw new SqlScriptException(Position.START, "the script is nested too deeply; split it into several jobs", null);
+      throw new SqlScriptException(
+          Position.START, "the script is nested too deeply; split it into several jobs", null);
     }
   }
 
   /** Returns the line, counted from 1. */
-  public int line() { return line; }
+  public int line() {
+    return line;
+  }
 
   /** Returns the column, counted from 1 in UTF-16 code units. */
-  public int column() { return column; }
+  public int column() {
+    return column;
+  }
 
   /** Returns the cause and the remedy, without the place. */
-  public String reason() { return reason; }
+  public String reason() {
+    return reason;
+  }
 }

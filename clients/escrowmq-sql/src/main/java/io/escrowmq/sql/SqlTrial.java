@@ -27,8 +27,9 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
- * Runs a script on sample messages in memory, and writes nothing. A trial run accepts a bare SELECT,
- * infers the columns of undeclared topics, and continues after a failing row. Not thread-safe.
+ * Runs a script on sample messages in memory, and writes nothing. A trial run accepts a bare
+ * SELECT, infers the columns of undeclared topics, and continues after a failing row. Not
+ * thread-safe.
  */
 public final class SqlTrial {
   private static final int MAX_ERRORS = 20;
@@ -59,12 +60,25 @@ public final class SqlTrial {
    * @param waiting the number of incomplete results
    * @param errors the first 20 distinct causes of failed rows
    */
-  public record Statistics(long read, long filtered, long failed, long late, long waiting, List<String> errors) {}
+  public record Statistics(
+      long read, long filtered, long failed, long late, long waiting, List<String> errors) {}
 
   private SqlTrial(CompiledScript script, List<SqlMessage> sample) {
-    Topology topology = script.topology().orElseThrow(() -> Position.START.refuse("the script only delivers a topic, so it has no results to show; try a SELECT on the table"));
+    Topology topology =
+        script
+            .topology()
+            .orElseThrow(() ->
+                Position.START.refuse(
+                    "the script only delivers a topic, so it has no results to show; try a SELECT on the table"));
     this.script = script;
-    this.streams = TestStreams.of(topology, sample.stream().map(SqlMessage::arrived).min(Comparator.naturalOrder()).orElse(Instant.EPOCH), it -> script.configure(it).onPoison(OnPoison.DEAD_LETTER));
+    this.streams =
+        TestStreams.of(
+            topology,
+            sample.stream()
+                .map(SqlMessage::arrived)
+                .min(Comparator.naturalOrder())
+                .orElse(Instant.EPOCH),
+            it -> script.configure(it).onPoison(OnPoison.DEAD_LETTER));
     this.warnings = new ArrayList<>(script.warnings());
     warnings.addAll(script.sampleWarnings(sample));
   }
@@ -77,7 +91,10 @@ public final class SqlTrial {
   public static List<String> inputTopics(String script) {
     return SqlScriptException.reporting(() -> {
       ParsedScript parsed = ScriptParser.parse(script);
-      return TableReferences.of(parsed).keySet().stream().map(name -> declared(parsed, name).map(TableDefinition::topic).orElse(name)).distinct().toList();
+      return TableReferences.of(parsed).keySet().stream()
+          .map(name -> declared(parsed, name).map(TableDefinition::topic).orElse(name))
+          .distinct()
+          .toList();
     });
   }
 
@@ -86,45 +103,84 @@ public final class SqlTrial {
    *
    * @throws SqlScriptException if the script is invalid
    */
-  public static SqlTrial start(String script, List<SqlFunction> functions, List<SqlMessage> sample) {
-    SqlTrial trial = SqlScriptException.reporting(() -> new SqlTrial(new ScriptCompiler("trial", withInferredTables(ScriptParser.parse(script), sample), functions, true).compile(), sample));
+  public static SqlTrial start(
+      String script, List<SqlFunction> functions, List<SqlMessage> sample) {
+    SqlTrial trial =
+        SqlScriptException.reporting(() ->
+            new SqlTrial(
+                new ScriptCompiler(
+                        "trial",
+                        withInferredTables(ScriptParser.parse(script), sample),
+                        functions,
+                        true)
+                    .compile(),
+                sample));
     trial.feed(sample, Instant.EPOCH);
     return trial;
   }
 
-  private static Optional<TableDefinition> declared(ParsedScript script, String name) { return script.tables().stream().filter(it -> it.name().equals(name)).findFirst(); }
+  private static Optional<TableDefinition> declared(ParsedScript script, String name) {
+    return script.tables().stream().filter(it -> it.name().equals(name)).findFirst();
+  }
 
   private static ParsedScript withInferredTables(ParsedScript script, List<SqlMessage> sample) {
     List<ScriptStatement> statements = new ArrayList<>(script.statements());
-    TableReferences.of(script).forEach((name, position) -> {
-      if (declared(script, name).isEmpty()) {
-        List<SqlMessage> messages = sample.stream().filter(it -> it.topic().equals(name)).toList();
-        if (messages.isEmpty()) { throw position.refuse(name + " is not declared, and no topic of that name has messages to infer columns from; check the name, send a message, or add a CREATE TABLE"); }
-        statements.addAll(ScriptParser.parse(Sql.describe(name, messages)).tables());
-      }
-    });
+    TableReferences.of(script)
+        .forEach((name, position) -> {
+          if (declared(script, name).isEmpty()) {
+            List<SqlMessage> messages =
+                sample.stream().filter(it -> it.topic().equals(name)).toList();
+            if (messages.isEmpty()) {
+              throw position.refuse(
+                  name
+                      + " is not declared, and no topic of that name has messages to infer columns from; check the name, send a message, or add a CREATE TABLE");
+            }
+            statements.addAll(ScriptParser.parse(Sql.describe(name, messages)).tables());
+          }
+        });
     return new ParsedScript(script.settings(), statements);
   }
 
-  public List<SqlOutput> outputs() { return script.outputs(); }
+  public List<SqlOutput> outputs() {
+    return script.outputs();
+  }
 
-  public List<String> warnings() { return List.copyOf(warnings); }
+  public List<String> warnings() {
+    return List.copyOf(warnings);
+  }
 
   /** Processes further messages, and then lets time pass until the given instant. */
   public void feed(List<SqlMessage> messages, Instant now) {
-    if (firstIncomplete != Integer.MAX_VALUE) { throw new IllegalStateException("the trial run has finished"); }
+    if (firstIncomplete != Integer.MAX_VALUE) {
+      throw new IllegalStateException("the trial run has finished");
+    }
     List<String> topics = script.inputTopics();
-    run(() -> streams.together(() -> {
-      messages.stream().filter(it -> topics.contains(it.topic())).sorted(Comparator.comparing(SqlMessage::arrived)).forEach(this::send);
-      advanceTo(now);
-    }));
+    run(() ->
+        streams.together(() -> {
+          messages.stream()
+              .filter(it -> topics.contains(it.topic()))
+              .sorted(Comparator.comparing(SqlMessage::arrived))
+              .forEach(this::send);
+          advanceTo(now);
+        }));
   }
 
   private void send(SqlMessage message) {
     advanceTo(message.arrived());
     read++;
     try {
-      streams.send(message.topic(), new InputMessage<>(message.id(), message.sent(), message.arrived(), new StreamMessage<>(message.orderingKey(), message.tag(), message.keys(), message.properties(), message.body())));
+      streams.send(
+          message.topic(),
+          new InputMessage<>(
+              message.id(),
+              message.sent(),
+              message.arrived(),
+              new StreamMessage<>(
+                  message.orderingKey(),
+                  message.tag(),
+                  message.keys(),
+                  message.properties(),
+                  message.body())));
     } catch (IllegalArgumentException e) {
       unreadable++;
       otherErrors.add(String.valueOf(e.getMessage()));
@@ -132,7 +188,9 @@ public final class SqlTrial {
   }
 
   private void advanceTo(Instant time) {
-    if (time.isAfter(streams.now())) { streams.advance(Duration.between(streams.now(), time)); }
+    if (time.isAfter(streams.now())) {
+      streams.advance(Duration.between(streams.now(), time));
+    }
   }
 
   /** Lets time pass until the given instant, and then closes all open windows and matches. */
@@ -142,7 +200,10 @@ public final class SqlTrial {
     run(() -> streams.advance(UNTIL_ALL_CLOSED));
   }
 
-  /** A failing timer has no dead letter and parks its task, so the failure is recorded and skipped here. */
+  /**
+   * A failing timer has no dead letter and parks its task, so the failure is recorded and skipped
+   * here.
+   */
   private void run(Runnable action) {
     Runnable next = action;
     while (true) {
@@ -150,20 +211,32 @@ public final class SqlTrial {
         next.run();
         return;
       } catch (StreamsException e) {
-        List<String> causes = streams.tasks().stream().flatMap(it -> it.parkReason().stream()).toList();
-        if (causes.isEmpty()) { throw e; }
+        List<String> causes =
+            streams.tasks().stream().flatMap(it -> it.parkReason().stream()).toList();
+        if (causes.isEmpty()) {
+          throw e;
+        }
         otherErrors.addAll(causes);
         next = () -> streams.resume(true);
       }
     }
   }
 
-  private List<Row> results() { return streams.read(ScriptCompiler.TRIAL_TOPIC, RowFormat.INSTANCE); }
+  private List<Row> results() {
+    return streams.read(ScriptCompiler.TRIAL_TOPIC, RowFormat.INSTANCE);
+  }
 
   /** Returns the results since the last call. */
   public List<Result> poll() {
     List<Row> all = results();
-    List<Result> fresh = IntStream.range(polled, all.size()).mapToObj(i -> new Result(String.valueOf(all.get(i).get(0)), String.valueOf(all.get(i).get(1)), i >= firstIncomplete)).toList();
+    List<Result> fresh =
+        IntStream.range(polled, all.size())
+            .mapToObj(i ->
+                new Result(
+                    String.valueOf(all.get(i).get(0)),
+                    String.valueOf(all.get(i).get(1)),
+                    i >= firstIncomplete))
+            .toList();
     polled = all.size();
     return fresh;
   }
@@ -172,6 +245,12 @@ public final class SqlTrial {
     List<Task> tasks = streams.tasks();
     Set<String> errors = new LinkedHashSet<>(streams.deadLetters());
     errors.addAll(otherErrors);
-    return new Statistics(read, script.filteredRows(), unreadable + tasks.stream().mapToLong(Task::failed).sum(), tasks.stream().mapToLong(Task::late).sum(), Math.max(0, results().size() - firstIncomplete), errors.stream().limit(MAX_ERRORS).toList());
+    return new Statistics(
+        read,
+        script.filteredRows(),
+        unreadable + tasks.stream().mapToLong(Task::failed).sum(),
+        tasks.stream().mapToLong(Task::late).sum(),
+        Math.max(0, results().size() - firstIncomplete),
+        errors.stream().limit(MAX_ERRORS).toList());
   }
 }

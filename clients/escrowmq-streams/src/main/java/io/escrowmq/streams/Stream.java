@@ -1,8 +1,8 @@
 package io.escrowmq.streams;
 
-import java.util.function.BiFunction;
 import java.time.Instant;
 import java.util.List;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -35,9 +35,9 @@ public sealed interface Stream<V> permits StreamNode {
   <R> Stream<R> map(Function<V, R> change, Format<R> values);
 
   /** Like {@link #map}, but the function also receives the event time. */
-<R> Stream<R> mapWithTime(BiFunction<V, Instant, R> change, Format<R> values);
+  <R> Stream<R> mapWithTime(BiFunction<V, Instant, R> change, Format<R> values);
 
-<R> Stream<R> flatMap(Function<V, List<R>> change, Format<R> values);
+  <R> Stream<R> flatMap(Function<V, List<R>> change, Format<R> values);
 
   /**
    * Splits the stream. Each event goes to the stream of the first test that it passes; an
@@ -64,6 +64,4 @@ public sealed interface Stream<V> permits StreamNode {
    * time. A stream in the format {@link Format#message} also sends the metadata of its events.
    */
   void to(String topic);
-
-
 }

@@ -1,6 +1,5 @@
 package io.escrowmq.streams;
 
-import java.util.function.BiFunction;
 import static java.util.Objects.requireNonNull;
 
 import io.escrowmq.streams.internal.EventTimeSource;
@@ -10,6 +9,7 @@ import io.escrowmq.streams.runtime.ProcessingContext;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -119,9 +119,15 @@ final class StreamNode<V> implements Stream<V>, CompiledTopology.Sink<V> {
     return changed;
   }
 
-  @Override public <R> Stream<R> mapWithTime(BiFunction<V, Instant, R> change, Format<R> values) { StreamNode<R> changed = then("map with time", values); next.add((value, input, context) -> changed.accept(change.apply(value, Instant.ofEpochMilli(context.timeMs())), context)); return changed; }
+  @Override
+  public <R> Stream<R> mapWithTime(BiFunction<V, Instant, R> change, Format<R> values) {
+    StreamNode<R> changed = then("map with time", values);
+    next.add((value, input, context) ->
+        changed.accept(change.apply(value, Instant.ofEpochMilli(context.timeMs())), context));
+    return changed;
+  }
 
-@Override
+  @Override
   public <R> Stream<R> flatMap(Function<V, List<R>> change, Format<R> values) {
     StreamNode<R> changed = then("flat map", values);
     next.add((value, input, processingContext) ->
@@ -191,5 +197,4 @@ final class StreamNode<V> implements Stream<V>, CompiledTopology.Sink<V> {
     next.add((value, input, processingContext) ->
         StandardFormats.send(topic, format, value, processingContext));
   }
-
 }

@@ -23,7 +23,8 @@ public final class AggregateFunction {
   public static final int MAX_DISTINCT_VALUES = 1_000;
 
   private static final Set<SqlKind> SUMMING = Set.of(SqlKind.COUNT, SqlKind.SUM, SqlKind.AVG);
-  private static final Set<SqlKind> SELECTING = Set.of(SqlKind.MIN, SqlKind.MAX, SqlKind.FIRST_VALUE, SqlKind.LAST_VALUE);
+  private static final Set<SqlKind> SELECTING =
+      Set.of(SqlKind.MIN, SqlKind.MAX, SqlKind.FIRST_VALUE, SqlKind.LAST_VALUE);
 
   private final SqlKind kind;
   private final boolean distinct;
@@ -38,13 +39,20 @@ public final class AggregateFunction {
   /** Throws {@link IllegalArgumentException} if the aggregate is not supported. */
   public static AggregateFunction of(SqlKind kind, boolean distinct, RelDataType resultType) {
     if (!SUMMING.contains(kind) && !SELECTING.contains(kind)) {
-      throw new IllegalArgumentException("the aggregate " + kind + " is not supported; use COUNT, SUM, AVG, MIN, MAX, FIRST_VALUE or LAST_VALUE");
+      throw new IllegalArgumentException(
+          "the aggregate "
+              + kind
+              + " is not supported; use COUNT, SUM, AVG, MIN, MAX, FIRST_VALUE or LAST_VALUE");
     }
-    if (distinct && kind == SqlKind.LAST_VALUE) { throw new IllegalArgumentException("LAST_VALUE does not support DISTINCT; remove DISTINCT"); }
+    if (distinct && kind == SqlKind.LAST_VALUE) {
+      throw new IllegalArgumentException("LAST_VALUE does not support DISTINCT; remove DISTINCT");
+    }
     return new AggregateFunction(kind, distinct && SUMMING.contains(kind), resultType);
   }
 
-  public boolean usesTime() { return kind == SqlKind.FIRST_VALUE || kind == SqlKind.LAST_VALUE; }
+  public boolean usesTime() {
+    return kind == SqlKind.FIRST_VALUE || kind == SqlKind.LAST_VALUE;
+  }
 
   public @Nullable Object add(@Nullable Object state, @Nullable Object value, long timeMs) {
     return value == null ? state : merge(state, distinct ? List.of(value) : single(value, timeMs));
@@ -60,7 +68,9 @@ public final class AggregateFunction {
   }
 
   public @Nullable Object merge(@Nullable Object earlier, @Nullable Object later) {
-    if (earlier == null || later == null) { return earlier == null ? later : earlier; }
+    if (earlier == null || later == null) {
+      return earlier == null ? later : earlier;
+    }
     try {
       return distinct ? union((List<?>) earlier, (List<?>) later) : combine(earlier, later);
     } catch (ArithmeticException | IllegalArgumentException e) {
@@ -80,13 +90,20 @@ public final class AggregateFunction {
   }
 
   /** Returns the count of an average, or the time of a first or last value. */
-  private static long head(Object pair) { return ((Row) pair).getLong(0); }
+  private static long head(Object pair) {
+    return ((Row) pair).getLong(0);
+  }
 
-  private static Object payload(Object pair) { return requireNonNull(((Row) pair).get(1)); }
+  private static Object payload(Object pair) {
+    return requireNonNull(((Row) pair).get(1));
+  }
 
   private Object sum(Object left, Object right) {
-    if (left instanceof Long integer) { return Math.addExact(integer, (Long) right); }
-    else if (left instanceof Double floating) { return SqlValues.finite(floating + (Double) right); }
+    if (left instanceof Long integer) {
+      return Math.addExact(integer, (Long) right);
+    } else if (left instanceof Double floating) {
+      return SqlValues.finite(floating + (Double) right);
+    }
     BigDecimal sum = ((BigDecimal) left).add((BigDecimal) right);
     return kind == SqlKind.AVG ? sum : SqlValues.exact(sum, type);
   }
@@ -95,15 +112,27 @@ public final class AggregateFunction {
     List<Object> all = new ArrayList<>(earlier);
     later.stream().filter(it -> !earlier.contains(it)).forEach(all::add);
     if (all.size() > MAX_DISTINCT_VALUES) {
-      throw new RowException(kind + "(DISTINCT ...) has more than " + MAX_DISTINCT_VALUES + " values in one group; apply " + kind + " to a subquery with SELECT DISTINCT");
+      throw new RowException(
+          kind
+              + "(DISTINCT ...) has more than "
+              + MAX_DISTINCT_VALUES
+              + " values in one group; apply "
+              + kind
+              + " to a subquery with SELECT DISTINCT");
     }
     return all;
   }
 
   public @Nullable Object result(@Nullable Object state) {
-    if (state == null) { return kind == SqlKind.COUNT ? Long.valueOf(0) : null; }
+    if (state == null) {
+      return kind == SqlKind.COUNT ? Long.valueOf(0) : null;
+    }
     try {
-      Object total = distinct ? ((List<?>) state).stream().map(it -> single(it, 0)).reduce(this::combine).orElseThrow() : state;
+      Object total =
+          distinct
+              ? ((List<?>) state)
+                  .stream().map(it -> single(it, 0)).reduce(this::combine).orElseThrow()
+              : state;
       return switch (kind) {
         case AVG -> average(payload(total), head(total));
         case FIRST_VALUE, LAST_VALUE -> payload(total);
@@ -115,9 +144,19 @@ public final class AggregateFunction {
   }
 
   private Object average(Object sum, long count) {
-    if (sum instanceof Double floating) { return SqlValues.finite(floating / (double) count); }
-    return SqlValues.exact(((BigDecimal) sum).divide(BigDecimal.valueOf(count), type.getScale(), RoundingMode.HALF_UP), type);
+    if (sum instanceof Double floating) {
+      return SqlValues.finite(floating / (double) count);
+    }
+    return SqlValues.exact(
+        ((BigDecimal) sum).divide(BigDecimal.valueOf(count), type.getScale(), RoundingMode.HALF_UP),
+        type);
   }
 
-  private RowException overflow() { return new RowException(kind + " is out of range for " + SqlTypes.name(type) + "; CAST its argument to a wider type"); }
+  private RowException overflow() {
+    return new RowException(
+        kind
+            + " is out of range for "
+            + SqlTypes.name(type)
+            + "; CAST its argument to a wider type");
+  }
 }

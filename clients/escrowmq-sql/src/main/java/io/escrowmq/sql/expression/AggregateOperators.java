@@ -12,26 +12,54 @@ import org.apache.calcite.sql.type.OperandTypes;
 import org.apache.calcite.sql.type.SqlTypeUtil;
 import org.apache.calcite.util.Optionality;
 
-/** Declares the aggregates to Calcite. Its own SUM and AVG keep the argument's type, and are rewritten in OVER. */
+/**
+ * Declares the aggregates to Calcite. Its own SUM and AVG keep the argument's type, and are
+ * rewritten in OVER.
+ */
 public final class AggregateOperators {
   /** The aggregate and window functions that keep Calcite's declaration. */
   static final Set<String> STANDARD_NAMES = Set.of("COUNT", "ROW_NUMBER", "LAG");
 
   private static final String ORDERED = "NUMBER|STRING|TIMESTAMP|DATE|BOOLEAN";
 
-  static final List<SqlOperator> ALL = List.of(operator(SqlKind.SUM, "NUMBER"), operator(SqlKind.AVG, "NUMBER"), operator(SqlKind.MIN, ORDERED), operator(SqlKind.MAX, ORDERED), operator(SqlKind.FIRST_VALUE, "ANY"), operator(SqlKind.LAST_VALUE, "ANY"));
+  static final List<SqlOperator> ALL =
+      List.of(
+          operator(SqlKind.SUM, "NUMBER"),
+          operator(SqlKind.AVG, "NUMBER"),
+          operator(SqlKind.MIN, ORDERED),
+          operator(SqlKind.MAX, ORDERED),
+          operator(SqlKind.FIRST_VALUE, "ANY"),
+          operator(SqlKind.LAST_VALUE, "ANY"));
 
   private AggregateOperators() {}
 
   private static SqlOperator operator(SqlKind kind, String parameter) {
-    return new SqlAggFunction(kind.name(), null, kind, FunctionSignature.of(kind.name(), parameter).checking(binding -> resultType(kind, binding.getOperandType(0))), null, OperandTypes.VARIADIC, SqlFunctionCategory.SYSTEM, false, false, Optionality.FORBIDDEN) {};
+    return new SqlAggFunction(
+        kind.name(),
+        null,
+        kind,
+        FunctionSignature.of(kind.name(), parameter)
+            .checking(binding -> resultType(kind, binding.getOperandType(0))),
+        null,
+        OperandTypes.VARIADIC,
+        SqlFunctionCategory.SYSTEM,
+        false,
+        false,
+        Optionality.FORBIDDEN) {};
   }
 
   public static RelDataType resultType(SqlKind kind, RelDataType argument) {
-    if (kind == SqlKind.COUNT) { return SqlTypes.BIGINT; }
+    if (kind == SqlKind.COUNT) {
+      return SqlTypes.BIGINT;
+    }
     return switch (SqlTypeUtil.isExactNumeric(argument) ? kind : SqlKind.OTHER) {
-      case SUM -> SqlTypeUtil.isDecimal(argument) ? SqlTypes.decimal(SqlTypes.MAX_PRECISION, argument.getScale()) : SqlTypes.BIGINT;
-      case AVG -> SqlTypes.decimal(SqlTypes.MAX_PRECISION, Math.max(SqlTypes.MIN_QUOTIENT_SCALE, argument.getScale()));
+      case SUM ->
+          SqlTypeUtil.isDecimal(argument)
+              ? SqlTypes.decimal(SqlTypes.MAX_PRECISION, argument.getScale())
+              : SqlTypes.BIGINT;
+      case AVG ->
+          SqlTypes.decimal(
+              SqlTypes.MAX_PRECISION, Math.max(SqlTypes.MIN_QUOTIENT_SCALE, argument.getScale()));
       default -> SqlTypes.nullable(argument);
     };
   }

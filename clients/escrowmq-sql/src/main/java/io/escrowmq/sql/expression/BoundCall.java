@@ -26,18 +26,28 @@ final class BoundCall {
   private final List<Expression> operands;
 
   /** A function of one value that is not NULL. */
-  interface Unary<A> { @Nullable Object apply(A value); }
+  interface Unary<A> {
+    @Nullable Object apply(A value);
+  }
 
   /** A function of two values that are not NULL. */
-  interface Binary<A, B> { @Nullable Object apply(A left, B right); }
+  interface Binary<A, B> {
+    @Nullable Object apply(A left, B right);
+  }
 
   /** The values of all operands, none of which is NULL. */
   record Arguments(Row values) {
-    String text(int index) { return (String) requireNonNull(values.get(index)); }
+    String text(int index) {
+      return (String) requireNonNull(values.get(index));
+    }
 
-    long integer(int index) { return values.getLong(index); }
+    long integer(int index) {
+      return values.getLong(index);
+    }
 
-    boolean has(int index) { return index < values.size(); }
+    boolean has(int index) {
+      return index < values.size();
+    }
   }
 
   BoundCall(RexCall call, ExpressionCompiler compiler) {
@@ -46,45 +56,84 @@ final class BoundCall {
     this.operands = call.getOperands().stream().map(compiler::compile).toList();
   }
 
-  String name() { return call.getOperator().getName(); }
+  String name() {
+    return call.getOperator().getName();
+  }
 
-  int size() { return operands.size(); }
+  int size() {
+    return operands.size();
+  }
 
-  RelDataType resultType() { return call.getType(); }
+  RelDataType resultType() {
+    return call.getType();
+  }
 
-  RelDataType type(int index) { return call.getOperands().get(index).getType(); }
+  RelDataType type(int index) {
+    return call.getOperands().get(index).getType();
+  }
 
-  ValueKind kind(int index) { return ValueKind.of(type(index)); }
+  ValueKind kind(int index) {
+    return ValueKind.of(type(index));
+  }
 
-  Expression operand(int index) { return operands.get(index); }
+  Expression operand(int index) {
+    return operands.get(index);
+  }
 
-  List<Expression> operands() { return operands; }
+  List<Expression> operands() {
+    return operands;
+  }
 
   /** Returns an operand converted to a type without loss. */
-  Expression operandAs(int index, RelDataType type) { return Conversions.assign(operand(index), type(index), type); }
+  Expression operandAs(int index, RelDataType type) {
+    return Conversions.assign(operand(index), type(index), type);
+  }
 
-  List<Expression> operandsAs(RelDataType type) { return IntStream.range(0, size()).mapToObj(i -> operandAs(i, type)).toList(); }
+  List<Expression> operandsAs(RelDataType type) {
+    return IntStream.range(0, size()).mapToObj(i -> operandAs(i, type)).toList();
+  }
 
-  boolean isConstant(int index) { return call.getOperands().get(index) instanceof RexLiteral literal && !literal.isNull(); }
+  boolean isConstant(int index) {
+    return call.getOperands().get(index) instanceof RexLiteral literal && !literal.isNull();
+  }
 
   String constant(int index) {
-    if (!isConstant(index)) { throw refuse("argument " + (index + 1) + " of " + name() + " must be a constant"); }
+    if (!isConstant(index)) {
+      throw refuse("argument " + (index + 1) + " of " + name() + " must be a constant");
+    }
     return String.valueOf(operand(index).evaluate(Row.of()));
   }
 
-  ZoneId zone() { return settings.requireZone(Position.of(call), "this " + (name().length() > 2 ? name() : "operation")); }
-
-  ScalarText scalarText() { return new ScalarText(settings.zone(), 0); }
-
-  InvalidScriptException refuse(String reason) { return Position.of(call).refuse(reason); }
-
-  InvalidScriptException refuseTypes() {
-    return refuse(name() + " cannot be applied to " + call.getOperands().stream().map(it -> SqlTypes.name(it.getType())).collect(joining(" and ")) + "; convert a value with CAST");
+  ZoneId zone() {
+    return settings.requireZone(
+        Position.of(call), "this " + (name().length() > 2 ? name() : "operation"));
   }
 
-  <A> Expression unary(Unary<A> function) { return map(operand(0), function); }
+  ScalarText scalarText() {
+    return new ScalarText(settings.zone(), 0);
+  }
 
-  <A, B> Expression binary(Binary<A, B> function) { return combine(operand(0), operand(1), function); }
+  InvalidScriptException refuse(String reason) {
+    return Position.of(call).refuse(reason);
+  }
+
+  InvalidScriptException refuseTypes() {
+    return refuse(
+        name()
+            + " cannot be applied to "
+            + call.getOperands().stream()
+                .map(it -> SqlTypes.name(it.getType()))
+                .collect(joining(" and "))
+            + "; convert a value with CAST");
+  }
+
+  <A> Expression unary(Unary<A> function) {
+    return map(operand(0), function);
+  }
+
+  <A, B> Expression binary(Binary<A, B> function) {
+    return combine(operand(0), operand(1), function);
+  }
 
   /** Returns an expression that is NULL if any operand is NULL. */
   Expression strict(Unary<Arguments> function) {

@@ -19,34 +19,43 @@ import org.apache.calcite.rel.type.RelDataType;
 
 /** CAST and TRY_CAST. */
 final class CastFunctions {
-  private static final DateTimeFormatter LOCAL_TIME = DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss.SSS", Locale.ROOT);
+  private static final DateTimeFormatter LOCAL_TIME =
+      DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss.SSS", Locale.ROOT);
 
   private CastFunctions() {}
 
   static void register(FunctionRegistry functions) {
     functions.implement("CAST", call -> call.unary(conversion(call)));
-    functions.implement("TRY_CAST", call -> {
-      BoundCall.Unary<Object> conversion = conversion(call);
-      return call.unary(value -> {
-        try {
-          return conversion.apply(value);
-        } catch (IllegalArgumentException e) {
-          return null;
-        }
-      });
-    });
+    functions.implement(
+        "TRY_CAST",
+        call -> {
+          BoundCall.Unary<Object> conversion = conversion(call);
+          return call.unary(value -> {
+            try {
+              return conversion.apply(value);
+            } catch (IllegalArgumentException e) {
+              return null;
+            }
+          });
+        });
   }
 
   private static BoundCall.Unary<Object> conversion(BoundCall call) {
     RelDataType target = call.resultType();
     ValueKind to = ValueKind.of(target);
-    if (call.kind(0) == ValueKind.NULL) { return value -> value; }
-    else if (to == ValueKind.STRING) {
+    if (call.kind(0) == ValueKind.NULL) {
+      return value -> value;
+    } else if (to == ValueKind.STRING) {
       Function<Object, String> printer = printer(call);
-      return value -> target.getPrecision() < 0 ? printer.apply(value) : StringFunctions.slice(printer.apply(value), 0, target.getPrecision());
-    } else if (call.kind(0) == ValueKind.STRING) { return parser(call); }
-    else if (to.isNumber()) { return toNumber(call); }
-    else if (to == call.kind(0)) {
+      return value ->
+          target.getPrecision() < 0
+              ? printer.apply(value)
+              : StringFunctions.slice(printer.apply(value), 0, target.getPrecision());
+    } else if (call.kind(0) == ValueKind.STRING) {
+      return parser(call);
+    } else if (to.isNumber()) {
+      return toNumber(call);
+    } else if (to == call.kind(0)) {
       Expression assigned = Conversions.assign(row -> row.get(0), call.type(0), target);
       return value -> assigned.evaluate(Row.of(value));
     }
@@ -81,19 +90,31 @@ final class CastFunctions {
 
   private static BoundCall.Unary<Object> toNumber(BoundCall call) {
     RelDataType target = call.resultType();
-    if (!call.kind(0).isNumber()) { throw unsupported(call); }
-    if (ValueKind.of(target) == ValueKind.DOUBLE) { return value -> ((Number) value).doubleValue(); }
+    if (!call.kind(0).isNumber()) {
+      throw unsupported(call);
+    }
+    if (ValueKind.of(target) == ValueKind.DOUBLE) {
+      return value -> ((Number) value).doubleValue();
+    }
     return value -> SqlValues.rounded(SqlValues.toDecimal(value), target);
   }
 
   private static BoundCall.Unary<Object> betweenTimes(BoundCall call) {
-    if (!call.kind(0).isTime() || !ValueKind.of(call.resultType()).isTime()) { throw unsupported(call); }
+    if (!call.kind(0).isTime() || !ValueKind.of(call.resultType()).isTime()) {
+      throw unsupported(call);
+    }
     ZoneId zone = call.zone();
-    if (call.kind(0) == ValueKind.DATE) { return value -> Timestamps.of(LocalDate.ofEpochDay((Long) value).atStartOfDay(zone)); }
+    if (call.kind(0) == ValueKind.DATE) {
+      return value -> Timestamps.of(LocalDate.ofEpochDay((Long) value).atStartOfDay(zone));
+    }
     return value -> Timestamps.inZone((Long) value, zone).toLocalDate().toEpochDay();
   }
 
   private static InvalidScriptException unsupported(BoundCall call) {
-    return call.refuse(SqlTypes.name(call.type(0)) + " cannot be cast to " + SqlTypes.name(call.resultType()) + "; use CASE, or for times TO_TIMESTAMP_LTZ, EXTRACT or DATE_FORMAT");
+    return call.refuse(
+        SqlTypes.name(call.type(0))
+            + " cannot be cast to "
+            + SqlTypes.name(call.resultType())
+            + "; use CASE, or for times TO_TIMESTAMP_LTZ, EXTRACT or DATE_FORMAT");
   }
 }

@@ -1,7 +1,5 @@
 package io.escrowmq.sql.expression;
 
-import static java.util.Objects.requireNonNull;
-
 import io.escrowmq.sql.row.Row;
 import io.escrowmq.sql.row.SqlTypes;
 import io.escrowmq.sql.row.SqlValues;
@@ -18,7 +16,9 @@ import java.util.stream.IntStream;
 import org.apache.calcite.sql.type.ReturnTypes;
 import org.jspecify.annotations.Nullable;
 
-/** Comparisons. Numbers of different types compare by value; a string constant may stand for a time. */
+/**
+ * Comparisons. Numbers of different types compare by value; a string constant may stand for a time.
+ */
 final class ComparisonFunctions {
   private ComparisonFunctions() {}
 
@@ -33,8 +33,16 @@ final class ComparisonFunctions {
     functions.implement("IS NOT DISTINCT FROM", call -> LogicFunctions.not(isDistinct(call)));
     functions.implement(FunctionRegistry.IN_LIST.getName(), ComparisonFunctions::in);
     functions.define("NULLIF", "ANY, ANY", ReturnTypes.ARG0, ComparisonFunctions::nullIf);
-    functions.define("GREATEST", "ANY...", ReturnTypes.LEAST_RESTRICTIVE, call -> extreme(call, BinaryOperator.maxBy(SqlValues::compare)));
-    functions.define("LEAST", "ANY...", ReturnTypes.LEAST_RESTRICTIVE, call -> extreme(call, BinaryOperator.minBy(SqlValues::compare)));
+    functions.define(
+        "GREATEST",
+        "ANY...",
+        ReturnTypes.LEAST_RESTRICTIVE,
+        call -> extreme(call, BinaryOperator.maxBy(SqlValues::compare)));
+    functions.define(
+        "LEAST",
+        "ANY...",
+        ReturnTypes.LEAST_RESTRICTIVE,
+        call -> extreme(call, BinaryOperator.minBy(SqlValues::compare)));
   }
 
   private static Expression compare(BoundCall call, IntPredicate test) {
@@ -45,15 +53,27 @@ final class ComparisonFunctions {
   private static Comparator<Object> order(BoundCall call, int first, int second) {
     Set<ValueKind> kinds = EnumSet.of(call.kind(first), call.kind(second));
     kinds.remove(ValueKind.NULL);
-    if (kinds.stream().anyMatch(ValueKind::isNested)) { throw call.refuse("ARRAY, MAP and ROW values cannot be compared; compare their elements"); }
-    else if (kinds.size() <= 1) { return SqlValues::compare; }
-    else if (kinds.stream().allMatch(ValueKind::isNumber)) {
-      return kinds.contains(ValueKind.DOUBLE) ? Comparator.comparingDouble(it -> ((Number) it).doubleValue()) : Comparator.comparing(SqlValues::toDecimal);
+    if (kinds.stream().anyMatch(ValueKind::isNested)) {
+      throw call.refuse("ARRAY, MAP and ROW values cannot be compared; compare their elements");
+    } else if (kinds.size() <= 1) {
+      return SqlValues::compare;
+    } else if (kinds.stream().allMatch(ValueKind::isNumber)) {
+      return kinds.contains(ValueKind.DOUBLE)
+          ? Comparator.comparingDouble(it -> ((Number) it).doubleValue())
+          : Comparator.comparing(SqlValues::toDecimal);
     } else if (isTimeAndText(call, first, second)) {
       Object time = call.scalarText().parse(call.constant(second), call.type(first));
-      return (left, right) -> SqlValues.compare(left instanceof String ? time : left, right instanceof String ? time : right);
-    } else if (isTimeAndText(call, second, first)) { return order(call, second, first); }
-    throw call.refuse(SqlTypes.name(call.type(first)) + " cannot be compared with " + SqlTypes.name(call.type(second)) + "; convert one side with CAST");
+      return (left, right) ->
+          SqlValues.compare(
+              left instanceof String ? time : left, right instanceof String ? time : right);
+    } else if (isTimeAndText(call, second, first)) {
+      return order(call, second, first);
+    }
+    throw call.refuse(
+        SqlTypes.name(call.type(first))
+            + " cannot be compared with "
+            + SqlTypes.name(call.type(second))
+            + "; convert one side with CAST");
   }
 
   private static boolean isTimeAndText(BoundCall call, int time, int text) {
@@ -74,24 +94,33 @@ final class ComparisonFunctions {
   }
 
   private static Expression in(BoundCall call) {
-    List<Comparator<Object>> orders = IntStream.range(1, call.size()).mapToObj(i -> order(call, 0, i)).toList();
+    List<Comparator<Object>> orders =
+        IntStream.range(1, call.size()).mapToObj(i -> order(call, 0, i)).toList();
     return row -> {
       Object value = call.operand(0).evaluate(row);
       boolean unknown = false;
       for (int i = 0; i < orders.size(); i++) {
         Object candidate = call.operand(i + 1).evaluate(row);
-        if (value == null || candidate == null) { unknown = true; } else if (orders.get(i).compare(value, candidate) == 0) { return true; }
+        if (value == null || candidate == null) {
+          unknown = true;
+        } else if (orders.get(i).compare(value, candidate) == 0) {
+          return true;
+        }
       }
       return unknown ? null : Boolean.valueOf(false);
     };
   }
 
   private static Expression extreme(BoundCall call, BinaryOperator<Object> choice) {
-    if (ValueKind.of(call.resultType()).isNested()) { throw call.refuseTypes(); }
+    if (ValueKind.of(call.resultType()).isNested()) {
+      throw call.refuseTypes();
+    }
     Function<Row, Row> operands = ExpressionCompiler.rowOf(call.operandsAs(call.resultType()));
     return row -> {
       List<@Nullable Object> values = operands.apply(row).asList();
-      return values.contains(null) ? null : values.stream().<Object>map(Objects::requireNonNull).reduce(choice).orElseThrow();
+      return values.contains(null)
+          ? null
+          : values.stream().<Object>map(Objects::requireNonNull).reduce(choice).orElseThrow();
     };
   }
 }

@@ -15,55 +15,102 @@ import org.apache.calcite.rel.type.RelDataType;
 import org.apache.calcite.sql.type.SqlTypeUtil;
 import org.jspecify.annotations.Nullable;
 
-/** The implicit conversions of INSERT, UNION ALL, CASE and function arguments, which never round a decimal. */
+/**
+ * The implicit conversions of INSERT, UNION ALL, CASE and function arguments, which never round a
+ * decimal.
+ */
 public final class Conversions {
   private Conversions() {}
 
   /** Throws {@link IllegalArgumentException} if the conversion needs a CAST. */
   public static Expression assign(Expression value, RelDataType from, RelDataType to) {
-    if (ValueKind.of(from) == ValueKind.NULL || SqlTypeUtil.equalSansNullability(from, to)) { return value; }
-    if (ValueKind.of(from).isNumber() && ValueKind.of(to).isNumber()) { return number(value, from, to); }
-    if (ValueKind.of(from) != ValueKind.of(to)) { throw mismatch(from, to); }
+    if (ValueKind.of(from) == ValueKind.NULL || SqlTypeUtil.equalSansNullability(from, to)) {
+      return value;
+    }
+    if (ValueKind.of(from).isNumber() && ValueKind.of(to).isNumber()) {
+      return number(value, from, to);
+    }
+    if (ValueKind.of(from) != ValueKind.of(to)) {
+      throw mismatch(from, to);
+    }
     return switch (ValueKind.of(to)) {
       case STRING -> BoundCall.map(value, (String text) -> SqlValues.varchar(text, to));
-      case ARRAY -> array(value, assign(row -> row.get(0), requireNonNull(from.getComponentType()), requireNonNull(to.getComponentType())));
-      case MAP -> map(value, assign(row -> row.get(0), requireNonNull(from.getValueType()), requireNonNull(to.getValueType())));
+      case ARRAY ->
+          array(
+              value,
+              assign(
+                  row -> row.get(0),
+                  requireNonNull(from.getComponentType()),
+                  requireNonNull(to.getComponentType())));
+      case MAP ->
+          map(
+              value,
+              assign(
+                  row -> row.get(0),
+                  requireNonNull(from.getValueType()),
+                  requireNonNull(to.getValueType())));
       case ROW -> BoundCall.<Row>map(value, row(from, to)::apply);
       default -> value;
     };
   }
 
   private static Expression number(Expression value, RelDataType from, RelDataType to) {
-    if (ValueKind.of(to) == ValueKind.DOUBLE) { return BoundCall.map(value, (Number number) -> number.doubleValue()); }
+    if (ValueKind.of(to) == ValueKind.DOUBLE) {
+      return BoundCall.map(value, (Number number) -> number.doubleValue());
+    }
     if (ValueKind.of(from) == ValueKind.DOUBLE || from.getScale() > to.getScale()) {
-      throw new IllegalArgumentException(SqlTypes.name(from) + " would lose decimal places as " + SqlTypes.name(to) + "; round it with CAST(... AS " + SqlTypes.name(to) + ")");
+      throw new IllegalArgumentException(
+          SqlTypes.name(from)
+              + " would lose decimal places as "
+              + SqlTypes.name(to)
+              + "; round it with CAST(... AS "
+              + SqlTypes.name(to)
+              + ")");
     }
     return BoundCall.map(value, number -> SqlValues.exact(SqlValues.toDecimal(number), to));
   }
 
   private static Expression array(Expression value, Expression element) {
-    return BoundCall.map(value, (List<?> list) -> {
-      List<@Nullable Object> converted = new ArrayList<>();
-      list.forEach(it -> converted.add(element.evaluate(Row.of(it))));
-      return converted;
-    });
+    return BoundCall.map(
+        value,
+        (List<?> list) -> {
+          List<@Nullable Object> converted = new ArrayList<>();
+          list.forEach(it -> converted.add(element.evaluate(Row.of(it))));
+          return converted;
+        });
   }
 
   private static Expression map(Expression value, Expression element) {
-    return BoundCall.map(value, (Map<String, ?> map) -> {
-      Map<String, @Nullable Object> converted = new TreeMap<>();
-      map.forEach((key, it) -> converted.put(key, element.evaluate(Row.of(it))));
-      return converted;
-    });
+    return BoundCall.map(
+        value,
+        (Map<String, ?> map) -> {
+          Map<String, @Nullable Object> converted = new TreeMap<>();
+          map.forEach((key, it) -> converted.put(key, element.evaluate(Row.of(it))));
+          return converted;
+        });
   }
 
   /** Converts the fields of a row by position. */
   public static Function<Row, Row> row(RelDataType from, RelDataType to) {
-    if (from.getFieldCount() != to.getFieldCount()) { throw mismatch(from, to); }
-    return ExpressionCompiler.rowOf(from.getFieldList().stream().map(it -> assign(row -> row.get(it.getIndex()), it.getType(), to.getFieldList().get(it.getIndex()).getType())).toList());
+    if (from.getFieldCount() != to.getFieldCount()) {
+      throw mismatch(from, to);
+    }
+    return ExpressionCompiler.rowOf(
+        from.getFieldList().stream()
+            .map(it ->
+                assign(
+                    row -> row.get(it.getIndex()),
+                    it.getType(),
+                    to.getFieldList().get(it.getIndex()).getType()))
+            .toList());
   }
 
   private static IllegalArgumentException mismatch(RelDataType from, RelDataType to) {
-    return new IllegalArgumentException("expected " + SqlTypes.name(to) + ", but found " + SqlTypes.name(from) + "; convert the value with CAST");
+    return new IllegalArgumentException(
+        "expected "
+            + SqlTypes.name(to)
+            + ", but found "
+            + SqlTypes.name(from)
+            + "; convert the value with CAST");
   }
 }

@@ -8,5 +8,7 @@ import org.jspecify.annotations.Nullable;
 public interface Expression {
   @Nullable Object evaluate(Row row);
 
-  default boolean isTrue(Row row) { return evaluate(row) instanceof Boolean result && result; }
+  default boolean isTrue(Row row) {
+    return evaluate(row) instanceof Boolean result && result;
+  }
 }

@@ -25,7 +25,10 @@ import org.apache.calcite.util.DateString;
 import org.apache.calcite.util.TimestampString;
 import org.jspecify.annotations.Nullable;
 
-/** Compiles Calcite's expressions. A compiled expression throws {@link RowException} with its place in the script. */
+/**
+ * Compiles Calcite's expressions. A compiled expression throws {@link RowException} with its place
+ * in the script.
+ */
 public final class ExpressionCompiler {
   private final FunctionRegistry functions;
   private final ScriptSettings settings;
@@ -35,18 +38,26 @@ public final class ExpressionCompiler {
     this.settings = settings;
   }
 
-  ScriptSettings settings() { return settings; }
+  ScriptSettings settings() {
+    return settings;
+  }
 
-  public static boolean isProcessingTime(RexNode node) { return node instanceof RexCall call && call.getOperator().getName().equals("PROCTIME"); }
+  public static boolean isProcessingTime(RexNode node) {
+    return node instanceof RexCall call && call.getOperator().getName().equals("PROCTIME");
+  }
 
-  public Function<Row, Row> compileRow(List<RexNode> nodes) { return rowOf(nodes.stream().map(this::compile).toList()); }
+  public Function<Row, Row> compileRow(List<RexNode> nodes) {
+    return rowOf(nodes.stream().map(this::compile).toList());
+  }
 
   /** Returns a function that evaluates each of the expressions. */
   public static Function<Row, Row> rowOf(List<Expression> expressions) {
     Expression[] all = expressions.toArray(Expression[]::new);
     return row -> {
       @Nullable Object[] values = new Object[all.length];
-      for (int i = 0; i < all.length; i++) { values[i] = all[i].evaluate(row); }
+      for (int i = 0; i < all.length; i++) {
+        values[i] = all[i].evaluate(row);
+      }
       return Row.of(values);
     };
   }
@@ -62,14 +73,21 @@ public final class ExpressionCompiler {
       Expression parent = compile(access.getReferenceExpr());
       int index = access.getField().getIndex();
       return row -> parent.evaluate(row) instanceof Row nested ? nested.get(index) : null;
-    } else if (node instanceof RexCall call) { return compileCall(call); }
-    throw Position.UNKNOWN.refuse("parameters and references to an outer query are not supported; use constants or a join");
+    } else if (node instanceof RexCall call) {
+      return compileCall(call);
+    }
+    throw Position.UNKNOWN.refuse(
+        "parameters and references to an outer query are not supported; use constants or a join");
   }
 
   private Expression compileCall(RexCall call) {
     Position position = Position.of(call);
     try {
-      return located(functions.implementation(call.getOperator().getName(), position).apply(new BoundCall(call, this)), position.line() > 0 ? position.toString() : call.getOperator().getName());
+      return located(
+          functions
+              .implementation(call.getOperator().getName(), position)
+              .apply(new BoundCall(call, this)),
+          position.line() > 0 ? position.toString() : call.getOperator().getName());
     } catch (InvalidScriptException e) {
       throw e.orAt(position);
     } catch (IllegalArgumentException e) {
@@ -89,17 +107,29 @@ public final class ExpressionCompiler {
   }
 
   private Object value(RexLiteral literal) {
-    if (literal.getValue() instanceof Enum<?> symbol) { return symbol.name(); }
-    return requireNonNull(switch (ValueKind.of(literal.getType())) {
-      case BOOLEAN -> literal.getValueAs(Boolean.class);
-      case INTEGER, INTERVAL, MONTHS -> literal.getValueAs(Long.class);
-      case DECIMAL -> SqlValues.exact(requireNonNull(literal.getValueAs(BigDecimal.class)), literal.getType());
-      case DOUBLE -> SqlValues.finite(requireNonNull(literal.getValueAs(Double.class)));
-      case STRING -> literal.getValueAs(String.class);
-      case BYTES -> literal.getValueAs(ByteString.class);
-      case DATE -> Timestamps.parseDate(String.valueOf(literal.getValueAs(DateString.class)));
-      case TIMESTAMP -> Timestamps.parse(String.valueOf(literal.getValueAs(TimestampString.class)), settings.requireZone(Position.UNKNOWN, "a TIMESTAMP literal"));
-      default -> throw Position.UNKNOWN.refuse("the type " + SqlTypes.name(literal.getType()) + " is not supported; use TIMESTAMP(3) or STRING");
-    });
+    if (literal.getValue() instanceof Enum<?> symbol) {
+      return symbol.name();
+    }
+    return requireNonNull(
+        switch (ValueKind.of(literal.getType())) {
+          case BOOLEAN -> literal.getValueAs(Boolean.class);
+          case INTEGER, INTERVAL, MONTHS -> literal.getValueAs(Long.class);
+          case DECIMAL ->
+              SqlValues.exact(
+                  requireNonNull(literal.getValueAs(BigDecimal.class)), literal.getType());
+          case DOUBLE -> SqlValues.finite(requireNonNull(literal.getValueAs(Double.class)));
+          case STRING -> literal.getValueAs(String.class);
+          case BYTES -> literal.getValueAs(ByteString.class);
+          case DATE -> Timestamps.parseDate(String.valueOf(literal.getValueAs(DateString.class)));
+          case TIMESTAMP ->
+              Timestamps.parse(
+                  String.valueOf(literal.getValueAs(TimestampString.class)),
+                  settings.requireZone(Position.UNKNOWN, "a TIMESTAMP literal"));
+          default ->
+              throw Position.UNKNOWN.refuse(
+                  "the type "
+                      + SqlTypes.name(literal.getType())
+                      + " is not supported; use TIMESTAMP(3) or STRING");
+        });
   }
 }

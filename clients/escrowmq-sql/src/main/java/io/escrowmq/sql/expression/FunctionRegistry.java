@@ -24,12 +24,30 @@ import org.apache.calcite.sql.type.SqlReturnTypeInference;
 import org.apache.calcite.sql.validate.SqlNameMatcher;
 import org.jspecify.annotations.Nullable;
 
-/** The functions and operators that a script may use. Any other call is refused, so a query reaches no other code. */
+/**
+ * The functions and operators that a script may use. Any other call is refused, so a query reaches
+ * no other code.
+ */
 public final class FunctionRegistry implements SqlOperatorTable {
-  /** The form of {@code x IN (a, b)} that Calcite leaves alone; its own form casts the list to the type of x. */
+  /**
+   * The form of {@code x IN (a, b)} that Calcite leaves alone; its own form casts the list to the
+   * type of x.
+   */
   public static final SqlOperator IN_LIST = operator("IN LIST", "ANY...", ReturnTypes.BOOLEAN);
 
-  private static final Set<String> NONDETERMINISTIC = Set.of("NOW", "CURRENT_TIMESTAMP", "CURRENT_DATE", "CURRENT_TIME", "LOCALTIME", "LOCALTIMESTAMP", "CURRENT_ROW_TIMESTAMP", "RAND", "RAND_INTEGER", "RANDOM", "UUID");
+  private static final Set<String> NONDETERMINISTIC =
+      Set.of(
+          "NOW",
+          "CURRENT_TIMESTAMP",
+          "CURRENT_DATE",
+          "CURRENT_TIME",
+          "LOCALTIME",
+          "LOCALTIMESTAMP",
+          "CURRENT_ROW_TIMESTAMP",
+          "RAND",
+          "RAND_INTEGER",
+          "RANDOM",
+          "UUID");
 
   private final Map<String, Function<BoundCall, Expression>> implementations = new HashMap<>();
   private final Map<String, SqlOperator> operators = new HashMap<>();
@@ -50,66 +68,119 @@ public final class FunctionRegistry implements SqlOperatorTable {
     declare(SqlLibraryOperators.NOT_ILIKE);
   }
 
-  private void declare(SqlOperator operator) { operators.put(operator.getName(), operator); }
+  private void declare(SqlOperator operator) {
+    operators.put(operator.getName(), operator);
+  }
 
   /** Implements an operator or a function with special syntax, whose types Calcite checks. */
-  void implement(String name, Function<BoundCall, Expression> implementation) { implementations.put(name, implementation); }
+  void implement(String name, Function<BoundCall, Expression> implementation) {
+    implementations.put(name, implementation);
+  }
 
-  void define(String name, String parameters, RelDataType result, Function<BoundCall, Expression> implementation) {
+  void define(
+      String name,
+      String parameters,
+      RelDataType result,
+      Function<BoundCall, Expression> implementation) {
     define(name, parameters, binding -> result, implementation);
   }
 
   /** Defines a function; see {@link FunctionSignature} for the parameters. */
-  void define(String name, String parameters, SqlReturnTypeInference result, Function<BoundCall, Expression> implementation) {
+  void define(
+      String name,
+      String parameters,
+      SqlReturnTypeInference result,
+      Function<BoundCall, Expression> implementation) {
     declare(operator(name, parameters, result));
     implement(name, implementation);
   }
 
-  private static SqlOperator operator(String name, String parameters, SqlReturnTypeInference result) {
-    return new SqlFunction(name, SqlKind.OTHER_FUNCTION, FunctionSignature.of(name, parameters).checking(result), null, OperandTypes.VARIADIC, SqlFunctionCategory.SYSTEM);
+  private static SqlOperator operator(
+      String name, String parameters, SqlReturnTypeInference result) {
+    return new SqlFunction(
+        name,
+        SqlKind.OTHER_FUNCTION,
+        FunctionSignature.of(name, parameters).checking(result),
+        null,
+        OperandTypes.VARIADIC,
+        SqlFunctionCategory.SYSTEM);
   }
 
-  /** Adds an application's function. Throws {@link IllegalArgumentException} if its name is taken. */
+  /**
+   * Adds an application's function. Throws {@link IllegalArgumentException} if its name is taken.
+   */
   public void add(JavaFunction function) {
     String name = function.name().toUpperCase(Locale.ROOT);
-    if (isKnown(name)) { throw new IllegalArgumentException("there already is a function " + name + "; give the Java function another name"); }
+    if (isKnown(name)) {
+      throw new IllegalArgumentException(
+          "there already is a function " + name + "; give the Java function another name");
+    }
     define(name, function.signature(), function.resultType(), function::bind);
   }
 
   /** Returns whether the name, in upper case, is that of a supported function. */
   public boolean isKnown(String name) {
-    return implementations.containsKey(name) || operators.containsKey(name) || AggregateOperators.STANDARD_NAMES.contains(name);
+    return implementations.containsKey(name)
+        || operators.containsKey(name)
+        || AggregateOperators.STANDARD_NAMES.contains(name);
   }
 
   /** Returns the names of all scalar functions and operators. */
-  public Set<String> scalarNames() { return Set.copyOf(implementations.keySet()); }
+  public Set<String> scalarNames() {
+    return Set.copyOf(implementations.keySet());
+  }
 
   Function<BoundCall, Expression> implementation(String name, Position position) {
     Function<BoundCall, Expression> implementation = implementations.get(name);
-    if (implementation == null) { throw refuseUnknown(name, position); }
+    if (implementation == null) {
+      throw refuseUnknown(name, position);
+    }
     return implementation;
   }
 
   public static InvalidScriptException refuseUnknown(String name, Position position) {
     if (NONDETERMINISTIC.contains(name)) {
-      return position.refuse(name + " would give another result when an event is processed again; use a column with METADATA FROM 'arrived' or 'id'");
+      return position.refuse(
+          name
+              + " would give another result when an event is processed again; use a column with METADATA FROM 'arrived' or 'id'");
     } else if (name.matches("\\$?(TUMBLE|HOP|SESSION)(_\\w+)?")) {
-      return position.refuse("group window functions are not supported; write FROM TABLE(TUMBLE(TABLE t, DESCRIPTOR(ts), INTERVAL '1' MINUTE)) GROUP BY window_start, window_end");
+      return position.refuse(
+          "group window functions are not supported; write FROM TABLE(TUMBLE(TABLE t, DESCRIPTOR(ts), INTERVAL '1' MINUTE)) GROUP BY window_start, window_end");
     }
-    return position.refuse(switch (name) {
-      case "USER" -> "user is a reserved word, so as a name it needs backticks: `user`";
-      case "INTERVAL" -> "an interval needs quotes; write INTERVAL '5' MINUTE, or n * INTERVAL '1' MINUTE";
-      case "RANK", "DENSE_RANK" -> name + " is not supported; use ROW_NUMBER";
-      case "LEAD" -> "LEAD is not supported; use LAG or MATCH_RECOGNIZE";
-      case "JSON_VALUE", "JSON_QUERY", "JSON_OBJECT" -> name + " is not supported; declare nested JSON as ROW, ARRAY or MAP";
-      default -> name + " is not a supported function here; see docs/sql-reference.md for the list, or add a Java function";
-    });
+    return position.refuse(
+        switch (name) {
+          case "USER" -> "user is a reserved word, so as a name it needs backticks: `user`";
+          case "INTERVAL" ->
+              "an interval needs quotes; write INTERVAL '5' MINUTE, or n * INTERVAL '1' MINUTE";
+          case "RANK", "DENSE_RANK" -> name + " is not supported; use ROW_NUMBER";
+          case "LEAD" -> "LEAD is not supported; use LAG or MATCH_RECOGNIZE";
+          case "JSON_VALUE", "JSON_QUERY", "JSON_OBJECT" ->
+              name + " is not supported; declare nested JSON as ROW, ARRAY or MAP";
+          default ->
+              name
+                  + " is not a supported function here; see docs/sql-reference.md for the list, or add a Java function";
+        });
   }
 
-  @Override public void lookupOperatorOverloads(SqlIdentifier name, @Nullable SqlFunctionCategory category, SqlSyntax syntax, List<SqlOperator> found, SqlNameMatcher matcher) {
-    SqlOperator own = name.isSimple() ? operators.get(name.getSimple().toUpperCase(Locale.ROOT)) : null;
-    if (own == null) { SqlStdOperatorTable.instance().lookupOperatorOverloads(name, category, syntax, found, matcher); } else { found.add(own); }
+  @Override
+  public void lookupOperatorOverloads(
+      SqlIdentifier name,
+      @Nullable SqlFunctionCategory category,
+      SqlSyntax syntax,
+      List<SqlOperator> found,
+      SqlNameMatcher matcher) {
+    SqlOperator own =
+        name.isSimple() ? operators.get(name.getSimple().toUpperCase(Locale.ROOT)) : null;
+    if (own == null) {
+      SqlStdOperatorTable.instance()
+          .lookupOperatorOverloads(name, category, syntax, found, matcher);
+    } else {
+      found.add(own);
+    }
   }
 
-  @Override public List<SqlOperator> getOperatorList() { return List.copyOf(operators.values()); }
+  @Override
+  public List<SqlOperator> getOperatorList() {
+    return List.copyOf(operators.values());
+  }
 }

@@ -12,15 +12,24 @@ import org.apache.calcite.rel.type.RelDataType;
 import org.jspecify.annotations.Nullable;
 
 /** A scalar function that an application or a plug-in supplies. */
-public record JavaFunction(String name, List<RelDataType> parameterTypes, RelDataType resultType, Function<List<@Nullable Object>, @Nullable Object> body) {
+public record JavaFunction(
+    String name,
+    List<RelDataType> parameterTypes,
+    RelDataType resultType,
+    Function<List<@Nullable Object>, @Nullable Object> body) {
   String signature() {
-    return parameterTypes.stream().map(ValueKind::of).map(it -> it.isNumber() ? "NUMBER" : it.name()).collect(joining(", "));
+    return parameterTypes.stream()
+        .map(ValueKind::of)
+        .map(it -> it.isNumber() ? "NUMBER" : it.name())
+        .collect(joining(", "));
   }
 
   Expression bind(BoundCall call) {
     List<Expression> operands = new ArrayList<>();
     for (RelDataType type : parameterTypes) {
-      operands.add(BoundCall.map(call.operandAs(operands.size(), type), value -> JavaValues.toJava(value, type)));
+      operands.add(
+          BoundCall.map(
+              call.operandAs(operands.size(), type), value -> JavaValues.toJava(value, type)));
     }
     Function<Row, Row> arguments = ExpressionCompiler.rowOf(operands);
     return row -> invoke(arguments.apply(row));

@@ -7,7 +7,10 @@ import java.util.stream.IntStream;
 import org.apache.calcite.sql.type.ReturnTypes;
 import org.jspecify.annotations.Nullable;
 
-/** Three-valued logic and conditional expressions. Operands are evaluated from the left, and only as far as needed. */
+/**
+ * Three-valued logic and conditional expressions. Operands are evaluated from the left, and only as
+ * far as needed.
+ */
 final class LogicFunctions {
   private LogicFunctions() {}
 
@@ -20,16 +23,25 @@ final class LogicFunctions {
     registerTest(functions, "TRUE", true);
     registerTest(functions, "FALSE", false);
     functions.implement("CASE", LogicFunctions::caseWhen);
-    functions.define("IF", "BOOLEAN, ANY, ANY", binding -> SqlTypes.FACTORY.leastRestrictive(binding.collectOperandTypes().subList(1, 3)), LogicFunctions::caseWhen);
+    functions.define(
+        "IF",
+        "BOOLEAN, ANY, ANY",
+        binding -> SqlTypes.FACTORY.leastRestrictive(binding.collectOperandTypes().subList(1, 3)),
+        LogicFunctions::caseWhen);
     functions.define("COALESCE", "ANY...", ReturnTypes.LEAST_RESTRICTIVE, LogicFunctions::coalesce);
     functions.define("IFNULL", "ANY, ANY", ReturnTypes.LEAST_RESTRICTIVE, LogicFunctions::coalesce);
   }
 
-  static Expression not(Expression operand) { return BoundCall.map(operand, (Boolean value) -> !value); }
+  static Expression not(Expression operand) {
+    return BoundCall.map(operand, (Boolean value) -> !value);
+  }
 
-  private static void registerTest(FunctionRegistry functions, String name, @Nullable Object expected) {
-    functions.implement("IS " + name, call -> row -> Objects.equals(call.operand(0).evaluate(row), expected));
-    functions.implement("IS NOT " + name, call -> row -> !Objects.equals(call.operand(0).evaluate(row), expected));
+  private static void registerTest(
+      FunctionRegistry functions, String name, @Nullable Object expected) {
+    functions.implement(
+        "IS " + name, call -> row -> Objects.equals(call.operand(0).evaluate(row), expected));
+    functions.implement(
+        "IS NOT " + name, call -> row -> !Objects.equals(call.operand(0).evaluate(row), expected));
   }
 
   /** Returns OR if the deciding value is true, and AND otherwise. */
@@ -38,7 +50,11 @@ final class LogicFunctions {
       boolean unknown = false;
       for (int i = 0; i < operands.size(); i++) {
         Object value = operands.get(i).evaluate(row);
-        if (value == null) { unknown = true; } else if ((Boolean) value == deciding) { return deciding; }
+        if (value == null) {
+          unknown = true;
+        } else if ((Boolean) value == deciding) {
+          return deciding;
+        }
       }
       return unknown ? null : Boolean.valueOf(!deciding);
     };
@@ -47,10 +63,16 @@ final class LogicFunctions {
   /** The operands are pairs of a condition and a result, followed by the ELSE result. */
   private static Expression caseWhen(BoundCall call) {
     int last = call.size() - 1;
-    List<Expression> parts = IntStream.rangeClosed(0, last).mapToObj(i -> i % 2 == 0 && i < last ? call.operand(i) : call.operandAs(i, call.resultType())).toList();
+    List<Expression> parts =
+        IntStream.rangeClosed(0, last)
+            .mapToObj(i ->
+                i % 2 == 0 && i < last ? call.operand(i) : call.operandAs(i, call.resultType()))
+            .toList();
     return row -> {
       for (int i = 0; i < last; i += 2) {
-        if (parts.get(i).isTrue(row)) { return parts.get(i + 1).evaluate(row); }
+        if (parts.get(i).isTrue(row)) {
+          return parts.get(i + 1).evaluate(row);
+        }
       }
       return parts.get(last).evaluate(row);
     };
@@ -60,7 +82,9 @@ final class LogicFunctions {
     List<Expression> operands = call.operandsAs(call.resultType());
     return row -> {
       Object value = null;
-      for (int i = 0; value == null && i < operands.size(); i++) { value = operands.get(i).evaluate(row); }
+      for (int i = 0; value == null && i < operands.size(); i++) {
+        value = operands.get(i).evaluate(row);
+      }
       return value;
     };
   }

@@ -12,34 +12,49 @@ import java.util.Map;
 final class RegexFunctions {
   private static final int MAX_PATTERN_LENGTH = 1_000;
   private static final int MAX_EXPANDED_LENGTH = 20_000;
-  private static final Pattern ELEMENT = Pattern.compile("(?s)\\\\Q.*?\\\\E|\\\\x\\{\\w+\\}|\\\\.|\\[\\^?\\]?(?:\\[:\\^?\\w+:\\]|\\\\.|[^\\]])*\\]|\\{(?:\\d+,)?(\\d{1,4}),?\\}|.");
+  private static final Pattern ELEMENT =
+      Pattern.compile(
+          "(?s)\\\\Q.*?\\\\E|\\\\x\\{\\w+\\}|\\\\.|\\[\\^?\\]?(?:\\[:\\^?\\w+:\\]|\\\\.|[^\\]])*\\]|\\{(?:\\d+,)?(\\d{1,4}),?\\}|.");
 
   private RegexFunctions() {}
 
   static void register(FunctionRegistry functions) {
-    Map.of("LIKE", 0, "ILIKE", Pattern.CASE_INSENSITIVE).forEach((name, flags) -> {
-      functions.implement(name, call -> like(call, flags));
-      functions.implement("NOT " + name, call -> LogicFunctions.not(like(call, flags)));
-    });
-    functions.define("REGEXP", "STRING, STRING", SqlTypes.BOOLEAN, call -> {
-      Pattern pattern = regex(call);
-      return call.unary((String text) -> pattern.matcher(text).find());
-    });
-    functions.define("REGEXP_EXTRACT", "STRING, STRING, INTEGER?", SqlTypes.STRING, RegexFunctions::extract);
-    functions.define("REGEXP_REPLACE", "STRING, STRING, STRING", SqlTypes.STRING, call -> {
-      Pattern pattern = regex(call);
-      return call.strict(it -> replace(pattern, it.text(0), it.text(2)));
-    });
+    Map.of("LIKE", 0, "ILIKE", Pattern.CASE_INSENSITIVE)
+        .forEach((name, flags) -> {
+          functions.implement(name, call -> like(call, flags));
+          functions.implement("NOT " + name, call -> LogicFunctions.not(like(call, flags)));
+        });
+    functions.define(
+        "REGEXP",
+        "STRING, STRING",
+        SqlTypes.BOOLEAN,
+        call -> {
+          Pattern pattern = regex(call);
+          return call.unary((String text) -> pattern.matcher(text).find());
+        });
+    functions.define(
+        "REGEXP_EXTRACT", "STRING, STRING, INTEGER?", SqlTypes.STRING, RegexFunctions::extract);
+    functions.define(
+        "REGEXP_REPLACE",
+        "STRING, STRING, STRING",
+        SqlTypes.STRING,
+        call -> {
+          Pattern pattern = regex(call);
+          return call.strict(it -> replace(pattern, it.text(0), it.text(2)));
+        });
   }
 
   private static Expression like(BoundCall call, int flags) {
     String escape = StringFunctions.requireText(call, 0).size() == 3 ? call.constant(2) : "";
-    if (escape.length() > 1) { throw call.refuse("ESCAPE takes one character"); }
+    if (escape.length() > 1) {
+      throw call.refuse("ESCAPE takes one character");
+    }
     if (call.isConstant(1)) {
       Pattern pattern = likePattern(call.constant(1), escape, flags);
       return call.unary((String text) -> pattern.matches(text));
     }
-    return call.binary((String text, String pattern) -> likePattern(pattern, escape, flags).matches(text));
+    return call.binary(
+        (String text, String pattern) -> likePattern(pattern, escape, flags).matches(text));
   }
 
   private static Pattern likePattern(String like, String escape, int flags) {
@@ -49,19 +64,29 @@ final class RegexFunctions {
     while (characters.hasNext()) {
       String next = characters.next();
       if (!next.equals(escape)) {
-        regex.append(switch (next) {
-          case "%" -> ".*";
-          case "_" -> ".";
-          default -> Pattern.quote(next);
-        });
-      } else if (characters.hasNext()) { regex.append(Pattern.quote(characters.next())); }
-      else { throw new IllegalArgumentException("the LIKE pattern ends with its escape character; double that character"); }
+        regex.append(
+            switch (next) {
+              case "%" -> ".*";
+              case "_" -> ".";
+              default -> Pattern.quote(next);
+            });
+      } else if (characters.hasNext()) {
+        regex.append(Pattern.quote(characters.next()));
+      } else {
+        throw new IllegalArgumentException(
+            "the LIKE pattern ends with its escape character; double that character");
+      }
     }
     return Pattern.compile(regex.toString(), flags | Pattern.DOTALL);
   }
 
   private static void checkLength(String pattern) {
-    if (pattern.length() > MAX_PATTERN_LENGTH) { throw new IllegalArgumentException("the pattern has more than " + MAX_PATTERN_LENGTH + " characters; split it into several conditions"); }
+    if (pattern.length() > MAX_PATTERN_LENGTH) {
+      throw new IllegalArgumentException(
+          "the pattern has more than "
+              + MAX_PATTERN_LENGTH
+              + " characters; split it into several conditions");
+    }
   }
 
   private static Pattern regex(BoundCall call) {
@@ -71,11 +96,15 @@ final class RegexFunctions {
     try {
       return Pattern.compile(regex);
     } catch (PatternSyntaxException e) {
-      throw call.refuse(e.getMessage() + "; the syntax is RE2's, which has no backreferences or lookaround");
+      throw call.refuse(
+          e.getMessage() + "; the syntax is RE2's, which has no backreferences or lookaround");
     }
   }
 
-  /** Checks the size of a group. RE2/J expands counted repetitions, and does not limit their nesting. */
+  /**
+   * Checks the size of a group. RE2/J expands counted repetitions, and does not limit their
+   * nesting.
+   */
   private static long expandedLength(Matcher elements) {
     long total = 0;
     long last = 0;
@@ -84,9 +113,14 @@ final class RegexFunctions {
       if (count != null) {
         total -= last;
         last *= Math.max(1, Integer.parseInt(count));
-      } else { last = elements.group().equals("(") ? expandedLength(elements) + 1 : 1; }
+      } else {
+        last = elements.group().equals("(") ? expandedLength(elements) + 1 : 1;
+      }
       total += last;
-      if (total > MAX_EXPANDED_LENGTH) { throw new IllegalArgumentException("the repetition counts of the regular expression are too large; use * or +"); }
+      if (total > MAX_EXPANDED_LENGTH) {
+        throw new IllegalArgumentException(
+            "the repetition counts of the regular expression are too large; use * or +");
+      }
     }
     return total;
   }
@@ -94,7 +128,9 @@ final class RegexFunctions {
   private static Expression extract(BoundCall call) {
     Pattern pattern = regex(call);
     long group = call.size() == 3 ? Long.parseLong(call.constant(2)) : 0;
-    if (group < 0 || group > pattern.groupCount()) { throw call.refuse("the group must be from 0 to " + pattern.groupCount()); }
+    if (group < 0 || group > pattern.groupCount()) {
+      throw call.refuse("the group must be from 0 to " + pattern.groupCount());
+    }
     return call.unary((String text) -> {
       Matcher matcher = pattern.matcher(text);
       return matcher.find() ? matcher.group((int) group) : null;
@@ -106,7 +142,8 @@ final class RegexFunctions {
     Matcher matcher = pattern.matcher(text);
     int copied = 0;
     while (matcher.find()) {
-      SqlValues.checkTextLength((long) result.length() + matcher.start() - copied + replacement.length());
+      SqlValues.checkTextLength(
+          (long) result.length() + matcher.start() - copied + replacement.length());
       result.append(text, copied, matcher.start()).append(replacement);
       copied = matcher.end();
     }

@@ -25,21 +25,31 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.function.ToLongFunction;
 
-/** Functions of times and dates. Calendar fields use the script's time zone; no function reads a clock. */
+/**
+ * Functions of times and dates. Calendar fields use the script's time zone; no function reads a
+ * clock.
+ */
 final class TimeFunctions {
   /** Converts between the values of a TIMESTAMP or DATE operand and calendar times. */
   private record Calendar(boolean isDate, ZoneId zone) {
     static Calendar of(BoundCall call, int operand, boolean needsZone) {
-      if (!call.kind(operand).isTime()) { throw call.refuseTypes(); }
+      if (!call.kind(operand).isTime()) {
+        throw call.refuseTypes();
+      }
       boolean isDate = call.kind(operand) == ValueKind.DATE;
       return new Calendar(isDate, needsZone && !isDate ? call.zone() : ZoneOffset.UTC);
     }
 
-    ZonedDateTime time(long value) { return Timestamps.inZone(isDate ? value * Timestamps.DAY_MS : value, zone); }
+    ZonedDateTime time(long value) {
+      return Timestamps.inZone(isDate ? value * Timestamps.DAY_MS : value, zone);
+    }
 
     long value(ZonedDateTime time) {
       long timeMs = Timestamps.of(time);
-      if (isDate && timeMs % Timestamps.DAY_MS != 0) { throw new IllegalArgumentException("a DATE changes only by whole days; CAST it to TIMESTAMP(3)"); }
+      if (isDate && timeMs % Timestamps.DAY_MS != 0) {
+        throw new IllegalArgumentException(
+            "a DATE changes only by whole days; CAST it to TIMESTAMP(3)");
+      }
       return isDate ? timeMs / Timestamps.DAY_MS : timeMs;
     }
   }
@@ -48,73 +58,126 @@ final class TimeFunctions {
 
   static void register(FunctionRegistry functions) {
     functions.implement("EXTRACT", call -> extract(call, call.constant(0), 1));
-    for (String field : List.of("YEAR", "QUARTER", "MONTH", "WEEK", "DAYOFYEAR", "DAYOFMONTH", "DAYOFWEEK", "HOUR", "MINUTE", "SECOND")) {
+    for (String field :
+        List.of(
+            "YEAR",
+            "QUARTER",
+            "MONTH",
+            "WEEK",
+            "DAYOFYEAR",
+            "DAYOFMONTH",
+            "DAYOFWEEK",
+            "HOUR",
+            "MINUTE",
+            "SECOND")) {
       functions.define(field, "TIMESTAMP|DATE", SqlTypes.BIGINT, call -> extract(call, field, 0));
     }
     functions.implement("TIMESTAMPADD", call -> add(call, 2, 1, unit(call.constant(0)), 1));
     functions.implement("TIMESTAMPDIFF", TimeFunctions::difference);
-    functions.define("DATE_FORMAT", "TIMESTAMP|DATE, STRING", SqlTypes.STRING, call -> {
-      DateTimeFormatter format = DateTimeFormatter.ofPattern(call.constant(1), Locale.US);
-      Calendar calendar = Calendar.of(call, 0, true);
-      return call.unary((Long value) -> format.format(calendar.time(value)));
-    });
+    functions.define(
+        "DATE_FORMAT",
+        "TIMESTAMP|DATE, STRING",
+        SqlTypes.STRING,
+        call -> {
+          DateTimeFormatter format = DateTimeFormatter.ofPattern(call.constant(1), Locale.US);
+          Calendar calendar = Calendar.of(call, 0, true);
+          return call.unary((Long value) -> format.format(calendar.time(value)));
+        });
     functions.define("TO_TIMESTAMP", "STRING, STRING?", SqlTypes.TIMESTAMP, TimeFunctions::parse);
-    functions.define("TO_TIMESTAMP_LTZ", "NUMBER, INTEGER", SqlTypes.TIMESTAMP, TimeFunctions::fromEpoch);
-    functions.define("PROCTIME", "", SqlTypes.TIMESTAMP, call -> {
-      throw call.refuse("PROCTIME() has no value, and is only for FOR SYSTEM_TIME AS OF; use a column with METADATA FROM 'arrived'");
-    });
+    functions.define(
+        "TO_TIMESTAMP_LTZ", "NUMBER, INTEGER", SqlTypes.TIMESTAMP, TimeFunctions::fromEpoch);
+    functions.define(
+        "PROCTIME",
+        "",
+        SqlTypes.TIMESTAMP,
+        call -> {
+          throw call.refuse(
+              "PROCTIME() has no value, and is only for FOR SYSTEM_TIME AS OF; use a column with METADATA FROM 'arrived'");
+        });
   }
 
   private static Expression extract(BoundCall call, String name, int operand) {
-    ToLongFunction<ZonedDateTime> field = switch (name) {
-      case "YEAR" -> ZonedDateTime::getYear;
-      case "QUARTER" -> it -> it.get(IsoFields.QUARTER_OF_YEAR);
-      case "MONTH" -> ZonedDateTime::getMonthValue;
-      case "WEEK" -> it -> it.get(IsoFields.WEEK_OF_WEEK_BASED_YEAR);
-      case "DOY", "DAYOFYEAR" -> ZonedDateTime::getDayOfYear;
-      case "DAY", "DAYOFMONTH" -> ZonedDateTime::getDayOfMonth;
-      case "DOW", "DAYOFWEEK" -> it -> it.getDayOfWeek().plus(1).getValue();
-      case "ISODOW" -> it -> it.getDayOfWeek().getValue();
-      case "HOUR" -> ZonedDateTime::getHour;
-      case "MINUTE" -> ZonedDateTime::getMinute;
-      case "SECOND" -> ZonedDateTime::getSecond;
-      case "EPOCH" -> ZonedDateTime::toEpochSecond;
-      default -> throw call.refuse("the field " + name + " is not supported; use YEAR, QUARTER, MONTH, WEEK, DAY, DOY, DOW, ISODOW, HOUR, MINUTE, SECOND or EPOCH");
-    };
+    ToLongFunction<ZonedDateTime> field =
+        switch (name) {
+          case "YEAR" -> ZonedDateTime::getYear;
+          case "QUARTER" -> it -> it.get(IsoFields.QUARTER_OF_YEAR);
+          case "MONTH" -> ZonedDateTime::getMonthValue;
+          case "WEEK" -> it -> it.get(IsoFields.WEEK_OF_WEEK_BASED_YEAR);
+          case "DOY", "DAYOFYEAR" -> ZonedDateTime::getDayOfYear;
+          case "DAY", "DAYOFMONTH" -> ZonedDateTime::getDayOfMonth;
+          case "DOW", "DAYOFWEEK" -> it -> it.getDayOfWeek().plus(1).getValue();
+          case "ISODOW" -> it -> it.getDayOfWeek().getValue();
+          case "HOUR" -> ZonedDateTime::getHour;
+          case "MINUTE" -> ZonedDateTime::getMinute;
+          case "SECOND" -> ZonedDateTime::getSecond;
+          case "EPOCH" -> ZonedDateTime::toEpochSecond;
+          default ->
+              throw call.refuse(
+                  "the field "
+                      + name
+                      + " is not supported; use YEAR, QUARTER, MONTH, WEEK, DAY, DOY, DOW, ISODOW, HOUR, MINUTE, SECOND or EPOCH");
+        };
     Calendar calendar = Calendar.of(call, operand, !name.equals("EPOCH") && !name.equals("SECOND"));
-    return BoundCall.map(call.operand(operand), (Long value) -> field.applyAsLong(calendar.time(value)));
+    return BoundCall.map(
+        call.operand(operand), (Long value) -> field.applyAsLong(calendar.time(value)));
   }
 
   private static TemporalUnit unit(String name) {
     return switch (name) {
-      case "YEAR", "MONTH", "WEEK", "DAY", "HOUR", "MINUTE", "SECOND" -> ChronoUnit.valueOf(name + "S");
+      case "YEAR", "MONTH", "WEEK", "DAY", "HOUR", "MINUTE", "SECOND" ->
+          ChronoUnit.valueOf(name + "S");
       case "QUARTER" -> IsoFields.QUARTER_YEARS;
       case "MILLISECOND" -> ChronoUnit.MILLIS;
-      default -> throw new IllegalArgumentException("the unit " + name + " is not supported; use YEAR, QUARTER, MONTH, WEEK, DAY, HOUR, MINUTE, SECOND or MILLISECOND");
+      default ->
+          throw new IllegalArgumentException(
+              "the unit "
+                  + name
+                  + " is not supported; use YEAR, QUARTER, MONTH, WEEK, DAY, HOUR, MINUTE, SECOND or MILLISECOND");
     };
   }
 
   /** Implements a time plus or minus an interval. */
   static Expression addInterval(BoundCall call, int sign) {
     int time = call.kind(0).isTime() ? 0 : 1;
-    return add(call, time, 1 - time, call.kind(1 - time) == ValueKind.MONTHS ? ChronoUnit.MONTHS : ChronoUnit.MILLIS, sign);
+    return add(
+        call,
+        time,
+        1 - time,
+        call.kind(1 - time) == ValueKind.MONTHS ? ChronoUnit.MONTHS : ChronoUnit.MILLIS,
+        sign);
   }
 
   private static Expression add(BoundCall call, int time, int amount, TemporalUnit unit, int sign) {
-    if (call.kind(time) != ValueKind.of(call.resultType())) { throw call.refuseTypes(); }
+    if (call.kind(time) != ValueKind.of(call.resultType())) {
+      throw call.refuseTypes();
+    }
     Calendar calendar = Calendar.of(call, time, unit.isDateBased());
     if (!calendar.isDate() && unit.isTimeBased()) {
       long unitMs = unit.getDuration().toMillis() * sign;
-      return BoundCall.combine(call.operand(time), call.operand(amount), (Long value, Long count) -> Timestamps.checked(Math.addExact(value, Math.multiplyExact(count, unitMs))));
+      return BoundCall.combine(
+          call.operand(time),
+          call.operand(amount),
+          (Long value, Long count) ->
+              Timestamps.checked(Math.addExact(value, Math.multiplyExact(count, unitMs))));
     }
-    return BoundCall.combine(call.operand(time), call.operand(amount), (Long value, Long count) -> calendar.value(calendar.time(value).plus(count * sign, unit)));
+    return BoundCall.combine(
+        call.operand(time),
+        call.operand(amount),
+        (Long value, Long count) -> calendar.value(calendar.time(value).plus(count * sign, unit)));
   }
 
   private static Expression difference(BoundCall call) {
-    if (call.kind(1) != call.kind(2)) { throw call.refuseTypes(); }
+    if (call.kind(1) != call.kind(2)) {
+      throw call.refuseTypes();
+    }
     TemporalUnit unit = unit(call.constant(0));
     Calendar calendar = Calendar.of(call, 1, unit.isDateBased());
-    return BoundCall.combine(call.operand(1), call.operand(2), (Long from, Long to) -> SqlValues.integer(unit.between(calendar.time(from), calendar.time(to)), call.resultType()));
+    return BoundCall.combine(
+        call.operand(1),
+        call.operand(2),
+        (Long from, Long to) ->
+            SqlValues.integer(
+                unit.between(calendar.time(from), calendar.time(to)), call.resultType()));
   }
 
   /** Implements FLOOR and CEIL of a time TO a unit. */
@@ -125,40 +188,57 @@ final class TimeFunctions {
     return call.unary((Long value) -> {
       ZonedDateTime time = calendar.time(value);
       ZonedDateTime start = startOf(time, name, unit);
-      return calendar.value(up && start.isBefore(time) ? startOf(start.plus(1, unit), name, unit) : start);
+      return calendar.value(
+          up && start.isBefore(time) ? startOf(start.plus(1, unit), name, unit) : start);
     });
   }
 
   private static ZonedDateTime startOf(ZonedDateTime time, String name, TemporalUnit unit) {
-    if (unit.isTimeBased()) { return time.truncatedTo(unit); }
+    if (unit.isTimeBased()) {
+      return time.truncatedTo(unit);
+    }
     LocalDate day = time.toLocalDate();
-    LocalDate first = switch (name) {
-      case "YEAR" -> day.withDayOfYear(1);
-      case "QUARTER" -> day.with(IsoFields.DAY_OF_QUARTER, 1);
-      case "MONTH" -> day.withDayOfMonth(1);
-      case "WEEK" -> day.with(DayOfWeek.MONDAY);
-      default -> day;
-    };
+    LocalDate first =
+        switch (name) {
+          case "YEAR" -> day.withDayOfYear(1);
+          case "QUARTER" -> day.with(IsoFields.DAY_OF_QUARTER, 1);
+          case "MONTH" -> day.withDayOfMonth(1);
+          case "WEEK" -> day.with(DayOfWeek.MONDAY);
+          default -> day;
+        };
     return first.atStartOfDay(time.getZone());
   }
 
   private static Expression parse(BoundCall call) {
     ZoneId zone = call.zone();
-    if (call.size() == 1) { return call.unary((String text) -> Timestamps.parse(text.strip(), zone)); }
-    DateTimeFormatter format = new DateTimeFormatterBuilder().appendPattern(call.constant(1)).parseDefaulting(ChronoField.ERA, 1).toFormatter(Locale.US).withResolverStyle(ResolverStyle.STRICT);
+    if (call.size() == 1) {
+      return call.unary((String text) -> Timestamps.parse(text.strip(), zone));
+    }
+    DateTimeFormatter format =
+        new DateTimeFormatterBuilder()
+            .appendPattern(call.constant(1))
+            .parseDefaulting(ChronoField.ERA, 1)
+            .toFormatter(Locale.US)
+            .withResolverStyle(ResolverStyle.STRICT);
     return call.unary((String text) -> {
       TemporalAccessor parsed = format.parse(text);
-      boolean hasTime = Arrays.stream(ChronoField.values()).anyMatch(it -> it.isTimeBased() && parsed.isSupported(it));
-      return Timestamps.of(LocalDate.from(parsed).atTime(hasTime ? LocalTime.from(parsed) : LocalTime.MIDNIGHT), Objects.requireNonNullElse(parsed.query(TemporalQueries.zone()), zone));
+      boolean hasTime =
+          Arrays.stream(ChronoField.values())
+              .anyMatch(it -> it.isTimeBased() && parsed.isSupported(it));
+      return Timestamps.of(
+          LocalDate.from(parsed).atTime(hasTime ? LocalTime.from(parsed) : LocalTime.MIDNIGHT),
+          Objects.requireNonNullElse(parsed.query(TemporalQueries.zone()), zone));
     });
   }
 
   private static Expression fromEpoch(BoundCall call) {
-    long unitMs = switch (call.constant(1)) {
-      case "0" -> 1_000;
-      case "3" -> 1;
-      default -> throw call.refuse("the precision must be 0 for seconds, or 3 for milliseconds");
-    };
+    long unitMs =
+        switch (call.constant(1)) {
+          case "0" -> 1_000;
+          case "3" -> 1;
+          default ->
+              throw call.refuse("the precision must be 0 for seconds, or 3 for milliseconds");
+        };
     return call.unary(number -> Timestamps.ofEpoch(SqlValues.toDecimal(number), unitMs));
   }
 }

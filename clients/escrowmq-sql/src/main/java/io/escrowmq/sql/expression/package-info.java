@@ -1,4 +1,8 @@
-/** Scalar and aggregate functions. {@link io.escrowmq.sql.expression.ExpressionCompiler} turns Calcite's expressions into lambdas, using only the functions in {@link io.escrowmq.sql.expression.FunctionRegistry}. No code is generated. */
+/**
+ * Scalar and aggregate functions. {@link io.escrowmq.sql.expression.ExpressionCompiler} turns
+ * Calcite's expressions into lambdas, using only the functions in {@link
+ * io.escrowmq.sql.expression.FunctionRegistry}. No code is generated.
+ */
 @NullMarked
 package io.escrowmq.sql.expression;
 

@@ -17,10 +17,15 @@ final class AggregateCalls {
   private final List<RelationColumn> columns = new ArrayList<>();
   private final int timeIndex;
 
-  /** A function with the indexes of its arguments and filter in an event; the filter is -1 if there is none. */
+  /**
+   * A function with the indexes of its arguments and filter in an event; the filter is -1 if there
+   * is none.
+   */
   private record Call(AggregateFunction function, List<Integer> arguments, int filter) {
     @Nullable Object value(Row event) {
-      if (filter >= 0 && !(event.get(filter) instanceof Boolean passes && passes)) { return null; }
+      if (filter >= 0 && !(event.get(filter) instanceof Boolean passes && passes)) {
+        return null;
+      }
       return switch (arguments.size()) {
         case 0 -> true;
         case 1 -> event.get(arguments.get(0));
@@ -29,39 +34,68 @@ final class AggregateCalls {
     }
   }
 
-  /** Prepares the calls for events that have the given columns of the input, followed by the event time. */
+  /**
+   * Prepares the calls for events that have the given columns of the input, followed by the event
+   * time.
+   */
   AggregateCalls(Aggregate aggregate, Relation input, List<Integer> kept) {
     this.timeIndex = kept.size();
     for (AggregateCall call : aggregate.getAggCallList()) {
       SqlKind kind = call.getAggregation().getKind();
-      calls.add(new Call(AggregateFunction.of(kind, call.isDistinct(), call.getType()), call.getArgList().stream().map(kept::indexOf).toList(), kept.indexOf(call.filterArg)));
-      String origin = input.select(call.getArgList()).stream().map(RelationColumn::origin).collect(joining(", ", kind + (call.isDistinct() ? "(DISTINCT " : "("), ")"))
-          + (call.hasFilter() ? " FILTER " + input.columns().get(call.filterArg).origin() : "");
-      columns.add(RelationColumn.of(aggregate.getRowType().getFieldList().get(aggregate.getGroupCount() + columns.size()), origin));
+      calls.add(
+          new Call(
+              AggregateFunction.of(kind, call.isDistinct(), call.getType()),
+              call.getArgList().stream().map(kept::indexOf).toList(),
+              kept.indexOf(call.filterArg)));
+      String origin =
+          input.select(call.getArgList()).stream()
+                  .map(RelationColumn::origin)
+                  .collect(joining(", ", kind + (call.isDistinct() ? "(DISTINCT " : "("), ")"))
+              + (call.hasFilter() ? " FILTER " + input.columns().get(call.filterArg).origin() : "");
+      columns.add(
+          RelationColumn.of(
+              aggregate.getRowType().getFieldList().get(aggregate.getGroupCount() + columns.size()),
+              origin));
     }
   }
 
-  List<RelationColumn> columns() { return columns; }
+  List<RelationColumn> columns() {
+    return columns;
+  }
 
-  String signature() { return columns.stream().map(RelationColumn::origin).toList().toString(); }
+  String signature() {
+    return columns.stream().map(RelationColumn::origin).toList().toString();
+  }
 
-  Row empty() { return Row.nulls(calls.size()); }
+  Row empty() {
+    return Row.nulls(calls.size());
+  }
 
   Row add(Row state, Row event) {
     @Nullable Object[] next = new Object[calls.size()];
-    for (int i = 0; i < next.length; i++) { next[i] = calls.get(i).function().add(state.get(i), calls.get(i).value(event), event.getLong(timeIndex)); }
+    for (int i = 0; i < next.length; i++) {
+      next[i] =
+          calls
+              .get(i)
+              .function()
+              .add(state.get(i), calls.get(i).value(event), event.getLong(timeIndex));
+    }
     return Row.of(next);
   }
 
   Row merge(Row earlier, Row later) {
     @Nullable Object[] merged = new Object[calls.size()];
-    for (int i = 0; i < merged.length; i++) { merged[i] = calls.get(i).function().merge(earlier.get(i), later.get(i)); }
+    for (int i = 0; i < merged.length; i++) {
+      merged[i] = calls.get(i).function().merge(earlier.get(i), later.get(i));
+    }
     return Row.of(merged);
   }
 
   Row results(Row state) {
     @Nullable Object[] results = new Object[calls.size()];
-    for (int i = 0; i < results.length; i++) { results[i] = calls.get(i).function().result(state.get(i)); }
+    for (int i = 0; i < results.length; i++) {
+      results[i] = calls.get(i).function().result(state.get(i));
+    }
     return Row.of(results);
   }
 }

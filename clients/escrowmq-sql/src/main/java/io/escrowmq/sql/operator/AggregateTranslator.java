@@ -22,8 +22,12 @@ import org.apache.calcite.util.ImmutableBitSet;
 
 /** Translates GROUP BY and SELECT DISTINCT, with or without windows. */
 final class AggregateTranslator implements OperatorTranslator {
-  @Override public Optional<Relation> translate(RelNode node, ImmutableBitSet needed, TranslationContext context) {
-    return node instanceof Aggregate aggregate ? Optional.of(new Aggregation(aggregate, context).translate()) : Optional.empty();
+  @Override
+  public Optional<Relation> translate(
+      RelNode node, ImmutableBitSet needed, TranslationContext context) {
+    return node instanceof Aggregate aggregate
+        ? Optional.of(new Aggregation(aggregate, context).translate())
+        : Optional.empty();
   }
 
   private static final class Aggregation {
@@ -43,13 +47,17 @@ final class AggregateTranslator implements OperatorTranslator {
     Aggregation(Aggregate aggregate, TranslationContext context) {
       Optional<RelNode> deferred = DeferredWindows.inputOf(aggregate);
       ImmutableBitSet read = ImmutableBitSet.of(RelOptUtil.getAllFields(aggregate));
-      Relation source = context.appendOnly(deferred.orElse(aggregate.getInput()), read, "an aggregate");
+      Relation source =
+          context.appendOnly(deferred.orElse(aggregate.getInput()), read, "an aggregate");
       source.requireValues(read, context.position(aggregate));
       this.context = context;
       this.input = source;
       this.assignsWindows = deferred.isPresent();
       this.group = aggregate.getGroupSet().asList();
-      this.key = group.stream().filter(it -> deferred.isEmpty() || !source.columns().get(it).isOfWindow()).toList();
+      this.key =
+          group.stream()
+              .filter(it -> deferred.isEmpty() || !source.columns().get(it).isOfWindow())
+              .toList();
       this.kept = new ArrayList<>(key);
       kept.addAll(read.except(aggregate.getGroupSet()).asList());
       this.calls = new AggregateCalls(aggregate, source, kept);
@@ -57,14 +65,22 @@ final class AggregateTranslator implements OperatorTranslator {
 
     Relation translate() {
       WindowSpec window = input.window();
-      boolean byWindow = groupIndex(RelationColumn.Role.WINDOW_START) >= 0 && groupIndex(RelationColumn.Role.WINDOW_END) >= 0;
+      boolean byWindow =
+          groupIndex(RelationColumn.Role.WINDOW_START) >= 0
+              && groupIndex(RelationColumn.Role.WINDOW_END) >= 0;
       return window != null && byWindow ? windowed(window) : running();
     }
 
-    private int groupIndex(RelationColumn.Role role) { return input.select(group).stream().map(RelationColumn::role).toList().indexOf(role); }
+    private int groupIndex(RelationColumn.Role role) {
+      return input.select(group).stream().map(RelationColumn::role).toList().indexOf(role);
+    }
 
     private Stream<Row> events() {
-      return input.rows().mapWithTime((row, time) -> row.select(kept).concat(Row.of(time.toEpochMilli())), RowFormat.INSTANCE);
+      return input
+          .rows()
+          .mapWithTime(
+              (row, time) -> row.select(kept).concat(Row.of(time.toEpochMilli())),
+              RowFormat.INSTANCE);
     }
 
     private Keyed<Row, Row> keyBy(String store, Stream<Row> events) {
@@ -73,29 +89,67 @@ final class AggregateTranslator implements OperatorTranslator {
     }
 
     private String signature() {
-      return "keys " + input.signature(key) + "; aggregates " + calls.signature() + "; arguments " + input.signature(kept.subList(key.size(), kept.size()));
+      return "keys "
+          + input.signature(key)
+          + "; aggregates "
+          + calls.signature()
+          + "; arguments "
+          + input.signature(kept.subList(key.size(), kept.size()));
     }
 
     private Relation windowed(WindowSpec spec) {
       int end = groupIndex(RelationColumn.Role.WINDOW_END);
       Duration grace = Duration.ofMillis(input.graceMs());
-      String store = context.store("window", signature() + "; closes at " + input.columns().get(group.get(end)).origin() + "; grace " + grace);
+      String store =
+          context.store(
+              "window",
+              signature()
+                  + "; closes at "
+                  + input.columns().get(group.get(end)).origin()
+                  + "; grace "
+                  + grace);
       // Rows that carry their window have it in the key, and meet in the window's last millisecond.
-      Stream<Row> events = assignsWindows || spec.closed() ? events() : events().withEventTime(it -> Instant.ofEpochMilli(it.getLong(end) - 1));
+      Stream<Row> events =
+          assignsWindows || spec.closed()
+              ? events()
+              : events().withEventTime(it -> Instant.ofEpochMilli(it.getLong(end) - 1));
       Windows windows = assignsWindows ? spec.windows() : Windows.tumbling(Duration.ofMillis(1));
       List<RelationColumn> eventColumns = new ArrayList<>(input.select(kept));
-      eventColumns.add(new RelationColumn("event_time", SqlTypes.TIMESTAMP, "", RelationColumn.Role.VALUE));
-      List<Integer> groupOrder = group.stream().map(it -> key.contains(it) ? key.indexOf(it) : key.size() + RelationColumn.Role.OF_WINDOW.indexOf(input.columns().get(it).role())).toList();
-      Stream<Row> rows = keyBy(store, events).window(windows.grace(grace)).whenClosed().late(context.lateTopic(), context.lateFormat(store, eventColumns))
-          .aggregate(store, calls.empty(), calls::add, calls::merge, RowFormat.INSTANCE)
-          .changes((window, state) -> window.key().concat(spec.columns(window)).select(groupOrder).concat(calls.results(state)), RowFormat.INSTANCE);
-      return new Relation(rows, columns(it -> roleAfterClosing(it, spec)), 0, spec.asClosed(), null);
+      eventColumns.add(
+          new RelationColumn("event_time", SqlTypes.TIMESTAMP, "", RelationColumn.Role.VALUE));
+      List<Integer> groupOrder =
+          group.stream()
+              .map(it ->
+                  key.contains(it)
+                      ? key.indexOf(it)
+                      : key.size()
+                          + RelationColumn.Role.OF_WINDOW.indexOf(input.columns().get(it).role()))
+              .toList();
+      Stream<Row> rows =
+          keyBy(store, events)
+              .window(windows.grace(grace))
+              .whenClosed()
+              .late(context.lateTopic(), context.lateFormat(store, eventColumns))
+              .aggregate(store, calls.empty(), calls::add, calls::merge, RowFormat.INSTANCE)
+              .changes(
+                  (window, state) ->
+                      window
+                          .key()
+                          .concat(spec.columns(window))
+                          .select(groupOrder)
+                          .concat(calls.results(state)),
+                  RowFormat.INSTANCE);
+      return new Relation(
+          rows, columns(it -> roleAfterClosing(it, spec)), 0, spec.asClosed(), null);
     }
 
     private static RelationColumn.Role roleAfterClosing(RelationColumn.Role role, WindowSpec spec) {
       return switch (role) {
         case EVENT_TIME -> spec.closed() ? role : RelationColumn.Role.VALUE;
-        case WINDOW_TIME -> spec.kind() == WindowSpec.Kind.SESSION ? RelationColumn.Role.VALUE : RelationColumn.Role.EVENT_TIME;
+        case WINDOW_TIME ->
+            spec.kind() == WindowSpec.Kind.SESSION
+                ? RelationColumn.Role.VALUE
+                : RelationColumn.Role.EVENT_TIME;
         default -> role;
       };
     }
@@ -105,16 +159,32 @@ final class AggregateTranslator implements OperatorTranslator {
       String store = context.store(isDistinct ? "distinct" : "aggregate", signature());
       Keyed<Row, Row> events = keyBy(store, events());
       if (isDistinct) {
-        Stream<Row> first = expiring(store, events.count(store)).changes((row, count) -> Row.of(row, count), RowFormat.INSTANCE).filter(it -> it.getLong(1) == 1).map(it -> it.getRow(0), RowFormat.INSTANCE);
-        return Relation.of(first, columns(it -> it == RelationColumn.Role.EVENT_TIME ? it : RelationColumn.Role.VALUE), input.graceMs());
+        Stream<Row> first =
+            expiring(store, events.count(store))
+                .changes((row, count) -> Row.of(row, count), RowFormat.INSTANCE)
+                .filter(it -> it.getLong(1) == 1)
+                .map(it -> it.getRow(0), RowFormat.INSTANCE);
+        return Relation.of(
+            first,
+            columns(it -> it == RelationColumn.Role.EVENT_TIME ? it : RelationColumn.Role.VALUE),
+            input.graceMs());
       }
-      Stream<Row> rows = expiring(store, events.aggregate(store, calls.empty(), calls::add, RowFormat.INSTANCE)).changes((row, state) -> row.concat(calls.results(state)), RowFormat.INSTANCE);
-      return new Relation(rows, columns(it -> RelationColumn.Role.VALUE), input.graceMs(), null, IntStream.range(0, key.size()).boxed().toList());
+      Stream<Row> rows =
+          expiring(store, events.aggregate(store, calls.empty(), calls::add, RowFormat.INSTANCE))
+              .changes((row, state) -> row.concat(calls.results(state)), RowFormat.INSTANCE);
+      return new Relation(
+          rows,
+          columns(it -> RelationColumn.Role.VALUE),
+          input.graceMs(),
+          null,
+          IntStream.range(0, key.size()).boxed().toList());
     }
 
     private <V> Table<Row, V> expiring(String store, Table<Row, V> table) {
       Optional<Duration> lifetime = context.settings().forgetAfter();
-      if (lifetime.isEmpty() && !key.isEmpty()) { context.unbounded(store); }
+      if (lifetime.isEmpty() && !key.isEmpty()) {
+        context.unbounded(store);
+      }
       return lifetime.map(table::expireAfter).orElse(table);
     }
 

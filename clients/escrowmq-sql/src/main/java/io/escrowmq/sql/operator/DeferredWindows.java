@@ -16,41 +16,69 @@ import org.apache.calcite.rex.RexNode;
 import org.apache.calcite.util.ImmutableBitSet;
 
 /**
- * The input of an aggregate that can assign its own windows, so that a row of a HOP is repartitioned
- * only once. Only projections and filters that do not read the window columns may lie in between.
+ * The input of an aggregate that can assign its own windows, so that a row of a HOP is
+ * repartitioned only once. Only projections and filters that do not read the window columns may lie
+ * in between.
  *
- * @param sources for each column of the input, its index in the window function's result, or -1 if it is computed
+ * @param sources for each column of the input, its index in the window function's result, or -1 if
+ *     it is computed
  */
 record DeferredWindows(RelNode input, WindowAssignment assignment, List<Integer> sources) {
-  static Optional<RelNode> inputOf(Aggregate aggregate) { return find(aggregate.getInput()).filter(it -> it.suits(aggregate)).map(DeferredWindows::input); }
+  static Optional<RelNode> inputOf(Aggregate aggregate) {
+    return find(aggregate.getInput()).filter(it -> it.suits(aggregate)).map(DeferredWindows::input);
+  }
 
   private static Optional<DeferredWindows> find(RelNode node) {
     if (node instanceof WindowAssignment assignment) {
-      return Optional.of(new DeferredWindows(assignment.defer(), assignment, ImmutableBitSet.range(node.getRowType().getFieldCount()).asList()));
+      return Optional.of(
+          new DeferredWindows(
+              assignment.defer(),
+              assignment,
+              ImmutableBitSet.range(node.getRowType().getFieldCount()).asList()));
     } else if (node instanceof Filter filter) {
-      return find(filter.getInput()).filter(it -> !it.readsWindow(RelOptUtil.InputFinder.bits(filter.getCondition()).asList())).map(it -> it.below(node, it.sources));
+      return find(filter.getInput())
+          .filter(
+              it -> !it.readsWindow(RelOptUtil.InputFinder.bits(filter.getCondition()).asList()))
+          .map(it -> it.below(node, it.sources));
     } else if (node instanceof Project project && !project.containsOver()) {
-      List<RexNode> computed = project.getProjects().stream().filter(it -> !(it instanceof RexInputRef)).toList();
-      return find(project.getInput()).filter(it -> !it.readsWindow(RelOptUtil.InputFinder.bits(computed, null).asList()))
-          .map(it -> it.below(node, project.getProjects().stream().map(each -> each instanceof RexInputRef column ? it.sources.get(column.getIndex()) : Integer.valueOf(-1)).toList()));
+      List<RexNode> computed =
+          project.getProjects().stream().filter(it -> !(it instanceof RexInputRef)).toList();
+      return find(project.getInput())
+          .filter(it -> !it.readsWindow(RelOptUtil.InputFinder.bits(computed, null).asList()))
+          .map(it ->
+              it.below(
+                  node,
+                  project.getProjects().stream()
+                      .map(each ->
+                          each instanceof RexInputRef column
+                              ? it.sources.get(column.getIndex())
+                              : Integer.valueOf(-1))
+                      .toList()));
     }
     return Optional.empty();
   }
 
   private DeferredWindows below(RelNode parent, List<Integer> parentSources) {
-    return new DeferredWindows(parent.copy(parent.getTraitSet(), List.of(input)), assignment, parentSources);
+    return new DeferredWindows(
+        parent.copy(parent.getTraitSet(), List.of(input)), assignment, parentSources);
   }
 
-  private int windowStart() { return assignment.getInput().getRowType().getFieldCount(); }
+  private int windowStart() {
+    return assignment.getInput().getRowType().getFieldCount();
+  }
 
-  private boolean readsWindow(List<Integer> columns) { return columns.stream().anyMatch(it -> sources.get(it) >= windowStart()); }
+  private boolean readsWindow(List<Integer> columns) {
+    return columns.stream().anyMatch(it -> sources.get(it) >= windowStart());
+  }
 
   private boolean suits(Aggregate aggregate) {
     Set<Integer> grouped = new HashSet<>();
     aggregate.getGroupSet().forEach(it -> grouped.add(sources.get(it)));
     boolean byWindow = grouped.remove(windowStart()) && grouped.remove(windowStart() + 1);
     grouped.remove(windowStart() + 2);
-    return byWindow && aggregate.getAggCallList().stream().noneMatch(it -> readsWindow(it.getArgList()))
-        && (assignment.call().spec().kind() != WindowSpec.Kind.SESSION || grouped.equals(Set.copyOf(assignment.call().partitionKey())));
+    return byWindow
+        && aggregate.getAggCallList().stream().noneMatch(it -> readsWindow(it.getArgList()))
+        && (assignment.call().spec().kind() != WindowSpec.Kind.SESSION
+            || grouped.equals(Set.copyOf(assignment.call().partitionKey())));
   }
 }

@@ -12,9 +12,17 @@ import org.apache.calcite.util.ImmutableBitSet;
 
 /** Translates WHERE and HAVING. */
 final class FilterTranslator implements OperatorTranslator {
-  @Override public Optional<Relation> translate(RelNode node, ImmutableBitSet needed, TranslationContext context) {
-    if (!(node instanceof Filter filter)) { return Optional.empty(); }
-    Relation input = context.appendOnly(filter.getInput(), needed.union(RelOptUtil.InputFinder.bits(filter.getCondition())), "a filter");
+  @Override
+  public Optional<Relation> translate(
+      RelNode node, ImmutableBitSet needed, TranslationContext context) {
+    if (!(node instanceof Filter filter)) {
+      return Optional.empty();
+    }
+    Relation input =
+        context.appendOnly(
+            filter.getInput(),
+            needed.union(RelOptUtil.InputFinder.bits(filter.getCondition())),
+            "a filter");
     return Optional.of(apply(input, filter.getCondition(), context));
   }
 
@@ -22,10 +30,16 @@ final class FilterTranslator implements OperatorTranslator {
     input.requireValues(RelOptUtil.InputFinder.bits(condition), Position.of(condition));
     Expression test = context.expressions().compile(condition);
     LongAdder filtered = context.filtered();
-    return input.with(input.rows().filter(row -> {
-      boolean passes = test.isTrue(row);
-      if (!passes) { filtered.increment(); }
-      return passes;
-    }), input.columns());
+    return input.with(
+        input
+            .rows()
+            .filter(row -> {
+              boolean passes = test.isTrue(row);
+              if (!passes) {
+                filtered.increment();
+              }
+              return passes;
+            }),
+        input.columns());
   }
 }

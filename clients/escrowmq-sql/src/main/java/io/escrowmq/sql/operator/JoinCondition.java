@@ -1,78 +1,109 @@
 package io.escrowmq.sql.operator;
 
-import java.util.ArrayList;
 import io.escrowmq.sql.expression.Expression;
-import org.apache.calcite.util.ImmutableBitSet;
-import java.util.List;
+import io.escrowmq.sql.row.Row;
+import io.escrowmq.sql.row.SqlValues;
+import io.escrowmq.sql.row.ValueKind;
 import io.escrowmq.sql.script.Position;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Predicate;
-import org.apache.calcite.rel.RelNode;
 import org.apache.calcite.plan.RelOptUtil;
+import org.apache.calcite.rel.RelNode;
 import org.apache.calcite.rex.RexCall;
 import org.apache.calcite.rex.RexNode;
 import org.apache.calcite.rex.RexUtil;
-import io.escrowmq.sql.row.Row;
 import org.apache.calcite.sql.SqlKind;
-import io.escrowmq.sql.row.SqlValues;
-import io.escrowmq.sql.row.ValueKind;
+import org.apache.calcite.util.ImmutableBitSet;
+
 /** The conjuncts of a join's condition, over the left columns followed by the right columns. */
 record JoinCondition(List<RexNode> conjuncts, int leftWidth) {
 
- /** An equality of two expressions, each over the columns of its own side. */
- record Equality(RexNode left, RexNode right) {
+  /** An equality of two expressions, each over the columns of its own side. */
+  record Equality(RexNode left, RexNode right) {
 
-  /** Returns the kind in which the two sides are compared. */
-  ValueKind kind() {
-   List<ValueKind> kinds = List.of(ValueKind.of(left.getType()), ValueKind.of(right.getType()));
-   return kinds.contains(ValueKind.DOUBLE) ? ValueKind.DOUBLE : kinds.contains(ValueKind.DECIMAL) ? ValueKind.DECIMAL : kinds.get(0);
+    /** Returns the kind in which the two sides are compared. */
+    ValueKind kind() {
+      List<ValueKind> kinds = List.of(ValueKind.of(left.getType()), ValueKind.of(right.getType()));
+      return kinds.contains(ValueKind.DOUBLE)
+          ? ValueKind.DOUBLE
+          : kinds.contains(ValueKind.DECIMAL) ? ValueKind.DECIMAL : kinds.get(0);
+    }
+
+    /** Converts the value of either side, so that equal values have equal bytes. */
+    Expression asKey(Expression value) {
+      return switch (kind()) {
+        case DOUBLE ->
+            row ->
+                value.evaluate(row) instanceof Number it ? Double.valueOf(it.doubleValue()) : null;
+        case DECIMAL ->
+            row ->
+                value.evaluate(row) instanceof Number it
+                    ? SqlValues.toDecimal(it).stripTrailingZeros()
+                    : null;
+        default -> value;
+      };
+    }
   }
 
-  /** Converts the value of either side, so that equal values have equal bytes. */
-  Expression asKey(Expression value) {
-   return switch (kind()) {
-    case DOUBLE -> row -> value.evaluate(row) instanceof Number it ? Double.valueOf(it.doubleValue()) : null;
-    case DECIMAL -> row -> value.evaluate(row) instanceof Number it ? SqlValues.toDecimal(it).stripTrailingZeros() : null;
-    default -> value;
-   };
+  static JoinCondition of(RexNode condition, RelNode left) {
+    return new JoinCondition(RelOptUtil.conjunctions(condition), left.getRowType().getFieldCount());
   }
- }
 
- static JoinCondition of(RexNode condition, RelNode left) { return new JoinCondition(RelOptUtil.conjunctions(condition), left.getRowType().getFieldCount()); }
-
- JoinCondition where(Predicate<RexNode> test) { return new JoinCondition(conjuncts.stream().filter(test).toList(), leftWidth); }
-
- boolean readsOnlyLeft(RexNode expression) {
-  int end = RelOptUtil.InputFinder.bits(expression).length();
-  return end > 0 && end <= leftWidth;
- }
-
- boolean readsOnlyRight(RexNode expression) { return RelOptUtil.InputFinder.bits(expression).nextSetBit(0) >= leftWidth; }
-
- /** Returns the columns of the left side that the condition or the join's parent reads. */
- ImmutableBitSet leftColumns(ImmutableBitSet needed) { return needed.union(RelOptUtil.InputFinder.bits(conjuncts, null)).get(0, leftWidth); }
-
- ImmutableBitSet rightColumns(ImmutableBitSet needed) { return needed.union(RelOptUtil.InputFinder.bits(conjuncts, null)).except(ImmutableBitSet.range(leftWidth)).shift(-leftWidth); }
-
- /** Returns the equalities with an expression over the right side. The left expression may be a constant. */
- List<Equality> equalities() {
-  List<Equality> found = new ArrayList<>();
-  for (RexNode conjunct : conjuncts) {
-   for (int i = 0; conjunct.isA(SqlKind.EQUALS) && i < 2; i++) {
-    RexNode left = ((RexCall) conjunct).getOperands().get(i);
-    RexNode right = ((RexCall) conjunct).getOperands().get(1 - i);
-    if (RelOptUtil.InputFinder.bits(left).length() <= leftWidth && readsOnlyRight(right)) { found.add(new Equality(left, RexUtil.shift(right, -leftWidth))); }
-   }
+  JoinCondition where(Predicate<RexNode> test) {
+    return new JoinCondition(conjuncts.stream().filter(test).toList(), leftWidth);
   }
-  return found;
- }
 
- /** Compiles the condition for rows with the columns of both sides. */
- Predicate<Row> compile(Relation joined, TranslationContext context) {
-  joined.requireValues(RelOptUtil.InputFinder.bits(conjuncts, null), Position.UNKNOWN);
-  List<Expression> tests = conjuncts.stream().map(context.expressions()::compile).toList();
-  return row -> {
-   for (Expression test : tests) { if (!test.isTrue(row)) { return false; } }
-   return true;
-  };
- }
+  boolean readsOnlyLeft(RexNode expression) {
+    int end = RelOptUtil.InputFinder.bits(expression).length();
+    return end > 0 && end <= leftWidth;
+  }
+
+  boolean readsOnlyRight(RexNode expression) {
+    return RelOptUtil.InputFinder.bits(expression).nextSetBit(0) >= leftWidth;
+  }
+
+  /** Returns the columns of the left side that the condition or the join's parent reads. */
+  ImmutableBitSet leftColumns(ImmutableBitSet needed) {
+    return needed.union(RelOptUtil.InputFinder.bits(conjuncts, null)).get(0, leftWidth);
+  }
+
+  ImmutableBitSet rightColumns(ImmutableBitSet needed) {
+    return needed
+        .union(RelOptUtil.InputFinder.bits(conjuncts, null))
+        .except(ImmutableBitSet.range(leftWidth))
+        .shift(-leftWidth);
+  }
+
+  /**
+   * Returns the equalities with an expression over the right side. The left expression may be a
+   * constant.
+   */
+  List<Equality> equalities() {
+    List<Equality> found = new ArrayList<>();
+    for (RexNode conjunct : conjuncts) {
+      for (int i = 0; conjunct.isA(SqlKind.EQUALS) && i < 2; i++) {
+        RexNode left = ((RexCall) conjunct).getOperands().get(i);
+        RexNode right = ((RexCall) conjunct).getOperands().get(1 - i);
+        if (RelOptUtil.InputFinder.bits(left).length() <= leftWidth && readsOnlyRight(right)) {
+          found.add(new Equality(left, RexUtil.shift(right, -leftWidth)));
+        }
+      }
+    }
+    return found;
+  }
+
+  /** Compiles the condition for rows with the columns of both sides. */
+  Predicate<Row> compile(Relation joined, TranslationContext context) {
+    joined.requireValues(RelOptUtil.InputFinder.bits(conjuncts, null), Position.UNKNOWN);
+    List<Expression> tests = conjuncts.stream().map(context.expressions()::compile).toList();
+    return row -> {
+      for (Expression test : tests) {
+        if (!test.isTrue(row)) {
+          return false;
+        }
+      }
+      return true;
+    };
+  }
 }

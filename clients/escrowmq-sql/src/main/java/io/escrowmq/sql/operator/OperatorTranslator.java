@@ -9,7 +9,8 @@ interface OperatorTranslator {
   /**
    * Returns the node's rows, or empty if the node is of another kind.
    *
-   * @param needed the columns that the parent reads; the other columns may be null, and should not be stored
+   * @param needed the columns that the parent reads; the other columns may be null, and should not
+   *     be stored
    */
   Optional<Relation> translate(RelNode node, ImmutableBitSet needed, TranslationContext context);
 }

@@ -1,93 +1,197 @@
 package io.escrowmq.sql.operator;
 
 import io.escrowmq.sql.expression.AggregateFunction;
-import java.util.ArrayList;
 import io.escrowmq.sql.expression.Conversions;
-import io.escrowmq.sql.over.ExpiringState;
 import io.escrowmq.sql.expression.Expression;
+import io.escrowmq.sql.operator.RelationColumn.Role;
+import io.escrowmq.sql.over.ExpiringState;
 import io.escrowmq.sql.over.FrameAggregates;
-import io.escrowmq.streams.Keyed;
 import io.escrowmq.sql.over.LagProcessor;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
-import java.util.OptionalLong;
-import io.escrowmq.sql.script.Position;
-import io.escrowmq.streams.Processor;
 import io.escrowmq.sql.over.RangeFrameProcessor;
+import io.escrowmq.sql.over.RowsFrameProcessor;
+import io.escrowmq.sql.row.Row;
+import io.escrowmq.sql.row.RowFormat;
+import io.escrowmq.sql.row.SortedRows;
+import io.escrowmq.sql.row.ValueKind;
+import io.escrowmq.sql.script.Position;
+import io.escrowmq.sql.script.ScriptSettings;
+import io.escrowmq.streams.Keyed;
+import io.escrowmq.streams.Processor;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.Set;
 import org.apache.calcite.rex.RexNode;
 import org.apache.calcite.rex.RexOver;
 import org.apache.calcite.rex.RexWindow;
 import org.apache.calcite.rex.RexWindowBound;
 import org.apache.calcite.rex.RexWindowExclusion;
-import io.escrowmq.sql.operator.RelationColumn.Role;
-import io.escrowmq.sql.row.Row;
-import io.escrowmq.sql.row.RowFormat;
-import io.escrowmq.sql.over.RowsFrameProcessor;
-import io.escrowmq.sql.script.ScriptSettings;
-import java.util.Set;
-import io.escrowmq.sql.row.SortedRows;
 import org.apache.calcite.sql.SqlKind;
-import io.escrowmq.sql.row.ValueKind;
-/** Adds the step that computes calls over one frame in time order: aggregates, calls of LAG, or a ROW_NUMBER. */
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Adds the step that computes calls over one frame in time order: aggregates, calls of LAG, or a
+ * ROW_NUMBER.
+ */
 record OverAggregateBuilder(OverPartitions input, List<RexOver> calls, TranslationContext context) {
 
- /** An expiring key deletes all its rows at once. */
- private static final int MAX_PRECEDING_ROWS = SortedRows.MAX_DELETIONS;
+  /** An expiring key deletes all its rows at once. */
+  private static final int MAX_PRECEDING_ROWS = SortedRows.MAX_DELETIONS;
 
- Relation build() {
-  Relation relation = input.relation();
-  String window = input.signature() + "; frame " + (isRange() ? "RANGE " : "ROWS ") + preceding().stream().mapToObj(Long::toString).findFirst().orElse("UNBOUNDED");
-  String kind = calls.get(0).isA(SqlKind.LAG) ? "lag" : hasFrame() ? "over" : "row-number";
-  String store = context.store(kind, String.join("; ", window, "functions " + calls.stream().map(this::origin).toList(), "columns " + input.stored().signature(), "grace " + relation.grace()));
-  Keyed<Row, Row> rows = input.keyBy(store);
-  if (!input.isByArrival()) {
-   rows = (input.window().orderKeys.size() > 1 ? rows.inOrder(relation.grace(), input.order()) : rows.inOrder(relation.grace())).late(context.lateTopic(), input.stored().lateFormat(store, context));
+  Relation build() {
+    Relation relation = input.relation();
+    String window =
+        input.signature()
+            + "; frame "
+            + (isRange() ? "RANGE " : "ROWS ")
+            + preceding().stream().mapToObj(Long::toString).findFirst().orElse("UNBOUNDED");
+    String kind = calls.get(0).isA(SqlKind.LAG) ? "lag" : hasFrame() ? "over" : "row-number";
+    String store =
+        context.store(
+            kind,
+            String.join(
+                "; ",
+                window,
+                "functions " + calls.stream().map(this::origin).toList(),
+                "columns " + input.stored().signature(),
+                "grace " + relation.grace()));
+    Keyed<Row, Row> rows = input.keyBy(store);
+    if (!input.isByArrival()) {
+      rows =
+          (input.window().orderKeys.size() > 1
+                  ? rows.inOrder(relation.grace(), input.order())
+                  : rows.inOrder(relation.grace()))
+              .late(context.lateTopic(), input.stored().lateFormat(store, context));
+    }
+    List<RelationColumn> columns = new ArrayList<>(relation.columns());
+    calls.forEach(it ->
+        columns.add(
+            new RelationColumn(
+                origin(it),
+                it.getType(),
+                origin(it) + " OVER (" + window.replace(';', ',') + ")",
+                Role.VALUE)));
+    return new Relation(
+        rows.process(store, RowFormat.INSTANCE, processor(store), RowFormat.INSTANCE)
+            .map(input.stored()::unpack, RowFormat.INSTANCE),
+        columns,
+        input.isByArrival() ? relation.graceMs() : 0,
+        relation.window(),
+        null);
   }
-  List<RelationColumn> columns = new ArrayList<>(relation.columns());
-  calls.forEach(it -> columns.add(new RelationColumn(origin(it), it.getType(), origin(it) + " OVER (" + window.replace(';', ',') + ")", Role.VALUE)));
-  return new Relation(rows.process(store, RowFormat.INSTANCE, processor(store), RowFormat.INSTANCE).map(input.stored()::unpack, RowFormat.INSTANCE), columns, input.isByArrival() ? relation.graceMs() : 0, relation.window(), null);
- }
 
- private String origin(RexOver call) { return (call.isDistinct() ? "DISTINCT " : "") + input.origin(call); }
+  private String origin(RexOver call) {
+    return (call.isDistinct() ? "DISTINCT " : "") + input.origin(call);
+  }
 
- private boolean hasFrame() { return !calls.get(0).isA(Set.of(SqlKind.LAG, SqlKind.ROW_NUMBER)); }
+  private boolean hasFrame() {
+    return !calls.get(0).isA(Set.of(SqlKind.LAG, SqlKind.ROW_NUMBER));
+  }
 
- private boolean isRange() { return hasFrame() && !input.window().isRows(); }
+  private boolean isRange() {
+    return hasFrame() && !input.window().isRows();
+  }
 
- /** Returns the length of the frame in rows or milliseconds, or empty if the frame is unbounded. */
- private OptionalLong preceding() {
-  if (!hasFrame()) { return OptionalLong.empty(); }
-  RexWindow window = input.window();
-  RexWindowBound start = window.getLowerBound();
-  if (!window.getUpperBound().isCurrentRow() || start.isFollowing() || window.getExclude() != RexWindowExclusion.EXCLUDE_NO_OTHER) { throw Position.UNKNOWN.refuse("a frame must end with the current row; write BETWEEN ... PRECEDING AND CURRENT ROW, without EXCLUDE"); }
-  if (start.isUnbounded()) { return OptionalLong.empty(); }
-  if (start.isCurrentRow()) { return OptionalLong.of(0); }
-  return OptionalLong.of(isRange() ? offset(start.getOffset(), ValueKind.INTERVAL, ScriptSettings.NEVER.toMillis(), "RANGE needs a constant interval of seconds to days, up to ten years; write it like INTERVAL '30' DAY PRECEDING") : rowOffset(start.getOffset()));
- }
+  /**
+   * Returns the length of the frame in rows or milliseconds, or empty if the frame is unbounded.
+   */
+  private OptionalLong preceding() {
+    if (!hasFrame()) {
+      return OptionalLong.empty();
+    }
+    RexWindow window = input.window();
+    RexWindowBound start = window.getLowerBound();
+    if (!window.getUpperBound().isCurrentRow()
+        || start.isFollowing()
+        || window.getExclude() != RexWindowExclusion.EXCLUDE_NO_OTHER) {
+      throw Position.UNKNOWN.refuse(
+          "a frame must end with the current row; write BETWEEN ... PRECEDING AND CURRENT ROW, without EXCLUDE");
+    }
+    if (start.isUnbounded()) {
+      return OptionalLong.empty();
+    }
+    if (start.isCurrentRow()) {
+      return OptionalLong.of(0);
+    }
+    return OptionalLong.of(
+        isRange()
+            ? offset(
+                start.getOffset(),
+                ValueKind.INTERVAL,
+                ScriptSettings.NEVER.toMillis(),
+                "RANGE needs a constant interval of seconds to days, up to ten years; write it like INTERVAL '30' DAY PRECEDING")
+            : rowOffset(start.getOffset()));
+  }
 
- private long rowOffset(@Nullable RexNode offset) { return offset(offset, ValueKind.INTEGER, MAX_PRECEDING_ROWS, "the number of preceding rows must be a constant from 0 to " + MAX_PRECEDING_ROWS + "; for a longer history, use RANGE with an interval"); }
+  private long rowOffset(@Nullable RexNode offset) {
+    return offset(
+        offset,
+        ValueKind.INTEGER,
+        MAX_PRECEDING_ROWS,
+        "the number of preceding rows must be a constant from 0 to "
+            + MAX_PRECEDING_ROWS
+            + "; for a longer history, use RANGE with an interval");
+  }
 
- private long offset(@Nullable RexNode offset, ValueKind kind, long max, String refusal) {
-  return ConstantOperands.valueOf(offset, kind, context.expressions()).stream().filter(it -> it >= 0 && it <= max).findFirst().orElseThrow(() -> Position.UNKNOWN.refuse(refusal));
- }
+  private long offset(@Nullable RexNode offset, ValueKind kind, long max, String refusal) {
+    return ConstantOperands.valueOf(offset, kind, context.expressions()).stream()
+        .filter(it -> it >= 0 && it <= max)
+        .findFirst()
+        .orElseThrow(() -> Position.UNKNOWN.refuse(refusal));
+  }
 
- private Processor<Row, Row, Row, Row> processor(String store) {
-  if (calls.get(0).isA(SqlKind.LAG)) { return new LagProcessor(calls.stream().map(this::lag).toList(), input.expiring(store)); }
-  FrameAggregates aggregates = new FrameAggregates(calls.stream().map(it -> AggregateFunction.of(hasFrame() ? it.getKind() : SqlKind.COUNT, it.isDistinct(), it.getType())).toList(), calls.stream().map(this::argument).toList());
-  if (!isRange()) { return new RowsFrameProcessor(aggregates, preceding(), input.expiring(store)); }
-  if (input.isByArrival() || input.window().orderKeys.size() > 1) { throw Position.UNKNOWN.refuse("RANGE, which is the default frame, needs the WATERMARK column as its only order; remove the other columns, or write ROWS BETWEEN ... PRECEDING AND CURRENT ROW"); }
-  return new RangeFrameProcessor(aggregates, preceding(), preceding().isPresent() ? new ExpiringState(null) : input.expiring(store));
- }
+  private Processor<Row, Row, Row, Row> processor(String store) {
+    if (calls.get(0).isA(SqlKind.LAG)) {
+      return new LagProcessor(calls.stream().map(this::lag).toList(), input.expiring(store));
+    }
+    FrameAggregates aggregates =
+        new FrameAggregates(
+            calls.stream()
+                .map(it ->
+                    AggregateFunction.of(
+                        hasFrame() ? it.getKind() : SqlKind.COUNT, it.isDistinct(), it.getType()))
+                .toList(),
+            calls.stream().map(this::argument).toList());
+    if (!isRange()) {
+      return new RowsFrameProcessor(aggregates, preceding(), input.expiring(store));
+    }
+    if (input.isByArrival() || input.window().orderKeys.size() > 1) {
+      throw Position.UNKNOWN.refuse(
+          "RANGE, which is the default frame, needs the WATERMARK column as its only order; remove the other columns, or write ROWS BETWEEN ... PRECEDING AND CURRENT ROW");
+    }
+    return new RangeFrameProcessor(
+        aggregates,
+        preceding(),
+        preceding().isPresent() ? new ExpiringState(null) : input.expiring(store));
+  }
 
- private Expression argument(RexOver call) {
-  if (call.getOperands().size() > 1) { throw context.refuse(call, "an aggregate with OVER takes one argument; combine the values, for example with CONCAT"); }
-  return call.getOperands().isEmpty() ? row -> true : input.stored().compile(call.getOperands().get(0), context);
- }
+  private Expression argument(RexOver call) {
+    if (call.getOperands().size() > 1) {
+      throw context.refuse(
+          call,
+          "an aggregate with OVER takes one argument; combine the values, for example with CONCAT");
+    }
+    return call.getOperands().isEmpty()
+        ? row -> true
+        : input.stored().compile(call.getOperands().get(0), context);
+  }
 
- private LagProcessor.Call lag(RexOver call) {
-  if (call.ignoreNulls() || call.isDistinct()) { throw context.refuse(call, "LAG supports neither IGNORE NULLS nor DISTINCT; filter the rows first"); }
-  List<RexNode> operands = call.getOperands();
-  Expression fallback = operands.size() < 3 ? row -> null : Conversions.assign(input.stored().compile(operands.get(2), context), operands.get(2).getType(), call.getType());
-  return new LagProcessor.Call(input.stored().compile(operands.get(0), context), operands.size() < 2 ? 1 : rowOffset(operands.get(1)), fallback);
- }
+  private LagProcessor.Call lag(RexOver call) {
+    if (call.ignoreNulls() || call.isDistinct()) {
+      throw context.refuse(
+          call, "LAG supports neither IGNORE NULLS nor DISTINCT; filter the rows first");
+    }
+    List<RexNode> operands = call.getOperands();
+    Expression fallback =
+        operands.size() < 3
+            ? row -> null
+            : Conversions.assign(
+                input.stored().compile(operands.get(2), context),
+                operands.get(2).getType(),
+                call.getType());
+    return new LagProcessor.Call(
+        input.stored().compile(operands.get(0), context),
+        operands.size() < 2 ? 1 : rowOffset(operands.get(1)),
+        fallback);
+  }
 }

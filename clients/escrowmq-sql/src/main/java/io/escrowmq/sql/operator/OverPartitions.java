@@ -1,85 +1,131 @@
 package io.escrowmq.sql.operator;
 
-import java.util.Comparator;
-import java.time.Duration;
-import io.escrowmq.sql.over.ExpiringState;
 import io.escrowmq.sql.expression.Expression;
 import io.escrowmq.sql.expression.ExpressionCompiler;
-import java.util.function.Function;
-import io.escrowmq.streams.Keyed;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
-import java.util.Optional;
+import io.escrowmq.sql.operator.RelationColumn.Role;
+import io.escrowmq.sql.over.ExpiringState;
+import io.escrowmq.sql.row.Row;
+import io.escrowmq.sql.row.RowFormat;
+import io.escrowmq.sql.row.SqlValues;
+import io.escrowmq.sql.row.ValueKind;
 import io.escrowmq.sql.script.Position;
+import io.escrowmq.streams.Keyed;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
 import org.apache.calcite.rel.RelFieldCollation;
 import org.apache.calcite.rex.RexFieldCollation;
 import org.apache.calcite.rex.RexInputRef;
 import org.apache.calcite.rex.RexNode;
 import org.apache.calcite.rex.RexWindow;
-import io.escrowmq.sql.operator.RelationColumn.Role;
-import io.escrowmq.sql.row.Row;
-import io.escrowmq.sql.row.RowFormat;
-import java.util.Set;
-import io.escrowmq.sql.row.SqlValues;
-import io.escrowmq.sql.row.ValueKind;
+import org.jspecify.annotations.Nullable;
+
 /** The input of an OVER step with its PARTITION BY and ORDER BY. */
 record OverPartitions(StoredColumns stored, RexWindow window, TranslationContext context) {
 
- Relation relation() { return stored.relation(); }
-
- OverPartitions with(Relation other) { return new OverPartitions(new StoredColumns(other, stored.indexes()), window, context); }
-
- /** Returns the column of window_end if the rows are partitioned by their windows, and otherwise -1. */
- int windowEnd() {
-  List<Role> roles = window.partitionKeys.stream().map(relation()::roleOf).toList();
-  return roles.contains(Role.WINDOW_START) && roles.contains(Role.WINDOW_END) ? ((RexInputRef) window.partitionKeys.get(roles.indexOf(Role.WINDOW_END))).getIndex() : -1;
- }
-
- boolean isOrderedByTime(RelFieldCollation.Direction direction) {
-  return !window.orderKeys.isEmpty() && window.orderKeys.get(0).getDirection() == direction && Set.of(Role.EVENT_TIME, Role.JOINED_TIME, Role.PROCESSING_TIME).contains(relation().roleOf(window.orderKeys.get(0).left));
- }
-
- /** Whether a row's number is final as soon as the row's turn has come. */
- boolean isRunning() { return isOrderedByTime(RelFieldCollation.Direction.ASCENDING) && windowEnd() < 0; }
-
- boolean isByArrival() { return window.orderKeys.size() == 1 && relation().roleOf(window.orderKeys.get(0).left) == Role.PROCESSING_TIME; }
-
- /** Gives the rows the time of the first ORDER BY column, and refuses any other order. */
- OverPartitions inTimeOrder() {
-  if (!isOrderedByTime(RelFieldCollation.Direction.ASCENDING)) {
-   throw Position.UNKNOWN.refuse("OVER needs ORDER BY the WATERMARK column, ascending; for a ranking in another order, write SELECT * FROM (SELECT *, ROW_NUMBER() OVER (...) AS place FROM t) WHERE place <= 10");
+  Relation relation() {
+    return stored.relation();
   }
-  return !isByArrival() && window.orderKeys.get(0).left instanceof RexInputRef time ? with(relation().atEventTime(time.getIndex(), Position.UNKNOWN, "OVER")) : this;
- }
 
- /** Returns the order of stored rows. By arrival, all rows are equal. */
- Comparator<Row> order() {
-  Comparator<Row> order = (one, other) -> 0;
-  for (RexFieldCollation key : isByArrival() ? List.<RexFieldCollation>of() : window.orderKeys) {
-   if (ValueKind.of(key.left.getType()).isNested()) { throw context.refuse(key.left, "ARRAY, MAP and ROW values have no order; order by a scalar column"); }
-   Expression value = stored.compile(key.left, context);
-   Comparator<Object> ascending = SqlValues::compare;
-   Comparator<Object> directed = key.getDirection().isDescending() ? ascending.reversed() : ascending;
-   Comparator<@Nullable Object> values = key.getNullDirection() == RelFieldCollation.NullDirection.FIRST ? Comparator.nullsFirst(directed) : Comparator.nullsLast(directed);
-   order = order.thenComparing((one, other) -> values.compare(value.evaluate(one), value.evaluate(other)));
+  OverPartitions with(Relation other) {
+    return new OverPartitions(new StoredColumns(other, stored.indexes()), window, context);
   }
-  return order;
- }
 
- String origin(RexNode expression) { return context.origin(expression, relation().columns()); }
+  /**
+   * Returns the column of window_end if the rows are partitioned by their windows, and otherwise
+   * -1.
+   */
+  int windowEnd() {
+    List<Role> roles = window.partitionKeys.stream().map(relation()::roleOf).toList();
+    return roles.contains(Role.WINDOW_START) && roles.contains(Role.WINDOW_END)
+        ? ((RexInputRef) window.partitionKeys.get(roles.indexOf(Role.WINDOW_END))).getIndex()
+        : -1;
+  }
 
- String signature() {
-  return "keys " + window.partitionKeys.stream().map(this::origin).toList() + "; order " + window.orderKeys.stream().map(it -> origin(it.left) + " " + it.getDirection() + " NULLS " + it.getNullDirection()).toList();
- }
+  boolean isOrderedByTime(RelFieldCollation.Direction direction) {
+    return !window.orderKeys.isEmpty()
+        && window.orderKeys.get(0).getDirection() == direction
+        && Set.of(Role.EVENT_TIME, Role.JOINED_TIME, Role.PROCESSING_TIME)
+            .contains(relation().roleOf(window.orderKeys.get(0).left));
+  }
 
- Function<Row, Row> key() { return ExpressionCompiler.rowOf(window.partitionKeys.stream().map(it -> stored.compile(it, context)).toList()); }
+  /** Whether a row's number is final as soon as the row's turn has come. */
+  boolean isRunning() {
+    return isOrderedByTime(RelFieldCollation.Direction.ASCENDING) && windowEnd() < 0;
+  }
 
- Keyed<Row, Row> keyBy(String store) { return stored.rows().keyBy(store + "-key", key()::apply, RowFormat.INSTANCE); }
+  boolean isByArrival() {
+    return window.orderKeys.size() == 1
+        && relation().roleOf(window.orderKeys.get(0).left) == Role.PROCESSING_TIME;
+  }
 
- /** Applies 'forget-after' to a store that would otherwise keep each key for ever. */
- ExpiringState expiring(String store) {
-  Optional<Duration> lifetime = context.settings().forgetAfter();
-  if (lifetime.isEmpty() && !window.partitionKeys.isEmpty()) { context.unbounded(store); }
-  return new ExpiringState(lifetime.orElse(null));
- }
+  /** Gives the rows the time of the first ORDER BY column, and refuses any other order. */
+  OverPartitions inTimeOrder() {
+    if (!isOrderedByTime(RelFieldCollation.Direction.ASCENDING)) {
+      throw Position.UNKNOWN.refuse(
+          "OVER needs ORDER BY the WATERMARK column, ascending; for a ranking in another order, write SELECT * FROM (SELECT *, ROW_NUMBER() OVER (...) AS place FROM t) WHERE place <= 10");
+    }
+    return !isByArrival() && window.orderKeys.get(0).left instanceof RexInputRef time
+        ? with(relation().atEventTime(time.getIndex(), Position.UNKNOWN, "OVER"))
+        : this;
+  }
+
+  /** Returns the order of stored rows. By arrival, all rows are equal. */
+  Comparator<Row> order() {
+    Comparator<Row> order = Comparator.comparingInt(row -> 0);
+    for (RexFieldCollation key : isByArrival() ? List.<RexFieldCollation>of() : window.orderKeys) {
+      if (ValueKind.of(key.left.getType()).isNested()) {
+        throw context.refuse(
+            key.left, "ARRAY, MAP and ROW values have no order; order by a scalar column");
+      }
+      Expression value = stored.compile(key.left, context);
+      Comparator<Object> ascending = SqlValues::compare;
+      Comparator<Object> directed =
+          key.getDirection().isDescending() ? ascending.reversed() : ascending;
+      Comparator<@Nullable Object> values =
+          key.getNullDirection() == RelFieldCollation.NullDirection.FIRST
+              ? Comparator.nullsFirst(directed)
+              : Comparator.nullsLast(directed);
+      order =
+          order.thenComparing(
+              (one, other) -> values.compare(value.evaluate(one), value.evaluate(other)));
+    }
+    return order;
+  }
+
+  String origin(RexNode expression) {
+    return context.origin(expression, relation().columns());
+  }
+
+  String signature() {
+    return "keys "
+        + window.partitionKeys.stream().map(this::origin).toList()
+        + "; order "
+        + window.orderKeys.stream()
+            .map(
+                it -> origin(it.left) + " " + it.getDirection() + " NULLS " + it.getNullDirection())
+            .toList();
+  }
+
+  Function<Row, Row> key() {
+    return ExpressionCompiler.rowOf(
+        window.partitionKeys.stream().map(it -> stored.compile(it, context)).toList());
+  }
+
+  Keyed<Row, Row> keyBy(String store) {
+    Function<Row, Row> key = key();
+    return stored.rows().keyBy(store + "-key", row -> key.apply(row), RowFormat.INSTANCE);
+  }
+
+  /** Applies 'forget-after' to a store that would otherwise keep each key for ever. */
+  ExpiringState expiring(String store) {
+    Optional<Duration> lifetime = context.settings().forgetAfter();
+    if (lifetime.isEmpty() && !window.partitionKeys.isEmpty()) {
+      context.unbounded(store);
+    }
+    return new ExpiringState(lifetime.orElse(null));
+  }
 }

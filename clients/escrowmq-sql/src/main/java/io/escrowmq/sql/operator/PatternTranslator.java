@@ -28,22 +28,46 @@ import org.apache.calcite.rex.RexShuttle;
 import org.apache.calcite.util.ImmutableBitSet;
 import org.jspecify.annotations.Nullable;
 
-/** Translates MATCH_RECOGNIZE: the rows of each partition pass a {@link PatternMatcher} in event-time order. */
+/**
+ * Translates MATCH_RECOGNIZE: the rows of each partition pass a {@link PatternMatcher} in
+ * event-time order.
+ */
 final class PatternTranslator implements OperatorTranslator {
-  @Override public Optional<Relation> translate(RelNode node, ImmutableBitSet needed, TranslationContext context) {
-    if (!(node instanceof PatternMatch match)) { return Optional.empty(); }
+  @Override
+  public Optional<Relation> translate(
+      RelNode node, ImmutableBitSet needed, TranslationContext context) {
+    if (!(node instanceof PatternMatch match)) {
+      return Optional.empty();
+    }
     PatternMatch.Clause clause = match.clause();
-    if (clause.order().get(0).direction.isDescending()) { throw context.refuse(node, "a pattern reads rows in ascending time; remove DESC"); }
+    if (clause.order().get(0).direction.isDescending()) {
+      throw context.refuse(node, "a pattern reads rows in ascending time; remove DESC");
+    }
     List<Integer> kept = keptColumns(clause);
-    Relation input = context.appendOnly(match.getInput(), ImmutableBitSet.of(kept), "MATCH_RECOGNIZE").atEventTime(kept.get(0), context.position(node), "ORDER BY of a pattern");
+    Relation input =
+        context
+            .appendOnly(match.getInput(), ImmutableBitSet.of(kept), "MATCH_RECOGNIZE")
+            .atEventTime(kept.get(0), context.position(node), "ORDER BY of a pattern");
     input.requireValues(kept, context.position(node));
-    List<RelationColumn> terms = clause.pattern().terms().stream().map(it -> column(it, clause, input, context)).toList();
-    String store = context.store("pattern", signature(clause, input, terms, context) + "; columns " + input.signature(kept));
+    List<RelationColumn> terms =
+        clause.pattern().terms().stream().map(it -> column(it, clause, input, context)).toList();
+    String store =
+        context.store(
+            "pattern",
+            signature(clause, input, terms, context) + "; columns " + input.signature(kept));
     List<Integer> key = clause.partitionKey().stream().map(kept::indexOf).toList();
-    Stream<Row> matches = input.rows().map(row -> row.select(kept), RowFormat.INSTANCE).keyBy(store + "-key", row -> row.select(key), RowFormat.INSTANCE)
-        .inOrder(Duration.ofMillis(input.graceMs()), tieOrder(clause, kept, input))
-        .late(context.lateTopic(), context.lateFormat(store, input.select(kept)))
-        .process(store, RowFormat.INSTANCE, matcher(clause, kept, context.expressions()), RowFormat.INSTANCE);
+    Stream<Row> matches =
+        input
+            .rows()
+            .map(row -> row.select(kept), RowFormat.INSTANCE)
+            .keyBy(store + "-key", row -> row.select(key), RowFormat.INSTANCE)
+            .inOrder(Duration.ofMillis(input.graceMs()), tieOrder(clause, kept, input))
+            .late(context.lateTopic(), context.lateFormat(store, input.select(kept)))
+            .process(
+                store,
+                RowFormat.INSTANCE,
+                matcher(clause, kept, context.expressions()),
+                RowFormat.INSTANCE);
     List<RelationColumn> columns = new ArrayList<>(terms);
     List<RexNode> results = new ArrayList<>();
     for (RelationColumn column : input.select(clause.partitionKey())) {
@@ -51,7 +75,13 @@ final class PatternTranslator implements OperatorTranslator {
       columns.add(column.withRole(RelationColumn.Role.VALUE));
     }
     results.addAll(clause.measures());
-    return Optional.of(ProjectTranslator.apply(Relation.of(matches, columns, 0), results, match.getRowType().getFieldNames(), needed, context));
+    return Optional.of(
+        ProjectTranslator.apply(
+            Relation.of(matches, columns, 0),
+            results,
+            match.getRowType().getFieldNames(),
+            needed,
+            context));
   }
 
   /** Returns the input columns that the pattern reads, beginning with the event time. */
@@ -62,38 +92,76 @@ final class PatternTranslator implements OperatorTranslator {
     return List.copyOf(kept);
   }
 
-  private static PatternMatcher matcher(PatternMatch.Clause clause, List<Integer> kept, ExpressionCompiler expressions) {
-    RexShuttle toKept = new RexShuttle() {
-      @Override public RexNode visitInputRef(RexInputRef column) { return new RexInputRef(kept.indexOf(column.getIndex()), column.getType()); }
-    };
-    return new PatternMatcher(clause.pattern(), toKept.visitList(clause.arguments()).stream().map(expressions::compile).toList(), clause.conditions().stream().map(expressions::compile).toList());
+  private static PatternMatcher matcher(
+      PatternMatch.Clause clause, List<Integer> kept, ExpressionCompiler expressions) {
+    RexShuttle toKept =
+        new RexShuttle() {
+          @Override
+          public RexNode visitInputRef(RexInputRef column) {
+            return new RexInputRef(kept.indexOf(column.getIndex()), column.getType());
+          }
+        };
+    return new PatternMatcher(
+        clause.pattern(),
+        toKept.visitList(clause.arguments()).stream().map(expressions::compile).toList(),
+        clause.conditions().stream().map(expressions::compile).toList());
   }
 
-  private static Comparator<Row> tieOrder(PatternMatch.Clause clause, List<Integer> kept, Relation input) {
+  private static Comparator<Row> tieOrder(
+      PatternMatch.Clause clause, List<Integer> kept, Relation input) {
     Comparator<@Nullable Object> values = Comparator.nullsFirst(SqlValues::compare);
-    Comparator<Row> order = (left, right) -> 0;
+    Comparator<Row> order = Comparator.comparingInt(row -> 0);
     for (RelFieldCollation column : clause.order()) {
-      if (ValueKind.of(input.columns().get(column.getFieldIndex()).type()).isNested()) { throw Position.UNKNOWN.refuse("ARRAY, MAP and ROW values have no order; order by a scalar column"); }
+      if (ValueKind.of(input.columns().get(column.getFieldIndex()).type()).isNested()) {
+        throw Position.UNKNOWN.refuse(
+            "ARRAY, MAP and ROW values have no order; order by a scalar column");
+      }
       int index = kept.indexOf(column.getFieldIndex());
-      Comparator<Row> ascending = (left, right) -> values.compare(left.get(index), right.get(index));
-      order = order.thenComparing(column.direction.isDescending() ? ascending.reversed() : ascending);
+      Comparator<Row> ascending =
+          (left, right) -> values.compare(left.get(index), right.get(index));
+      order =
+          order.thenComparing(column.direction.isDescending() ? ascending.reversed() : ascending);
     }
     return order;
   }
 
-  private static RelationColumn column(PatternTerm term, PatternMatch.Clause clause, Relation input, TranslationContext context) {
-    if (term.kind() == PatternTerm.Kind.MATCH_TIME) { return new RelationColumn("", term.type(), "MATCH_ROWTIME()", RelationColumn.Role.EVENT_TIME); }
-    String origin = term.kind() + "(" + variable(clause, term.variable()) + ": " + context.origin(clause.arguments().get(term.argument()), input.columns()) + (term.offset() == 0 ? ")" : ", " + term.offset() + ")");
-    return new RelationColumn("", term.type(), term.lag() == 0 ? origin : "PREV(" + origin + ", " + term.lag() + ")", RelationColumn.Role.VALUE);
+  private static RelationColumn column(
+      PatternTerm term, PatternMatch.Clause clause, Relation input, TranslationContext context) {
+    if (term.kind() == PatternTerm.Kind.MATCH_TIME) {
+      return new RelationColumn("", term.type(), "MATCH_ROWTIME()", RelationColumn.Role.EVENT_TIME);
+    }
+    String origin =
+        term.kind()
+            + "("
+            + variable(clause, term.variable())
+            + ": "
+            + context.origin(clause.arguments().get(term.argument()), input.columns())
+            + (term.offset() == 0 ? ")" : ", " + term.offset() + ")");
+    return new RelationColumn(
+        "",
+        term.type(),
+        term.lag() == 0 ? origin : "PREV(" + origin + ", " + term.lag() + ")",
+        RelationColumn.Role.VALUE);
   }
 
-  private static String variable(PatternMatch.Clause clause, int index) { return index < 0 ? "*" : clause.pattern().program().variables().get(index); }
+  private static String variable(PatternMatch.Clause clause, int index) {
+    return index < 0 ? "*" : clause.pattern().program().variables().get(index);
+  }
 
-  private static String signature(PatternMatch.Clause clause, Relation input, List<RelationColumn> terms, TranslationContext context) {
+  private static String signature(
+      PatternMatch.Clause clause,
+      Relation input,
+      List<RelationColumn> terms,
+      TranslationContext context) {
     PatternDefinition pattern = clause.pattern();
-    return String.join("; ", "keys " + input.signature(clause.partitionKey()), "pattern " + pattern.program().text(), "within " + Duration.ofMillis(pattern.withinMs()),
+    return String.join(
+        "; ",
+        "keys " + input.signature(clause.partitionKey()),
+        "pattern " + pattern.program().text(),
+        "within " + Duration.ofMillis(pattern.withinMs()),
         "skip " + pattern.skip().kind() + " " + variable(clause, pattern.skip().variable()),
         "conditions " + clause.conditions().stream().map(it -> context.origin(it, terms)).toList(),
-        "values " + terms.stream().map(RelationColumn::origin).toList(), "grace " + Duration.ofMillis(input.graceMs()));
+        "values " + terms.stream().map(RelationColumn::origin).toList(),
+        "grace " + Duration.ofMillis(input.graceMs()));
   }
 }

@@ -20,35 +20,67 @@ import org.jspecify.annotations.Nullable;
 
 /** Translates a SELECT list of scalar expressions. */
 final class ProjectTranslator implements OperatorTranslator {
-  @Override public Optional<Relation> translate(RelNode node, ImmutableBitSet needed, TranslationContext context) {
-    if (!(node instanceof Project project) || project.containsOver()) { return Optional.empty(); }
+  @Override
+  public Optional<Relation> translate(
+      RelNode node, ImmutableBitSet needed, TranslationContext context) {
+    if (!(node instanceof Project project) || project.containsOver()) {
+      return Optional.empty();
+    }
     List<RexNode> used = needed.asList().stream().map(project.getProjects()::get).toList();
     Relation input = context.translate(project.getInput(), RelOptUtil.InputFinder.bits(used, null));
-    return Optional.of(apply(input, project.getProjects(), project.getRowType().getFieldNames(), needed, context));
+    return Optional.of(
+        apply(input, project.getProjects(), project.getRowType().getFieldNames(), needed, context));
   }
 
-  static Relation apply(Relation input, List<RexNode> expressions, List<String> names, ImmutableBitSet needed, TranslationContext context) {
+  static Relation apply(
+      Relation input,
+      List<RexNode> expressions,
+      List<String> names,
+      ImmutableBitSet needed,
+      TranslationContext context) {
     List<RelationColumn> columns = new ArrayList<>();
     List<Expression> compiled = new ArrayList<>();
     for (int i = 0; i < expressions.size(); i++) {
       RexNode expression = expressions.get(i);
-      Expression value = ExpressionCompiler.isProcessingTime(expression) ? row -> null : context.expressions().compile(expression);
+      Expression value =
+          ExpressionCompiler.isProcessingTime(expression)
+              ? row -> null
+              : context.expressions().compile(expression);
       compiled.add(needed.get(i) ? value : row -> null);
-      columns.add(new RelationColumn(names.get(i), expression.getType(), context.origin(expression, input.columns()), role(expression, input)));
+      columns.add(
+          new RelationColumn(
+              names.get(i),
+              expression.getType(),
+              context.origin(expression, input.columns()),
+              role(expression, input)));
     }
-    List<Integer> sources = expressions.stream().map(it -> it instanceof RexInputRef column ? column.getIndex() : -1).toList();
-    boolean isIdentity = sources.equals(IntStream.range(0, input.columns().size()).boxed().toList());
-    Stream<Row> rows = isIdentity ? input.rows() : input.rows().map(ExpressionCompiler.rowOf(compiled), RowFormat.INSTANCE);
+    List<Integer> sources =
+        expressions.stream()
+            .map(it -> it instanceof RexInputRef column ? column.getIndex() : -1)
+            .toList();
+    boolean isIdentity =
+        sources.equals(IntStream.range(0, input.columns().size()).boxed().toList());
+    Stream<Row> rows =
+        isIdentity
+            ? input.rows()
+            : input.rows().map(ExpressionCompiler.rowOf(compiled), RowFormat.INSTANCE);
     return new Relation(rows, columns, input.graceMs(), input.window(), updateKey(input, sources));
   }
 
   private static RelationColumn.Role role(RexNode expression, Relation input) {
-    if (expression instanceof RexInputRef column) { return input.columns().get(column.getIndex()).role(); }
+    if (expression instanceof RexInputRef column) {
+      return input.columns().get(column.getIndex()).role();
+    }
     input.requireValues(RelOptUtil.InputFinder.bits(expression), Position.of(expression));
-    return ExpressionCompiler.isProcessingTime(expression) ? RelationColumn.Role.PROCESSING_TIME : RelationColumn.Role.VALUE;
+    return ExpressionCompiler.isProcessingTime(expression)
+        ? RelationColumn.Role.PROCESSING_TIME
+        : RelationColumn.Role.VALUE;
   }
 
-  /** A key column that is not selected becomes -1, which the operator or INSERT that reads the result refuses. */
+  /**
+   * A key column that is not selected becomes -1, which the operator or INSERT that reads the
+   * result refuses.
+   */
   private static @Nullable List<Integer> updateKey(Relation input, List<Integer> sources) {
     List<Integer> key = input.updateKey();
     return key == null ? null : key.stream().map(it -> it < 0 ? -1 : sources.indexOf(it)).toList();

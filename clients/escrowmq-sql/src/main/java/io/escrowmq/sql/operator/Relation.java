@@ -1,21 +1,22 @@
 package io.escrowmq.sql.operator;
 
-import java.util.ArrayList;
-import java.time.Duration;
-import io.escrowmq.sql.expression.ExpressionCompiler;
-import java.time.Instant;
-import org.apache.calcite.rex.RexInputRef;
-import org.apache.calcite.rex.RexNode;
-import io.escrowmq.sql.operator.RelationColumn.Role;
-import java.util.function.UnaryOperator;
 import static java.util.Objects.requireNonNull;
+
+import io.escrowmq.sql.expression.ExpressionCompiler;
+import io.escrowmq.sql.operator.RelationColumn.Role;
 import io.escrowmq.sql.plan.WindowSpec;
 import io.escrowmq.sql.row.Row;
 import io.escrowmq.sql.row.SqlTypes;
 import io.escrowmq.sql.script.Position;
 import io.escrowmq.streams.Stream;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.StringJoiner;
+import java.util.function.UnaryOperator;
+import org.apache.calcite.rex.RexInputRef;
+import org.apache.calcite.rex.RexNode;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,52 +24,97 @@ import org.jspecify.annotations.Nullable;
  *
  * @param graceMs how far the rows may be out of order
  * @param window the windows that the window columns describe, if there are any
- * @param updateKey null if rows are only appended; otherwise, a row replaces the earlier row with the same values in these columns
+ * @param updateKey null if rows are only appended; otherwise, a row replaces the earlier row with
+ *     the same values in these columns
  */
-record Relation(Stream<Row> rows, List<RelationColumn> columns, long graceMs, @Nullable WindowSpec window, @Nullable List<Integer> updateKey) {
-  static Relation of(Stream<Row> rows, List<RelationColumn> columns, long graceMs) { return new Relation(rows, columns, graceMs, null, null); }
+record Relation(
+    Stream<Row> rows,
+    List<RelationColumn> columns,
+    long graceMs,
+    @Nullable WindowSpec window,
+    @Nullable List<Integer> updateKey) {
+  static Relation of(Stream<Row> rows, List<RelationColumn> columns, long graceMs) {
+    return new Relation(rows, columns, graceMs, null, null);
+  }
 
-  Relation with(Stream<Row> otherRows, List<RelationColumn> otherColumns) { return new Relation(otherRows, otherColumns, graceMs, window, updateKey); }
+  Relation with(Stream<Row> otherRows, List<RelationColumn> otherColumns) {
+    return new Relation(otherRows, otherColumns, graceMs, window, updateKey);
+  }
 
   /** Returns the first column with a role, or -1. */
-  int indexOf(RelationColumn.Role role) { return columns.stream().map(RelationColumn::role).toList().indexOf(role); }
+  int indexOf(RelationColumn.Role role) {
+    return columns.stream().map(RelationColumn::role).toList().indexOf(role);
+  }
 
-  List<RelationColumn> select(List<Integer> indexes) { return indexes.stream().map(columns::get).toList(); }
+  List<RelationColumn> select(List<Integer> indexes) {
+    return indexes.stream().map(columns::get).toList();
+  }
 
   /** Returns the origins and types of columns, for a state signature. */
   String signature(Iterable<Integer> indexes) {
     StringJoiner text = new StringJoiner(", ", "[", "]");
-    indexes.forEach(it -> text.add(columns.get(it).origin() + " " + SqlTypes.name(columns.get(it).type())));
+    indexes.forEach(
+        it -> text.add(columns.get(it).origin() + " " + SqlTypes.name(columns.get(it).type())));
     return text.toString();
   }
 
-  Duration grace() { return Duration.ofMillis(graceMs); }
+  Duration grace() {
+    return Duration.ofMillis(graceMs);
+  }
 
-Role roleOf(RexNode expression) {
- if (expression instanceof RexInputRef column) { return columns.get(column.getIndex()).role(); }
- return ExpressionCompiler.isProcessingTime(expression) ? Role.PROCESSING_TIME : Role.VALUE;
-}
+  Role roleOf(RexNode expression) {
+    if (expression instanceof RexInputRef column) {
+      return columns.get(column.getIndex()).role();
+    }
+    return ExpressionCompiler.isProcessingTime(expression) ? Role.PROCESSING_TIME : Role.VALUE;
+  }
 
-/** Changes the roles of all columns except those of PROCTIME(), which never have a value. */
-Relation withRoles(UnaryOperator<Role> roles) { return with(rows, columns.stream().map(it -> it.role() == Role.PROCESSING_TIME ? it : it.withRole(roles.apply(it.role()))).toList()); }
+  /** Changes the roles of all columns except those of PROCTIME(), which never have a value. */
+  Relation withRoles(UnaryOperator<Role> roles) {
+    return with(
+        rows,
+        columns.stream()
+            .map(it -> it.role() == Role.PROCESSING_TIME ? it : it.withRole(roles.apply(it.role())))
+            .toList());
+  }
 
-/** Gives all rows of a window the same event time, as rows from closed windows have. */
-Relation atWindowEnd(int endColumn) {
- if (requireNonNull(window).closed()) { return this; }
- return with(rows.withEventTime(row -> Instant.ofEpochMilli(row.getLong(endColumn) - 1)), columns).withRoles(role -> switch (role) { case EVENT_TIME -> Role.VALUE; case WINDOW_TIME -> Role.EVENT_TIME; default -> role; });
-}
+  /** Gives all rows of a window the same event time, as rows from closed windows have. */
+  Relation atWindowEnd(int endColumn) {
+    if (requireNonNull(window).closed()) {
+      return this;
+    }
+    return with(
+            rows.withEventTime(row -> Instant.ofEpochMilli(row.getLong(endColumn) - 1)), columns)
+        .withRoles(role ->
+            switch (role) {
+              case EVENT_TIME -> Role.VALUE;
+              case WINDOW_TIME -> Role.EVENT_TIME;
+              default -> role;
+            });
+  }
 
-/** Returns the rows with a column as their event time, or refuses the script. The other time of a joined pair becomes a plain value. */
-Relation atEventTime(int column, Position position, String operation) {
- requireEventTime(column, position, operation);
- if (columns.get(column).role() == Role.EVENT_TIME) { return this; }
- List<RelationColumn> changed = new ArrayList<>(withRoles(role -> Role.VALUE).columns());
- changed.set(column, columns.get(column).withRole(Role.EVENT_TIME));
- return of(rows.withEventTime(row -> Instant.ofEpochMilli(row.getLong(column))), changed, graceMs);
-}
+  /**
+   * Returns the rows with a column as their event time, or refuses the script. The other time of a
+   * joined pair becomes a plain value.
+   */
+  Relation atEventTime(int column, Position position, String operation) {
+    requireEventTime(column, position, operation);
+    if (columns.get(column).role() == Role.EVENT_TIME) {
+      return this;
+    }
+    List<RelationColumn> changed = new ArrayList<>(withRoles(role -> Role.VALUE).columns());
+    changed.set(column, columns.get(column).withRole(Role.EVENT_TIME));
+    return of(
+        rows.withEventTime(row -> Instant.ofEpochMilli(row.getLong(column))), changed, graceMs);
+  }
 
-private void requireEventTime(int column, Position position, String operation) { if (!columns.get(column).isEventTime()) {
-      throw position.refuse(operation + " needs the event time, but " + columns.get(column).name() + " is not; use the unchanged column of a WATERMARK FOR ts AS ts - INTERVAL '5' SECOND, or the window_time of a TUMBLE or HOP aggregate");
+  private void requireEventTime(int column, Position position, String operation) {
+    if (!columns.get(column).isEventTime()) {
+      throw position.refuse(
+          operation
+              + " needs the event time, but "
+              + columns.get(column).name()
+              + " is not; use the unchanged column of a WATERMARK FOR ts AS ts - INTERVAL '5' SECOND, or the window_time of a TUMBLE or HOP aggregate");
     }
   }
 
@@ -76,7 +122,9 @@ private void requireEventTime(int column, Position position, String operation) {
   void requireValues(Iterable<Integer> indexes, Position position) {
     for (int index : indexes) {
       if (columns.get(index).role() == RelationColumn.Role.PROCESSING_TIME) {
-        throw position.refuse(columns.get(index).name() + " is PROCTIME(), which has no value and is only for FOR SYSTEM_TIME AS OF; leave it out, or use METADATA FROM 'arrived'");
+        throw position.refuse(
+            columns.get(index).name()
+                + " is PROCTIME(), which has no value and is only for FOR SYSTEM_TIME AS OF; leave it out, or use METADATA FROM 'arrived'");
       }
     }
   }

@@ -14,8 +14,10 @@ record RelationColumn(String name, RelDataType type, String origin, Role role) {
     VALUE,
     /** The value equals the event time of the row in the streams library. */
     EVENT_TIME,
-/** The event time of one side of an interval join, which can become the event time of the row. */
-JOINED_TIME,
+    /**
+     * The event time of one side of an interval join, which can become the event time of the row.
+     */
+    JOINED_TIME,
     /** The result of PROCTIME(), which is always null. */
     PROCESSING_TIME,
     WINDOW_START,
@@ -31,13 +33,23 @@ JOINED_TIME,
     origin = Signatures.shorten(origin);
   }
 
-  static RelationColumn of(RelDataTypeField field, String origin) { return new RelationColumn(field.getName(), field.getType(), origin, Role.VALUE); }
+  static RelationColumn of(RelDataTypeField field, String origin) {
+    return new RelationColumn(field.getName(), field.getType(), origin, Role.VALUE);
+  }
 
-  RelationColumn withRole(Role other) { return new RelationColumn(name, type, origin, other); }
+  RelationColumn withRole(Role other) {
+    return new RelationColumn(name, type, origin, other);
+  }
 
-  RelationColumn withName(String other) { return new RelationColumn(other, type, origin, role); }
+  RelationColumn withName(String other) {
+    return new RelationColumn(other, type, origin, role);
+  }
 
-  boolean isOfWindow() { return Role.OF_WINDOW.contains(role); }
+  boolean isOfWindow() {
+    return Role.OF_WINDOW.contains(role);
+  }
 
-boolean isEventTime() { return role == Role.EVENT_TIME || role == Role.JOINED_TIME; }
+  boolean isEventTime() {
+    return role == Role.EVENT_TIME || role == Role.JOINED_TIME;
+  }
 }

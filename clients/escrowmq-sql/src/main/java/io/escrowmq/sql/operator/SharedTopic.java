@@ -10,7 +10,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Reads a topic with its metadata for one or more tables. The library allows one timestamp step per topic. */
+/**
+ * Reads a topic with its metadata for one or more tables. The library allows one timestamp step per
+ * topic.
+ */
 final class SharedTopic {
   private final List<Member> members = new ArrayList<>();
   private final LongAdder filtered;
@@ -22,7 +25,10 @@ final class SharedTopic {
 
   SharedTopic(Stream<InputMessage<byte[]>> messages, LongAdder filtered) {
     this.filtered = filtered;
-    this.tagged = messages.flatMap(this::read, RowFormat.INSTANCE).timestamps(it -> Instant.ofEpochMilli(it.getLong(1)));
+    this.tagged =
+        messages
+            .flatMap(this::read, RowFormat.INSTANCE)
+            .timestamps(it -> Instant.ofEpochMilli(it.getLong(1)));
   }
 
   /** Adds a table, before the topology starts, and returns its rows. */
@@ -38,10 +44,18 @@ final class SharedTopic {
       Member member = members.get(i);
       if (member.reader().accepts(message)) {
         Row row = member.reader().read(message);
-        rows.add(Row.of((long) i, member.timeColumn() < 0 ? message.sent().toEpochMilli() : row.getLong(member.timeColumn()), row));
+        rows.add(
+            Row.of(
+                (long) i,
+                member.timeColumn() < 0
+                    ? message.sent().toEpochMilli()
+                    : row.getLong(member.timeColumn()),
+                row));
       }
     }
-    if (rows.isEmpty()) { filtered.increment(); }
+    if (rows.isEmpty()) {
+      filtered.increment();
+    }
     return rows;
   }
 }

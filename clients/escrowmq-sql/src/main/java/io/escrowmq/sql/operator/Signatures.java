@@ -14,7 +14,10 @@ import org.apache.calcite.rex.RexInputRef;
 import org.apache.calcite.rex.RexNode;
 import org.apache.calcite.sql.SqlKind;
 
-/** Writes expressions for state signatures. The text is stored with a job's state, so it must not change. */
+/**
+ * Writes expressions for state signatures. The text is stored with a job's state, so it must not
+ * change.
+ */
 final class Signatures {
   private static final int MAX_ORIGIN_LENGTH = 200;
   private static final int DIGEST_LENGTH = 16;
@@ -22,22 +25,40 @@ final class Signatures {
   private Signatures() {}
 
   static String of(RexNode node, List<RelationColumn> columns, ExpressionCompiler expressions) {
-    if (node instanceof RexInputRef column) { return columns.get(column.getIndex()).origin(); }
-    else if (node instanceof RexFieldAccess access) { return of(access.getReferenceExpr(), columns, expressions) + "." + access.getField().getName(); }
-    else if (node instanceof RexCall call) {
-      String target = call.isA(Set.of(SqlKind.CAST, SqlKind.SAFE_CAST)) ? " AS " + SqlTypes.name(call.getType()) : "";
-      return shorten(call.getOperands().stream().map(it -> of(it, columns, expressions)).collect(joining(", ", call.getOperator().getName() + "(", target + ")")));
+    if (node instanceof RexInputRef column) {
+      return columns.get(column.getIndex()).origin();
+    } else if (node instanceof RexFieldAccess access) {
+      return of(access.getReferenceExpr(), columns, expressions)
+          + "."
+          + access.getField().getName();
+    } else if (node instanceof RexCall call) {
+      String target =
+          call.isA(Set.of(SqlKind.CAST, SqlKind.SAFE_CAST))
+              ? " AS " + SqlTypes.name(call.getType())
+              : "";
+      return shorten(
+          call.getOperands().stream()
+              .map(it -> of(it, columns, expressions))
+              .collect(joining(", ", call.getOperator().getName() + "(", target + ")")));
     }
     Object value = expressions.compile(node).evaluate(Row.of());
-    return value instanceof String text ? "'" + text.replace("'", "''") + "'" : String.valueOf(value);
+    return value instanceof String text
+        ? "'" + text.replace("'", "''") + "'"
+        : String.valueOf(value);
   }
 
   /** Limits the text, which could otherwise double with each view. */
-  static String shorten(String text) { return shorten(text, MAX_ORIGIN_LENGTH); }
+  static String shorten(String text) {
+    return shorten(text, MAX_ORIGIN_LENGTH);
+  }
 
   static String shorten(String text, int maxLength) {
-    if (text.length() <= maxLength) { return text; }
+    if (text.length() <= maxLength) {
+      return text;
+    }
     int end = maxLength - DIGEST_LENGTH - 1;
-    return text.substring(0, Character.isLowSurrogate(text.charAt(end)) ? end - 1 : end) + "-" + Digests.hex("SHA-256", text).substring(0, DIGEST_LENGTH);
+    return text.substring(0, Character.isLowSurrogate(text.charAt(end)) ? end - 1 : end)
+        + "-"
+        + Digests.hex("SHA-256", text).substring(0, DIGEST_LENGTH);
   }
 }

@@ -16,18 +16,29 @@ public final class StateRegistry {
 
   StateRegistry() {}
 
-  /** Names a store after its view or output, so that other statements can change without renaming it. */
+  /**
+   * Names a store after its view or output, so that other statements can change without renaming
+   * it.
+   */
   String add(String owner, String kind, String signature) {
     String base = owner.replaceAll("[^A-Za-z0-9_-]", "_") + "-" + kind;
     String name = Signatures.shorten(base, MAX_NAME_LENGTH);
-    for (int i = 2; signatures.containsKey(name); i++) { name = Signatures.shorten(base + "-" + i, MAX_NAME_LENGTH); }
+    for (int i = 2; signatures.containsKey(name); i++) {
+      name = Signatures.shorten(base + "-" + i, MAX_NAME_LENGTH);
+    }
     signatures.put(name, signature);
     return name;
   }
 
-  void markUnbounded(String store) { unbounded.add(store); }
+  void markUnbounded(String store) {
+    unbounded.add(store);
+  }
 
-  public Map<String, String> signatures() { return Collections.unmodifiableMap(signatures); }
+  public Map<String, String> signatures() {
+    return Collections.unmodifiableMap(signatures);
+  }
 
-  public List<String> unbounded() { return List.copyOf(unbounded); }
+  public List<String> unbounded() {
+    return List.copyOf(unbounded);
+  }
 }

@@ -1,50 +1,80 @@
 package io.escrowmq.sql.operator;
 
-import java.util.Comparator;
 import io.escrowmq.sql.expression.Expression;
-import io.escrowmq.streams.Format;
-import org.apache.calcite.util.ImmutableBitSet;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
+import io.escrowmq.sql.row.Row;
+import io.escrowmq.sql.row.RowFormat;
 import io.escrowmq.sql.script.Position;
+import io.escrowmq.streams.Format;
+import io.escrowmq.streams.Stream;
+import java.util.Comparator;
+import java.util.List;
 import org.apache.calcite.plan.RelOptUtil;
 import org.apache.calcite.rex.RexInputRef;
 import org.apache.calcite.rex.RexNode;
 import org.apache.calcite.rex.RexShuttle;
-import io.escrowmq.sql.row.Row;
-import io.escrowmq.sql.row.RowFormat;
-import io.escrowmq.streams.Stream;
-/** The columns of a relation that a step repartitions and stores. They are sorted by origin, so the order of a table's columns can change. */
+import org.apache.calcite.util.ImmutableBitSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The columns of a relation that a step repartitions and stores. They are sorted by origin, so the
+ * order of a table's columns can change.
+ */
 record StoredColumns(Relation relation, List<Integer> indexes) {
 
- static StoredColumns of(Relation relation, ImmutableBitSet kept) {
-  return new StoredColumns(relation, kept.asList().stream().sorted(Comparator.comparing(it -> relation.signature(List.of(it)))).toList());
- }
+  static StoredColumns of(Relation relation, ImmutableBitSet kept) {
+    return new StoredColumns(
+        relation,
+        kept.asList().stream()
+            .sorted(Comparator.comparing(it -> relation.signature(List.of(it))))
+            .toList());
+  }
 
- String signature() { return relation.signature(indexes); }
+  String signature() {
+    return relation.signature(indexes);
+  }
 
- Row pack(Row row) { return row.select(indexes); }
+  Row pack(Row row) {
+    return row.select(indexes);
+  }
 
- /** Returns a row of the relation, with NULL in the columns that are not stored, followed by any values that a step has appended. */
- Row unpack(Row stored) {
-  int width = relation.columns().size();
-  @Nullable Object[] values = new Object[width + stored.size() - indexes.size()];
-  for (int i = 0; i < stored.size(); i++) { values[i < indexes.size() ? indexes.get(i) : width + i - indexes.size()] = stored.get(i); }
-  return Row.of(values);
- }
+  /**
+   * Returns a row of the relation, with NULL in the columns that are not stored, followed by any
+   * values that a step has appended.
+   */
+  Row unpack(Row stored) {
+    int width = relation.columns().size();
+    @Nullable Object[] values = new Object[width + stored.size() - indexes.size()];
+    for (int i = 0; i < stored.size(); i++) {
+      values[i < indexes.size() ? indexes.get(i) : width + i - indexes.size()] = stored.get(i);
+    }
+    return Row.of(values);
+  }
 
- /** Like {@link #unpack}, but returns a row of NULLs for the missing side of an outer join. */
- Row unpackOrNulls(@Nullable Row stored) { return stored == null ? Row.nulls(relation.columns().size()) : unpack(stored); }
+  /** Like {@link #unpack}, but returns a row of NULLs for the missing side of an outer join. */
+  Row unpackOrNulls(@Nullable Row stored) {
+    return stored == null ? Row.nulls(relation.columns().size()) : unpack(stored);
+  }
 
- Stream<Row> rows() { return relation.rows().map(this::pack, RowFormat.INSTANCE); }
+  Stream<Row> rows() {
+    return relation.rows().map(this::pack, RowFormat.INSTANCE);
+  }
 
- /** Compiles an expression over the relation for stored rows. */
- Expression compile(RexNode expression, TranslationContext context) {
-  relation.requireValues(RelOptUtil.InputFinder.bits(expression), Position.of(expression));
-  return context.expressions().compile(expression.accept(new RexShuttle() {
-   @Override public RexNode visitInputRef(RexInputRef column) { return new RexInputRef(indexes.indexOf(column.getIndex()), column.getType()); }
-  }));
- }
+  /** Compiles an expression over the relation for stored rows. */
+  Expression compile(RexNode expression, TranslationContext context) {
+    relation.requireValues(RelOptUtil.InputFinder.bits(expression), Position.of(expression));
+    return context
+        .expressions()
+        .compile(
+            expression.accept(
+                new RexShuttle() {
+                  @Override
+                  public RexNode visitInputRef(RexInputRef column) {
+                    return new RexInputRef(indexes.indexOf(column.getIndex()), column.getType());
+                  }
+                }));
+  }
 
- Format<Row> lateFormat(String store, TranslationContext context) { return context.lateFormat(store, relation.select(indexes)); }
+  Format<Row> lateFormat(String store, TranslationContext context) {
+    return context.lateFormat(store, relation.select(indexes));
+  }
 }

@@ -21,7 +21,9 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.apache.calcite.util.ImmutableBitSet;
 
-/** Translates one INSERT: converts the query's columns to those of the table, and writes the rows. */
+/**
+ * Translates one INSERT: converts the query's columns to those of the table, and writes the rows.
+ */
 public final class TableSink {
   private final TranslationContext context;
   private final TableDefinition table;
@@ -34,33 +36,54 @@ public final class TableSink {
   private final Stream<Row> rows;
 
   /** Translates a query whose column names are those of the table. */
-  public TableSink(TranslationContext context, TableDefinition table, PlannedQuery query, Position position) {
+  public TableSink(
+      TranslationContext context, TableDefinition table, PlannedQuery query, Position position) {
     this.context = context;
     this.table = table;
     this.position = position;
     this.targets = query.names().stream().map(table.columnNames()::indexOf).toList();
     for (int i = 0; i < targets.size(); i++) {
       if (targets.get(i) < 0 || !table.columns().get(targets.get(i)).isWritable()) {
-        throw position.refuse("the table " + table.name() + " has no writable column " + query.names().get(i) + ", only " + String.join(", ", table.rowType(ColumnDefinition::isWritable).getFieldNames()));
+        throw position.refuse(
+            "the table "
+                + table.name()
+                + " has no writable column "
+                + query.names().get(i)
+                + ", only "
+                + String.join(", ", table.rowType(ColumnDefinition::isWritable).getFieldNames()));
       }
     }
     this.result = context.translateQuery(table.name(), query.root());
     result.requireValues(ImmutableBitSet.range(targets.size()), position);
-    this.rows = result.rows().map(ExpressionCompiler.rowOf(IntStream.range(0, table.columns().size()).mapToObj(this::value).toList()), RowFormat.INSTANCE);
+    this.rows =
+        result
+            .rows()
+            .map(
+                ExpressionCompiler.rowOf(
+                    IntStream.range(0, table.columns().size()).mapToObj(this::value).toList()),
+                RowFormat.INSTANCE);
   }
 
-  public boolean isUpdating() { return result.updateKey() != null; }
+  public boolean isUpdating() {
+    return result.updateKey() != null;
+  }
 
   private Expression value(int index) {
     ColumnDefinition column = table.columns().get(index);
     String place = "column " + column.name() + " of " + table.name();
     int source = targets.indexOf(index);
     if (source < 0) {
-      if (table.orderingKey().contains(index) || (column.isWritable() && RequiredColumns.isRequired(table, index))) { throw position.refuse(place + " needs a value; add it to the INSERT"); }
+      if (table.orderingKey().contains(index)
+          || (column.isWritable() && RequiredColumns.isRequired(table, index))) {
+        throw position.refuse(place + " needs a value; add it to the INSERT");
+      }
       return row -> null;
     }
     try {
-      return ExpressionCompiler.located(Conversions.assign(row -> row.get(source), result.columns().get(source).type(), column.type()), "line " + position.line() + ", " + place);
+      return ExpressionCompiler.located(
+          Conversions.assign(
+              row -> row.get(source), result.columns().get(source).type(), column.type()),
+          "line " + position.line() + ", " + place);
     } catch (IllegalArgumentException e) {
       throw position.refuse(place + ": " + e.getMessage());
     }
@@ -70,33 +93,58 @@ public final class TableSink {
   public void write() {
     MessageWriter writer = writer();
     String topic = context.output(table.topic());
-    if (writer.hasMetadata()) { rows.map(writer::message, Format.message(TableSources.BODIES)).to(topic); } else { rows.map(writer::body, TableSources.BODIES).to(topic); }
+    if (writer.hasMetadata()) {
+      rows.map(writer::message, Format.message(TableSources.BODIES)).to(topic);
+    } else {
+      rows.map(writer::body, TableSources.BODIES).to(topic);
+    }
   }
 
-  /** Checks the rows like {@link #write}, but returns each as a JSON object with all writable columns. */
+  /**
+   * Checks the rows like {@link #write}, but returns each as a JSON object with all writable
+   * columns.
+   */
   public Stream<String> preview() {
     MessageWriter writer = writer();
     List<Integer> written = table.indexesOf(ColumnDefinition::isWritable);
-    JsonValueWriter json = new JsonValueWriter(table.rowType(ColumnDefinition::isWritable), table.scalarText(null));
+    JsonValueWriter json =
+        new JsonValueWriter(table.rowType(ColumnDefinition::isWritable), table.scalarText(null));
     return rows.peek(writer::message).map(row -> json.toJson(row.select(written)), Format.text());
   }
 
   private MessageWriter writer() {
-    if (table.options().containsKey("tags")) { throw position.refuse("the option 'tags' filters an input; to set the tag of " + table.name() + ", add a column with METADATA FROM 'tag'"); }
-    List<Integer> explicit = table.indexesOf(it -> it.source().equals(new ColumnDefinition.Metadata("ordering-key", false)));
+    if (table.options().containsKey("tags")) {
+      throw position.refuse(
+          "the option 'tags' filters an input; to set the tag of "
+              + table.name()
+              + ", add a column with METADATA FROM 'tag'");
+    }
+    List<Integer> explicit =
+        table.indexesOf(
+            it -> it.source().equals(new ColumnDefinition.Metadata("ordering-key", false)));
     List<Integer> declared = table.orderingKey().isEmpty() ? explicit : table.orderingKey();
-    if (!explicit.isEmpty() && !explicit.equals(declared)) { throw position.refuse(table.name() + " has two ordering keys; remove the column with METADATA FROM 'ordering-key'"); }
+    if (!explicit.isEmpty() && !explicit.equals(declared)) {
+      throw position.refuse(
+          table.name()
+              + " has two ordering keys; remove the column with METADATA FROM 'ordering-key'");
+    }
     List<Integer> updateKey = result.updateKey();
-    return new MessageWriter(table, updateKey == null ? declared : updatingKey(updateKey, declared), context.settings());
+    return new MessageWriter(
+        table, updateKey == null ? declared : updatingKey(updateKey, declared), context.settings());
   }
 
   private List<Integer> updatingKey(List<Integer> updateKey, List<Integer> declared) {
     if (updateKey.contains(-1)) {
-      throw position.refuse("each result replaces an earlier row, so it needs that row's key; select all columns of GROUP BY, or of PARTITION BY and the row number, unchanged");
+      throw position.refuse(
+          "each result replaces an earlier row, so it needs that row's key; select all columns of GROUP BY, or of PARTITION BY and the row number, unchanged");
     }
     List<Integer> key = updateKey.stream().map(targets::get).sorted().toList();
     if (!declared.isEmpty() && !Set.copyOf(declared).equals(Set.copyOf(key))) {
-      throw position.refuse("the results are updated by (" + key.stream().map(table.columnNames()::get).collect(joining(", ")) + "); make these columns the key of " + table.name());
+      throw position.refuse(
+          "the results are updated by ("
+              + key.stream().map(table.columnNames()::get).collect(joining(", "))
+              + "); make these columns the key of "
+              + table.name());
     }
     return declared.isEmpty() ? key : declared;
   }

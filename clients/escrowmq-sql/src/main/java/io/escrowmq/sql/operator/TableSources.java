@@ -39,10 +39,15 @@ public final class TableSources {
   private final Map<String, LookupTable> lookups = new HashMap<>();
   private final Map<String, SharedTopic> sharedTopics = new HashMap<>();
 
-  /** The newest message of each key. The messages are stored unparsed, so the table's columns can change. */
-  record LookupTable(Table<String, InputMessage<byte[]>> table, Function<InputMessage<byte[]>, Row> row) {}
+  /**
+   * The newest message of each key. The messages are stored unparsed, so the table's columns can
+   * change.
+   */
+  record LookupTable(
+      Table<String, InputMessage<byte[]>> table, Function<InputMessage<byte[]>, Row> row) {}
 
-  TableSources(Topology topology, ParsedScript script, ExpressionCompiler expressions, LongAdder filtered) {
+  TableSources(
+      Topology topology, ParsedScript script, ExpressionCompiler expressions, LongAdder filtered) {
     this.topology = topology;
     this.script = script;
     this.expressions = expressions;
@@ -50,62 +55,129 @@ public final class TableSources {
   }
 
   /** Returns the tables that the translated queries read. */
-  public List<TableDefinition> tables() { return List.copyOf(read.values()); }
+  public List<TableDefinition> tables() {
+    return List.copyOf(read.values());
+  }
 
   List<RelationColumn> columns(TableDefinition table) {
     List<RelationColumn> columns = new ArrayList<>();
     for (ColumnDefinition column : table.columns()) {
-      String origin = table.topic() + (column.source() instanceof ColumnDefinition.Metadata metadata ? "@" + metadata.key() : "." + column.name());
-      columns.add(new RelationColumn(column.name(), column.type(), origin, columns.size() == table.timeColumn() ? RelationColumn.Role.EVENT_TIME : RelationColumn.Role.VALUE));
+      String origin =
+          table.topic()
+              + (column.source() instanceof ColumnDefinition.Metadata metadata
+                  ? "@" + metadata.key()
+                  : "." + column.name());
+      columns.add(
+          new RelationColumn(
+              column.name(),
+              column.type(),
+              origin,
+              columns.size() == table.timeColumn()
+                  ? RelationColumn.Role.EVENT_TIME
+                  : RelationColumn.Role.VALUE));
     }
     for (int i = 0; i < columns.size(); i++) {
       RelationColumn column = columns.get(i);
       if (table.columns().get(i).source() instanceof ColumnDefinition.Computed computed) {
-        columns.set(i, new RelationColumn(column.name(), column.type(), Signatures.of(computed.expression(), columns, expressions), ExpressionCompiler.isProcessingTime(computed.expression()) ? RelationColumn.Role.PROCESSING_TIME : column.role()));
+        columns.set(
+            i,
+            new RelationColumn(
+                column.name(),
+                column.type(),
+                Signatures.of(computed.expression(), columns, expressions),
+                ExpressionCompiler.isProcessingTime(computed.expression())
+                    ? RelationColumn.Role.PROCESSING_TIME
+                    : column.role()));
       }
     }
     return columns;
   }
 
   /** Returns the rows of a table without a primary key. */
-  Stream<Row> rows(TableDefinition table) { return streams.computeIfAbsent(table.name(), name -> open(table)); }
+  Stream<Row> rows(TableDefinition table) {
+    return streams.computeIfAbsent(table.name(), name -> open(table));
+  }
 
   private Stream<Row> open(TableDefinition table) {
     MessageReader reader = reader(table);
-    if (MessageReader.needsMetadata(table) || script.tables().stream().filter(it -> it.topic().equals(table.topic())).count() > 1) {
-      return sharedTopics.computeIfAbsent(table.topic(), topic -> new SharedTopic(topology.stream(topic, Format.input(BODIES)), filtered)).add(reader, table.timeColumn());
+    if (MessageReader.needsMetadata(table)
+        || script.tables().stream().filter(it -> it.topic().equals(table.topic())).count() > 1) {
+      return sharedTopics
+          .computeIfAbsent(
+              table.topic(),
+              topic -> new SharedTopic(topology.stream(topic, Format.input(BODIES)), filtered))
+          .add(reader, table.timeColumn());
     }
     Stream<Row> rows = topology.stream(table.topic(), BODIES).map(reader::read, RowFormat.INSTANCE);
-    return table.timeColumn() < 0 ? rows : rows.timestamps(row -> Instant.ofEpochMilli(row.getLong(table.timeColumn())));
+    return table.timeColumn() < 0
+        ? rows
+        : rows.timestamps(row -> Instant.ofEpochMilli(row.getLong(table.timeColumn())));
   }
 
   LookupTable lookup(TableDefinition table) {
-    return lookups.computeIfAbsent(table.name(), name -> {
-      MessageReader reader = reader(table);
-      return new LookupTable(topology.table(table.topic(), message -> (String) requireNonNull(reader.readChange(message).get(0)), Format.text(), Format.input(BODIES)), reader::read);
-    });
+    return lookups.computeIfAbsent(
+        table.name(),
+        name -> {
+          MessageReader reader = reader(table);
+          return new LookupTable(
+              topology.table(
+                  table.topic(),
+                  message -> (String) requireNonNull(reader.readChange(message).get(0)),
+                  Format.text(),
+                  Format.input(BODIES)),
+              reader::read);
+        });
   }
 
-  /** Returns the changes of a table with a primary key: the key, and the row or null. A deletion has the time at which it was sent. */
+  /**
+   * Returns the changes of a table with a primary key: the key, and the row or null. A deletion has
+   * the time at which it was sent.
+   */
   Stream<Row> changelog(TableDefinition table) {
-    return streams.computeIfAbsent(table.name(), name -> {
-      MessageReader reader = reader(table);
-      Stream<InputMessage<byte[]>> messages = topology.stream(table.topic(), Format.input(BODIES));
-      topology.readFromOldest(table.topic());
-      return messages.map(it -> Row.of(reader.readChange(it), it.sent().toEpochMilli()), RowFormat.INSTANCE)
-          .timestamps(it -> Instant.ofEpochMilli(it.getRow(0).get(1) instanceof Row row && table.timeColumn() >= 0 ? row.getLong(table.timeColumn()) : it.getLong(1)))
-          .map(it -> it.getRow(0), RowFormat.INSTANCE);
-    });
+    return streams.computeIfAbsent(
+        table.name(),
+        name -> {
+          MessageReader reader = reader(table);
+          Stream<InputMessage<byte[]>> messages =
+              topology.stream(table.topic(), Format.input(BODIES));
+          topology.readFromOldest(table.topic());
+          return messages
+              .map(
+                  it -> Row.of(reader.readChange(it), it.sent().toEpochMilli()), RowFormat.INSTANCE)
+              .timestamps(it ->
+                  Instant.ofEpochMilli(
+                      it.getRow(0).get(1) instanceof Row row && table.timeColumn() >= 0
+                          ? row.getLong(table.timeColumn())
+                          : it.getLong(1)))
+              .map(it -> it.getRow(0), RowFormat.INSTANCE);
+        });
   }
 
-  /** Returns the key for the values of the primary key's columns, or null if one of them is NULL. */
-  @Nullable String keyText(TableDefinition table, Row values) { return values.asList().contains(null) ? null : OrderingKeys.of(table, table.primaryKey(), values); }
+  /**
+   * Returns the key for the values of the primary key's columns, or null if one of them is NULL.
+   */
+  @Nullable String keyText(TableDefinition table, Row values) {
+    return values.asList().contains(null)
+        ? null
+        : OrderingKeys.of(table, table.primaryKey(), values);
+  }
 
   private MessageReader reader(TableDefinition table) {
     boolean keyed = !table.primaryKey().isEmpty();
-    if (keyed && table.options().containsKey("tags")) { throw table.position().refuse("a table with a PRIMARY KEY reads its whole topic; remove 'tags'"); }
-    if (read.values().stream().anyMatch(it -> it.topic().equals(table.topic()) && (keyed || !it.primaryKey().isEmpty()))) {
-      throw table.position().refuse("the topic " + table.topic() + " has a PRIMARY KEY, so a job can read it through only one table and one kind of join; use a second job");
+    if (keyed && table.options().containsKey("tags")) {
+      throw table
+          .position()
+          .refuse("a table with a PRIMARY KEY reads its whole topic; remove 'tags'");
+    }
+    if (read.values().stream()
+        .anyMatch(
+            it -> it.topic().equals(table.topic()) && (keyed || !it.primaryKey().isEmpty()))) {
+      throw table
+          .position()
+          .refuse(
+              "the topic "
+                  + table.topic()
+                  + " has a PRIMARY KEY, so a job can read it through only one table and one kind of join; use a second job");
     }
     read.put(table.name(), table);
     return new MessageReader(table, script.settings(), expressions);

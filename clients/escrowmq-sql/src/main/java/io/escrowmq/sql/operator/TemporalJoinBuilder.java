@@ -1,122 +1,222 @@
 package io.escrowmq.sql.operator;
 
-import java.util.ArrayList;
-import java.math.BigDecimal;
-import java.time.Duration;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.escrowmq.sql.expression.Expression;
 import io.escrowmq.sql.expression.ExpressionCompiler;
-import io.escrowmq.streams.Format;
-import java.util.function.Function;
-import org.apache.calcite.util.ImmutableBitSet;
-import java.util.List;
-import io.escrowmq.sql.script.Position;
-import java.util.function.Predicate;
-import org.apache.calcite.rel.type.RelDataType;
-import org.apache.calcite.rel.RelNode;
-import org.apache.calcite.plan.RelOptUtil;
-import org.apache.calcite.rex.RexInputRef;
-import org.apache.calcite.rex.RexNode;
 import io.escrowmq.sql.operator.RelationColumn.Role;
-import java.math.RoundingMode;
 import io.escrowmq.sql.row.Row;
 import io.escrowmq.sql.row.RowFormat;
-import org.apache.calcite.sql.type.SqlTypeUtil;
 import io.escrowmq.sql.row.SqlTypes;
 import io.escrowmq.sql.row.SqlValues;
-import io.escrowmq.streams.Stream;
-import io.escrowmq.sql.script.TableDefinition;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import io.escrowmq.sql.row.ValueKind;
+import io.escrowmq.sql.script.Position;
+import io.escrowmq.sql.script.TableDefinition;
+import io.escrowmq.streams.Format;
+import io.escrowmq.streams.Stream;
+import java.math.BigDecimal;
+import java.math.RoundingMode;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.apache.calcite.plan.RelOptUtil;
+import org.apache.calcite.rel.RelNode;
+import org.apache.calcite.rel.type.RelDataType;
+import org.apache.calcite.rex.RexInputRef;
+import org.apache.calcite.rex.RexNode;
+import org.apache.calcite.sql.type.SqlTypeUtil;
+import org.apache.calcite.util.ImmutableBitSet;
+
 /** Adds the steps of one join with a table that has a primary key. */
-record TemporalJoinBuilder(TableDefinition table, boolean outer, JoinCondition condition, TranslationContext context) {
+record TemporalJoinBuilder(
+    TableDefinition table, boolean outer, JoinCondition condition, TranslationContext context) {
 
- /** The key of an event that can have no partner. A table's key is never empty. */
- private static final String NO_KEY = "";
+  /** The key of an event that can have no partner. A table's key is never empty. */
+  private static final String NO_KEY = "";
 
- private static final int MAX_KEY_BYTES = 512;
+  private static final int MAX_KEY_BYTES = 512;
 
- Relation build(RelNode leftNode, RexNode time, ImmutableBitSet needed) {
-  ImmutableBitSet kept = condition.leftColumns(needed.union(RelOptUtil.InputFinder.bits(time)));
-  Relation left = context.appendOnly(leftNode, kept, "a join");
-  if (left.roleOf(time) == Role.PROCESSING_TIME) { return lookup(StoredColumns.of(left, kept)); }
-  if (!(time instanceof RexInputRef column)) { throw context.refuse(time, "FOR SYSTEM_TIME AS OF takes no expression; use the WATERMARK column of the left side, or PROCTIME()"); }
-  if (table.timeColumn() < 0) { throw Position.UNKNOWN.refuse("the versions of " + table.name() + " have no time; add a WATERMARK to the table, or use AS OF PROCTIME() for its newest rows"); }
-  return versioned(StoredColumns.of(left.atEventTime(column.getIndex(), Position.UNKNOWN, "FOR SYSTEM_TIME AS OF"), kept), column.getIndex(), needed);
- }
-
- private Relation lookup(StoredColumns left) {
-  TableSources.LookupTable rows = context.sources().lookup(table);
-  // Events in transit have the stored columns, so the step has a signature although it has no store.
-  String step = context.store("lookup", "keys " + keySignature(left) + "; columns " + left.signature());
-  Stream<Row> pairs = left.rows().keyBy(step, key(left)::apply, Format.text()).leftJoin(rows.table(), (event, message) -> Row.of(left.unpack(event), message == null ? null : rows.row().apply(message)), RowFormat.INSTANCE);
-  return results(left.relation(), pairs, left.relation().graceMs());
- }
-
- private Relation versioned(StoredColumns left, int timeColumn, ImmutableBitSet needed) {
-  Stream<Row> changes = context.sources().changelog(table);
-  StoredColumns right = StoredColumns.of(Relation.of(changes, context.sources().columns(table), table.graceMs()), condition.rightColumns(needed).set(table.timeColumn()));
-  Duration grace = Duration.ofMillis(Math.max(left.relation().graceMs(), table.graceMs()));
-  String store = context.store("versions", String.join("; ", "keys " + keySignature(left), "time " + left.relation().signature(List.of(timeColumn)) + " to " + right.relation().signature(List.of(table.timeColumn())), "left columns " + left.signature(), "right columns " + right.signature(), "grace " + grace));
-  Function<Row, String> key = key(left);
-  Stream<Row> events = left.rows().map(row -> Row.of(key.apply(row), row, null), RowFormat.INSTANCE);
-  Stream<Row> versions = changes.map(it -> Row.of(it.get(0), null, it.get(1) instanceof Row row ? right.pack(row) : null), RowFormat.INSTANCE);
-  Stream<Row> pairs = events.merge(versions).keyBy(store + "-key", it -> (String) it.get(VersionedTableProcessor.KEY), Format.text())
-   .inOrder(grace).late(context.lateTopic(), lateFormat(store, left, right))
-   .process(store, RowFormat.INSTANCE, new VersionedTableProcessor(), RowFormat.INSTANCE)
-   .map(it -> Row.of(left.unpack(it.getRow(0)), it.get(1) instanceof Row version ? right.unpack(version) : null), RowFormat.INSTANCE);
-  return results(left.relation(), pairs, 0);
- }
-
- private Format<Row> lateFormat(String store, StoredColumns left, StoredColumns right) {
-  Format<Row> events = left.lateFormat(store, context);
-  Format<Row> versions = right.lateFormat(store, context);
-  Format<Row> deletions = context.lateFormat(store, List.of(new RelationColumn("deleted_key", SqlTypes.STRING, "", Role.VALUE)));
-  return Format.of(input -> {
-   if (input.get(VersionedTableProcessor.EVENT) instanceof Row event) { return events.encode(event); }
-   return input.get(VersionedTableProcessor.VERSION) instanceof Row version ? versions.encode(version) : deletions.encode(Row.of(input.get(VersionedTableProcessor.KEY)));
-  }, events::decode);
- }
-
- /** Applies the whole condition to pairs of a left row and the table's row or null. */
- private Relation results(Relation left, Stream<Row> pairs, long graceMs) {
-  List<RelationColumn> columns = new ArrayList<>(left.columns());
-  columns.addAll(left.with(pairs, context.sources().columns(table)).withRoles(role -> Role.VALUE).columns());
-  Predicate<Row> matches = condition.compile(left.with(pairs, columns), context);
-  Row nulls = Row.nulls(table.columns().size());
-  Stream<Row> rows = pairs.flatMap(pair -> {
-   Row joined = pair.get(1) instanceof Row partner ? pair.getRow(0).concat(partner) : null;
-   if (joined != null && matches.test(joined)) { return List.of(joined); }
-   return outer ? List.of(pair.getRow(0).concat(nulls)) : List.of();
-  }, RowFormat.INSTANCE);
-  return new Relation(rows, columns, graceMs, left.window(), null);
- }
-
- private JoinCondition.Equality equalityOf(int keyColumn) {
-  return condition.equalities().stream().filter(it -> it.right() instanceof RexInputRef column && column.getIndex() == keyColumn).findFirst()
-   .orElseThrow(() -> Position.UNKNOWN.refuse("the join must name the whole PRIMARY KEY of %s; add an equality with the unchanged column %s to ON".formatted(table.name(), table.columnNames().get(keyColumn))));
- }
-
- private String keySignature(StoredColumns left) {
-  return table.primaryKey().stream().map(it -> context.origin(equalityOf(it).left(), left.relation().columns()) + " = " + context.sources().columns(table).get(it).origin()).toList().toString();
- }
-
- private Function<Row, String> key(StoredColumns left) {
-  Function<Row, Row> values = ExpressionCompiler.rowOf(table.primaryKey().stream().map(it -> keyPart(equalityOf(it), left)).toList());
-  return row -> {
-   String key = context.sources().keyText(table, values.apply(row));
-   return key == null || key.getBytes(UTF_8).length > MAX_KEY_BYTES ? NO_KEY : key;
-  };
- }
-
- /** Gives a number the scale of the key column. If that changes the number, the condition rejects the pair. */
- private Expression keyPart(JoinCondition.Equality equality, StoredColumns left) {
-  Expression value = left.compile(equality.left(), context);
-  RelDataType type = equality.right().getType();
-  if (equality.kind() == ValueKind.DECIMAL) {
-   Function<BigDecimal, Object> convert = SqlTypeUtil.isDecimal(type) ? it -> it.setScale(type.getScale(), RoundingMode.DOWN) : BigDecimal::longValue;
-   return row -> value.evaluate(row) instanceof Number it ? convert.apply(SqlValues.toDecimal(it)) : null;
+  Relation build(RelNode leftNode, RexNode time, ImmutableBitSet needed) {
+    ImmutableBitSet kept = condition.leftColumns(needed.union(RelOptUtil.InputFinder.bits(time)));
+    Relation left = context.appendOnly(leftNode, kept, "a join");
+    if (left.roleOf(time) == Role.PROCESSING_TIME) {
+      return lookup(StoredColumns.of(left, kept));
+    }
+    if (!(time instanceof RexInputRef column)) {
+      throw context.refuse(
+          time,
+          "FOR SYSTEM_TIME AS OF takes no expression; use the WATERMARK column of the left side, or PROCTIME()");
+    }
+    if (table.timeColumn() < 0) {
+      throw Position.UNKNOWN.refuse(
+          "the versions of "
+              + table.name()
+              + " have no time; add a WATERMARK to the table, or use AS OF PROCTIME() for its newest rows");
+    }
+    return versioned(
+        StoredColumns.of(
+            left.atEventTime(column.getIndex(), Position.UNKNOWN, "FOR SYSTEM_TIME AS OF"), kept),
+        column.getIndex(),
+        needed);
   }
-  if (ValueKind.of(equality.left().getType()) != ValueKind.of(type)) { throw context.refuse(equality.left(), "the key of " + table.name() + " is " + SqlTypes.name(type) + "; convert the left value to that type with CAST"); }
-  return value;
- }
+
+  private Relation lookup(StoredColumns left) {
+    TableSources.LookupTable rows = context.sources().lookup(table);
+    Function<Row, String> key = key(left);
+    // Events in transit have the stored columns, so the step has a signature although it has no
+    // store.
+    String step =
+        context.store("lookup", "keys " + keySignature(left) + "; columns " + left.signature());
+    Stream<Row> pairs =
+        left.rows()
+            .keyBy(step, row -> key.apply(row), Format.text())
+            .leftJoin(
+                rows.table(),
+                (event, message) ->
+                    Row.of(left.unpack(event), message == null ? null : rows.row().apply(message)),
+                RowFormat.INSTANCE);
+    return results(left.relation(), pairs, left.relation().graceMs());
+  }
+
+  private Relation versioned(StoredColumns left, int timeColumn, ImmutableBitSet needed) {
+    Stream<Row> changes = context.sources().changelog(table);
+    StoredColumns right =
+        StoredColumns.of(
+            Relation.of(changes, context.sources().columns(table), table.graceMs()),
+            condition.rightColumns(needed).set(table.timeColumn()));
+    Duration grace = Duration.ofMillis(Math.max(left.relation().graceMs(), table.graceMs()));
+    String store =
+        context.store(
+            "versions",
+            String.join(
+                "; ",
+                "keys " + keySignature(left),
+                "time "
+                    + left.relation().signature(List.of(timeColumn))
+                    + " to "
+                    + right.relation().signature(List.of(table.timeColumn())),
+                "left columns " + left.signature(),
+                "right columns " + right.signature(),
+                "grace " + grace));
+    Function<Row, String> key = key(left);
+    Stream<Row> events =
+        left.rows().map(row -> Row.of(key.apply(row), row, null), RowFormat.INSTANCE);
+    Stream<Row> versions =
+        changes.map(
+            it -> Row.of(it.get(0), null, it.get(1) instanceof Row row ? right.pack(row) : null),
+            RowFormat.INSTANCE);
+    Stream<Row> pairs =
+        events
+            .merge(versions)
+            .keyBy(
+                store + "-key", it -> (String) it.get(VersionedTableProcessor.KEY), Format.text())
+            .inOrder(grace)
+            .late(context.lateTopic(), lateFormat(store, left, right))
+            .process(store, RowFormat.INSTANCE, new VersionedTableProcessor(), RowFormat.INSTANCE)
+            .map(
+                it ->
+                    Row.of(
+                        left.unpack(it.getRow(0)),
+                        it.get(1) instanceof Row version ? right.unpack(version) : null),
+                RowFormat.INSTANCE);
+    return results(left.relation(), pairs, 0);
+  }
+
+  private Format<Row> lateFormat(String store, StoredColumns left, StoredColumns right) {
+    Format<Row> events = left.lateFormat(store, context);
+    Format<Row> versions = right.lateFormat(store, context);
+    Format<Row> deletions =
+        context.lateFormat(
+            store, List.of(new RelationColumn("deleted_key", SqlTypes.STRING, "", Role.VALUE)));
+    return Format.of(
+        input -> {
+          if (input.get(VersionedTableProcessor.EVENT) instanceof Row event) {
+            return events.encode(event);
+          }
+          return input.get(VersionedTableProcessor.VERSION) instanceof Row version
+              ? versions.encode(version)
+              : deletions.encode(Row.of(input.get(VersionedTableProcessor.KEY)));
+        },
+        events::decode);
+  }
+
+  /** Applies the whole condition to pairs of a left row and the table's row or null. */
+  private Relation results(Relation left, Stream<Row> pairs, long graceMs) {
+    List<RelationColumn> columns = new ArrayList<>(left.columns());
+    columns.addAll(
+        left.with(pairs, context.sources().columns(table)).withRoles(role -> Role.VALUE).columns());
+    Predicate<Row> matches = condition.compile(left.with(pairs, columns), context);
+    Row nulls = Row.nulls(table.columns().size());
+    Stream<Row> rows =
+        pairs.flatMap(
+            pair -> {
+              Row joined =
+                  pair.get(1) instanceof Row partner ? pair.getRow(0).concat(partner) : null;
+              if (joined != null && matches.test(joined)) {
+                return List.of(joined);
+              }
+              return outer ? List.of(pair.getRow(0).concat(nulls)) : List.of();
+            },
+            RowFormat.INSTANCE);
+    return new Relation(rows, columns, graceMs, left.window(), null);
+  }
+
+  private JoinCondition.Equality equalityOf(int keyColumn) {
+    return condition.equalities().stream()
+        .filter(it -> it.right() instanceof RexInputRef column && column.getIndex() == keyColumn)
+        .findFirst()
+        .orElseThrow(() ->
+            Position.UNKNOWN.refuse(
+                "the join must name the whole PRIMARY KEY of %s; add an equality with the unchanged column %s to ON"
+                    .formatted(table.name(), table.columnNames().get(keyColumn))));
+  }
+
+  private String keySignature(StoredColumns left) {
+    return table.primaryKey().stream()
+        .map(it ->
+            context.origin(equalityOf(it).left(), left.relation().columns())
+                + " = "
+                + context.sources().columns(table).get(it).origin())
+        .toList()
+        .toString();
+  }
+
+  private Function<Row, String> key(StoredColumns left) {
+    Function<Row, Row> values =
+        ExpressionCompiler.rowOf(
+            table.primaryKey().stream().map(it -> keyPart(equalityOf(it), left)).toList());
+    return row -> {
+      String key = context.sources().keyText(table, values.apply(row));
+      return key == null || key.getBytes(UTF_8).length > MAX_KEY_BYTES ? NO_KEY : key;
+    };
+  }
+
+  /**
+   * Gives a number the scale of the key column. If that changes the number, the condition rejects
+   * the pair.
+   */
+  private Expression keyPart(JoinCondition.Equality equality, StoredColumns left) {
+    Expression value = left.compile(equality.left(), context);
+    RelDataType type = equality.right().getType();
+    if (equality.kind() == ValueKind.DECIMAL) {
+      Function<BigDecimal, Object> convert =
+          SqlTypeUtil.isDecimal(type)
+              ? it -> it.setScale(type.getScale(), RoundingMode.DOWN)
+              : BigDecimal::longValue;
+      return row ->
+          value.evaluate(row) instanceof Number it ? convert.apply(SqlValues.toDecimal(it)) : null;
+    }
+    if (ValueKind.of(equality.left().getType()) != ValueKind.of(type)) {
+      throw context.refuse(
+          equality.left(),
+          "the key of "
+              + table.name()
+              + " is "
+              + SqlTypes.name(type)
+              + "; convert the left value to that type with CAST");
+    }
+    return value;
+  }
 }

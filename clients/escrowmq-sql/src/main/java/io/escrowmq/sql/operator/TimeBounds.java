@@ -1,58 +1,104 @@
 package io.escrowmq.sql.operator;
 
 import io.escrowmq.sql.expression.ExpressionCompiler;
+import io.escrowmq.sql.row.ValueKind;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import org.apache.calcite.rex.RexCall;
 import org.apache.calcite.rex.RexInputRef;
 import org.apache.calcite.rex.RexNode;
-import java.util.Set;
 import org.apache.calcite.sql.SqlKind;
-import io.escrowmq.sql.row.ValueKind;
-/** The range of the right time minus the left time that a join's condition allows. Both bounds are inclusive. */
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The range of the right time minus the left time that a join's condition allows. Both bounds are
+ * inclusive.
+ */
 record TimeBounds(int leftColumn, int rightColumn, long fromMs, long toMs) {
 
- /** A column of the joined row plus a constant. */
- private record ShiftedColumn(int index, long shiftMs) {}
+  /** A column of the joined row plus a constant. */
+  private record ShiftedColumn(int index, long shiftMs) {}
 
- /** Returns the bounds of the first pair of event times that has a lower and an upper bound. */
- static Optional<TimeBounds> find(JoinCondition condition, Relation left, Relation right, ExpressionCompiler expressions) {
-  Map<List<Integer>, TimeBounds> byColumns = new LinkedHashMap<>();
-  for (RexNode conjunct : condition.conjuncts()) {
-   of(conjunct, condition.leftWidth(), expressions).filter(it -> left.columns().get(it.leftColumn).isEventTime() && right.columns().get(it.rightColumn).isEventTime()).ifPresent(it -> byColumns.merge(List.of(it.leftColumn, it.rightColumn), it, TimeBounds::intersect));
+  /** Returns the bounds of the first pair of event times that has a lower and an upper bound. */
+  static Optional<TimeBounds> find(
+      JoinCondition condition, Relation left, Relation right, ExpressionCompiler expressions) {
+    Map<List<Integer>, TimeBounds> byColumns = new LinkedHashMap<>();
+    for (RexNode conjunct : condition.conjuncts()) {
+      of(conjunct, condition.leftWidth(), expressions)
+          .filter(it ->
+              left.columns().get(it.leftColumn).isEventTime()
+                  && right.columns().get(it.rightColumn).isEventTime())
+          .ifPresent(it ->
+              byColumns.merge(List.of(it.leftColumn, it.rightColumn), it, TimeBounds::intersect));
+    }
+    return byColumns.values().stream()
+        .filter(it -> it.fromMs != Long.MIN_VALUE && it.toMs != Long.MAX_VALUE)
+        .findFirst();
   }
-  return byColumns.values().stream().filter(it -> it.fromMs != Long.MIN_VALUE && it.toMs != Long.MAX_VALUE).findFirst();
- }
 
- private TimeBounds intersect(TimeBounds other) { return new TimeBounds(leftColumn, rightColumn, Math.max(fromMs, other.fromMs), Math.min(toMs, other.toMs)); }
+  private TimeBounds intersect(TimeBounds other) {
+    return new TimeBounds(
+        leftColumn, rightColumn, Math.max(fromMs, other.fromMs), Math.min(toMs, other.toMs));
+  }
 
- private static Optional<TimeBounds> of(RexNode conjunct, int leftWidth, ExpressionCompiler expressions) {
-  if (!conjunct.isA(SqlKind.BINARY_COMPARISON)) { return Optional.empty(); }
-  ShiftedColumn first = shifted(((RexCall) conjunct).getOperands().get(0), expressions);
-  ShiftedColumn second = shifted(((RexCall) conjunct).getOperands().get(1), expressions);
-  if (first == null || second == null || (first.index < leftWidth) == (second.index < leftWidth)) { return Optional.empty(); }
-  return Optional.of(first.index < leftWidth ? comparing(second, conjunct.getKind().reverse(), first, leftWidth) : comparing(first, conjunct.getKind(), second, leftWidth));
- }
+  private static Optional<TimeBounds> of(
+      RexNode conjunct, int leftWidth, ExpressionCompiler expressions) {
+    if (!conjunct.isA(SqlKind.BINARY_COMPARISON)) {
+      return Optional.empty();
+    }
+    ShiftedColumn first = shifted(((RexCall) conjunct).getOperands().get(0), expressions);
+    ShiftedColumn second = shifted(((RexCall) conjunct).getOperands().get(1), expressions);
+    if (first == null
+        || second == null
+        || (first.index < leftWidth) == (second.index < leftWidth)) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        first.index < leftWidth
+            ? comparing(second, conjunct.getKind().reverse(), first, leftWidth)
+            : comparing(first, conjunct.getKind(), second, leftWidth));
+  }
 
- private static TimeBounds comparing(ShiftedColumn right, SqlKind comparison, ShiftedColumn left, int leftWidth) {
-  long differenceMs = left.shiftMs - right.shiftMs;
-  long fromMs = switch (comparison) { case EQUALS, GREATER_THAN_OR_EQUAL -> differenceMs; case GREATER_THAN -> differenceMs + 1; default -> Long.MIN_VALUE; };
-  long toMs = switch (comparison) { case EQUALS, LESS_THAN_OR_EQUAL -> differenceMs; case LESS_THAN -> differenceMs - 1; default -> Long.MAX_VALUE; };
-  return new TimeBounds(left.index, right.index - leftWidth, fromMs, toMs);
- }
+  private static TimeBounds comparing(
+      ShiftedColumn right, SqlKind comparison, ShiftedColumn left, int leftWidth) {
+    long differenceMs = left.shiftMs - right.shiftMs;
+    long fromMs =
+        switch (comparison) {
+          case EQUALS, GREATER_THAN_OR_EQUAL -> differenceMs;
+          case GREATER_THAN -> differenceMs + 1;
+          default -> Long.MIN_VALUE;
+        };
+    long toMs =
+        switch (comparison) {
+          case EQUALS, LESS_THAN_OR_EQUAL -> differenceMs;
+          case LESS_THAN -> differenceMs - 1;
+          default -> Long.MAX_VALUE;
+        };
+    return new TimeBounds(left.index, right.index - leftWidth, fromMs, toMs);
+  }
 
- private static @Nullable ShiftedColumn shifted(RexNode expression, ExpressionCompiler expressions) {
-  if (expression instanceof RexInputRef column) { return new ShiftedColumn(column.getIndex(), 0); }
-  if (!expression.isA(Set.of(SqlKind.PLUS, SqlKind.MINUS))) { return null; }
-  List<RexNode> operands = ((RexCall) expression).getOperands();
-  int time = ValueKind.of(operands.get(0).getType()).isTime() ? 0 : 1;
-  ShiftedColumn column = shifted(operands.get(time), expressions);
-  OptionalLong intervalMs = ConstantOperands.valueOf(operands.get(1 - time), ValueKind.INTERVAL, expressions);
-  if (column == null || intervalMs.isEmpty()) { return null; }
-  return new ShiftedColumn(column.index, column.shiftMs + (expression.isA(SqlKind.PLUS) ? 1 : -1) * intervalMs.getAsLong());
- }
+  private static @Nullable ShiftedColumn shifted(
+      RexNode expression, ExpressionCompiler expressions) {
+    if (expression instanceof RexInputRef column) {
+      return new ShiftedColumn(column.getIndex(), 0);
+    }
+    if (!expression.isA(Set.of(SqlKind.PLUS, SqlKind.MINUS))) {
+      return null;
+    }
+    List<RexNode> operands = ((RexCall) expression).getOperands();
+    int time = ValueKind.of(operands.get(0).getType()).isTime() ? 0 : 1;
+    ShiftedColumn column = shifted(operands.get(time), expressions);
+    OptionalLong intervalMs =
+        ConstantOperands.valueOf(operands.get(1 - time), ValueKind.INTERVAL, expressions);
+    if (column == null || intervalMs.isEmpty()) {
+      return null;
+    }
+    return new ShiftedColumn(
+        column.index,
+        column.shiftMs + (expression.isA(SqlKind.PLUS) ? 1 : -1) * intervalMs.getAsLong());
+  }
 }

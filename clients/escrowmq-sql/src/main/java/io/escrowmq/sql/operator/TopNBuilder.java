@@ -1,53 +1,104 @@
 package io.escrowmq.sql.operator;
 
-import java.util.ArrayList;
-import java.time.Duration;
-import java.util.function.Function;
-import java.util.stream.IntStream;
-import java.util.List;
-import io.escrowmq.sql.over.Ranking;
-import org.apache.calcite.rel.RelFieldCollation;
-import org.apache.calcite.rex.RexOver;
+import static java.util.Objects.requireNonNull;
+
 import io.escrowmq.sql.operator.RelationColumn.Role;
+import io.escrowmq.sql.over.Ranking;
+import io.escrowmq.sql.over.TopNProcessor;
 import io.escrowmq.sql.row.Row;
 import io.escrowmq.sql.row.RowFormat;
 import io.escrowmq.streams.Stream;
-import io.escrowmq.sql.over.TopNProcessor;
 import io.escrowmq.streams.Windows;
-import static java.util.Objects.requireNonNull;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.apache.calcite.rel.RelFieldCollation;
+import org.apache.calcite.rex.RexOver;
+
 /** Adds the step that keeps the first rows of each partition, and appends their rank. */
 record TopNBuilder(OverPartitions input, TranslationContext context) {
 
- private static final int MAX_RANKS = 100;
+  private static final int MAX_RANKS = 100;
 
- /** Without windows, the result is updating, and the values of PARTITION BY follow the rank. */
- Relation build(RexOver call, long limit) {
-  if (limit < 1 || limit > MAX_RANKS) { throw context.refuse(call, "a ranking has 1 to " + MAX_RANKS + " ranks, not " + limit + "; change the limit on ROW_NUMBER"); }
-  if (input.window().orderKeys.isEmpty()) { throw context.refuse(call, "a ranking needs an order; add ORDER BY to OVER"); }
-  Ranking ranking = new Ranking(input.order(), (int) limit, input.isOrderedByTime(RelFieldCollation.Direction.DESCENDING));
-  String signature = input.signature() + "; ranks " + limit + "; columns " + input.stored().signature();
-  RelationColumn rank = new RelationColumn("rank", call.getType(), "ROW_NUMBER() OVER (" + input.signature().replace(';', ',') + ")", Role.VALUE);
-  return input.windowEnd() < 0 ? updating(ranking, signature, rank) : windowed(ranking, signature, rank);
- }
+  /** Without windows, the result is updating, and the values of PARTITION BY follow the rank. */
+  Relation build(RexOver call, long limit) {
+    if (limit < 1 || limit > MAX_RANKS) {
+      throw context.refuse(
+          call,
+          "a ranking has 1 to "
+              + MAX_RANKS
+              + " ranks, not "
+              + limit
+              + "; change the limit on ROW_NUMBER");
+    }
+    if (input.window().orderKeys.isEmpty()) {
+      throw context.refuse(call, "a ranking needs an order; add ORDER BY to OVER");
+    }
+    Ranking ranking =
+        new Ranking(
+            input.order(),
+            (int) limit,
+            input.isOrderedByTime(RelFieldCollation.Direction.DESCENDING));
+    String signature =
+        input.signature() + "; ranks " + limit + "; columns " + input.stored().signature();
+    RelationColumn rank =
+        new RelationColumn(
+            "rank",
+            call.getType(),
+            "ROW_NUMBER() OVER (" + input.signature().replace(';', ',') + ")",
+            Role.VALUE);
+    return input.windowEnd() < 0
+        ? updating(ranking, signature, rank)
+        : windowed(ranking, signature, rank);
+  }
 
- private Relation windowed(Ranking ranking, String signature, RelationColumn rank) {
-  Relation relation = input.relation().atWindowEnd(input.windowEnd());
-  String store = context.store("window-top", signature + "; grace " + relation.grace());
-  Stream<Row> rows = input.with(relation).keyBy(store).window(Windows.tumbling(Duration.ofMillis(1)).grace(relation.grace())).whenClosed().late(context.lateTopic(), input.stored().lateFormat(store, context))
-   .aggregate(store, Row.of(), ranking::add, RowFormat.INSTANCE).changes().flatMap(Ranking::numbered, RowFormat.INSTANCE).map(input.stored()::unpack, RowFormat.INSTANCE);
-  List<RelationColumn> columns = new ArrayList<>(relation.columns());
-  columns.add(rank);
-  return new Relation(rows, columns, 0, requireNonNull(relation.window()).asClosed(), null);
- }
+  private Relation windowed(Ranking ranking, String signature, RelationColumn rank) {
+    Relation relation = input.relation().atWindowEnd(input.windowEnd());
+    String store = context.store("window-top", signature + "; grace " + relation.grace());
+    Stream<Row> rows =
+        input
+            .with(relation)
+            .keyBy(store)
+            .window(Windows.tumbling(Duration.ofMillis(1)).grace(relation.grace()))
+            .whenClosed()
+            .late(context.lateTopic(), input.stored().lateFormat(store, context))
+            .aggregate(store, Row.of(), ranking::add, RowFormat.INSTANCE)
+            .changes()
+            .flatMap(Ranking::numbered, RowFormat.INSTANCE)
+            .map(input.stored()::unpack, RowFormat.INSTANCE);
+    List<RelationColumn> columns = new ArrayList<>(relation.columns());
+    columns.add(rank);
+    return new Relation(rows, columns, 0, requireNonNull(relation.window()).asClosed(), null);
+  }
 
- private Relation updating(Ranking ranking, String signature, RelationColumn rank) {
-  String store = context.store("top", signature);
-  Function<Row, Row> key = input.key();
-  Stream<Row> rows = input.keyBy(store).process(store, RowFormat.INSTANCE, new TopNProcessor(ranking, input.expiring(store)), RowFormat.INSTANCE).map(row -> input.stored().unpack(row).concat(key.apply(row)), RowFormat.INSTANCE);
-  List<RelationColumn> columns = new ArrayList<>(input.relation().withRoles(role -> Role.VALUE).columns());
-  int firstKeyColumn = columns.size() + (ranking.limit() == 1 ? 1 : 0);
-  columns.add(rank);
-  input.window().partitionKeys.forEach(it -> columns.add(new RelationColumn("key", it.getType(), input.origin(it), Role.VALUE)));
-  return new Relation(rows, columns, input.relation().graceMs(), null, IntStream.range(firstKeyColumn, columns.size()).boxed().toList());
- }
+  private Relation updating(Ranking ranking, String signature, RelationColumn rank) {
+    String store = context.store("top", signature);
+    Function<Row, Row> key = input.key();
+    Stream<Row> rows =
+        input
+            .keyBy(store)
+            .process(
+                store,
+                RowFormat.INSTANCE,
+                new TopNProcessor(ranking, input.expiring(store)),
+                RowFormat.INSTANCE)
+            .map(row -> input.stored().unpack(row).concat(key.apply(row)), RowFormat.INSTANCE);
+    List<RelationColumn> columns =
+        new ArrayList<>(input.relation().withRoles(role -> Role.VALUE).columns());
+    int firstKeyColumn = columns.size() + (ranking.limit() == 1 ? 1 : 0);
+    columns.add(rank);
+    input
+        .window()
+        .partitionKeys
+        .forEach(it ->
+            columns.add(new RelationColumn("key", it.getType(), input.origin(it), Role.VALUE)));
+    return new Relation(
+        rows,
+        columns,
+        input.relation().graceMs(),
+        null,
+        IntStream.range(firstKeyColumn, columns.size()).boxed().toList());
+  }
 }

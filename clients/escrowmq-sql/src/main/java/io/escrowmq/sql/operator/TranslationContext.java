@@ -33,7 +33,19 @@ import org.apache.calcite.util.ImmutableBitSet;
 /** Translates the queries of one script into a topology. Not thread-safe. */
 public final class TranslationContext {
   /** The first translator that accepts a node translates it. */
-  private static final List<OperatorTranslator> TRANSLATORS = List.of(new ScanTranslator(), new UnnestTranslator(), new TemporalJoinTranslator(), new StreamJoinTranslator(), new OverTranslator(), new UnionTranslator(), new WindowTranslator(), new AggregateTranslator(), new PatternTranslator(), new FilterTranslator(), new ProjectTranslator());
+  private static final List<OperatorTranslator> TRANSLATORS =
+      List.of(
+          new ScanTranslator(),
+          new UnnestTranslator(),
+          new TemporalJoinTranslator(),
+          new StreamJoinTranslator(),
+          new OverTranslator(),
+          new UnionTranslator(),
+          new WindowTranslator(),
+          new AggregateTranslator(),
+          new PatternTranslator(),
+          new FilterTranslator(),
+          new ProjectTranslator());
 
   private final Topology topology;
   private final QueryPlanner planner;
@@ -48,7 +60,8 @@ public final class TranslationContext {
   /** The view or output that is being translated. */
   private String owner = "";
 
-  public TranslationContext(Topology topology, QueryPlanner planner, ParsedScript script, FunctionRegistry functions) {
+  public TranslationContext(
+      Topology topology, QueryPlanner planner, ParsedScript script, FunctionRegistry functions) {
     this.topology = topology;
     this.planner = planner;
     this.settings = script.settings();
@@ -56,18 +69,30 @@ public final class TranslationContext {
     this.sources = new TableSources(topology, script, expressions, filtered);
   }
 
-  public TableSources sources() { return sources; }
+  public TableSources sources() {
+    return sources;
+  }
 
-  public StateRegistry state() { return state; }
+  public StateRegistry state() {
+    return state;
+  }
 
-  public List<String> outputTopics() { return List.copyOf(outputTopics); }
+  public List<String> outputTopics() {
+    return List.copyOf(outputTopics);
+  }
 
-  public ScriptSettings settings() { return settings; }
+  public ScriptSettings settings() {
+    return settings;
+  }
 
   /** Returns the counter of rows that a WHERE, a HAVING or a tag filter has rejected. */
-  public LongAdder filtered() { return filtered; }
+  public LongAdder filtered() {
+    return filtered;
+  }
 
-  ExpressionCompiler expressions() { return expressions; }
+  ExpressionCompiler expressions() {
+    return expressions;
+  }
 
   /** Translates a whole query, and names its stores after a view or output. */
   Relation translateQuery(String name, RelNode root) {
@@ -91,30 +116,46 @@ public final class TranslationContext {
     try {
       for (OperatorTranslator translator : TRANSLATORS) {
         Optional<Relation> relation = translator.translate(node, needed, this);
-        if (relation.isPresent()) { return relation.get(); }
+        if (relation.isPresent()) {
+          return relation.get();
+        }
       }
     } catch (InvalidScriptException e) {
       throw e.orAt(position(node));
     } catch (IllegalArgumentException e) {
       throw refuse(node, String.valueOf(e.getMessage()));
     }
-    throw refuse(node, "this form of query (" + node.getRelTypeName().replace("Logical", "") + ") is not supported; docs/sql-reference.md lists the supported forms");
+    throw refuse(
+        node,
+        "this form of query ("
+            + node.getRelTypeName().replace("Logical", "")
+            + ") is not supported; docs/sql-reference.md lists the supported forms");
   }
 
   /** Translates the input of an operation that cannot take back a row. */
   Relation appendOnly(RelNode input, ImmutableBitSet needed, String operation) {
     Relation relation = translate(input, needed);
     if (relation.updateKey() != null) {
-      throw Position.UNKNOWN.refuse(operation + " cannot follow a result whose rows are updated, such as a GROUP BY without a window; group by window_start and window_end of a window, or use OVER for a running total");
+      throw Position.UNKNOWN.refuse(
+          operation
+              + " cannot follow a result whose rows are updated, such as a GROUP BY without a window; group by window_start and window_end of a window, or use OVER for a running total");
     }
     return relation;
   }
 
-  RelNode expandView(RelNode node) { return CatalogTable.scannedBy(node, CatalogTable.View.class).map(it -> expandView(it.query())).orElse(node); }
+  RelNode expandView(RelNode node) {
+    return CatalogTable.scannedBy(node, CatalogTable.View.class)
+        .map(it -> expandView(it.query()))
+        .orElse(node);
+  }
 
-  Optional<TableDefinition> table(RelNode node) { return CatalogTable.scannedBy(node, TableDefinition.class); }
+  Optional<TableDefinition> table(RelNode node) {
+    return CatalogTable.scannedBy(node, TableDefinition.class);
+  }
 
-  String origin(RexNode expression, List<RelationColumn> columns) { return Signatures.of(expression, columns, expressions); }
+  String origin(RexNode expression, List<RelationColumn> columns) {
+    return Signatures.of(expression, columns, expressions);
+  }
 
   /** Registers a store, and returns its name. Any stored expression may depend on the time zone. */
   String store(String kind, String signature) {
@@ -124,28 +165,46 @@ public final class TranslationContext {
     return name;
   }
 
-  void unbounded(String store) { state.markUnbounded(store); }
+  void unbounded(String store) {
+    state.markUnbounded(store);
+  }
 
   String output(String topic) {
     outputTopics.add(topic);
     return topic;
   }
 
-  String lateTopic() { return output(topology.application() + "-late"); }
+  String lateTopic() {
+    return output(topology.application() + "-late");
+  }
 
   /** Returns the format of a step's late rows, which is only written. */
   Format<Row> lateFormat(String store, List<RelationColumn> columns) {
-    List<String> names = SqlValidatorUtil.uniquify(columns.stream().map(it -> it.name().contains("$") ? it.origin() : it.name()).toList(), true);
+    List<String> names =
+        SqlValidatorUtil.uniquify(
+            columns.stream().map(it -> it.name().contains("$") ? it.origin() : it.name()).toList(),
+            true);
     RelDataType rowType = SqlTypes.row(names, columns.stream().map(RelationColumn::type).toList());
-    JsonValueWriter writer = new JsonValueWriter(SqlTypes.row(List.of("step", "row"), List.of(SqlTypes.STRING, rowType)), ScalarText.ISO);
-    return Format.of(row -> writer.toJson(Row.of(store, row)).getBytes(UTF_8), bytes -> {
-      throw new UnsupportedOperationException("a job does not read its late rows");
-    });
+    JsonValueWriter writer =
+        new JsonValueWriter(
+            SqlTypes.row(List.of("step", "row"), List.of(SqlTypes.STRING, rowType)),
+            ScalarText.ISO);
+    return Format.of(
+        row -> writer.toJson(Row.of(store, row)).getBytes(UTF_8),
+        bytes -> {
+          throw new UnsupportedOperationException("a job does not read its late rows");
+        });
   }
 
-  Position position(RelNode node) { return planner.position(node); }
+  Position position(RelNode node) {
+    return planner.position(node);
+  }
 
-  InvalidScriptException refuse(RelNode node, String reason) { return position(node).refuse(reason); }
+  InvalidScriptException refuse(RelNode node, String reason) {
+    return position(node).refuse(reason);
+  }
 
-  InvalidScriptException refuse(RexNode node, String reason) { return Position.of(node).refuse(reason); }
+  InvalidScriptException refuse(RexNode node, String reason) {
+    return Position.of(node).refuse(reason);
+  }
 }

@@ -12,15 +12,28 @@ import org.apache.calcite.rel.type.RelDataType;
 import org.apache.calcite.rel.type.RelDataTypeField;
 import org.apache.calcite.util.ImmutableBitSet;
 
-/** Translates UNION ALL. A column stays the event time, or a window bound, if it is one in all inputs. */
+/**
+ * Translates UNION ALL. A column stays the event time, or a window bound, if it is one in all
+ * inputs.
+ */
 final class UnionTranslator implements OperatorTranslator {
-  @Override public Optional<Relation> translate(RelNode node, ImmutableBitSet needed, TranslationContext context) {
-    if (!(node instanceof Union union)) { return Optional.empty(); }
+  @Override
+  public Optional<Relation> translate(
+      RelNode node, ImmutableBitSet needed, TranslationContext context) {
+    if (!(node instanceof Union union)) {
+      return Optional.empty();
+    }
     List<Relation> inputs = new ArrayList<>();
     for (RelNode branch : union.getInputs()) {
       Relation input = context.appendOnly(branch, needed, "UNION ALL");
       input.requireValues(needed, context.position(branch));
-      inputs.add(input.with(input.rows().map(Conversions.row(branch.getRowType(), union.getRowType()), RowFormat.INSTANCE), input.columns()));
+      inputs.add(
+          input.with(
+              input
+                  .rows()
+                  .map(
+                      Conversions.row(branch.getRowType(), union.getRowType()), RowFormat.INSTANCE),
+              input.columns()));
     }
     return inputs.stream().reduce((left, right) -> merge(left, right, union.getRowType()));
   }
@@ -32,12 +45,23 @@ final class UnionTranslator implements OperatorTranslator {
       RelationColumn first = left.columns().get(field.getIndex());
       RelationColumn second = right.columns().get(field.getIndex());
       RelationColumn column = RelationColumn.of(field, first.origin() + " | " + second.origin());
-      columns.add(first.role() == second.role() && (sameWindows || !first.isOfWindow()) ? column.withRole(first.role()) : ofDifferentRoles(column, first, second));
+      columns.add(
+          first.role() == second.role() && (sameWindows || !first.isOfWindow())
+              ? column.withRole(first.role())
+              : ofDifferentRoles(column, first, second));
     }
-    return new Relation(left.rows().merge(right.rows()), columns, Math.max(left.graceMs(), right.graceMs()), sameWindows ? left.window() : null, null);
+    return new Relation(
+        left.rows().merge(right.rows()),
+        columns,
+        Math.max(left.graceMs(), right.graceMs()),
+        sameWindows ? left.window() : null,
+        null);
   }
 
-private static RelationColumn ofDifferentRoles(RelationColumn column, RelationColumn first, RelationColumn second) {
- return first.isEventTime() && second.isEventTime() ? column.withRole(RelationColumn.Role.JOINED_TIME) : column;
-}
+  private static RelationColumn ofDifferentRoles(
+      RelationColumn column, RelationColumn first, RelationColumn second) {
+    return first.isEventTime() && second.isEventTime()
+        ? column.withRole(RelationColumn.Role.JOINED_TIME)
+        : column;
+  }
 }

@@ -1,33 +1,49 @@
 package io.escrowmq.sql.operator;
 
-import io.escrowmq.streams.Context;
-import io.escrowmq.streams.Processor;
 import io.escrowmq.sql.row.Row;
 import io.escrowmq.sql.row.SortedRows;
+import io.escrowmq.streams.Context;
+import io.escrowmq.streams.Processor;
+
 /**
- * Pairs each event with the version of its key at the event's time, or with null. An input is a key, an event and a version; a deletion has only the key. Versions are kept by time until the watermark has passed a later version.
+ * Pairs each event with the version of its key at the event's time, or with null. An input is a
+ * key, an event and a version; a deletion has only the key. Versions are kept by time until the
+ * watermark has passed a later version.
  */
 final class VersionedTableProcessor implements Processor<String, Row, Row, Row> {
- static final int KEY = 0;
- static final int EVENT = 1;
- static final int VERSION = 2;
+  static final int KEY = 0;
+  static final int EVENT = 1;
+  static final int VERSION = 2;
 
- /** Stores a version on arrival, so that it applies to the events of the same millisecond. */
- @Override public void buffered(String key, Row input, Context<Row, Row> context) {
-  if (input.get(EVENT) == null) { SortedRows.of(context).put(context.time().toEpochMilli(), Row.of(input.get(VERSION))); }
- }
-
- /** A late version applies to the events that still wait; otherwise, its predecessor would stay in force. */
- @Override public void late(String key, Row input, Context<Row, Row> context) {
-  if (input.get(EVENT) == null) { buffered(key, input, context); event(key, input, context); }
- }
-
- @Override public void event(String key, Row input, Context<Row, Row> context) {
-  Context.SortedState<Row> versions = SortedRows.of(context);
-  long timeMs = context.time().toEpochMilli();
-  if (input.get(EVENT) == null) { SortedRows.deleteUpTo(versions, timeMs - 1); } else {
-   Row version = versions.get(versions.floor(timeMs).orElse(timeMs));
-   context.emit(Row.of(input.get(EVENT), version == null ? null : version.get(0)));
+  /** Stores a version on arrival, so that it applies to the events of the same millisecond. */
+  @Override
+  public void buffered(String key, Row input, Context<Row, Row> context) {
+    if (input.get(EVENT) == null) {
+      SortedRows.of(context).put(context.time().toEpochMilli(), Row.of(input.get(VERSION)));
+    }
   }
- }
+
+  /**
+   * A late version applies to the events that still wait; otherwise, its predecessor would stay in
+   * force.
+   */
+  @Override
+  public void late(String key, Row input, Context<Row, Row> context) {
+    if (input.get(EVENT) == null) {
+      buffered(key, input, context);
+      event(key, input, context);
+    }
+  }
+
+  @Override
+  public void event(String key, Row input, Context<Row, Row> context) {
+    Context.SortedState<Row> versions = SortedRows.of(context);
+    long timeMs = context.time().toEpochMilli();
+    if (input.get(EVENT) == null) {
+      SortedRows.deleteUpTo(versions, timeMs - 1);
+    } else {
+      Row version = versions.get(versions.floor(timeMs).orElse(timeMs));
+      context.emit(Row.of(input.get(EVENT), version == null ? null : version.get(0)));
+    }
+  }
 }

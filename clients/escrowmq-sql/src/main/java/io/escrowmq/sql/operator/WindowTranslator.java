@@ -12,24 +12,53 @@ import java.util.Optional;
 import org.apache.calcite.rel.RelNode;
 import org.apache.calcite.util.ImmutableBitSet;
 
-/** Translates TUMBLE, HOP and SESSION: each row is repeated for each of its windows, unless an aggregate assigns the windows. */
+/**
+ * Translates TUMBLE, HOP and SESSION: each row is repeated for each of its windows, unless an
+ * aggregate assigns the windows.
+ */
 final class WindowTranslator implements OperatorTranslator {
-  @Override public Optional<Relation> translate(RelNode node, ImmutableBitSet needed, TranslationContext context) {
-    if (!(node instanceof WindowAssignment assignment)) { return Optional.empty(); }
+  @Override
+  public Optional<Relation> translate(
+      RelNode node, ImmutableBitSet needed, TranslationContext context) {
+    if (!(node instanceof WindowAssignment assignment)) {
+      return Optional.empty();
+    }
     WindowSpec spec = assignment.call().spec();
     int time = assignment.call().timeColumn();
     if (spec.kind() == WindowSpec.Kind.SESSION && !assignment.isDeferred()) {
-      throw assignment.call().position().refuse("the bounds of a session are known only when it closes; in the same query, GROUP BY window_start, window_end and exactly the columns of PARTITION BY");
+      throw assignment
+          .call()
+          .position()
+          .refuse(
+              "the bounds of a session are known only when it closes; in the same query, GROUP BY window_start, window_end and exactly the columns of PARTITION BY");
     }
-    Relation input = context.appendOnly(assignment.getInput(), needed.get(0, assignment.getInput().getRowType().getFieldCount()).set(time), "a window").atEventTime(time, assignment.call().position(), "a window");
+    Relation input =
+        context
+            .appendOnly(
+                assignment.getInput(),
+                needed.get(0, assignment.getInput().getRowType().getFieldCount()).set(time),
+                "a window")
+            .atEventTime(time, assignment.call().position(), "a window");
     List<RelationColumn> columns = new ArrayList<>(input.columns());
     columns.replaceAll(it -> it.isOfWindow() ? it.withRole(RelationColumn.Role.VALUE) : it);
     for (int i = 0; i < WindowAssignment.COLUMNS.size(); i++) {
       String name = WindowAssignment.COLUMNS.get(i);
-      columns.add(new RelationColumn(name, SqlTypes.TIMESTAMP, name + "(" + columns.get(time).origin() + ", " + spec.signature() + ")", RelationColumn.Role.OF_WINDOW.get(i)));
+      columns.add(
+          new RelationColumn(
+              name,
+              SqlTypes.TIMESTAMP,
+              name + "(" + columns.get(time).origin() + ", " + spec.signature() + ")",
+              RelationColumn.Role.OF_WINDOW.get(i)));
     }
     Row unassigned = Row.nulls(WindowAssignment.COLUMNS.size());
-    Stream<Row> rows = assignment.isDeferred() ? input.rows().map(row -> row.concat(unassigned), RowFormat.INSTANCE) : input.rows().flatMap(row -> spec.containing(row.getLong(time)).stream().map(row::concat).toList(), RowFormat.INSTANCE);
+    Stream<Row> rows =
+        assignment.isDeferred()
+            ? input.rows().map(row -> row.concat(unassigned), RowFormat.INSTANCE)
+            : input
+                .rows()
+                .flatMap(
+                    row -> spec.containing(row.getLong(time)).stream().map(row::concat).toList(),
+                    RowFormat.INSTANCE);
     return Optional.of(new Relation(rows, columns, input.graceMs(), spec, null));
   }
 }

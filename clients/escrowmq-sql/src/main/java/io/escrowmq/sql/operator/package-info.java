@@ -1,4 +1,8 @@
-/** Translates relational trees into steps of the streams library. {@link io.escrowmq.sql.operator.TranslationContext} lists the translators, one for each relational operator. */
+/**
+ * Translates relational trees into steps of the streams library. {@link
+ * io.escrowmq.sql.operator.TranslationContext} lists the translators, one for each relational
+ * operator.
+ */
 @NullMarked
 package io.escrowmq.sql.operator;
 

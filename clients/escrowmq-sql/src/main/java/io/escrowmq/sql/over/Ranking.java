@@ -1,11 +1,12 @@
 package io.escrowmq.sql.over;
 
+import io.escrowmq.sql.row.Row;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.stream.IntStream;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
-import io.escrowmq.sql.row.Row;
+
 /**
  * The first rows in an order.
  *
@@ -13,17 +14,25 @@ import io.escrowmq.sql.row.Row;
  */
 public record Ranking(Comparator<Row> order, int limit, boolean newestFirst) {
 
- boolean precedes(Row added, Row ranked) { return order.compare(added, ranked) < (newestFirst ? 1 : 0); }
+  boolean precedes(Row added, Row ranked) {
+    return order.compare(added, ranked) < (newestFirst ? 1 : 0);
+  }
 
- /** Adds a row to a ranking, which is a row of rows. */
- public Row add(Row ranking, Row row) {
-  int index = ranking.size();
-  while (index > 0 && precedes(row, ranking.getRow(index - 1))) { index--; }
-  List<@Nullable Object> rows = new ArrayList<>(ranking.asList());
-  rows.add(index, row);
-  return Row.copyOf(rows.subList(0, Math.min(limit, rows.size())));
- }
+  /** Adds a row to a ranking, which is a row of rows. */
+  public Row add(Row ranking, Row row) {
+    int index = ranking.size();
+    while (index > 0 && precedes(row, ranking.getRow(index - 1))) {
+      index--;
+    }
+    List<@Nullable Object> rows = new ArrayList<>(ranking.asList());
+    rows.add(index, row);
+    return Row.copyOf(rows.subList(0, Math.min(limit, rows.size())));
+  }
 
- /** Returns the rows of a ranking, each followed by its rank. */
- public static List<Row> numbered(Row ranking) { return IntStream.range(0, ranking.size()).mapToObj(i -> ranking.getRow(i).concat(Row.of(i + 1L))).toList(); }
+  /** Returns the rows of a ranking, each followed by its rank. */
+  public static List<Row> numbered(Row ranking) {
+    return IntStream.range(0, ranking.size())
+        .mapToObj(i -> ranking.getRow(i).concat(Row.of(i + 1L)))
+        .toList();
+  }
 }

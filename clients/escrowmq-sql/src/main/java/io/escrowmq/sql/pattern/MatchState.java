@@ -20,9 +20,13 @@ final class MatchState {
 
   /** One way to continue an attempt, which waits at an instruction. */
   record PartialMatch(int instruction, long resumeAt, Row accumulators) {
-    Row toRow() { return Row.of((long) instruction, resumeAt, accumulators); }
+    Row toRow() {
+      return Row.of((long) instruction, resumeAt, accumulators);
+    }
 
-    static PartialMatch of(Row row) { return new PartialMatch((int) row.getLong(0), row.getLong(1), row.getRow(2)); }
+    static PartialMatch of(Row row) {
+      return new PartialMatch((int) row.getLong(0), row.getLong(1), row.getRow(2));
+    }
   }
 
   /**
@@ -32,13 +36,26 @@ final class MatchState {
    * @param partials in order of preference; each is preferred to {@code best}
    * @param best the best complete match so far
    */
-  record Attempt(long firstRow, long deadlineMs, List<PartialMatch> partials, @Nullable PartialMatch best) {
-    Attempt with(List<PartialMatch> remaining, @Nullable PartialMatch complete) { return new Attempt(firstRow, deadlineMs, remaining, complete); }
+  record Attempt(
+      long firstRow, long deadlineMs, List<PartialMatch> partials, @Nullable PartialMatch best) {
+    Attempt with(List<PartialMatch> remaining, @Nullable PartialMatch complete) {
+      return new Attempt(firstRow, deadlineMs, remaining, complete);
+    }
 
-    Row toRow() { return Row.of(firstRow, deadlineMs, partials.stream().map(PartialMatch::toRow).toList(), best == null ? null : best.toRow()); }
+    Row toRow() {
+      return Row.of(
+          firstRow,
+          deadlineMs,
+          partials.stream().map(PartialMatch::toRow).toList(),
+          best == null ? null : best.toRow());
+    }
 
     static Attempt of(Row row) {
-      return new Attempt(row.getLong(0), row.getLong(1), rows(row, 2).stream().map(PartialMatch::of).toList(), row.get(3) instanceof Row best ? PartialMatch.of(best) : null);
+      return new Attempt(
+          row.getLong(0),
+          row.getLong(1),
+          rows(row, 2).stream().map(PartialMatch::of).toList(),
+          row.get(3) instanceof Row best ? PartialMatch.of(best) : null);
     }
   }
 
@@ -50,8 +67,14 @@ final class MatchState {
     }
   }
 
-  @Nullable Row toRow() { return attempts.isEmpty() && recent.isEmpty() ? null : Row.of(rowNumber, attempts.stream().map(Attempt::toRow).toList(), recent); }
+  @Nullable Row toRow() {
+    return attempts.isEmpty() && recent.isEmpty()
+        ? null
+        : Row.of(rowNumber, attempts.stream().map(Attempt::toRow).toList(), recent);
+  }
 
   @SuppressWarnings("unchecked")
-  private static List<Row> rows(Row row, int index) { return (List<Row>) requireNonNull(row.get(index)); }
+  private static List<Row> rows(Row row, int index) {
+    return (List<Row>) requireNonNull(row.get(index));
+  }
 }

@@ -8,7 +8,10 @@ import org.apache.calcite.sql.SqlLiteral;
 import org.apache.calcite.sql.SqlNode;
 import org.apache.calcite.sql.SqlNumericLiteral;
 
-/** Compiles a parsed PATTERN. Stored partial matches contain instruction indexes, so the layout must not change. */
+/**
+ * Compiles a parsed PATTERN. Stored partial matches contain instruction indexes, so the layout must
+ * not change.
+ */
 public final class PatternCompiler {
   private static final int MAX_INSTRUCTIONS = 200;
 
@@ -16,20 +19,28 @@ public final class PatternCompiler {
   private final List<String> variables = new ArrayList<>();
   private final Position position;
 
-  private PatternCompiler(Position position) { this.position = position; }
+  private PatternCompiler(Position position) {
+    this.position = position;
+  }
 
   public static PatternProgram compile(SqlNode pattern) {
     PatternCompiler compiler = new PatternCompiler(Position.of(pattern));
     String text = compiler.emit(pattern);
-    if (canBeEmpty(pattern)) { throw compiler.position.refuse("the pattern can match no rows at all; make one variable mandatory, as in A+ instead of A*"); }
-    return new PatternProgram(List.copyOf(compiler.instructions), List.copyOf(compiler.variables), text);
+    if (canBeEmpty(pattern)) {
+      throw compiler.position.refuse(
+          "the pattern can match no rows at all; make one variable mandatory, as in A+ instead of A*");
+    }
+    return new PatternProgram(
+        List.copyOf(compiler.instructions), List.copyOf(compiler.variables), text);
   }
 
   /** Appends the instructions of a part, and returns its text. */
   private String emit(SqlNode node) {
     if (!(node instanceof SqlCall call)) {
       String name = node.toString();
-      if (!variables.contains(name)) { variables.add(name); }
+      if (!variables.contains(name)) {
+        variables.add(name);
+      }
       instructions.set(reserve(), new PatternProgram.Take(variables.indexOf(name)));
       return name;
     }
@@ -37,7 +48,10 @@ public final class PatternCompiler {
       case PATTERN_CONCAT -> emit(call.operand(0)) + " " + emit(call.operand(1));
       case PATTERN_ALTER -> alternation(call);
       case PATTERN_QUANTIFIER -> repetition(call);
-      default -> throw Position.of(call).refuse("PERMUTE and exclusions are not supported; list the alternatives, as in (A B | B A)");
+      default ->
+          throw Position.of(call)
+              .refuse(
+                  "PERMUTE and exclusions are not supported; list the alternatives, as in (A B | B A)");
     };
   }
 
@@ -60,38 +74,60 @@ public final class PatternCompiler {
     String text = "";
     List<Integer> forks = new ArrayList<>();
     for (int i = 0; i < (max < 0 ? min + 1 : max); i++) {
-      if (i >= min) { forks.add(reserve()); }
+      if (i >= min) {
+        forks.add(reserve());
+      }
       text = emit(body);
     }
-    if (max < 0) { instructions.set(reserve(), new PatternProgram.Fork(forks.get(0), forks.get(0))); }
+    if (max < 0) {
+      instructions.set(reserve(), new PatternProgram.Fork(forks.get(0), forks.get(0)));
+    }
     int end = instructions.size();
-    forks.forEach(it -> instructions.set(it, reluctant ? new PatternProgram.Fork(end, it + 1) : new PatternProgram.Fork(it + 1, end)));
+    forks.forEach(it ->
+        instructions.set(
+            it,
+            reluctant
+                ? new PatternProgram.Fork(end, it + 1)
+                : new PatternProgram.Fork(it + 1, end)));
     return "(" + text + "){" + min + "," + (max < 0 ? "" : max) + (reluctant ? "}?" : "}");
   }
 
   private static void checkRepetition(SqlCall call, int min, int max) {
-    if (max >= 0 && max < Math.max(1, min)) { throw Position.of(call).refuse("the upper bound of a repetition must be at least 1, and not below the lower bound"); }
-    if (max != 1 && canBeEmpty(call.operand(0))) { throw Position.of(call).refuse("the repeated part can be empty; make one of its variables mandatory"); }
+    if (max >= 0 && max < Math.max(1, min)) {
+      throw Position.of(call)
+          .refuse(
+              "the upper bound of a repetition must be at least 1, and not below the lower bound");
+    }
+    if (max != 1 && canBeEmpty(call.operand(0))) {
+      throw Position.of(call)
+          .refuse("the repeated part can be empty; make one of its variables mandatory");
+    }
   }
 
   /** Returns a bound of a repetition, or -1 if it has none. */
   private static int bound(SqlCall call, int operand) {
     String bound = call.<SqlNumericLiteral>operand(operand).toValue();
-    if (!bound.matches("-?\\d{1,9}")) { throw Position.of(call).refuse("the bound of a repetition must be a small whole number"); }
+    if (!bound.matches("-?\\d{1,9}")) {
+      throw Position.of(call).refuse("the bound of a repetition must be a small whole number");
+    }
     return Integer.parseInt(bound);
   }
 
   private static boolean canBeEmpty(SqlNode node) {
-    return node instanceof SqlCall call && switch (call.getKind()) {
-      case PATTERN_ALTER -> canBeEmpty(call.operand(0)) || canBeEmpty(call.operand(1));
-      case PATTERN_QUANTIFIER -> bound(call, 1) <= 0 || canBeEmpty(call.operand(0));
-      default -> call.getOperandList().stream().allMatch(PatternCompiler::canBeEmpty);
-    };
+    return node instanceof SqlCall call
+        && switch (call.getKind()) {
+          case PATTERN_ALTER -> canBeEmpty(call.operand(0)) || canBeEmpty(call.operand(1));
+          case PATTERN_QUANTIFIER -> bound(call, 1) <= 0 || canBeEmpty(call.operand(0));
+          default -> call.getOperandList().stream().allMatch(PatternCompiler::canBeEmpty);
+        };
   }
 
   private int reserve() {
     if (instructions.size() == MAX_INSTRUCTIONS) {
-      throw position.refuse("the pattern has more than " + MAX_INSTRUCTIONS + " steps once its repetitions are written out; use A+ with a condition on COUNT(A.*)");
+      throw position.refuse(
+          "the pattern has more than "
+              + MAX_INSTRUCTIONS
+              + " steps once its repetitions are written out; use A+ with a condition on COUNT(A.*)");
     }
     instructions.add(new PatternProgram.Take(0));
     return instructions.size() - 1;

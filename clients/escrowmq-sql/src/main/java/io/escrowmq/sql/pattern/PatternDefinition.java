@@ -7,13 +7,22 @@ import java.util.List;
  *
  * @param conditionTerms the number of terms, from the first, that DEFINE reads
  */
-public record PatternDefinition(PatternProgram program, List<PatternTerm> terms, int conditionTerms, Skip skip, long withinMs) {
+public record PatternDefinition(
+    PatternProgram program, List<PatternTerm> terms, int conditionTerms, Skip skip, long withinMs) {
   /** The forms of AFTER MATCH SKIP. */
-  public enum SkipKind { PAST_LAST_ROW, TO_NEXT_ROW, TO_FIRST, TO_LAST }
+  public enum SkipKind {
+    PAST_LAST_ROW,
+    TO_NEXT_ROW,
+    TO_FIRST,
+    TO_LAST
+  }
 
   /** The place where the next match may start. Only TO_FIRST and TO_LAST have a variable. */
   public record Skip(SkipKind kind, int variable) {
-    /** Returns the number of the row to resume at, after a row was assigned to a variable; 0 if there is none yet. */
+    /**
+     * Returns the number of the row to resume at, after a row was assigned to a variable; 0 if
+     * there is none yet.
+     */
     long resumeAt(long previous, int assigned, long rowNumber) {
       return switch (kind) {
         case PAST_LAST_ROW -> rowNumber + 1;

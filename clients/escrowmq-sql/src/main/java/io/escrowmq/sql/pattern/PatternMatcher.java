@@ -35,16 +35,24 @@ public final class PatternMatcher implements Processor<Row, Row, Row, Row> {
   /** Partial matches with equal futures accept the same rows, so only the preferred one is kept. */
   private record Future(int instruction, List<@Nullable Object> conditionAccumulators) {}
 
-  public PatternMatcher(PatternDefinition pattern, List<Expression> arguments, List<Expression> conditions) {
+  public PatternMatcher(
+      PatternDefinition pattern, List<Expression> arguments, List<Expression> conditions) {
     this.pattern = pattern;
     this.terms = new TermEvaluator(pattern.terms(), arguments);
     this.conditions = conditions;
-    this.closures = IntStream.rangeClosed(0, pattern.program().instructions().size()).mapToObj(pattern.program()::closure).toList();
-    this.initial = closures.get(0).stream().map(it -> new PartialMatch(it, 0, Row.nulls(pattern.terms().size()))).toList();
+    this.closures =
+        IntStream.rangeClosed(0, pattern.program().instructions().size())
+            .mapToObj(pattern.program()::closure)
+            .toList();
+    this.initial =
+        closures.get(0).stream()
+            .map(it -> new PartialMatch(it, 0, Row.nulls(pattern.terms().size())))
+            .toList();
     this.maxLag = pattern.terms().stream().mapToInt(PatternTerm::lag).max().orElse(0);
   }
 
-  @Override public void event(Row key, Row row, Context<Row, Row> context) {
+  @Override
+  public void event(Row key, Row row, Context<Row, Row> context) {
     MatchState state = new MatchState(context.state());
     long timerMs = timerMs(state);
     long timeMs = row.getLong(0);
@@ -61,7 +69,8 @@ public final class PatternMatcher implements Processor<Row, Row, Row, Row> {
     save(state, timerMs, context);
   }
 
-  @Override public void timer(Row key, Instant due, Context<Row, Row> context) {
+  @Override
+  public void timer(Row key, Instant due, Context<Row, Row> context) {
     MatchState state = new MatchState(context.state());
     long timeMs = due.toEpochMilli();
     state.attempts.replaceAll(it -> it.deadlineMs() <= timeMs ? it.with(List.of(), it.best()) : it);
@@ -77,13 +86,21 @@ public final class PatternMatcher implements Processor<Row, Row, Row, Row> {
     for (PartialMatch partial : attempt.partials()) {
       int variable = pattern.program().variableAt(partial.instruction());
       Row tested = terms.add(partial.accumulators(), variable, state.recent, 0, shared);
-      if (!conditions.get(variable).isTrue(terms.values(tested, shared, variable, state.recent, 0))) { continue; }
+      if (!conditions
+          .get(variable)
+          .isTrue(terms.values(tested, shared, variable, state.recent, 0))) {
+        continue;
+      }
       Row accumulators = terms.add(tested, variable, state.recent, shared, tested.size());
       long resumeAt = pattern.skip().resumeAt(partial.resumeAt(), variable, state.rowNumber);
       for (int instruction : closures.get(partial.instruction() + 1)) {
         PartialMatch moved = new PartialMatch(instruction, resumeAt, accumulators);
-        if (instruction == PatternProgram.ACCEPT) { return attempt.with(next, moved); }
-        else if (futures.add(new Future(instruction, Arrays.asList(Arrays.copyOf(tested.toArray(), shared))))) { next.add(moved); }
+        if (instruction == PatternProgram.ACCEPT) {
+          return attempt.with(next, moved);
+        } else if (futures.add(
+            new Future(instruction, Arrays.asList(Arrays.copyOf(tested.toArray(), shared))))) {
+          next.add(moved);
+        }
       }
     }
     return attempt.with(next, attempt.best());
@@ -95,17 +112,34 @@ public final class PatternMatcher implements Processor<Row, Row, Row, Row> {
     long resumeAt = 0;
     for (Attempt attempt : state.attempts) {
       PartialMatch best = attempt.best();
-      if (attempt.firstRow() < resumeAt) { continue; }
+      if (attempt.firstRow() < resumeAt) {
+        continue;
+      }
       if (best == null) {
-        if (!attempt.partials().isEmpty()) { undecided.add(attempt); }
-      } else if (!undecided.isEmpty() && pattern.skip().kind() != PatternDefinition.SkipKind.TO_NEXT_ROW) { undecided.add(attempt); }
-      else if (attempt.partials().isEmpty()) {
-        context.emit(terms.values(best.accumulators(), pattern.terms().size(), PatternTerm.ANY_VARIABLE, List.of(), context.time().toEpochMilli()).concat(key));
+        if (!attempt.partials().isEmpty()) {
+          undecided.add(attempt);
+        }
+      } else if (!undecided.isEmpty()
+          && pattern.skip().kind() != PatternDefinition.SkipKind.TO_NEXT_ROW) {
+        undecided.add(attempt);
+      } else if (attempt.partials().isEmpty()) {
+        context.emit(
+            terms
+                .values(
+                    best.accumulators(),
+                    pattern.terms().size(),
+                    PatternTerm.ANY_VARIABLE,
+                    List.of(),
+                    context.time().toEpochMilli())
+                .concat(key));
         resumeAt = best.resumeAt();
       } else {
         undecided.add(attempt);
         // A better match ends later, so the rows of this match are skipped in any case.
-        resumeAt = pattern.skip().kind() == PatternDefinition.SkipKind.PAST_LAST_ROW ? best.resumeAt() : resumeAt;
+        resumeAt =
+            pattern.skip().kind() == PatternDefinition.SkipKind.PAST_LAST_ROW
+                ? best.resumeAt()
+                : resumeAt;
       }
     }
     state.attempts.clear();
@@ -114,24 +148,37 @@ public final class PatternMatcher implements Processor<Row, Row, Row, Row> {
 
   private static void checkSize(int partialMatches) {
     if (partialMatches > MAX_PARTIAL_MATCHES) {
-      throw new RowException("MATCH_RECOGNIZE has more than " + MAX_PARTIAL_MATCHES + " partial matches for one key; shorten WITHIN, narrow the first variable's condition, or bound a repetition, as in A{3,10}");
+      throw new RowException(
+          "MATCH_RECOGNIZE has more than "
+              + MAX_PARTIAL_MATCHES
+              + " partial matches for one key; shorten WITHIN, narrow the first variable's condition, or bound a repetition, as in A{3,10}");
     }
   }
 
   /** Stores the state. A state that is not empty has exactly one timer. */
   private void save(MatchState state, long previousTimerMs, Context<Row, Row> context) {
     long timerMs = timerMs(state);
-    if (timerMs != NO_TIMER || previousTimerMs != NO_TIMER) { context.state(state.toRow()); }
+    if (timerMs != NO_TIMER || previousTimerMs != NO_TIMER) {
+      context.state(state.toRow());
+    }
     if (timerMs != previousTimerMs) {
-      if (previousTimerMs != NO_TIMER) { context.cancelTimer(Instant.ofEpochMilli(previousTimerMs)); }
-      if (timerMs != NO_TIMER) { context.scheduleTimer(Instant.ofEpochMilli(timerMs)); }
+      if (previousTimerMs != NO_TIMER) {
+        context.cancelTimer(Instant.ofEpochMilli(previousTimerMs));
+      }
+      if (timerMs != NO_TIMER) {
+        context.scheduleTimer(Instant.ofEpochMilli(timerMs));
+      }
     }
   }
 
   private long timerMs(MatchState state) {
-    if (!state.attempts.isEmpty()) { return state.attempts.get(0).deadlineMs(); }
+    if (!state.attempts.isEmpty()) {
+      return state.attempts.get(0).deadlineMs();
+    }
     return state.recent.isEmpty() ? NO_TIMER : deadlineMs(state.recent.get(0));
   }
 
-  private long deadlineMs(Row row) { return row.getLong(0) + pattern.withinMs() - 1; }
+  private long deadlineMs(Row row) {
+    return row.getLong(0) + pattern.withinMs() - 1;
+  }
 }

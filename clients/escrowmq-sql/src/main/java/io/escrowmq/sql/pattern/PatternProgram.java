@@ -20,15 +20,22 @@ public record PatternProgram(List<Instruction> instructions, List<String> variab
   /** One step of the automaton. */
   public sealed interface Instruction {}
 
-  /** Consumes a row that meets the variable's condition, and continues with the next instruction. */
+  /**
+   * Consumes a row that meets the variable's condition, and continues with the next instruction.
+   */
   record Take(int variable) implements Instruction {}
 
   /** Continues at both instructions, and prefers the first. */
   record Fork(int preferred, int other) implements Instruction {}
 
-  int variableAt(int index) { return ((Take) instructions.get(index)).variable(); }
+  int variableAt(int index) {
+    return ((Take) instructions.get(index)).variable();
+  }
 
-  /** Returns the {@link Take} instructions, and {@link #ACCEPT}, that follow without a row, in order of preference. */
+  /**
+   * Returns the {@link Take} instructions, and {@link #ACCEPT}, that follow without a row, in order
+   * of preference.
+   */
   List<Integer> closure(int index) {
     List<Integer> found = new ArrayList<>();
     follow(index, new BitSet(), found);
@@ -36,16 +43,23 @@ public record PatternProgram(List<Instruction> instructions, List<String> variab
   }
 
   private void follow(int index, BitSet visited, List<Integer> found) {
-    if (visited.get(index)) { return; }
+    if (visited.get(index)) {
+      return;
+    }
     visited.set(index);
-    if (index == instructions.size()) { found.add(ACCEPT); }
-    else if (instructions.get(index) instanceof Fork fork) {
+    if (index == instructions.size()) {
+      found.add(ACCEPT);
+    } else if (instructions.get(index) instanceof Fork fork) {
       follow(fork.preferred(), visited, found);
       follow(fork.other(), visited, found);
-    } else { found.add(index); }
+    } else {
+      found.add(index);
+    }
   }
 
-  public boolean canStartWith(int variable) { return closure(0).stream().anyMatch(it -> variableAt(it) == variable); }
+  public boolean canStartWith(int variable) {
+    return closure(0).stream().anyMatch(it -> variableAt(it) == variable);
+  }
 
   /** Returns whether every match assigns a row other than its first to the variable. */
   public boolean requiresAfterFirstRow(int variable) {
@@ -53,7 +67,9 @@ public record PatternProgram(List<Instruction> instructions, List<String> variab
     Deque<Integer> taken = new ArrayDeque<>(closure(0));
     while (!taken.isEmpty()) {
       for (int next : closure(taken.remove() + 1)) {
-        if (reached.add(next) && next != ACCEPT && variableAt(next) != variable) { taken.add(next); }
+        if (reached.add(next) && next != ACCEPT && variableAt(next) != variable) {
+          taken.add(next);
+        }
       }
     }
     return !reached.contains(ACCEPT);

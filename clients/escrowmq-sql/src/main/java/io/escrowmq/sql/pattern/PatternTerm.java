@@ -10,11 +10,24 @@ import org.apache.calcite.rel.type.RelDataType;
  * @param offset the offset of FIRST or LAST
  * @param lag the offset of PREV: the argument comes from that many rows earlier in the partition
  */
-public record PatternTerm(Kind kind, int variable, int argument, int offset, int lag, RelDataType type) {
+public record PatternTerm(
+    Kind kind, int variable, int argument, int offset, int lag, RelDataType type) {
   public static final int ANY_VARIABLE = -1;
 
   /** CURRENT reads the row that is being tested, and needs no state. */
-  public enum Kind { CURRENT, MATCH_TIME, FIRST, LAST, COUNT, SUM, AVG, MIN, MAX }
+  public enum Kind {
+    CURRENT,
+    MATCH_TIME,
+    FIRST,
+    LAST,
+    COUNT,
+    SUM,
+    AVG,
+    MIN,
+    MAX
+  }
 
-  public boolean hasState() { return kind != Kind.CURRENT && kind != Kind.MATCH_TIME; }
+  public boolean hasState() {
+    return kind != Kind.CURRENT && kind != Kind.MATCH_TIME;
+  }
 }

@@ -23,7 +23,9 @@ final class TermEvaluator {
     for (int i = 0; i < terms.size(); i++) {
       PatternTerm term = terms.get(i);
       switch (term.kind()) {
-        case COUNT, SUM, AVG, MIN, MAX -> aggregates.put(i, AggregateFunction.of(SqlKind.valueOf(term.kind().name()), false, term.type()));
+        case COUNT, SUM, AVG, MIN, MAX ->
+            aggregates.put(
+                i, AggregateFunction.of(SqlKind.valueOf(term.kind().name()), false, term.type()));
         case CURRENT, MATCH_TIME, FIRST, LAST -> {}
       }
     }
@@ -39,25 +41,35 @@ final class TermEvaluator {
     for (int i = from; i < to; i++) {
       PatternTerm term = terms.get(i);
       if (term.hasState() && covers(term, variable)) {
-        updated[i] = switch (term.kind()) {
-          case FIRST, LAST -> navigate(term, updated[i] instanceof Row kept ? kept : Row.of(), recent);
-          default -> requireNonNull(aggregates.get(i)).add(updated[i], argument(term, recent), 0);
-        };
+        updated[i] =
+            switch (term.kind()) {
+              case FIRST, LAST ->
+                  navigate(term, updated[i] instanceof Row kept ? kept : Row.of(), recent);
+              default ->
+                  requireNonNull(aggregates.get(i)).add(updated[i], argument(term, recent), 0);
+            };
       }
     }
     return Row.of(updated);
   }
 
-  private static boolean covers(PatternTerm term, int variable) { return term.variable() == variable || term.variable() == PatternTerm.ANY_VARIABLE; }
+  private static boolean covers(PatternTerm term, int variable) {
+    return term.variable() == variable || term.variable() == PatternTerm.ANY_VARIABLE;
+  }
 
   /** FIRST keeps the first values and LAST the newest values, so that the offset is an index. */
   private Row navigate(PatternTerm term, Row kept, List<Row> recent) {
-    if (term.kind() == PatternTerm.Kind.FIRST) { return kept.size() > term.offset() ? kept : kept.concat(Row.of(argument(term, recent))); }
-    return Row.of(argument(term, recent)).concat(Row.copyOf(kept.asList().subList(0, Math.min(kept.size(), term.offset()))));
+    if (term.kind() == PatternTerm.Kind.FIRST) {
+      return kept.size() > term.offset() ? kept : kept.concat(Row.of(argument(term, recent)));
+    }
+    return Row.of(argument(term, recent))
+        .concat(Row.copyOf(kept.asList().subList(0, Math.min(kept.size(), term.offset()))));
   }
 
   private @Nullable Object argument(PatternTerm term, List<Row> recent) {
-    return term.lag() < recent.size() ? arguments.get(term.argument()).evaluate(recent.get(term.lag())) : null;
+    return term.lag() < recent.size()
+        ? arguments.get(term.argument()).evaluate(recent.get(term.lag()))
+        : null;
   }
 
   /** Returns the values of the first terms, while the current row is tested for a variable. */
@@ -65,12 +77,17 @@ final class TermEvaluator {
     @Nullable Object[] values = new Object[count];
     for (int i = 0; i < count; i++) {
       PatternTerm term = terms.get(i);
-      values[i] = switch (term.kind()) {
-        case CURRENT -> covers(term, variable) ? argument(term, recent) : null;
-        case MATCH_TIME -> timeMs;
-        case FIRST, LAST -> accumulators.get(i) instanceof Row kept && kept.size() > term.offset() ? kept.get(term.offset()) : null;
-        case COUNT, SUM, AVG, MIN, MAX -> requireNonNull(aggregates.get(i)).result(accumulators.get(i));
-      };
+      values[i] =
+          switch (term.kind()) {
+            case CURRENT -> covers(term, variable) ? argument(term, recent) : null;
+            case MATCH_TIME -> timeMs;
+            case FIRST, LAST ->
+                accumulators.get(i) instanceof Row kept && kept.size() > term.offset()
+                    ? kept.get(term.offset())
+                    : null;
+            case COUNT, SUM, AVG, MIN, MAX ->
+                requireNonNull(aggregates.get(i)).result(accumulators.get(i));
+          };
     }
     return Row.of(values);
   }

@@ -27,12 +27,18 @@ import org.apache.calcite.sql2rel.SqlRexConvertletTable;
 import org.apache.calcite.sql2rel.StandardConvertletTable;
 import org.jspecify.annotations.Nullable;
 
-/** Converts each call as it is written. Calcite's own conversions expand functions and evaluate casts of constants. */
+/**
+ * Converts each call as it is written. Calcite's own conversions expand functions and evaluate
+ * casts of constants.
+ */
 final class CallConverter implements SqlRexConvertletTable {
-  @Override public @Nullable SqlRexConvertlet get(SqlCall call) {
+  @Override
+  public @Nullable SqlRexConvertlet get(SqlCall call) {
     return switch (call.getKind()) {
-      case AS, DOT, LITERAL_CHAIN, COUNT, ROW_NUMBER, LAG, PRECEDING, FOLLOWING -> StandardConvertletTable.INSTANCE.get(call);
-      case CAST, SAFE_CAST -> (context, it) -> convert(context, it, it.getOperandList().subList(0, 1));
+      case AS, DOT, LITERAL_CHAIN, COUNT, ROW_NUMBER, LAG, PRECEDING, FOLLOWING ->
+          StandardConvertletTable.INSTANCE.get(call);
+      case CAST, SAFE_CAST ->
+          (context, it) -> convert(context, it, it.getOperandList().subList(0, 1));
       case CASE -> (context, it) -> convert(context, it, branches((SqlCase) it));
       case BETWEEN -> CallConverter::between;
       default -> (context, it) -> convert(context, it, it.getOperandList());
@@ -44,16 +50,25 @@ final class CallConverter implements SqlRexConvertletTable {
     List<RexNode> operands = parsed.stream().map(it -> operand(context, it)).toList();
     RelDataType type = context.getValidator().getValidatedNodeTypeIfKnown(call);
     if (type == null) {
-      type = call.operandCount() == 2 && call.operand(1) instanceof SqlDataTypeSpec target ? target.deriveType(context.getValidator(), true) : builder.deriveReturnType(call.getOperator(), operands);
+      type =
+          call.operandCount() == 2 && call.operand(1) instanceof SqlDataTypeSpec target
+              ? target.deriveType(context.getValidator(), true)
+              : builder.deriveReturnType(call.getOperator(), operands);
     }
     return builder.makeCall(call.getParserPosition(), type, call.getOperator(), operands);
   }
 
   private static RexNode operand(SqlRexContext context, SqlNode node) {
     if (node instanceof SqlIntervalQualifier unit) {
-      return context.getRexBuilder().makeLiteral(Objects.requireNonNullElse(unit.timeFrameName, unit.timeUnitRange.name()).toUpperCase(Locale.ROOT));
+      return context
+          .getRexBuilder()
+          .makeLiteral(
+              Objects.requireNonNullElse(unit.timeFrameName, unit.timeUnitRange.name())
+                  .toUpperCase(Locale.ROOT));
     }
-    return SqlUtil.isNullLiteral(node, false) ? context.getRexBuilder().makeNullLiteral(SqlTypes.of(SqlTypeName.NULL)) : context.convertExpression(node);
+    return SqlUtil.isNullLiteral(node, false)
+        ? context.getRexBuilder().makeNullLiteral(SqlTypes.of(SqlTypeName.NULL))
+        : context.convertExpression(node);
   }
 
   private static List<SqlNode> branches(SqlCase call) {
@@ -68,13 +83,29 @@ final class CallConverter implements SqlRexConvertletTable {
 
   private static RexNode between(SqlRexContext context, SqlCall call) {
     SqlBetweenOperator operator = (SqlBetweenOperator) call.getOperator();
-    if (operator.flag == SqlBetweenOperator.Flag.SYMMETRIC) { throw Position.of(call).refuse("BETWEEN SYMMETRIC is not supported; use LEAST and GREATEST for the bounds"); }
+    if (operator.flag == SqlBetweenOperator.Flag.SYMMETRIC) {
+      throw Position.of(call)
+          .refuse("BETWEEN SYMMETRIC is not supported; use LEAST and GREATEST for the bounds");
+    }
     RexBuilder builder = context.getRexBuilder();
     SqlParserPos position = call.getParserPosition();
     RexNode value = operand(context, call.operand(0));
-    RexNode within = builder.makeCall(position, SqlStdOperatorTable.AND,
-        builder.makeCall(position, SqlStdOperatorTable.GREATER_THAN_OR_EQUAL, value, operand(context, call.operand(1))),
-        builder.makeCall(position, SqlStdOperatorTable.LESS_THAN_OR_EQUAL, value, operand(context, call.operand(2))));
-    return operator.isNegated() ? builder.makeCall(position, SqlStdOperatorTable.NOT, within) : within;
+    RexNode within =
+        builder.makeCall(
+            position,
+            SqlStdOperatorTable.AND,
+            builder.makeCall(
+                position,
+                SqlStdOperatorTable.GREATER_THAN_OR_EQUAL,
+                value,
+                operand(context, call.operand(1))),
+            builder.makeCall(
+                position,
+                SqlStdOperatorTable.LESS_THAN_OR_EQUAL,
+                value,
+                operand(context, call.operand(2))));
+    return operator.isNegated()
+        ? builder.makeCall(position, SqlStdOperatorTable.NOT, within)
+        : within;
   }
 }

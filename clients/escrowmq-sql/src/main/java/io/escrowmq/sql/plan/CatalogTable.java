@@ -12,7 +12,10 @@ import org.apache.calcite.schema.TemporalTable;
 import org.apache.calcite.schema.TranslatableTable;
 import org.apache.calcite.schema.impl.AbstractTable;
 
-/** A name that a query can read: a declared table, a view, or a part of the query that is already planned. */
+/**
+ * A name that a query can read: a declared table, a view, or a part of the query that is already
+ * planned.
+ */
 public final class CatalogTable extends AbstractTable implements TranslatableTable, TemporalTable {
   private final RelDataType rowType;
   private final Object content;
@@ -20,7 +23,10 @@ public final class CatalogTable extends AbstractTable implements TranslatableTab
   /** A view or a WITH query, whose steps all its readers share. */
   public record View(String name, RelNode query) {}
 
-  /** Creates a table for a {@link TableDefinition}, a {@link View}, or a {@link RelNode} that replaces the scan. */
+  /**
+   * Creates a table for a {@link TableDefinition}, a {@link View}, or a {@link RelNode} that
+   * replaces the scan.
+   */
   CatalogTable(RelDataType rowType, Object content) {
     this.rowType = rowType;
     this.content = content;
@@ -28,17 +34,35 @@ public final class CatalogTable extends AbstractTable implements TranslatableTab
 
   /** Returns the {@link TableDefinition} or {@link View} that a node scans, if it has that type. */
   public static <T> Optional<T> scannedBy(RelNode node, Class<T> type) {
-    return node instanceof TableScan scan ? scan.getTable().maybeUnwrap(CatalogTable.class).map(it -> it.content).filter(type::isInstance).map(type::cast) : Optional.empty();
+    return node instanceof TableScan scan
+        ? scan.getTable()
+            .maybeUnwrap(CatalogTable.class)
+            .map(it -> it.content)
+            .filter(type::isInstance)
+            .map(type::cast)
+        : Optional.empty();
   }
 
-  @Override public RelDataType getRowType(RelDataTypeFactory factory) { return rowType; }
+  @Override
+  public RelDataType getRowType(RelDataTypeFactory factory) {
+    return rowType;
+  }
 
-  @Override public RelNode toRel(RelOptTable.ToRelContext context, RelOptTable table) {
-    return content instanceof RelNode planned ? planned : LogicalTableScan.create(context.getCluster(), table, List.of());
+  @Override
+  public RelNode toRel(RelOptTable.ToRelContext context, RelOptTable table) {
+    return content instanceof RelNode planned
+        ? planned
+        : LogicalTableScan.create(context.getCluster(), table, List.of());
   }
 
   // Calcite accepts FOR SYSTEM_TIME only on a TemporalTable, but never reads these two names.
-  @Override public String getSysStartFieldName() { return ""; }
+  @Override
+  public String getSysStartFieldName() {
+    return "";
+  }
 
-  @Override public String getSysEndFieldName() { return ""; }
+  @Override
+  public String getSysEndFieldName() {
+    return "";
+  }
 }

@@ -19,7 +19,10 @@ import org.apache.calcite.sql.SqlNodeList;
 import org.apache.calcite.sql.fun.SqlStdOperatorTable;
 import org.apache.calcite.sql.util.SqlShuttle;
 
-/** Refuses unsupported and oversized expressions before Calcite validates them, and rewrites IN lists. */
+/**
+ * Refuses unsupported and oversized expressions before Calcite validates them, and rewrites IN
+ * lists.
+ */
 final class ExpressionRewriter extends SqlShuttle {
   private static final int MAX_DEPTH = 128;
   private static final int MAX_CALLS = 10_000;
@@ -28,14 +31,23 @@ final class ExpressionRewriter extends SqlShuttle {
   private int depth;
   private int calls;
 
-  ExpressionRewriter(FunctionRegistry functions) { this.functions = functions; }
+  ExpressionRewriter(FunctionRegistry functions) {
+    this.functions = functions;
+  }
 
-  SqlNode rewrite(SqlNode node) { return requireNonNull(node.accept(this)); }
+  SqlNode rewrite(SqlNode node) {
+    return requireNonNull(node.accept(this));
+  }
 
-  @Override public SqlNode visit(SqlCall call) {
+  @Override
+  public SqlNode visit(SqlCall call) {
     depth++;
     calls++;
-    if (depth > MAX_DEPTH || calls > MAX_CALLS) { throw Position.of(call).refuse("the expression is too large or too deep; use IN for a list of values, or compute parts in a view"); }
+    if (depth > MAX_DEPTH || calls > MAX_CALLS) {
+      throw Position.of(call)
+          .refuse(
+              "the expression is too large or too deep; use IN for a list of values, or compute parts in a view");
+    }
     check(call);
     if (call.getKind() == SqlKind.BETWEEN) {
       // The conversion repeats this operand, so it counts twice.
@@ -43,34 +55,78 @@ final class ExpressionRewriter extends SqlShuttle {
     }
     SqlCall rewritten = (SqlCall) requireNonNull(super.visit(call));
     depth--;
-    return call.getKind() == SqlKind.IN || call.getKind() == SqlKind.NOT_IN ? inList(rewritten) : rewritten;
+    return call.getKind() == SqlKind.IN || call.getKind() == SqlKind.NOT_IN
+        ? inList(rewritten)
+        : rewritten;
   }
 
-  @Override public SqlNode visit(SqlDynamicParam parameter) { throw Position.of(parameter).refuse("a script has no parameters; write the value in place of the ?"); }
+  @Override
+  public SqlNode visit(SqlDynamicParam parameter) {
+    throw Position.of(parameter)
+        .refuse("a script has no parameters; write the value in place of the ?");
+  }
 
-  @Override public SqlNode visit(SqlDataTypeSpec type) {
+  @Override
+  public SqlNode visit(SqlDataTypeSpec type) {
     String name = type.getTypeName().toString().toUpperCase(Locale.ROOT);
-    int precision = type.getTypeNameSpec() instanceof SqlBasicTypeNameSpec basic ? basic.getPrecision() : -1;
-    boolean supported = switch (name) {
-      case "STRING", "BYTES", "VARCHAR", "BOOLEAN", "TINYINT", "SMALLINT", "INTEGER", "BIGINT", "DOUBLE", "FLOAT", "REAL", "DATE", "ROW", "ARRAY" -> true;
-      case "DECIMAL" -> type.getTypeNameSpec() instanceof SqlBasicTypeNameSpec basic && precision >= Math.max(1, basic.getScale()) && precision <= SqlTypes.MAX_PRECISION;
-      case "TIMESTAMP" -> precision < 0 || precision == 3;
-      default -> false;
-    };
-    if (!supported) { throw Position.of(type).refuse("this type is not supported; use STRING, BOOLEAN, INT, BIGINT, DECIMAL(p,s) with up to 38 digits, DOUBLE, TIMESTAMP(3), DATE or BYTES"); }
+    int precision =
+        type.getTypeNameSpec() instanceof SqlBasicTypeNameSpec basic ? basic.getPrecision() : -1;
+    boolean supported =
+        switch (name) {
+          case "STRING",
+              "BYTES",
+              "VARCHAR",
+              "BOOLEAN",
+              "TINYINT",
+              "SMALLINT",
+              "INTEGER",
+              "BIGINT",
+              "DOUBLE",
+              "FLOAT",
+              "REAL",
+              "DATE",
+              "ROW",
+              "ARRAY" ->
+              true;
+          case "DECIMAL" ->
+              type.getTypeNameSpec() instanceof SqlBasicTypeNameSpec basic
+                  && precision >= Math.max(1, basic.getScale())
+                  && precision <= SqlTypes.MAX_PRECISION;
+          case "TIMESTAMP" -> precision < 0 || precision == 3;
+          default -> false;
+        };
+    if (!supported) {
+      throw Position.of(type)
+          .refuse(
+              "this type is not supported; use STRING, BOOLEAN, INT, BIGINT, DECIMAL(p,s) with up to 38 digits, DOUBLE, TIMESTAMP(3), DATE or BYTES");
+    }
     return type;
   }
 
   private void check(SqlCall call) {
     Position position = Position.of(call);
     String name = call.getOperator().getName().toUpperCase(Locale.ROOT);
-    if (call.isA(SqlKind.QUERY)) { throw position.refuse("a subquery in an expression is not supported; use a join"); }
-    else if (call.getOperator() instanceof SqlFunction && !functions.isKnown(name)) { throw FunctionRegistry.refuseUnknown(name, position); }
+    if (call.isA(SqlKind.QUERY)) {
+      throw position.refuse("a subquery in an expression is not supported; use a join");
+    } else if (call.getOperator() instanceof SqlFunction && !functions.isKnown(name)) {
+      throw FunctionRegistry.refuseUnknown(name, position);
+    }
     switch (call.getKind()) {
-      case ROLLUP, CUBE, GROUPING_SETS -> throw position.refuse(name + " is not supported; write one INSERT for each grouping");
-      case SOME, ALL, WITHIN_GROUP, WITHIN_DISTINCT, ARGUMENT_ASSIGNMENT, LAMBDA, DEFAULT, RESPECT_NULLS -> throw FunctionRegistry.refuseUnknown(name, position);
+      case ROLLUP, CUBE, GROUPING_SETS ->
+          throw position.refuse(name + " is not supported; write one INSERT for each grouping");
+      case SOME,
+          ALL,
+          WITHIN_GROUP,
+          WITHIN_DISTINCT,
+          ARGUMENT_ASSIGNMENT,
+          LAMBDA,
+          DEFAULT,
+          RESPECT_NULLS ->
+          throw FunctionRegistry.refuseUnknown(name, position);
       case CAST -> {
-        if (call.operandCount() > 2) { throw position.refuse("CAST has no FORMAT; use DATE_FORMAT or TO_TIMESTAMP"); }
+        if (call.operandCount() > 2) {
+          throw position.refuse("CAST has no FORMAT; use DATE_FORMAT or TO_TIMESTAMP");
+        }
       }
       default -> {}
     }
@@ -80,6 +136,8 @@ final class ExpressionRewriter extends SqlShuttle {
     List<SqlNode> operands = new ArrayList<>(call.<SqlNodeList>operand(1));
     operands.add(0, call.operand(0));
     SqlNode in = FunctionRegistry.IN_LIST.createCall(call.getParserPosition(), operands);
-    return call.getKind() == SqlKind.IN ? in : SqlStdOperatorTable.NOT.createCall(call.getParserPosition(), in);
+    return call.getKind() == SqlKind.IN
+        ? in
+        : SqlStdOperatorTable.NOT.createCall(call.getParserPosition(), in);
   }
 }

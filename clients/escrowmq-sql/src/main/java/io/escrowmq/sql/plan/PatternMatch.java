@@ -21,7 +21,13 @@ public final class PatternMatch extends SingleRel {
    * @param conditions the condition of each variable, over the terms
    * @param measures expressions over the terms
    */
-  public record Clause(List<Integer> partitionKey, List<RelFieldCollation> order, PatternDefinition pattern, List<RexNode> arguments, List<RexNode> conditions, List<RexNode> measures) {}
+  public record Clause(
+      List<Integer> partitionKey,
+      List<RelFieldCollation> order,
+      PatternDefinition pattern,
+      List<RexNode> arguments,
+      List<RexNode> conditions,
+      List<RexNode> measures) {}
 
   PatternMatch(RelNode input, RelDataType rowType, Clause clause) {
     super(input.getCluster(), input.getCluster().traitSet(), input);
@@ -29,7 +35,12 @@ public final class PatternMatch extends SingleRel {
     this.clause = clause;
   }
 
-  public Clause clause() { return clause; }
+  public Clause clause() {
+    return clause;
+  }
 
-  @Override public RelNode copy(RelTraitSet traits, List<RelNode> inputs) { return new PatternMatch(sole(inputs), getRowType(), clause); }
+  @Override
+  public RelNode copy(RelTraitSet traits, List<RelNode> inputs) {
+    return new PatternMatch(sole(inputs), getRowType(), clause);
+  }
 }

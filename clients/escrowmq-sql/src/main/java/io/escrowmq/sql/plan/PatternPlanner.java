@@ -24,8 +24,8 @@ import org.apache.calcite.sql.SqlUtil;
 import org.apache.calcite.sql.type.SqlTypeUtil;
 
 /**
- * Plans one MATCH_RECOGNIZE clause. Calcite checks only the expressions: its own planning turns PREV
- * of another variable into LAST, and loses the variable of a nested field.
+ * Plans one MATCH_RECOGNIZE clause. Calcite checks only the expressions: its own planning turns
+ * PREV of another variable into LAST, and loses the variable of a nested field.
  */
 final class PatternPlanner {
   private final SqlMatchRecognize clause;
@@ -53,67 +53,122 @@ final class PatternPlanner {
     List<RexNode> measures = new ArrayList<>();
     for (SqlNode measure : clause.getMeasureList()) {
       String name = ((SqlCall) measure).operand(1).toString();
-      if (type.nameExists(name)) { throw Position.of(measure).refuse("the result already has a column " + name + " from PARTITION BY or MEASURES; use another name"); }
+      if (type.nameExists(name)) {
+        throw Position.of(measure)
+            .refuse(
+                "the result already has a column "
+                    + name
+                    + " from PARTITION BY or MEASURES; use another name");
+      }
       RexNode value = terms.plan(SqlUtil.stripAs(measure), PatternTermExtractor.MEASURES);
       measures.add(value);
       type.add(name, SqlTypes.nullable(value.getType()));
     }
     PatternDefinition.Skip skip = skip();
-    PatternDefinition pattern = new PatternDefinition(program, terms.terms(), conditionTerms, skip, withinMs);
-    return new PatternMatch(input.root(), type.build(), new PatternMatch.Clause(key, clause.getOrderList().stream().map(this::order).toList(), pattern, terms.arguments(), conditions, measures));
+    PatternDefinition pattern =
+        new PatternDefinition(program, terms.terms(), conditionTerms, skip, withinMs);
+    return new PatternMatch(
+        input.root(),
+        type.build(),
+        new PatternMatch.Clause(
+            key,
+            clause.getOrderList().stream().map(this::order).toList(),
+            pattern,
+            terms.arguments(),
+            conditions,
+            measures));
   }
 
   private void checkClauses() {
     SqlLiteral rows = clause.getRowsPerMatch();
-    require(rows == null || SqlMatchRecognize.RowsPerMatchOption.ONE_ROW.equals(rows.getValue()), "ALL ROWS PER MATCH is not supported; use ONE ROW PER MATCH, with FIRST, LAST and aggregates in MEASURES");
-    require(clause.getSubsetList().isEmpty(), "SUBSET is not supported; an aggregate without a variable covers all rows of the match");
-    require(!clause.getStrictStart().booleanValue() && !clause.getStrictEnd().booleanValue(), "a stream has no first or last row; remove ^ and $ from the pattern");
-    require(!clause.getOrderList().isEmpty(), "a pattern needs an order; add ORDER BY with the WATERMARK column");
-    require(!clause.getMeasureList().isEmpty(), "a pattern needs a result; add MEASURES, such as MEASURES COUNT(*) AS events");
-    require(clause.getInterval() != null, "a pattern needs a time limit; add WITHIN INTERVAL '10' MINUTE after PATTERN (...)");
-    require(clause.getAfter() != null, "SQL engines differ on whether matches overlap; before PATTERN, add AFTER MATCH SKIP PAST LAST ROW, or AFTER MATCH SKIP TO NEXT ROW");
+    require(
+        rows == null || SqlMatchRecognize.RowsPerMatchOption.ONE_ROW.equals(rows.getValue()),
+        "ALL ROWS PER MATCH is not supported; use ONE ROW PER MATCH, with FIRST, LAST and aggregates in MEASURES");
+    require(
+        clause.getSubsetList().isEmpty(),
+        "SUBSET is not supported; an aggregate without a variable covers all rows of the match");
+    require(
+        !clause.getStrictStart().booleanValue() && !clause.getStrictEnd().booleanValue(),
+        "a stream has no first or last row; remove ^ and $ from the pattern");
+    require(
+        !clause.getOrderList().isEmpty(),
+        "a pattern needs an order; add ORDER BY with the WATERMARK column");
+    require(
+        !clause.getMeasureList().isEmpty(),
+        "a pattern needs a result; add MEASURES, such as MEASURES COUNT(*) AS events");
+    require(
+        clause.getInterval() != null,
+        "a pattern needs a time limit; add WITHIN INTERVAL '10' MINUTE after PATTERN (...)");
+    require(
+        clause.getAfter() != null,
+        "SQL engines differ on whether matches overlap; before PATTERN, add AFTER MATCH SKIP PAST LAST ROW, or AFTER MATCH SKIP TO NEXT ROW");
   }
 
   private void require(boolean condition, String reason) {
-    if (!condition) { throw position.refuse(reason); }
+    if (!condition) {
+      throw position.refuse(reason);
+    }
   }
 
   private RelFieldCollation order(SqlNode item) {
-    return item.getKind() == SqlKind.DESCENDING ? new RelFieldCollation(input.column(((SqlCall) item).operand(0)), RelFieldCollation.Direction.DESCENDING) : new RelFieldCollation(input.column(item));
+    return item.getKind() == SqlKind.DESCENDING
+        ? new RelFieldCollation(
+            input.column(((SqlCall) item).operand(0)), RelFieldCollation.Direction.DESCENDING)
+        : new RelFieldCollation(input.column(item));
   }
 
   private List<RexNode> conditions() {
     Map<Integer, SqlNode> defined = new HashMap<>();
     for (SqlNode definition : clause.getPatternDefList()) {
-      if (defined.put(variable(((SqlCall) definition).operand(1)), SqlUtil.stripAs(definition)) != null) {
-        throw Position.of(definition).refuse("the variable is defined twice; combine the conditions with AND");
+      if (defined.put(variable(((SqlCall) definition).operand(1)), SqlUtil.stripAs(definition))
+          != null) {
+        throw Position.of(definition)
+            .refuse("the variable is defined twice; combine the conditions with AND");
       }
     }
     List<RexNode> conditions = new ArrayList<>();
     for (int i = 0; i < program.variables().size(); i++) {
-      SqlNode condition = defined.getOrDefault(i, SqlLiteral.createBoolean(true, clause.getParserPosition()));
+      SqlNode condition =
+          defined.getOrDefault(i, SqlLiteral.createBoolean(true, clause.getParserPosition()));
       conditions.add(terms.plan(condition, i));
-      if (!SqlTypeUtil.isBoolean(conditions.get(i).getType())) { throw Position.of(condition).refuse("DEFINE needs a condition, such as A.amount > 0"); }
+      if (!SqlTypeUtil.isBoolean(conditions.get(i).getType())) {
+        throw Position.of(condition).refuse("DEFINE needs a condition, such as A.amount > 0");
+      }
     }
     return conditions;
   }
 
   private int variable(SqlNode name) {
     int index = program.variables().indexOf(name.toString());
-    if (index < 0) { throw Position.of(name).refuse("the pattern has no variable " + name + ", only " + String.join(", ", program.variables())); }
+    if (index < 0) {
+      throw Position.of(name)
+          .refuse(
+              "the pattern has no variable "
+                  + name
+                  + ", only "
+                  + String.join(", ", program.variables()));
+    }
     return index;
   }
 
   private PatternDefinition.Skip skip() {
     SqlNode after = requireNonNull(clause.getAfter());
     if (after instanceof SqlLiteral option) {
-      return new PatternDefinition.Skip(SqlMatchRecognize.AfterOption.SKIP_TO_NEXT_ROW.equals(option.getValue()) ? PatternDefinition.SkipKind.TO_NEXT_ROW : PatternDefinition.SkipKind.PAST_LAST_ROW, -1);
+      return new PatternDefinition.Skip(
+          SqlMatchRecognize.AfterOption.SKIP_TO_NEXT_ROW.equals(option.getValue())
+              ? PatternDefinition.SkipKind.TO_NEXT_ROW
+              : PatternDefinition.SkipKind.PAST_LAST_ROW,
+          -1);
     }
     int variable = variable(((SqlCall) after).operand(0));
     boolean toFirst = after.getKind() == SqlKind.SKIP_TO_FIRST;
     if (!program.requiresAfterFirstRow(variable) || (toFirst && program.canStartWith(variable))) {
-      throw Position.of(after).refuse("the row to skip to could be missing, or be the first row of the match; name a later variable that every match has, or use SKIP TO NEXT ROW");
+      throw Position.of(after)
+          .refuse(
+              "the row to skip to could be missing, or be the first row of the match; name a later variable that every match has, or use SKIP TO NEXT ROW");
     }
-    return new PatternDefinition.Skip(toFirst ? PatternDefinition.SkipKind.TO_FIRST : PatternDefinition.SkipKind.TO_LAST, variable);
+    return new PatternDefinition.Skip(
+        toFirst ? PatternDefinition.SkipKind.TO_FIRST : PatternDefinition.SkipKind.TO_LAST,
+        variable);
   }
 }

@@ -24,7 +24,10 @@ import org.apache.calcite.sql.SqlNumericLiteral;
 import org.apache.calcite.sql.util.SqlShuttle;
 import org.jspecify.annotations.Nullable;
 
-/** Replaces the column references, navigations and aggregates of DEFINE and MEASURES by {@link PatternTerm}s. */
+/**
+ * Replaces the column references, navigations and aggregates of DEFINE and MEASURES by {@link
+ * PatternTerm}s.
+ */
 final class PatternTermExtractor extends SqlShuttle {
   /** Stands for the defined variable in an expression of MEASURES. */
   static final int MEASURES = -2;
@@ -44,20 +47,32 @@ final class PatternTermExtractor extends SqlShuttle {
     this.variables = variables;
   }
 
-  List<PatternTerm> terms() { return List.copyOf(terms); }
+  List<PatternTerm> terms() {
+    return List.copyOf(terms);
+  }
 
-  List<RexNode> arguments() { return List.copyOf(arguments); }
+  List<RexNode> arguments() {
+    return List.copyOf(arguments);
+  }
 
   /** Plans the condition of a variable, or a measure, as an expression over the terms. */
   RexNode plan(SqlNode expression, int variable) {
     defined = variable;
     SqlNode overTerms = requireNonNull(expression.accept(this));
-    return planner.expression(overTerms, SqlTypes.row(IntStream.range(0, terms.size()).mapToObj(i -> "$" + i).toList(), terms.stream().map(PatternTerm::type).toList()));
+    return planner.expression(
+        overTerms,
+        SqlTypes.row(
+            IntStream.range(0, terms.size()).mapToObj(i -> "$" + i).toList(),
+            terms.stream().map(PatternTerm::type).toList()));
   }
 
-  @Override public SqlNode visit(SqlIdentifier column) { return term(PatternTerm.Kind.LAST, column, 0, 0); }
+  @Override
+  public SqlNode visit(SqlIdentifier column) {
+    return term(PatternTerm.Kind.LAST, column, 0, 0);
+  }
 
-  @Override public @Nullable SqlNode visit(SqlCall call) {
+  @Override
+  public @Nullable SqlNode visit(SqlCall call) {
     String name = call.getOperator().getName().toUpperCase(Locale.ROOT);
     return switch (name) {
       case "FIRST", "LAST" -> navigation(call, 0);
@@ -66,58 +81,111 @@ final class PatternTermExtractor extends SqlShuttle {
       case "DOT" -> term(PatternTerm.Kind.LAST, call, 0, 0);
       case "RUNNING" -> call.operand(0).accept(this);
       case "FINAL" -> inMeasures(call).operand(0).accept(this);
-      case "MATCH_ROWTIME" -> reference(new PatternTerm(PatternTerm.Kind.MATCH_TIME, PatternTerm.ANY_VARIABLE, 0, 0, 0, SqlTypes.TIMESTAMP), inMeasures(call));
-      case "NEXT" -> throw Position.of(call).refuse("NEXT is not supported; add a variable for the next row, and use PREV in its condition");
+      case "MATCH_ROWTIME" ->
+          reference(
+              new PatternTerm(
+                  PatternTerm.Kind.MATCH_TIME,
+                  PatternTerm.ANY_VARIABLE,
+                  0,
+                  0,
+                  0,
+                  SqlTypes.TIMESTAMP),
+              inMeasures(call));
+      case "NEXT" ->
+          throw Position.of(call)
+              .refuse(
+                  "NEXT is not supported; add a variable for the next row, and use PREV in its condition");
       default -> super.visit(call);
     };
   }
 
   private SqlCall inMeasures(SqlCall call) {
-    if (defined != MEASURES) { throw Position.of(call).refuse(call.getOperator().getName() + " needs the complete match; use it in MEASURES"); }
+    if (defined != MEASURES) {
+      throw Position.of(call)
+          .refuse(call.getOperator().getName() + " needs the complete match; use it in MEASURES");
+    }
     return call;
   }
 
   private SqlNode navigation(SqlNode node, int lag) {
-    if (node instanceof SqlCall call && (call.getKind() == SqlKind.FIRST || call.getKind() == SqlKind.LAST)) {
-      return term(PatternTerm.Kind.valueOf(call.getKind().name()), call.operand(0), offset(call), lag);
+    if (node instanceof SqlCall call
+        && (call.getKind() == SqlKind.FIRST || call.getKind() == SqlKind.LAST)) {
+      return term(
+          PatternTerm.Kind.valueOf(call.getKind().name()), call.operand(0), offset(call), lag);
     }
     return term(PatternTerm.Kind.LAST, node, 0, lag);
   }
 
   private SqlNode aggregate(SqlCall call, PatternTerm.Kind kind) {
-    if (call.operandCount() != 1 || call.getFunctionQuantifier() != null) { throw Position.of(call).refuse("an aggregate in a pattern takes one argument, without DISTINCT"); }
+    if (call.operandCount() != 1 || call.getFunctionQuantifier() != null) {
+      throw Position.of(call)
+          .refuse("an aggregate in a pattern takes one argument, without DISTINCT");
+    }
     return term(kind, call.operand(0), 0, 0);
   }
 
   private static int offset(SqlCall call) {
-    String offset = call.operandCount() == 2 && call.operand(1) instanceof SqlNumericLiteral number ? number.toValue() : "";
-    if (!offset.matches("\\d{1,3}") || Integer.parseInt(offset) > MAX_OFFSET) { throw Position.of(call).refuse("the offset must be a whole number from 0 to " + MAX_OFFSET); }
+    String offset =
+        call.operandCount() == 2 && call.operand(1) instanceof SqlNumericLiteral number
+            ? number.toValue()
+            : "";
+    if (!offset.matches("\\d{1,3}") || Integer.parseInt(offset) > MAX_OFFSET) {
+      throw Position.of(call).refuse("the offset must be a whole number from 0 to " + MAX_OFFSET);
+    }
     return Integer.parseInt(offset);
   }
 
   private SqlNode term(PatternTerm.Kind kind, SqlNode operand, int offset, int lag) {
     VariableRemover remover = new VariableRemover(kind == PatternTerm.Kind.COUNT);
     RexNode argument = planner.expression(requireNonNull(operand.accept(remover)), inputType);
-    if (remover.found.size() > 1) { throw Position.of(operand).refuse("the argument refers to several variables; apply the function to each variable separately"); }
+    if (remover.found.size() > 1) {
+      throw Position.of(operand)
+          .refuse(
+              "the argument refers to several variables; apply the function to each variable separately");
+    }
     int variable = remover.found.stream().findFirst().orElse(PatternTerm.ANY_VARIABLE);
-    boolean isCurrent = kind == PatternTerm.Kind.LAST && offset == 0 && defined != MEASURES && (variable == defined || variable == PatternTerm.ANY_VARIABLE);
-    return reference(new PatternTerm(isCurrent ? PatternTerm.Kind.CURRENT : kind, variable, indexIn(arguments, argument), offset, lag, type(kind, argument.getType(), operand)), operand);
+    boolean isCurrent =
+        kind == PatternTerm.Kind.LAST
+            && offset == 0
+            && defined != MEASURES
+            && (variable == defined || variable == PatternTerm.ANY_VARIABLE);
+    return reference(
+        new PatternTerm(
+            isCurrent ? PatternTerm.Kind.CURRENT : kind,
+            variable,
+            indexIn(arguments, argument),
+            offset,
+            lag,
+            type(kind, argument.getType(), operand)),
+        operand);
   }
 
   private static RelDataType type(PatternTerm.Kind kind, RelDataType argument, SqlNode operand) {
-    boolean accepted = switch (kind) {
-      case SUM, AVG -> ValueKind.of(argument).isNumber();
-      case MIN, MAX -> !ValueKind.of(argument).isNested();
-      default -> true;
-    };
-    if (!accepted) { throw Position.of(operand).refuse(kind + " cannot be applied to " + SqlTypes.name(argument) + "; convert the value with CAST"); }
+    boolean accepted =
+        switch (kind) {
+          case SUM, AVG -> ValueKind.of(argument).isNumber();
+          case MIN, MAX -> !ValueKind.of(argument).isNested();
+          default -> true;
+        };
+    if (!accepted) {
+      throw Position.of(operand)
+          .refuse(
+              kind
+                  + " cannot be applied to "
+                  + SqlTypes.name(argument)
+                  + "; convert the value with CAST");
+    }
     return AggregateOperators.resultType(SqlKind.valueOf(kind.name()), argument);
   }
 
-  private SqlNode reference(PatternTerm term, SqlNode replaced) { return new SqlIdentifier("$" + indexIn(terms, term), replaced.getParserPosition()); }
+  private SqlNode reference(PatternTerm term, SqlNode replaced) {
+    return new SqlIdentifier("$" + indexIn(terms, term), replaced.getParserPosition());
+  }
 
   private static <T> int indexIn(List<T> list, T element) {
-    if (!list.contains(element)) { list.add(element); }
+    if (!list.contains(element)) {
+      list.add(element);
+    }
     return list.indexOf(element);
   }
 
@@ -126,19 +194,35 @@ final class PatternTermExtractor extends SqlShuttle {
     private final Set<Integer> found = new HashSet<>();
     private final boolean acceptsStar;
 
-    VariableRemover(boolean acceptsStar) { this.acceptsStar = acceptsStar; }
-
-    @Override public @Nullable SqlNode visit(SqlCall call) {
-      return call.getKind() == SqlKind.DOT ? call.getOperator().createCall(call.getParserPosition(), call.operand(0).accept(this), call.operand(1)) : super.visit(call);
+    VariableRemover(boolean acceptsStar) {
+      this.acceptsStar = acceptsStar;
     }
 
-    @Override public SqlNode visit(SqlIdentifier name) {
-      int variable = name.names.size() > 1 ? variables.indexOf(name.names.get(0)) : PatternTerm.ANY_VARIABLE;
+    @Override
+    public @Nullable SqlNode visit(SqlCall call) {
+      return call.getKind() == SqlKind.DOT
+          ? call.getOperator()
+              .createCall(call.getParserPosition(), call.operand(0).accept(this), call.operand(1))
+          : super.visit(call);
+    }
+
+    @Override
+    public SqlNode visit(SqlIdentifier name) {
+      int variable =
+          name.names.size() > 1 ? variables.indexOf(name.names.get(0)) : PatternTerm.ANY_VARIABLE;
       found.add(variable);
       SqlIdentifier column = variable < 0 ? name : name.getComponent(1, name.names.size());
-      if (acceptsStar && column.isStar() && column.names.size() == 1) { return SqlLiteral.createBoolean(true, name.getParserPosition()); }
+      if (acceptsStar && column.isStar() && column.names.size() == 1) {
+        return SqlLiteral.createBoolean(true, name.getParserPosition());
+      }
       if (!inputType.getFieldNames().contains(column.names.get(0))) {
-        throw Position.of(name).refuse(name + " is unknown; the variables are " + String.join(", ", variables) + ", and the columns " + String.join(", ", inputType.getFieldNames()));
+        throw Position.of(name)
+            .refuse(
+                name
+                    + " is unknown; the variables are "
+                    + String.join(", ", variables)
+                    + ", and the columns "
+                    + String.join(", ", inputType.getFieldNames()));
       }
       return column;
     }

@@ -18,28 +18,50 @@ import org.apache.calcite.sql.SqlNode;
  * @param names the column names as the query gives them, which may repeat
  */
 public record PlannedQuery(RelNode root, List<String> names) {
-  /** Returns the column types. Strings have no length, because only declared lengths are enforced. */
+  /**
+   * Returns the column types. Strings have no length, because only declared lengths are enforced.
+   */
   public List<RelDataType> types() {
-    return root.getRowType().getFieldList().stream().map(RelDataTypeField::getType).map(it -> ValueKind.of(it) == ValueKind.STRING ? SqlTypes.STRING : SqlTypes.nullable(it)).toList();
+    return root.getRowType().getFieldList().stream()
+        .map(RelDataTypeField::getType)
+        .map(it -> ValueKind.of(it) == ValueKind.STRING ? SqlTypes.STRING : SqlTypes.nullable(it))
+        .toList();
   }
 
   /** Renames the columns, unless the list is empty, and checks that the names are distinct. */
   public PlannedQuery named(List<String> columns, Position position) {
     if (!columns.isEmpty() && columns.size() != names.size()) {
-      throw position.refuse("the query has " + names.size() + " columns, but " + columns.size() + " are expected: " + String.join(", ", columns));
+      throw position.refuse(
+          "the query has "
+              + names.size()
+              + " columns, but "
+              + columns.size()
+              + " are expected: "
+              + String.join(", ", columns));
     }
     List<String> effective = columns.isEmpty() ? names : columns;
     Set<String> seen = new HashSet<>();
     for (String name : effective) {
-      if (!seen.add(name)) { throw position.refuse("two columns have the name " + name + "; rename one with AS"); }
+      if (!seen.add(name)) {
+        throw position.refuse("two columns have the name " + name + "; rename one with AS");
+      }
     }
     return new PlannedQuery(root, effective);
   }
 
   /** Returns the index of the column that a node names. */
   int column(SqlNode node) {
-    int index = node instanceof SqlIdentifier name && name.isSimple() ? names.indexOf(name.getSimple()) : -1;
-    if (index < 0) { throw Position.of(node).refuse("expected one of the columns " + String.join(", ", names) + "; compute any other value in a view"); }
+    int index =
+        node instanceof SqlIdentifier name && name.isSimple()
+            ? names.indexOf(name.getSimple())
+            : -1;
+    if (index < 0) {
+      throw Position.of(node)
+          .refuse(
+              "expected one of the columns "
+                  + String.join(", ", names)
+                  + "; compute any other value in a view");
+    }
     return index;
   }
 }

@@ -44,19 +44,32 @@ public final class QueryPlanner {
     this.settings = settings;
   }
 
-  FunctionRegistry functions() { return functions; }
+  FunctionRegistry functions() {
+    return functions;
+  }
 
-  ScriptSettings settings() { return settings; }
+  ScriptSettings settings() {
+    return settings;
+  }
 
   /** Declares a table, and returns it with its computed columns resolved. */
   public TableDefinition addTable(TableDefinition parsed) {
-    List<String> storedNames = parsed.columns().stream().map(it -> (it.source() instanceof ColumnDefinition.Unresolved ? "$" : "") + it.name()).toList();
-    RelDataType stored = SqlTypes.row(storedNames, parsed.columns().stream().map(ColumnDefinition::type).toList());
-    TableDefinition table = parsed.withColumns(parsed.columns().stream().map(it -> resolve(it, stored)).toList());
+    List<String> storedNames =
+        parsed.columns().stream()
+            .map(it -> (it.source() instanceof ColumnDefinition.Unresolved ? "$" : "") + it.name())
+            .toList();
+    RelDataType stored =
+        SqlTypes.row(storedNames, parsed.columns().stream().map(ColumnDefinition::type).toList());
+    TableDefinition table =
+        parsed.withColumns(parsed.columns().stream().map(it -> resolve(it, stored)).toList());
     if (table.timeColumn() >= 0) {
       ColumnDefinition time = table.columns().get(table.timeColumn());
       if (ValueKind.of(time.type()) != ValueKind.TIMESTAMP) {
-        throw time.position().refuse("the WATERMARK column " + time.name() + " must be a TIMESTAMP(3); to read numbers as times, add 'epoch' = 'millis' to the table's options");
+        throw time.position()
+            .refuse(
+                "the WATERMARK column "
+                    + time.name()
+                    + " must be a TIMESTAMP(3); to read numbers as times, add 'epoch' = 'millis' to the table's options");
       }
     }
     schema.add(table.name(), new CatalogTable(table.rowType(it -> true), table));
@@ -65,9 +78,16 @@ public final class QueryPlanner {
   }
 
   private ColumnDefinition resolve(ColumnDefinition column, RelDataType stored) {
-    if (!(column.source() instanceof ColumnDefinition.Unresolved parsed)) { return column; }
+    if (!(column.source() instanceof ColumnDefinition.Unresolved parsed)) {
+      return column;
+    }
     RexNode expression = expression(parsed.expression(), stored);
-    return new ColumnDefinition(column.name(), column.position(), SqlTypes.nullable(expression.getType()), false, new ColumnDefinition.Computed(expression));
+    return new ColumnDefinition(
+        column.name(),
+        column.position(),
+        SqlTypes.nullable(expression.getType()),
+        false,
+        new ColumnDefinition.Computed(expression));
   }
 
   public void addView(ScriptStatement.CreateView view) {
@@ -77,7 +97,8 @@ public final class QueryPlanner {
   }
 
   static CatalogTable view(String name, PlannedQuery query) {
-    return new CatalogTable(SqlTypes.row(query.names(), query.types()), new CatalogTable.View(name, query.root()));
+    return new CatalogTable(
+        SqlTypes.row(query.names(), query.types()), new CatalogTable.View(name, query.root()));
   }
 
   /** Adds a table under a generated name, and returns a reference to it. */
@@ -89,26 +110,58 @@ public final class QueryPlanner {
 
   void requireDeclared(SqlIdentifier name) {
     if (!name.isSimple() || !declaredColumns.containsKey(name.getSimple())) {
-      throw Position.of(name).refuse("the table " + name + " is not declared" + (declaredColumns.isEmpty() ? "" : ", only " + String.join(", ", declaredColumns.keySet())) + "; add its CREATE TABLE, which ./mq sql describe prints");
+      throw Position.of(name)
+          .refuse(
+              "the table "
+                  + name
+                  + " is not declared"
+                  + (declaredColumns.isEmpty()
+                      ? ""
+                      : ", only " + String.join(", ", declaredColumns.keySet()))
+                  + "; add its CREATE TABLE, which ./mq sql describe prints");
     }
   }
 
-  public PlannedQuery plan(SqlNode query) { return convert(new QueryRewriter(this, Map.of()).query(query)); }
+  public PlannedQuery plan(SqlNode query) {
+    return convert(new QueryRewriter(this, Map.of()).query(query));
+  }
 
   /** Returns the place of the clause that a node comes from. */
-  public Position position(RelNode node) { return positions.getOrDefault(node.getId(), Position.UNKNOWN); }
+  public Position position(RelNode node) {
+    return positions.getOrDefault(node.getId(), Position.UNKNOWN);
+  }
 
   /** Plans a scalar expression over the columns of a row type. */
   RexNode expression(SqlNode expression, RelDataType rowType) {
     SqlParserPos position = expression.getParserPosition();
-    SqlNode row = hide(new CatalogTable(rowType, LogicalValues.createEmpty(cluster, rowType)), position);
-    SqlNode named = SqlValidatorUtil.addAlias(new ExpressionRewriter(functions).rewrite(expression), "$value");
-    if (convert(select(named, row)).root() instanceof Project project && project.getInput() instanceof Values && !project.containsOver()) { return project.getProjects().get(0); }
-    throw Position.of(position).refuse("an aggregate or OVER is not allowed here; compute it in a view");
+    SqlNode row =
+        hide(new CatalogTable(rowType, LogicalValues.createEmpty(cluster, rowType)), position);
+    SqlNode named =
+        SqlValidatorUtil.addAlias(new ExpressionRewriter(functions).rewrite(expression), "$value");
+    if (convert(select(named, row)).root() instanceof Project project
+        && project.getInput() instanceof Values
+        && !project.containsOver()) {
+      return project.getProjects().get(0);
+    }
+    throw Position.of(position)
+        .refuse("an aggregate or OVER is not allowed here; compute it in a view");
   }
 
   static SqlSelect select(SqlNode column, SqlNode from) {
-    return new SqlSelect(from.getParserPosition(), null, SqlNodeList.of(column), from, null, null, null, null, null, null, null, null, null);
+    return new SqlSelect(
+        from.getParserPosition(),
+        null,
+        SqlNodeList.of(column),
+        from,
+        null,
+        null,
+        null,
+        null,
+        null,
+        null,
+        null,
+        null,
+        null);
   }
 
   /** Validates and converts a query that {@link QueryRewriter} has prepared. */
@@ -116,7 +169,9 @@ public final class QueryPlanner {
     try {
       QueryValidator validator = new QueryValidator(functions, catalog);
       SqlNode validated = validator.validate(query);
-      return new PlannedQuery(new RelConverter(validator, catalog, cluster, positions).convert(validated), validator.getValidatedNodeType(validated).getFieldNames());
+      return new PlannedQuery(
+          new RelConverter(validator, catalog, cluster, positions).convert(validated),
+          validator.getValidatedNodeType(validated).getFieldNames());
     } catch (RuntimeException | AssertionError e) {
       throw ValidationErrors.explain(e, declaredColumns).orAt(Position.of(query));
     }

@@ -1,7 +1,5 @@
 package io.escrowmq.sql.plan;
 
-import org.apache.calcite.sql.validate.implicit.TypeCoercion;
-import org.apache.calcite.sql.validate.implicit.TypeCoercionImpl;
 import io.escrowmq.sql.expression.FunctionRegistry;
 import io.escrowmq.sql.row.SqlTypes;
 import java.util.List;
@@ -17,18 +15,33 @@ import org.apache.calcite.sql.SqlUtil;
 import org.apache.calcite.sql.validate.SqlValidator;
 import org.apache.calcite.sql.validate.SqlValidatorImpl;
 import org.apache.calcite.sql.validate.SqlValidatorScope;
+import org.apache.calcite.sql.validate.implicit.TypeCoercion;
+import org.apache.calcite.sql.validate.implicit.TypeCoercionImpl;
 import org.jspecify.annotations.Nullable;
 
-/** Calcite's validator without implicit casts, which would turn strings into numbers and round decimals. */
+/**
+ * Calcite's validator without implicit casts, which would turn strings into numbers and round
+ * decimals.
+ */
 final class QueryValidator extends SqlValidatorImpl {
   QueryValidator(FunctionRegistry functions, CalciteCatalogReader catalog) {
-    super(functions, catalog, SqlTypes.FACTORY, SqlValidator.Config.DEFAULT.withIdentifierExpansion(true).withCallRewrite(false).withTypeCoercionEnabled(false).withDefaultNullCollation(NullCollation.LOW));
+    super(
+        functions,
+        catalog,
+        SqlTypes.FACTORY,
+        SqlValidator.Config.DEFAULT
+            .withIdentifierExpansion(true)
+            .withCallRewrite(false)
+            .withTypeCoercionEnabled(false)
+            .withDefaultNullCollation(NullCollation.LOW));
   }
 
   /** Returns a catalog that also knows Flink's names of types, for CAST. */
   static CalciteCatalogReader catalog(CalciteSchema schema) {
-    return new CalciteCatalogReader(schema, List.of(), SqlTypes.FACTORY, CalciteConnectionConfig.DEFAULT) {
-      @Override public @Nullable RelDataType getNamedType(SqlIdentifier name) {
+    return new CalciteCatalogReader(
+        schema, List.of(), SqlTypes.FACTORY, CalciteConnectionConfig.DEFAULT) {
+      @Override
+      public @Nullable RelDataType getNamedType(SqlIdentifier name) {
         return switch (name.toString().toUpperCase(Locale.ROOT)) {
           case "STRING" -> SqlTypes.STRING;
           case "BYTES" -> SqlTypes.BYTES;
@@ -38,15 +51,30 @@ final class QueryValidator extends SqlValidatorImpl {
     };
   }
 
-  /** Accepts a NULL literal without a type, which Calcite does only together with implicit casts. */
-  @Override protected void inferUnknownTypes(RelDataType inferred, SqlValidatorScope scope, SqlNode node) {
-    if (SqlUtil.isNullLiteral(node, false) && inferred.equals(unknownType)) { deriveType(scope, node); } else { super.inferUnknownTypes(inferred, scope, node); }
+  /**
+   * Accepts a NULL literal without a type, which Calcite does only together with implicit casts.
+   */
+  @Override
+  protected void inferUnknownTypes(RelDataType inferred, SqlValidatorScope scope, SqlNode node) {
+    if (SqlUtil.isNullLiteral(node, false) && inferred.equals(unknownType)) {
+      deriveType(scope, node);
+    } else {
+      super.inferUnknownTypes(inferred, scope, node);
+    }
   }
 
-/** JOIN USING asks for a common type although implicit casts are off. Without one, the columns are compared unchanged. */
-@Override public TypeCoercion getTypeCoercion() {
- return new TypeCoercionImpl(typeFactory, this) {
-  @Override public @Nullable RelDataType commonTypeForBinaryComparison(@Nullable RelDataType left, @Nullable RelDataType right) { return null; }
- };
-}
+  /**
+   * JOIN USING asks for a common type although implicit casts are off. Without one, the columns are
+   * compared unchanged.
+   */
+  @Override
+  public TypeCoercion getTypeCoercion() {
+    return new TypeCoercionImpl(typeFactory, this) {
+      @Override
+      public @Nullable RelDataType commonTypeForBinaryComparison(
+          @Nullable RelDataType left, @Nullable RelDataType right) {
+        return null;
+      }
+    };
+  }
 }

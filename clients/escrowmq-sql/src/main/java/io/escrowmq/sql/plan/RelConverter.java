@@ -20,39 +20,70 @@ import org.apache.calcite.sql.validate.SqlValidator;
 import org.apache.calcite.sql2rel.SqlToRelConverter;
 import org.jspecify.annotations.Nullable;
 
-/** Converts a validated query without simplifying it, and records the place of each node in the script. */
+/**
+ * Converts a validated query without simplifying it, and records the place of each node in the
+ * script.
+ */
 final class RelConverter extends SqlToRelConverter {
-  private static final SqlToRelConverter.Config LITERAL_CONVERSION = config().withExpand(false).withTrimUnusedFields(false).withDecorrelationEnabled(false)
-      .withRelBuilderConfigTransform(it -> it.withSimplify(false).withSimplifyValues(false).withBloat(-1).withPushJoinCondition(false).withPruneInputOfAggregate(false).withAggregateUnique(true));
+  private static final SqlToRelConverter.Config LITERAL_CONVERSION =
+      config()
+          .withExpand(false)
+          .withTrimUnusedFields(false)
+          .withDecorrelationEnabled(false)
+          .withRelBuilderConfigTransform(it ->
+              it.withSimplify(false)
+                  .withSimplifyValues(false)
+                  .withBloat(-1)
+                  .withPushJoinCondition(false)
+                  .withPruneInputOfAggregate(false)
+                  .withAggregateUnique(true));
 
   private final Map<Integer, Position> positions;
 
-  RelConverter(SqlValidator validator, CalciteCatalogReader catalog, RelOptCluster cluster, Map<Integer, Position> positions) {
+  RelConverter(
+      SqlValidator validator,
+      CalciteCatalogReader catalog,
+      RelOptCluster cluster,
+      Map<Integer, Position> positions) {
     super(null, validator, catalog, cluster, new CallConverter(), LITERAL_CONVERSION);
     this.positions = positions;
   }
 
   static RelOptCluster newCluster() {
-    RelOptCluster cluster = RelOptCluster.create(new HepPlanner(HepProgram.builder().build()), new RexBuilder(SqlTypes.FACTORY));
+    RelOptCluster cluster =
+        RelOptCluster.create(
+            new HepPlanner(HepProgram.builder().build()), new RexBuilder(SqlTypes.FACTORY));
     // The default handlers are compiled with Janino, which is not on the class path.
-    cluster.setMetadataQuerySupplier(() -> new RelMetadataQuery(new ProxyingMetadataHandlerProvider(DefaultRelMetadataProvider.INSTANCE)));
+    cluster.setMetadataQuerySupplier(() ->
+        new RelMetadataQuery(
+            new ProxyingMetadataHandlerProvider(DefaultRelMetadataProvider.INSTANCE)));
     return cluster;
   }
 
-  RelNode convert(SqlNode query) { return convertQueryRecursive(query, false, null).rel; }
+  RelNode convert(SqlNode query) {
+    return convertQueryRecursive(query, false, null).rel;
+  }
 
-  @Override protected RelRoot convertQueryRecursive(SqlNode query, boolean top, @Nullable RelDataType target) {
+  @Override
+  protected RelRoot convertQueryRecursive(
+      SqlNode query, boolean top, @Nullable RelDataType target) {
     RelRoot root = super.convertQueryRecursive(query, top, target);
     locate(root.rel, query);
     return root;
   }
 
-  @Override protected void convertFrom(Blackboard scope, @Nullable SqlNode from, @Nullable List<String> names) {
+  @Override
+  protected void convertFrom(
+      Blackboard scope, @Nullable SqlNode from, @Nullable List<String> names) {
     super.convertFrom(scope, from, names);
-    if (from != null) { locate(scope.root(), from); }
+    if (from != null) {
+      locate(scope.root(), from);
+    }
   }
 
   private void locate(RelNode node, SqlNode clause) {
-    if (positions.putIfAbsent(node.getId(), Position.of(clause)) == null) { node.getInputs().forEach(it -> locate(it, clause)); }
+    if (positions.putIfAbsent(node.getId(), Position.of(clause)) == null) {
+      node.getInputs().forEach(it -> locate(it, clause));
+    }
   }
 }

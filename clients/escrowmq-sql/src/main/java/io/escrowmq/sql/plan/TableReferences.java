@@ -33,15 +33,21 @@ public final class TableReferences {
       if (statement instanceof ScriptStatement.CreateView view) {
         references.visit(view.query(), false);
         references.views.add(view.name());
-      } else if (statement instanceof ScriptStatement.Insert insert) { references.visit(insert.query(), false); }
-      else if (statement instanceof ScriptStatement.Select select) { references.visit(select.query(), false); }
+      } else if (statement instanceof ScriptStatement.Insert insert) {
+        references.visit(insert.query(), false);
+      } else if (statement instanceof ScriptStatement.Select select) {
+        references.visit(select.query(), false);
+      }
     }
     return references.found;
   }
 
   private void visit(@Nullable SqlNode node, boolean isTable) {
-    if (node instanceof SqlIdentifier name && isTable && !views.contains(name.toString())) { found.putIfAbsent(name.toString(), Position.of(name)); }
-    else if (node instanceof SqlCall call && visited.add(call)) { visitCall(call, isTable); }
+    if (node instanceof SqlIdentifier name && isTable && !views.contains(name.toString())) {
+      found.putIfAbsent(name.toString(), Position.of(name));
+    } else if (node instanceof SqlCall call && visited.add(call)) {
+      visitCall(call, isTable);
+    }
   }
 
   private void visitCall(SqlCall call, boolean isTable) {

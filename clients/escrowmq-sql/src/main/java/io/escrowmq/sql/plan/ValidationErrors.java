@@ -15,29 +15,47 @@ final class ValidationErrors {
 
   static InvalidScriptException explain(Throwable failure, Map<String, List<String>> columns) {
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-      if (cause instanceof InvalidScriptException own) { return own; }
-      else if (cause instanceof CalciteContextException located && located.getCause() != null) {
+      if (cause instanceof InvalidScriptException own) {
+        return own;
+      } else if (cause instanceof CalciteContextException located && located.getCause() != null) {
         String message = summary(located.getCause());
-        return new Position(located.getPosLine(), located.getPosColumn()).refuse(message + remedy(message, columns));
+        return new Position(located.getPosLine(), located.getPosColumn())
+            .refuse(message + remedy(message, columns));
       }
     }
     // Calcite reports some unsupported queries with assertions and other internal exceptions.
-    InvalidScriptException unsupported = Position.UNKNOWN.refuse("this query cannot be planned (" + summary(failure) + "); docs/sql-reference.md lists the supported forms");
+    InvalidScriptException unsupported =
+        Position.UNKNOWN.refuse(
+            "this query cannot be planned ("
+                + summary(failure)
+                + "); docs/sql-reference.md lists the supported forms");
     unsupported.initCause(failure);
     return unsupported;
   }
 
   private static String summary(Throwable failure) {
-    return Objects.requireNonNullElse(failure.getMessage(), failure.getClass().getSimpleName()).replaceFirst("(?s)(\\. Supported form|\\R).*", "").replaceAll("\\b(VAR)?CHAR\\b(\\(\\d+\\))?", "STRING").replaceAll("'\\$\\d+\\.", "'");
+    return Objects.requireNonNullElse(failure.getMessage(), failure.getClass().getSimpleName())
+        .replaceFirst("(?s)(\\. Supported form|\\R).*", "")
+        .replaceAll("\\b(VAR)?CHAR\\b(\\(\\d+\\))?", "STRING")
+        .replaceAll("'\\$\\d+\\.", "'");
   }
 
   private static String remedy(String message, Map<String, List<String>> columns) {
-    if (message.contains("did you mean")) { return " Names are case-sensitive"; }
-    else if (message.matches("Column .* not found.*")) {
-      return columns.entrySet().stream().map(it -> "; " + it.getKey() + " has " + String.join(", ", it.getValue())).collect(joining());
-    } else if (message.contains("is ambiguous")) { return "; put the table's name before it"; }
-    else if (message.contains("is not being grouped")) { return "; add it to GROUP BY, or use an aggregate such as MAX"; }
-    else if (message.contains("<TIMESTAMP(3)> - <TIMESTAMP(3)>")) { return "; use TIMESTAMPDIFF(SECOND, earlier, later)"; }
-    return message.matches("(Cannot apply|Type mismatch|Illegal mixing).*") ? "; convert a value with CAST" : "";
+    if (message.contains("did you mean")) {
+      return " Names are case-sensitive";
+    } else if (message.matches("Column .* not found.*")) {
+      return columns.entrySet().stream()
+          .map(it -> "; " + it.getKey() + " has " + String.join(", ", it.getValue()))
+          .collect(joining());
+    } else if (message.contains("is ambiguous")) {
+      return "; put the table's name before it";
+    } else if (message.contains("is not being grouped")) {
+      return "; add it to GROUP BY, or use an aggregate such as MAX";
+    } else if (message.contains("<TIMESTAMP(3)> - <TIMESTAMP(3)>")) {
+      return "; use TIMESTAMPDIFF(SECOND, earlier, later)";
+    }
+    return message.matches("(Cannot apply|Type mismatch|Illegal mixing).*")
+        ? "; convert a value with CAST"
+        : "";
   }
 }

@@ -17,7 +17,8 @@ public final class WindowAssignment extends SingleRel {
   private final boolean deferred;
 
   /** The arguments. Only sessions have a partition key. */
-  public record Call(WindowSpec spec, int timeColumn, List<Integer> partitionKey, Position position) {}
+  public record Call(
+      WindowSpec spec, int timeColumn, List<Integer> partitionKey, Position position) {}
 
   WindowAssignment(RelNode input, Call call, boolean deferred) {
     super(input.getCluster(), input.getCluster().traitSet(), input);
@@ -25,18 +26,32 @@ public final class WindowAssignment extends SingleRel {
     this.deferred = deferred;
   }
 
-  public Call call() { return call; }
+  public Call call() {
+    return call;
+  }
 
-  /** Returns whether the window columns stay null, because the following aggregate assigns the windows. */
-  public boolean isDeferred() { return deferred; }
+  /**
+   * Returns whether the window columns stay null, because the following aggregate assigns the
+   * windows.
+   */
+  public boolean isDeferred() {
+    return deferred;
+  }
 
-  public WindowAssignment defer() { return new WindowAssignment(input, call, true); }
+  public WindowAssignment defer() {
+    return new WindowAssignment(input, call, true);
+  }
 
-  @Override protected RelDataType deriveRowType() {
-    RelDataTypeFactory.Builder type = SqlTypes.FACTORY.builder().addAll(input.getRowType().getFieldList());
+  @Override
+  protected RelDataType deriveRowType() {
+    RelDataTypeFactory.Builder type =
+        SqlTypes.FACTORY.builder().addAll(input.getRowType().getFieldList());
     COLUMNS.forEach(it -> type.add(it, SqlTypes.TIMESTAMP));
     return type.build();
   }
 
-  @Override public RelNode copy(RelTraitSet traits, List<RelNode> inputs) { return new WindowAssignment(sole(inputs), call, deferred); }
+  @Override
+  public RelNode copy(RelTraitSet traits, List<RelNode> inputs) {
+    return new WindowAssignment(sole(inputs), call, deferred);
+  }
 }

@@ -14,13 +14,21 @@ import java.util.List;
  * The windows that the columns {@code window_start} and {@code window_end} of a relation describe.
  *
  * @param sizeMs the length of a window, or the gap of sessions
- * @param closed whether the rows are results of closed windows, so that all rows of a window have the same event time
+ * @param closed whether the rows are results of closed windows, so that all rows of a window have
+ *     the same event time
  */
 public record WindowSpec(Kind kind, long sizeMs, long slideMs, ZoneId zone, boolean closed) {
   /** DAYS are tumbling windows of one calendar day in the zone. */
-  public enum Kind { TUMBLE, HOP, SESSION, DAYS }
+  public enum Kind {
+    TUMBLE,
+    HOP,
+    SESSION,
+    DAYS
+  }
 
-  public WindowSpec asClosed() { return new WindowSpec(kind, sizeMs, slideMs, zone, true); }
+  public WindowSpec asClosed() {
+    return new WindowSpec(kind, sizeMs, slideMs, zone, true);
+  }
 
   public Windows windows() {
     return switch (kind) {
@@ -34,19 +42,33 @@ public record WindowSpec(Kind kind, long sizeMs, long slideMs, ZoneId zone, bool
   public List<Row> containing(long timeMs) {
     if (kind == Kind.DAYS) {
       LocalDate day = Timestamps.inZone(timeMs, zone).toLocalDate();
-      return List.of(columns(day.atStartOfDay(zone).toInstant().toEpochMilli(), day.plusDays(1).atStartOfDay(zone).toInstant().toEpochMilli()));
+      return List.of(
+          columns(
+              day.atStartOfDay(zone).toInstant().toEpochMilli(),
+              day.plusDays(1).atStartOfDay(zone).toInstant().toEpochMilli()));
     }
     List<Row> windows = new ArrayList<>();
-    for (long start = (Math.floorDiv(timeMs - sizeMs, slideMs) + 1) * slideMs; start <= timeMs; start += slideMs) { windows.add(columns(start, start + sizeMs)); }
+    for (long start = (Math.floorDiv(timeMs - sizeMs, slideMs) + 1) * slideMs;
+        start <= timeMs;
+        start += slideMs) {
+      windows.add(columns(start, start + sizeMs));
+    }
     return windows;
   }
 
-  /** Returns the three window columns for a window of the library, where a session ends with its last event. */
+  /**
+   * Returns the three window columns for a window of the library, where a session ends with its
+   * last event.
+   */
   public Row columns(Window<?> window) {
-    return columns(window.start().toEpochMilli(), window.end().toEpochMilli() + (kind == Kind.SESSION ? sizeMs : 0));
+    return columns(
+        window.start().toEpochMilli(),
+        window.end().toEpochMilli() + (kind == Kind.SESSION ? sizeMs : 0));
   }
 
-  private static Row columns(long startMs, long endMs) { return Row.of(startMs, endMs, endMs - 1); }
+  private static Row columns(long startMs, long endMs) {
+    return Row.of(startMs, endMs, endMs - 1);
+  }
 
   /** Returns the text for state signatures, which must not change. */
   public String signature() {

@@ -1,4 +1,8 @@
-/** Validates queries with Calcite and converts them to relational trees, starting at {@link io.escrowmq.sql.plan.QueryPlanner}. There is no optimizer: a tree has the shape of its query, so a new release of Calcite does not move a job's state. */
+/**
+ * Validates queries with Calcite and converts them to relational trees, starting at {@link
+ * io.escrowmq.sql.plan.QueryPlanner}. There is no optimizer: a tree has the shape of its query, so
+ * a new release of Calcite does not move a job's state.
+ */
 @NullMarked
 package io.escrowmq.sql.plan;
 

@@ -15,13 +15,23 @@ import org.jspecify.annotations.Nullable;
 
 /** Calcite's types, changed so that no derived type silently drops decimal places. */
 final class ExactTypeFactory extends SqlTypeFactoryImpl {
-  ExactTypeFactory() { super(new ExactTypeSystem()); }
+  ExactTypeFactory() {
+    super(new ExactTypeSystem());
+  }
 
-  @Override public Charset getDefaultCharset() { return UTF_8; }
+  @Override
+  public Charset getDefaultCharset() {
+    return UTF_8;
+  }
 
-  @Override public @Nullable RelDataType leastRestrictive(List<RelDataType> types, SqlTypeMappingRule rule) {
+  @Override
+  public @Nullable RelDataType leastRestrictive(List<RelDataType> types, SqlTypeMappingRule rule) {
     RelDataType common = super.leastRestrictive(types, rule);
-    if (common == null || !SqlTypeUtil.isExactNumeric(common) || types.stream().noneMatch(SqlTypeUtil::isDecimal)) { return common; }
+    if (common == null
+        || !SqlTypeUtil.isExactNumeric(common)
+        || types.stream().noneMatch(SqlTypeUtil::isDecimal)) {
+      return common;
+    }
     int scale = 0;
     int digits = 0;
     for (RelDataType type : types) {
@@ -36,7 +46,8 @@ final class ExactTypeFactory extends SqlTypeFactoryImpl {
   private static final class ExactTypeSystem extends RelDataTypeSystemImpl {
     private static final int INTERVAL_DIGITS = 9;
 
-    @Override public int getMaxPrecision(SqlTypeName name) {
+    @Override
+    public int getMaxPrecision(SqlTypeName name) {
       return switch (name) {
         case DECIMAL -> SqlTypes.MAX_PRECISION;
         case CHAR, VARCHAR -> Integer.MAX_VALUE;
@@ -44,37 +55,61 @@ final class ExactTypeFactory extends SqlTypeFactoryImpl {
       };
     }
 
-    @Override public int getMaxScale(SqlTypeName name) { return name == SqlTypeName.DECIMAL ? SqlTypes.MAX_PRECISION : super.getMaxScale(name); }
+    @Override
+    public int getMaxScale(SqlTypeName name) {
+      return name == SqlTypeName.DECIMAL ? SqlTypes.MAX_PRECISION : super.getMaxScale(name);
+    }
 
-    @Override public int getDefaultPrecision(SqlTypeName name) {
+    @Override
+    public int getDefaultPrecision(SqlTypeName name) {
       return switch (name) {
         case DECIMAL -> 10;
         case TIMESTAMP -> 3;
-        default -> SqlTypeName.INTERVAL_TYPES.contains(name) ? INTERVAL_DIGITS : super.getDefaultPrecision(name);
+        default ->
+            SqlTypeName.INTERVAL_TYPES.contains(name)
+                ? INTERVAL_DIGITS
+                : super.getDefaultPrecision(name);
       };
     }
 
-    @Override public boolean shouldConvertRaggedUnionTypesToVarying() { return true; }
+    @Override
+    public boolean shouldConvertRaggedUnionTypesToVarying() {
+      return true;
+    }
 
-    @Override public @Nullable RelDataType deriveDecimalMultiplyType(RelDataTypeFactory factory, RelDataType left, RelDataType right) {
-      return isDecimalOperation(left, right) ? SqlTypes.decimal(left.getPrecision() + right.getPrecision() + 1, left.getScale() + right.getScale()) : null;
+    @Override
+    public @Nullable RelDataType deriveDecimalMultiplyType(
+        RelDataTypeFactory factory, RelDataType left, RelDataType right) {
+      return isDecimalOperation(left, right)
+          ? SqlTypes.decimal(
+              left.getPrecision() + right.getPrecision() + 1, left.getScale() + right.getScale())
+          : null;
     }
 
     /** Flink's rule, except that a quotient never has fewer decimal places than its dividend. */
-    @Override public @Nullable RelDataType deriveDecimalDivideType(RelDataTypeFactory factory, RelDataType left, RelDataType right) {
-      if (!isDecimalOperation(left, right)) { return null; }
+    @Override
+    public @Nullable RelDataType deriveDecimalDivideType(
+        RelDataTypeFactory factory, RelDataType left, RelDataType right) {
+      if (!isDecimalOperation(left, right)) {
+        return null;
+      }
       int digits = left.getPrecision() - left.getScale() + right.getScale();
-      int preferred = Math.min(left.getScale() + right.getPrecision() + 1, SqlTypes.MAX_PRECISION - digits);
+      int preferred =
+          Math.min(left.getScale() + right.getPrecision() + 1, SqlTypes.MAX_PRECISION - digits);
       int scale = Math.max(preferred, Math.max(SqlTypes.MIN_QUOTIENT_SCALE, left.getScale()));
       return SqlTypes.decimal(digits + scale, scale);
     }
 
-    @Override public @Nullable RelDataType deriveDecimalModType(RelDataTypeFactory factory, RelDataType left, RelDataType right) {
+    @Override
+    public @Nullable RelDataType deriveDecimalModType(
+        RelDataTypeFactory factory, RelDataType left, RelDataType right) {
       return factory.leastRestrictive(List.of(left, right));
     }
 
     private static boolean isDecimalOperation(RelDataType left, RelDataType right) {
-      return SqlTypeUtil.isExactNumeric(left) && SqlTypeUtil.isExactNumeric(right) && (SqlTypeUtil.isDecimal(left) || SqlTypeUtil.isDecimal(right));
+      return SqlTypeUtil.isExactNumeric(left)
+          && SqlTypeUtil.isExactNumeric(right)
+          && (SqlTypeUtil.isDecimal(left) || SqlTypeUtil.isDecimal(right));
     }
   }
 }

@@ -11,7 +11,9 @@ public final class JavaValues {
   private JavaValues() {}
 
   public static @Nullable Object toJava(@Nullable Object value, RelDataType type) {
-    if (value == null) { return null; }
+    if (value == null) {
+      return null;
+    }
     return switch (ValueKind.of(type)) {
       case TIMESTAMP -> Instant.ofEpochMilli((Long) value);
       case DATE -> LocalDate.ofEpochDay((Long) value);
@@ -24,7 +26,8 @@ public final class JavaValues {
   /** Throws {@link IllegalArgumentException} if the value does not fit the scalar type. */
   public static Object fromJava(Object value, RelDataType type) {
     return switch (ValueKind.of(type)) {
-      case INTEGER, DECIMAL, DOUBLE -> ScalarText.ISO.parse(as(Number.class, value).toString(), type);
+      case INTEGER, DECIMAL, DOUBLE ->
+          ScalarText.ISO.parse(as(Number.class, value).toString(), type);
       case TIMESTAMP -> Timestamps.checked(as(Instant.class, value).toEpochMilli());
       case DATE -> Timestamps.checkedDate(as(LocalDate.class, value).toEpochDay());
       case BYTES -> new ByteString(as(byte[].class, value));
@@ -35,7 +38,11 @@ public final class JavaValues {
 
   private static <T> T as(Class<T> expected, Object value) {
     if (!expected.isInstance(value)) {
-      throw new IllegalArgumentException("the function must return " + expected.getSimpleName() + ", not " + value.getClass().getSimpleName());
+      throw new IllegalArgumentException(
+          "the function must return "
+              + expected.getSimpleName()
+              + ", not "
+              + value.getClass().getSimpleName());
     }
     return expected.cast(value);
   }

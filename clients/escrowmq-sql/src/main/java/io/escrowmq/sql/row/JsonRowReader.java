@@ -29,7 +29,9 @@ public final class JsonRowReader {
   private interface ValueReader {
     Object readPresent(JsonParser in);
 
-    default @Nullable Object read(JsonParser in) { return in.currentToken() == JsonToken.VALUE_NULL ? null : readPresent(in); }
+    default @Nullable Object read(JsonParser in) {
+      return in.currentToken() == JsonToken.VALUE_NULL ? null : readPresent(in);
+    }
   }
 
   public JsonRowReader(RelDataType rowType, ScalarText scalars) {
@@ -37,19 +39,28 @@ public final class JsonRowReader {
     this.root = rowReader(rowType, "column ");
   }
 
-  public static JsonParser parser(byte[] body) { return JSON.createParser(ObjectReadContext.empty(), body); }
+  public static JsonParser parser(byte[] body) {
+    return JSON.createParser(ObjectReadContext.empty(), body);
+  }
 
   /** Throws {@link IllegalArgumentException} if the body does not fit the row type. */
   public Row read(byte[] body) {
     try (JsonParser in = parser(body)) {
       if (in.nextToken() != JsonToken.START_OBJECT) {
-        throw new IllegalArgumentException("the body is " + (body.length == 0 ? "empty" : "not a JSON object") + "; read such messages with 'format' = 'raw'");
+        throw new IllegalArgumentException(
+            "the body is "
+                + (body.length == 0 ? "empty" : "not a JSON object")
+                + "; read such messages with 'format' = 'raw'");
       }
       Row row = (Row) root.readPresent(in);
-      if (in.nextToken() != null) { throw new IllegalArgumentException("the body has more than one JSON value; send one object in each message"); }
+      if (in.nextToken() != null) {
+        throw new IllegalArgumentException(
+            "the body has more than one JSON value; send one object in each message");
+      }
       return row;
     } catch (JacksonException e) {
-      throw new IllegalArgumentException("the body is not valid JSON: " + e.getOriginalMessage(), e);
+      throw new IllegalArgumentException(
+          "the body is not valid JSON: " + e.getOriginalMessage(), e);
     }
   }
 
@@ -58,19 +69,30 @@ public final class JsonRowReader {
       case ROW -> rowReader(type, "field ");
       case ARRAY -> arrayReader(reader(requireNonNull(type.getComponentType())));
       case MAP -> mapReader(reader(requireNonNull(type.getValueType())));
-      case STRING -> in -> SqlValues.varchar(in.currentToken().isStructStart() ? jsonText(in) : in.getString(), type);
-      case INTEGER -> in -> isLong(in) ? SqlValues.integer(in.getLongValue(), type) : scalar(in, type);
-      case TIMESTAMP -> in -> scalars.epochUnitMs() == 1 && isLong(in) ? Timestamps.checked(in.getLongValue()) : scalar(in, type);
+      case STRING ->
+          in ->
+              SqlValues.varchar(
+                  in.currentToken().isStructStart() ? jsonText(in) : in.getString(), type);
+      case INTEGER ->
+          in -> isLong(in) ? SqlValues.integer(in.getLongValue(), type) : scalar(in, type);
+      case TIMESTAMP ->
+          in ->
+              scalars.epochUnitMs() == 1 && isLong(in)
+                  ? Timestamps.checked(in.getLongValue())
+                  : scalar(in, type);
       default -> in -> scalar(in, type);
     };
   }
 
   private static boolean isLong(JsonParser in) {
-    return in.currentToken() == JsonToken.VALUE_NUMBER_INT && in.getNumberType() != JsonParser.NumberType.BIG_INTEGER;
+    return in.currentToken() == JsonToken.VALUE_NUMBER_INT
+        && in.getNumberType() != JsonParser.NumberType.BIG_INTEGER;
   }
 
   private Object scalar(JsonParser in, RelDataType type) {
-    if (in.currentToken().isStructStart()) { throw unexpected(in, SqlTypes.name(type)); }
+    if (in.currentToken().isStructStart()) {
+      throw unexpected(in, SqlTypes.name(type));
+    }
     return scalars.parse(in.getString(), type);
   }
 
@@ -78,7 +100,11 @@ public final class JsonRowReader {
     StringWriter text = new StringWriter();
     try (JsonGenerator out = JSON.createGenerator(ObjectWriteContext.empty(), text)) {
       do {
-        if (in.currentToken().isNumeric()) { out.writeNumber(in.getString()); } else { out.copyCurrentEvent(in); }
+        if (in.currentToken().isNumeric()) {
+          out.writeNumber(in.getString());
+        } else {
+          out.copyCurrentEvent(in);
+        }
       } while (!out.streamWriteContext().inRoot() && in.nextToken() != null);
     }
     return text.toString();
@@ -87,16 +113,21 @@ public final class JsonRowReader {
   private ValueReader rowReader(RelDataType type, String label) {
     Map<String, Integer> indexes = new HashMap<>();
     type.getFieldList().forEach(it -> indexes.put(it.getName(), it.getIndex()));
-    List<ValueReader> readers = type.getFieldList().stream().map(it -> reader(it.getType())).toList();
+    List<ValueReader> readers =
+        type.getFieldList().stream().map(it -> reader(it.getType())).toList();
     return in -> {
-      if (!in.isExpectedStartObjectToken()) { throw unexpected(in, "an object"); }
+      if (!in.isExpectedStartObjectToken()) {
+        throw unexpected(in, "an object");
+      }
       @Nullable Object[] values = new Object[readers.size()];
       for (String name = in.nextName(); name != null; name = in.nextName()) {
         Integer index = indexes.get(name);
         in.nextToken();
-        if (index == null) { in.skipChildren(); }
-        else if (values[index] != null) { throw duplicate(name); }
-        else {
+        if (index == null) {
+          in.skipChildren();
+        } else if (values[index] != null) {
+          throw duplicate(name);
+        } else {
           try {
             values[index] = readers.get(index).read(in);
           } catch (IllegalArgumentException e) {
@@ -110,20 +141,28 @@ public final class JsonRowReader {
 
   private static ValueReader arrayReader(ValueReader elements) {
     return in -> {
-      if (!in.isExpectedStartArrayToken()) { throw unexpected(in, "an array"); }
+      if (!in.isExpectedStartArrayToken()) {
+        throw unexpected(in, "an array");
+      }
       List<@Nullable Object> list = new ArrayList<>();
-      while (in.nextToken() != JsonToken.END_ARRAY) { list.add(elements.read(in)); }
+      while (in.nextToken() != JsonToken.END_ARRAY) {
+        list.add(elements.read(in));
+      }
       return list;
     };
   }
 
   private static ValueReader mapReader(ValueReader values) {
     return in -> {
-      if (!in.isExpectedStartObjectToken()) { throw unexpected(in, "an object"); }
+      if (!in.isExpectedStartObjectToken()) {
+        throw unexpected(in, "an object");
+      }
       Map<String, @Nullable Object> map = new TreeMap<>();
       for (String name = in.nextName(); name != null; name = in.nextName()) {
         in.nextToken();
-        if (map.put(name, values.read(in)) != null) { throw duplicate(name); }
+        if (map.put(name, values.read(in)) != null) {
+          throw duplicate(name);
+        }
       }
       return map;
     };
@@ -134,6 +173,7 @@ public final class JsonRowReader {
   }
 
   private static IllegalArgumentException unexpected(JsonParser in, String expected) {
-    return new IllegalArgumentException("expected " + expected + ", but found " + SqlValues.quote(jsonText(in)));
+    return new IllegalArgumentException(
+        "expected " + expected + ", but found " + SqlValues.quote(jsonText(in)));
   }
 }

@@ -29,7 +29,9 @@ public final class JsonValueWriter {
   }
 
   private void write(@Nullable Object value, RelDataType type, StringBuilder out) {
-    if (out.length() > MAX_JSON_LENGTH) { throw new RowException("a result is larger than 4 MiB; select fewer or shorter columns"); }
+    if (out.length() > MAX_JSON_LENGTH) {
+      throw new RowException("a result is larger than 4 MiB; select fewer or shorter columns");
+    }
     if (value == null) {
       out.append("null");
       return;
@@ -58,7 +60,9 @@ public final class JsonValueWriter {
 
   private void writeArray(List<?> list, RelDataType type, StringBuilder out) {
     out.append('[');
-    for (int i = 0; i < list.size(); i++) { write(list.get(i), type, out.append(i == 0 ? "" : ",")); }
+    for (int i = 0; i < list.size(); i++) {
+      write(list.get(i), type, out.append(i == 0 ? "" : ","));
+    }
     out.append(']');
   }
 

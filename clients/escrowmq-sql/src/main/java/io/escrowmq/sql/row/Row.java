@@ -12,26 +12,44 @@ import org.jspecify.annotations.Nullable;
 public final class Row {
   private final @Nullable Object[] values;
 
-  private Row(@Nullable Object[] values) { this.values = values; }
+  private Row(@Nullable Object[] values) {
+    this.values = values;
+  }
 
   /** Wraps the values without copying them. */
-  public static Row of(@Nullable Object... values) { return new Row(values); }
+  public static Row of(@Nullable Object... values) {
+    return new Row(values);
+  }
 
-  public static Row copyOf(Collection<? extends @Nullable Object> values) { return new Row(values.toArray()); }
+  public static Row copyOf(Collection<? extends @Nullable Object> values) {
+    return new Row(values.toArray());
+  }
 
-  public static Row nulls(int size) { return new Row(new Object[size]); }
+  public static Row nulls(int size) {
+    return new Row(new Object[size]);
+  }
 
-  public int size() { return values.length; }
+  public int size() {
+    return values.length;
+  }
 
-  public @Nullable Object get(int index) { return values[index]; }
+  public @Nullable Object get(int index) {
+    return values[index];
+  }
 
-  public long getLong(int index) { return (Long) requireNonNull(values[index]); }
+  public long getLong(int index) {
+    return (Long) requireNonNull(values[index]);
+  }
 
-  public Row getRow(int index) { return (Row) requireNonNull(values[index]); }
+  public Row getRow(int index) {
+    return (Row) requireNonNull(values[index]);
+  }
 
   public Row select(List<Integer> indexes) {
     @Nullable Object[] selected = new Object[indexes.size()];
-    for (int i = 0; i < selected.length; i++) { selected[i] = values[indexes.get(i)]; }
+    for (int i = 0; i < selected.length; i++) {
+      selected[i] = values[indexes.get(i)];
+    }
     return new Row(selected);
   }
 
@@ -42,13 +60,26 @@ public final class Row {
   }
 
   /** Returns a copy of the values. */
-  public @Nullable Object[] toArray() { return values.clone(); }
+  public @Nullable Object[] toArray() {
+    return values.clone();
+  }
 
-  public List<@Nullable Object> asList() { return Collections.unmodifiableList(Arrays.asList(values)); }
+  public List<@Nullable Object> asList() {
+    return Collections.<@Nullable Object>unmodifiableList(Arrays.<@Nullable Object>asList(values));
+  }
 
-  @Override public boolean equals(@Nullable Object other) { return other instanceof Row row && Arrays.equals(values, row.values); }
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof Row row && Arrays.equals(values, row.values);
+  }
 
-  @Override public int hashCode() { return Arrays.hashCode(values); }
+  @Override
+  public int hashCode() {
+    return Arrays.hashCode(values);
+  }
 
-  @Override public String toString() { return Arrays.toString(values); }
+  @Override
+  public String toString() {
+    return Arrays.toString(values);
+  }
 }

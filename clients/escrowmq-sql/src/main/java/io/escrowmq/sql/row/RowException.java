@@ -1,11 +1,21 @@
 package io.escrowmq.sql.row;
 
-/** A row that cannot be read, computed or written. The script's {@code on-error} setting applies. */
+/**
+ * A row that cannot be read, computed or written. The script's {@code on-error} setting applies.
+ */
 public final class RowException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  public RowException(String message) { super(message, null, false, false); }
+  public RowException(String message) {
+    super(message, null, false, false);
+  }
 
-  /** Returns only the message, because the text becomes the cause of a dead letter or parked task. */
-  @Override @SuppressWarnings("OverrideThrowableToString") public String toString() { return String.valueOf(getMessage()); }
+  /**
+   * Returns only the message, because the text becomes the cause of a dead letter or parked task.
+   */
+  @Override
+  @SuppressWarnings("OverrideThrowableToString")
+  public String toString() {
+    return String.valueOf(getMessage());
+  }
 }

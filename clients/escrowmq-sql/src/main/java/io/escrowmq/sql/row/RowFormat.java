@@ -14,11 +14,16 @@ import java.util.TreeMap;
 import org.apache.calcite.avatica.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
-/** The stored form of rows, keys and accumulators ({@code docs/formats/sql.md}). Equal rows have equal bytes. */
+/**
+ * The stored form of rows, keys and accumulators ({@code docs/formats/sql.md}). Equal rows have
+ * equal bytes.
+ */
 public final class RowFormat implements Format<Row> {
   public static final RowFormat INSTANCE = new RowFormat();
 
-  /** Also a control character, so the library never sends a key in this format as an ordering key. */
+  /**
+   * Also a control character, so the library never sends a key in this format as an ordering key.
+   */
   private static final int VERSION = 1;
 
   private static final int NULL = 0;
@@ -36,37 +41,59 @@ public final class RowFormat implements Format<Row> {
 
   private RowFormat() {}
 
-  @Override public byte[] encode(Row row) { return writeRow(row, new ByteWriter(64).number(VERSION)).toArray(); }
+  @Override
+  public byte[] encode(Row row) {
+    return writeRow(row, new ByteWriter(64).number(VERSION)).toArray();
+  }
 
-  @Override public Row decode(byte[] bytes) { return readRow(new ByteReader(bytes).version(VERSION)); }
+  @Override
+  public Row decode(byte[] bytes) {
+    return readRow(new ByteReader(bytes).version(VERSION));
+  }
 
   private static ByteWriter writeRow(Row row, ByteWriter out) {
     out.number(row.size());
-    for (int i = 0; i < row.size(); i++) { write(row.get(i), out); }
+    for (int i = 0; i < row.size(); i++) {
+      write(row.get(i), out);
+    }
     return out;
   }
 
   private static void write(@Nullable Object value, ByteWriter out) {
-    if (value == null) { out.int8(NULL); }
-    else if (value instanceof Long number) { out.int8(LONG).number(number); }
-    else if (value instanceof String text) { out.int8(STRING).bytes(text.getBytes(UTF_8)); }
-    else if (value instanceof BigDecimal number) { writeDecimal(number, out); }
-    else if (value instanceof Boolean flag) { out.int8(BOOLEAN).bool(flag); }
-    else if (value instanceof Double number) { out.int8(DOUBLE).int64(Double.doubleToLongBits(number)); }
-    else if (value instanceof ByteString bytes) { out.int8(BYTES).bytes(bytes.getBytes()); }
-    else { writeNested(value, out); }
+    if (value == null) {
+      out.int8(NULL);
+    } else if (value instanceof Long number) {
+      out.int8(LONG).number(number);
+    } else if (value instanceof String text) {
+      out.int8(STRING).bytes(text.getBytes(UTF_8));
+    } else if (value instanceof BigDecimal number) {
+      writeDecimal(number, out);
+    } else if (value instanceof Boolean flag) {
+      out.int8(BOOLEAN).bool(flag);
+    } else if (value instanceof Double number) {
+      out.int8(DOUBLE).int64(Double.doubleToLongBits(number));
+    } else if (value instanceof ByteString bytes) {
+      out.int8(BYTES).bytes(bytes.getBytes());
+    } else {
+      writeNested(value, out);
+    }
   }
 
   private static void writeDecimal(BigDecimal number, ByteWriter out) {
-    if (number.precision() <= MAX_LONG_DIGITS) { out.int8(DECIMAL).number(number.scaleByPowerOfTen(number.scale()).longValue()); }
-    else { out.int8(WIDE_DECIMAL).bytes(number.unscaledValue().toByteArray()); }
+    if (number.precision() <= MAX_LONG_DIGITS) {
+      out.int8(DECIMAL).number(number.scaleByPowerOfTen(number.scale()).longValue());
+    } else {
+      out.int8(WIDE_DECIMAL).bytes(number.unscaledValue().toByteArray());
+    }
     out.number(number.scale());
   }
 
   private static void writeNested(Object value, ByteWriter out) {
-    if (value instanceof Row row) { writeRow(row, out.int8(ROW)); }
-    else if (value instanceof List<?> list) { writeRow(Row.copyOf(list), out.int8(ARRAY)); }
-    else {
+    if (value instanceof Row row) {
+      writeRow(row, out.int8(ROW));
+    } else if (value instanceof List<?> list) {
+      writeRow(Row.copyOf(list), out.int8(ARRAY));
+    } else {
       Map<?, ?> map = (Map<?, ?>) value;
       writeRow(Row.copyOf(map.keySet()), out.int8(MAP));
       writeRow(Row.copyOf(map.values()), out);
@@ -75,7 +102,9 @@ public final class RowFormat implements Format<Row> {
 
   private static Row readRow(ByteReader in) {
     @Nullable Object[] values = new Object[in.between(0, in.remaining())];
-    for (int i = 0; i < values.length; i++) { values[i] = read(in); }
+    for (int i = 0; i < values.length; i++) {
+      values[i] = read(in);
+    }
     return Row.of(values);
   }
 
@@ -99,7 +128,9 @@ public final class RowFormat implements Format<Row> {
 
   private static Map<String, @Nullable Object> map(Row keys, Row values) {
     Map<String, @Nullable Object> map = new TreeMap<>();
-    for (int i = 0; i < keys.size(); i++) { map.put((String) requireNonNull(keys.get(i)), values.get(i)); }
+    for (int i = 0; i < keys.size(); i++) {
+      map.put((String) requireNonNull(keys.get(i)), values.get(i));
+    }
     return map;
   }
 }

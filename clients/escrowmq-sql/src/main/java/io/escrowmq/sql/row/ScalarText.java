@@ -16,7 +16,8 @@ import org.apache.calcite.rel.type.RelDataType;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts between scalar values and their text in messages. Invalid text throws {@link IllegalArgumentException}.
+ * Converts between scalar values and their text in messages. Invalid text throws {@link
+ * IllegalArgumentException}.
  *
  * @param zone the zone of times without an offset; null if such times are errors
  * @param epochUnitMs the unit of times that are numbers; 0 if such times are errors
@@ -36,14 +37,22 @@ public record ScalarText(@Nullable ZoneId zone, long epochUnitMs) {
       case TIMESTAMP -> parseTimestamp(text.strip());
       case DATE -> Timestamps.parseDate(text.strip());
       case BYTES -> new ByteString(Base64.getDecoder().decode(text));
-      default -> throw new IllegalArgumentException("expected " + SqlTypes.name(type) + ", but found " + SqlValues.quote(text));
+      default ->
+          throw new IllegalArgumentException(
+              "expected " + SqlTypes.name(type) + ", but found " + SqlValues.quote(text));
     };
   }
 
   private long parseTimestamp(String text) {
-    if (text.isEmpty() || text.lastIndexOf('-') > 0 || !Character.isDigit(text.charAt(text.length() - 1))) { return Timestamps.parse(text, zone); }
+    if (text.isEmpty()
+        || text.lastIndexOf('-') > 0
+        || !Character.isDigit(text.charAt(text.length() - 1))) {
+      return Timestamps.parse(text, zone);
+    }
     if (epochUnitMs == 0) {
-      throw new IllegalArgumentException(SqlValues.quote(text) + " is not an ISO 8601 time; for numbers, add 'epoch' = 'millis' or 'seconds' to the table's options");
+      throw new IllegalArgumentException(
+          SqlValues.quote(text)
+              + " is not an ISO 8601 time; for numbers, add 'epoch' = 'millis' or 'seconds' to the table's options");
     }
     return Timestamps.ofEpoch(parseNumber(text), epochUnitMs);
   }
@@ -56,18 +65,26 @@ public record ScalarText(@Nullable ZoneId zone, long epochUnitMs) {
   }
 
   public static BigDecimal parseNumber(String text) {
-    if (text.length() > MAX_NUMBER_LENGTH) { throw new IllegalArgumentException(SqlValues.quote(text) + " is too long for a number"); }
+    if (text.length() > MAX_NUMBER_LENGTH) {
+      throw new IllegalArgumentException(SqlValues.quote(text) + " is too long for a number");
+    }
     try {
       return new BigDecimal(text.strip());
     } catch (NumberFormatException e) {
-      throw new IllegalArgumentException(SqlValues.quote(text) + " is not a number such as 1234.50", e);
+      throw new IllegalArgumentException(
+          SqlValues.quote(text) + " is not a number such as 1234.50", e);
     }
   }
 
   public String print(Object value, RelDataType type) {
     return switch (ValueKind.of(type)) {
       case DECIMAL -> ((BigDecimal) value).toPlainString();
-      case TIMESTAMP -> epochUnitMs == 0 ? Instant.ofEpochMilli((Long) value).toString() : BigDecimal.valueOf((Long) value).divide(BigDecimal.valueOf(epochUnitMs)).toPlainString();
+      case TIMESTAMP ->
+          epochUnitMs == 0
+              ? Instant.ofEpochMilli((Long) value).toString()
+              : BigDecimal.valueOf((Long) value)
+                  .divide(BigDecimal.valueOf(epochUnitMs))
+                  .toPlainString();
       case DATE -> LocalDate.ofEpochDay((Long) value).toString();
       case BYTES -> Base64.getEncoder().encodeToString(((ByteString) value).getBytes());
       default -> value.toString();
@@ -82,7 +99,8 @@ public record ScalarText(@Nullable ZoneId zone, long epochUnitMs) {
       String text = charset.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
       return text.startsWith("\uFEFF") ? text.substring(1) : text;
     } catch (CharacterCodingException e) {
-      throw new IllegalArgumentException("the bytes are not valid " + charset + "; encode the text as UTF-8", e);
+      throw new IllegalArgumentException(
+          "the bytes are not valid " + charset + "; encode the text as UTF-8", e);
     }
   }
 }

@@ -1,18 +1,26 @@
 package io.escrowmq.sql.row;
 
 import io.escrowmq.streams.Context;
+
 /** Accesses the sorted state of a processor as rows. */
 public final class SortedRows {
 
- /** The maximum number of rows that one call deletes, which is below the library's limit for an event. */
- public static final int MAX_DELETIONS = 1_000;
+  /**
+   * The maximum number of rows that one call deletes, which is below the library's limit for an
+   * event.
+   */
+  public static final int MAX_DELETIONS = 1_000;
 
- private SortedRows() {}
+  private SortedRows() {}
 
- public static Context.SortedState<Row> of(Context<Row, Row> context) { return context.sortedState(RowFormat.INSTANCE); }
+  public static Context.SortedState<Row> of(Context<Row, Row> context) {
+    return context.sortedState(RowFormat.INSTANCE);
+  }
 
- /** Deletes the first rows, up to and including a position. */
- public static void deleteUpTo(Context.SortedState<Row> rows, long position) {
-  for (int i = 0; i < MAX_DELETIONS && rows.floor(position).isPresent(); i++) { rows.put(rows.ceiling(Long.MIN_VALUE).getAsLong(), null); }
- }
+  /** Deletes the first rows, up to and including a position. */
+  public static void deleteUpTo(Context.SortedState<Row> rows, long position) {
+    for (int i = 0; i < MAX_DELETIONS && rows.floor(position).isPresent(); i++) {
+      rows.put(rows.ceiling(Long.MIN_VALUE).getAsLong(), null);
+    }
+  }
 }

@@ -24,40 +24,62 @@ public final class SqlTypes {
   public static final RelDataType STRING = of(SqlTypeName.VARCHAR);
   public static final RelDataType BYTES = of(SqlTypeName.VARBINARY);
   public static final RelDataType DATE = of(SqlTypeName.DATE);
-  public static final RelDataType TIMESTAMP = nullable(FACTORY.createSqlType(SqlTypeName.TIMESTAMP, 3));
+  public static final RelDataType TIMESTAMP =
+      nullable(FACTORY.createSqlType(SqlTypeName.TIMESTAMP, 3));
 
   private SqlTypes() {}
 
-  public static RelDataType of(SqlTypeName name) { return nullable(FACTORY.createSqlType(name)); }
+  public static RelDataType of(SqlTypeName name) {
+    return nullable(FACTORY.createSqlType(name));
+  }
 
-  public static RelDataType nullable(RelDataType type) { return FACTORY.createTypeWithNullability(type, true); }
+  public static RelDataType nullable(RelDataType type) {
+    return FACTORY.createTypeWithNullability(type, true);
+  }
 
   /** Returns a decimal type, with precision and scale limited to {@link #MAX_PRECISION}. */
   public static RelDataType decimal(int precision, int scale) {
-    return nullable(FACTORY.createSqlType(SqlTypeName.DECIMAL, Math.min(precision, MAX_PRECISION), Math.min(scale, MAX_PRECISION)));
+    return nullable(
+        FACTORY.createSqlType(
+            SqlTypeName.DECIMAL,
+            Math.min(precision, MAX_PRECISION),
+            Math.min(scale, MAX_PRECISION)));
   }
 
-  public static RelDataType array(RelDataType element) { return nullable(FACTORY.createArrayType(element, -1)); }
+  public static RelDataType array(RelDataType element) {
+    return nullable(FACTORY.createArrayType(element, -1));
+  }
 
-  public static RelDataType map(RelDataType value) { return nullable(FACTORY.createMapType(STRING, value)); }
+  public static RelDataType map(RelDataType value) {
+    return nullable(FACTORY.createMapType(STRING, value));
+  }
 
   /** Returns the type of a table's rows. */
-  public static RelDataType row(List<String> names, List<RelDataType> types) { return FACTORY.createStructType(types, names); }
+  public static RelDataType row(List<String> names, List<RelDataType> types) {
+    return FACTORY.createStructType(types, names);
+  }
 
   /** Returns the type of a ROW column, whose fields can be read without the table's name. */
   public static RelDataType nestedRow(List<String> names, List<RelDataType> types) {
     return nullable(FACTORY.createStructType(StructKind.PEEK_FIELDS_NO_EXPAND, types, names));
   }
 
-  /** Returns the type as a script declares it. State signatures contain this text, so it must not change. */
+  /**
+   * Returns the type as a script declares it. State signatures contain this text, so it must not
+   * change.
+   */
   public static String name(RelDataType type) {
     return switch (ValueKind.of(type)) {
-      case INTEGER -> type.getSqlTypeName() == SqlTypeName.INTEGER ? "INT" : type.getSqlTypeName().name();
+      case INTEGER ->
+          type.getSqlTypeName() == SqlTypeName.INTEGER ? "INT" : type.getSqlTypeName().name();
       case DECIMAL -> "DECIMAL(" + type.getPrecision() + "," + type.getScale() + ")";
       case TIMESTAMP -> "TIMESTAMP(3)";
       case ARRAY -> "ARRAY<" + name(requireNonNull(type.getComponentType())) + ">";
       case MAP -> "MAP<STRING, " + name(requireNonNull(type.getValueType())) + ">";
-      case ROW -> type.getFieldList().stream().map(it -> it.getName() + " " + name(it.getType())).collect(joining(", ", "ROW<", ">"));
+      case ROW ->
+          type.getFieldList().stream()
+              .map(it -> it.getName() + " " + name(it.getType()))
+              .collect(joining(", ", "ROW<", ">"));
       case MONTHS -> "INTERVAL MONTH";
       case UNSUPPORTED -> type.getSqlTypeName().getSpaceName();
       case BOOLEAN, DOUBLE, STRING, BYTES, DATE, INTERVAL, NULL -> ValueKind.of(type).name();

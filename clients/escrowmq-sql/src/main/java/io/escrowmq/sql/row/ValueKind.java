@@ -8,7 +8,9 @@ public enum ValueKind {
   BOOLEAN,
   /** A {@code Long}, for all integer types. */
   INTEGER,
-  /** A {@code BigDecimal} that has exactly the scale of its type, so equal numbers are equal keys. */
+  /**
+   * A {@code BigDecimal} that has exactly the scale of its type, so equal numbers are equal keys.
+   */
   DECIMAL,
   /** A finite {@code Double}, never negative zero. */
   DOUBLE,
@@ -52,11 +54,19 @@ public enum ValueKind {
     };
   }
 
-  public boolean isNumber() { return this == INTEGER || this == DECIMAL || this == DOUBLE; }
+  public boolean isNumber() {
+    return this == INTEGER || this == DECIMAL || this == DOUBLE;
+  }
 
-  public boolean isNested() { return this == ARRAY || this == MAP || this == ROW; }
+  public boolean isNested() {
+    return this == ARRAY || this == MAP || this == ROW;
+  }
 
-  public boolean isTime() { return this == TIMESTAMP || this == DATE; }
+  public boolean isTime() {
+    return this == TIMESTAMP || this == DATE;
+  }
 
-  public boolean isInterval() { return this == INTERVAL || this == MONTHS; }
+  public boolean isInterval() {
+    return this == INTERVAL || this == MONTHS;
+  }
 }

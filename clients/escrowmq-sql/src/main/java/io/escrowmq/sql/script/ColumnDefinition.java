@@ -5,7 +5,8 @@ import org.apache.calcite.rex.RexNode;
 import org.apache.calcite.sql.SqlNode;
 
 /** A declared column of a table. */
-public record ColumnDefinition(String name, Position position, RelDataType type, boolean notNull, Source source) {
+public record ColumnDefinition(
+    String name, Position position, RelDataType type, boolean notNull, Source source) {
   /** The origin of the column's values. */
   public sealed interface Source {}
 
@@ -21,13 +22,20 @@ public record ColumnDefinition(String name, Position position, RelDataType type,
     public static final String PROPERTY_PREFIX = "property.";
   }
 
-  /** An expression as parsed. The planner replaces it by {@link Computed}, and sets the column's type. */
+  /**
+   * An expression as parsed. The planner replaces it by {@link Computed}, and sets the column's
+   * type.
+   */
   public record Unresolved(SqlNode expression) implements Source {}
 
   /** An expression over the table's other columns. */
   public record Computed(RexNode expression) implements Source {}
 
-  public boolean isInBody() { return source instanceof Body; }
+  public boolean isInBody() {
+    return source instanceof Body;
+  }
 
-  public boolean isWritable() { return isInBody() || (source instanceof Metadata metadata && !metadata.virtual()); }
+  public boolean isWritable() {
+    return isInBody() || (source instanceof Metadata metadata && !metadata.virtual());
+  }
 }

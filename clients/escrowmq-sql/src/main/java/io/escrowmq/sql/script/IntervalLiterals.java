@@ -14,22 +14,42 @@ public final class IntervalLiterals {
   private IntervalLiterals() {}
 
   public static long millis(SqlNode node, long minMs) {
-    if (!(node instanceof SqlIntervalLiteral literal) || !SqlTypeName.DAY_INTERVAL_TYPES.contains(literal.getTypeName())) {
-      throw Position.of(node).refuse("expected a constant interval in SECOND, MINUTE, HOUR or DAY, such as INTERVAL '5' MINUTE");
+    if (!(node instanceof SqlIntervalLiteral literal)
+        || !SqlTypeName.DAY_INTERVAL_TYPES.contains(literal.getTypeName())) {
+      throw Position.of(node)
+          .refuse(
+              "expected a constant interval in SECOND, MINUTE, HOUR or DAY, such as INTERVAL '5' MINUTE");
     }
-    SqlIntervalLiteral.IntervalValue value = literal.getValueAs(SqlIntervalLiteral.IntervalValue.class);
+    SqlIntervalLiteral.IntervalValue value =
+        literal.getValueAs(SqlIntervalLiteral.IntervalValue.class);
     long millis = value.getSign() * unsignedMillis(value, node);
-    if (millis < minMs || millis > MAX_MS) { throw Position.of(node).refuse("the interval must be from " + minMs + " ms to ten years"); }
+    if (millis < minMs || millis > MAX_MS) {
+      throw Position.of(node).refuse("the interval must be from " + minMs + " ms to ten years");
+    }
     return millis;
   }
 
   private static long unsignedMillis(SqlIntervalLiteral.IntervalValue value, SqlNode node) {
     try {
       // The parts are the sign inside the quotes, days, hours, minutes, seconds and milliseconds.
-      int[] parts = value.getIntervalQualifier().evaluateIntervalLiteral(value.getIntervalLiteral(), node.getParserPosition(), SqlTypes.FACTORY.getTypeSystem());
-      return parts[0] * Duration.ofDays(parts[1]).plusHours(parts[2]).plusMinutes(parts[3]).plusSeconds(parts[4]).plusMillis(parts[5]).toMillis();
+      int[] parts =
+          value
+              .getIntervalQualifier()
+              .evaluateIntervalLiteral(
+                  value.getIntervalLiteral(),
+                  node.getParserPosition(),
+                  SqlTypes.FACTORY.getTypeSystem());
+      return parts[0]
+          * Duration.ofDays(parts[1])
+              .plusHours(parts[2])
+              .plusMinutes(parts[3])
+              .plusSeconds(parts[4])
+              .plusMillis(parts[5])
+              .toMillis();
     } catch (CalciteContextException e) {
-      throw Position.of(node).refuse("the interval is malformed; write it like INTERVAL '5' MINUTE or INTERVAL '0.5' SECOND");
+      throw Position.of(node)
+          .refuse(
+              "the interval is malformed; write it like INTERVAL '5' MINUTE or INTERVAL '0.5' SECOND");
     }
   }
 }

@@ -1,6 +1,8 @@
 package io.escrowmq.sql.script;
 
-/** A script that is wrong or unsupported. The public API reports it as {@code SqlScriptException}. */
+/**
+ * A script that is wrong or unsupported. The public API reports it as {@code SqlScriptException}.
+ */
 public final class InvalidScriptException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
@@ -11,13 +13,21 @@ public final class InvalidScriptException extends RuntimeException {
     this.position = position;
   }
 
-  public Position position() { return position; }
+  public Position position() {
+    return position;
+  }
 
-  public String reason() { return String.valueOf(getMessage()); }
+  public String reason() {
+    return String.valueOf(getMessage());
+  }
 
   /** Returns this error, or a copy at the given place if this error has no place. */
-  public InvalidScriptException orAt(Position fallback) { if (position.line() > 0) { return this; }
-InvalidScriptException located = fallback.refuse(reason());
-located.initCause(getCause());
-return located; }
+  public InvalidScriptException orAt(Position fallback) {
+    if (position.line() > 0) {
+      return this;
+    }
+    InvalidScriptException located = fallback.refuse(reason());
+    located.initCause(getCause());
+    return located;
+  }
 }

@@ -2,9 +2,15 @@ package io.escrowmq.sql.script;
 
 import java.util.List;
 
-/** A script's settings, and its other statements in order. Planning modifies the queries, so plan them only once. */
+/**
+ * A script's settings, and its other statements in order. Planning modifies the queries, so plan
+ * them only once.
+ */
 public record ParsedScript(ScriptSettings settings, List<ScriptStatement> statements) {
   public List<TableDefinition> tables() {
-    return statements.stream().filter(TableDefinition.class::isInstance).map(TableDefinition.class::cast).toList();
+    return statements.stream()
+        .filter(TableDefinition.class::isInstance)
+        .map(TableDefinition.class::cast)
+        .toList();
   }
 }

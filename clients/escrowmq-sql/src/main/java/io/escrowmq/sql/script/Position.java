@@ -10,16 +10,29 @@ public record Position(int line, int column) {
   public static final Position UNKNOWN = new Position(0, 0);
   public static final Position START = new Position(1, 1);
 
-  public static Position of(SqlParserPos position) { return new Position(position.getLineNum(), position.getColumnNum()); }
+  public static Position of(SqlParserPos position) {
+    return new Position(position.getLineNum(), position.getColumnNum());
+  }
 
-  public static Position of(SqlNode node) { return of(node.getParserPosition()); }
+  public static Position of(SqlNode node) {
+    return of(node.getParserPosition());
+  }
 
-  public static Position of(RexNode node) { return node instanceof RexCall call ? of(call.getParserPosition()) : UNKNOWN; }
+  public static Position of(RexNode node) {
+    return node instanceof RexCall call ? of(call.getParserPosition()) : UNKNOWN;
+  }
 
-  public Position or(Position fallback) { return line > 0 ? this : fallback; }
+  public Position or(Position fallback) {
+    return line > 0 ? this : fallback;
+  }
 
   /** Returns the error for this place. The reason gives the cause and the remedy. */
-  public InvalidScriptException refuse(String reason) { return new InvalidScriptException(this, reason); }
+  public InvalidScriptException refuse(String reason) {
+    return new InvalidScriptException(this, reason);
+  }
 
-  @Override public String toString() { return "line " + line + ", column " + column; }
+  @Override
+  public String toString() {
+    return "line " + line + ", column " + column;
+  }
 }

@@ -17,27 +17,44 @@ import org.apache.calcite.sql.validate.SqlConformanceEnum;
 /** Parses queries and expressions with Calcite, and rewords its syntax errors. */
 public final class QueryParser {
   private static final int MAX_EXPECTED_TOKENS = 5;
-  private static final SqlParser.Config CONFIG = SqlParser.config().withLex(Lex.JAVA).withConformance(SqlConformanceEnum.LENIENT).withIdentifierMaxLength(256);
+  private static final SqlParser.Config CONFIG =
+      SqlParser.config()
+          .withLex(Lex.JAVA)
+          .withConformance(SqlConformanceEnum.LENIENT)
+          .withIdentifierMaxLength(256);
 
   /** Reserved words that are more likely misplaced syntax than names. */
-  private static final Set<String> CLAUSE_WORDS = Set.of("SELECT", "FROM", "WHERE", "AS", "BY", "ON", "AND", "OR", "NOT", "JOIN", "HAVING", "THEN", "WHEN", "ELSE", "DEFINE", "NULL");
+  private static final Set<String> CLAUSE_WORDS =
+      Set.of(
+          "SELECT", "FROM", "WHERE", "AS", "BY", "ON", "AND", "OR", "NOT", "JOIN", "HAVING", "THEN",
+          "WHEN", "ELSE", "DEFINE", "NULL");
 
   private QueryParser() {}
 
   static SqlNode query(List<ScriptToken> tokens) {
     SqlNode query = parse(tokens, true);
-    if (!query.isA(SqlKind.QUERY)) { throw tokens.get(0).position().refuse("expected a query that begins with SELECT"); }
+    if (!query.isA(SqlKind.QUERY)) {
+      throw tokens.get(0).position().refuse("expected a query that begins with SELECT");
+    }
     return query;
   }
 
-  static SqlNode expression(List<ScriptToken> tokens) { return parse(tokens, false); }
-
-  /** Returns a name as a script must write it: in backticks, unless it is a plain, unreserved word. */
-  public static String quoteName(String name) {
-    return name.matches("[A-Za-z_]\\w*") && !isReserved(name) ? name : "`" + name.replace("`", "``") + "`";
+  static SqlNode expression(List<ScriptToken> tokens) {
+    return parse(tokens, false);
   }
 
-  private static boolean isReserved(String word) { return SqlParser.create("", CONFIG).getMetadata().isReservedWord(word.toUpperCase(Locale.ROOT)); }
+  /**
+   * Returns a name as a script must write it: in backticks, unless it is a plain, unreserved word.
+   */
+  public static String quoteName(String name) {
+    return name.matches("[A-Za-z_]\\w*") && !isReserved(name)
+        ? name
+        : "`" + name.replace("`", "``") + "`";
+  }
+
+  private static boolean isReserved(String word) {
+    return SqlParser.create("", CONFIG).getMetadata().isReservedWord(word.toUpperCase(Locale.ROOT));
+  }
 
   private static SqlNode parse(List<ScriptToken> tokens, boolean isQuery) {
     SqlParser parser = SqlParser.create(layOut(tokens), CONFIG);
@@ -54,7 +71,9 @@ public final class QueryParser {
     int line = 1;
     int lineStart = 0;
     for (ScriptToken token : tokens) {
-      for (; line < token.position().line(); line++) { lineStart = text.append('\n').length(); }
+      for (; line < token.position().line(); line++) {
+        lineStart = text.append('\n').length();
+      }
       text.append(" ".repeat(lineStart + token.position().column() - 1 - text.length()));
       String source = token.is("TIMESTAMP_LTZ") ? "TIMESTAMP" : token.text();
       for (int i = source.indexOf('\n'); i >= 0; i = source.indexOf('\n', i + 1)) {
@@ -66,16 +85,32 @@ public final class QueryParser {
     return text.toString();
   }
 
-  private static InvalidScriptException syntaxError(SqlParseException error, List<ScriptToken> tokens) {
-    if (error.getPos() == null) { return tokens.get(0).position().refuse("the query is malformed or nested too deeply; split it into views"); }
+  private static InvalidScriptException syntaxError(
+      SqlParseException error, List<ScriptToken> tokens) {
+    if (error.getPos() == null) {
+      return tokens
+          .get(0)
+          .position()
+          .refuse("the query is malformed or nested too deeply; split it into views");
+    }
     Position position = Position.of(error.getPos()).or(tokens.get(0).position());
     String message = String.valueOf(error.getMessage()).lines().findFirst().orElse("");
-    if (message.contains("<EOF>")) { return position.refuse("the statement ends too early" + expectedTokens(error)); }
+    if (message.contains("<EOF>")) {
+      return position.refuse("the statement ends too early" + expectedTokens(error));
+    }
     int index = tokens.stream().map(ScriptToken::position).toList().indexOf(position);
-    if (index < 0 || !message.matches("(Encountered|Incorrect syntax|Lexical).*")) { return position.refuse(message); }
+    if (index < 0 || !message.matches("(Encountered|Incorrect syntax|Lexical).*")) {
+      return position.refuse(message);
+    }
     ScriptToken token = tokens.get(index);
-    if (token.text().matches("(?i)INSERT|CREATE|SET")) { return position.refuse("a semicolon is missing before " + token.text()); }
-    String remedy = reservedWordNear(tokens, index).map(it -> "; " + it + " is a reserved word, so as a name it needs backticks: `" + it + "`").orElseGet(() -> expectedTokens(error));
+    if (token.text().matches("(?i)INSERT|CREATE|SET")) {
+      return position.refuse("a semicolon is missing before " + token.text());
+    }
+    String remedy =
+        reservedWordNear(tokens, index)
+            .map(it ->
+                "; " + it + " is a reserved word, so as a name it needs backticks: `" + it + "`")
+            .orElseGet(() -> expectedTokens(error));
     return position.refuse("syntax error near " + SqlValues.quote(token.value()) + remedy);
   }
 
@@ -85,12 +120,17 @@ public final class QueryParser {
         .filter(i -> i >= 0 && i < tokens.size())
         .filter(i -> i + 1 == tokens.size() || !tokens.get(i + 1).text().matches("(?i)\\(|BY|JOIN"))
         .mapToObj(i -> tokens.get(i).text())
-        .filter(it -> it.matches("\\w+") && isReserved(it) && !CLAUSE_WORDS.contains(it.toUpperCase(Locale.ROOT)))
+        .filter(it ->
+            it.matches("\\w+")
+                && isReserved(it)
+                && !CLAUSE_WORDS.contains(it.toUpperCase(Locale.ROOT)))
         .findFirst();
   }
 
   private static String expectedTokens(SqlParseException error) {
     Collection<String> expected = error.getExpectedTokenNames();
-    return expected.isEmpty() || expected.size() > MAX_EXPECTED_TOKENS ? "; check the keywords, commas and parentheses" : "; expected " + String.join(" or ", expected);
+    return expected.isEmpty() || expected.size() > MAX_EXPECTED_TOKENS
+        ? "; check the keywords, commas and parentheses"
+        : "; expected " + String.join(" or ", expected);
   }
 }

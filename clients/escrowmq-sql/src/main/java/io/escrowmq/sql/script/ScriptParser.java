@@ -21,7 +21,9 @@ public final class ScriptParser {
   private final Set<String> declared = new HashSet<>();
   private boolean inStatementSet;
 
-  private ScriptParser(String script) { this.in = new TokenCursor(script); }
+  private ScriptParser(String script) {
+    this.in = new TokenCursor(script);
+  }
 
   public static ParsedScript parse(String script) {
     if (script.length() > MAX_SCRIPT_BYTES || script.getBytes(UTF_8).length > MAX_SCRIPT_BYTES) {
@@ -34,16 +36,24 @@ public final class ScriptParser {
     while (!in.atEnd()) {
       if (!in.accept(";") && !statementSetBoundary()) {
         statement();
-        if (!in.atEnd()) { in.expect(";"); }
+        if (!in.atEnd()) {
+          in.expect(";");
+        }
       }
     }
-    if (inStatementSet) { throw in.expected("the END of the statement set"); }
+    if (inStatementSet) {
+      throw in.expected("the END of the statement set");
+    }
     return new ParsedScript(settings, List.copyOf(statements));
   }
 
   /** All INSERTs of a script run together, which Flink expresses with a statement set. */
   private boolean statementSetBoundary() {
-    boolean found = inStatementSet ? in.accept("END") : in.accept("EXECUTE", "STATEMENT", "SET", "BEGIN") || in.accept("BEGIN", "STATEMENT", "SET");
+    boolean found =
+        inStatementSet
+            ? in.accept("END")
+            : in.accept("EXECUTE", "STATEMENT", "SET", "BEGIN")
+                || in.accept("BEGIN", "STATEMENT", "SET");
     inStatementSet ^= found;
     return found;
   }
@@ -54,30 +64,51 @@ public final class ScriptParser {
       String key = in.string().toLowerCase(Locale.ROOT);
       in.expect("=");
       settings.set(key, in.string(), position);
-    } else if (in.accept("CREATE")) { statements.add(create(position)); }
-    else if (in.accept("INSERT")) {
+    } else if (in.accept("CREATE")) {
+      statements.add(create(position));
+    } else if (in.accept("INSERT")) {
       in.expect("INTO");
-      statements.add(new ScriptStatement.Insert(in.name(), position, columnList(), QueryParser.query(in.until())));
-    } else if (atQuery()) { statements.add(new ScriptStatement.Select(position, QueryParser.query(in.until()))); }
-    else { throw in.expected("SET, CREATE TABLE, CREATE VIEW, INSERT INTO or SELECT"); }
+      statements.add(
+          new ScriptStatement.Insert(
+              in.name(), position, columnList(), QueryParser.query(in.until())));
+    } else if (atQuery()) {
+      statements.add(new ScriptStatement.Select(position, QueryParser.query(in.until())));
+    } else {
+      throw in.expected("SET, CREATE TABLE, CREATE VIEW, INSERT INTO or SELECT");
+    }
   }
 
   private ScriptStatement create(Position position) {
     in.accept("TEMPORARY");
     boolean isTable = in.accept("TABLE");
-    if (in.at("FUNCTION")) { throw position.refuse("a script cannot load code; an installed SqlFunction is called by its name, without CREATE FUNCTION"); }
-    if (!isTable && !in.accept("VIEW")) { throw in.expected("TABLE or VIEW"); }
+    if (in.at("FUNCTION")) {
+      throw position.refuse(
+          "a script cannot load code; an installed SqlFunction is called by its name, without CREATE FUNCTION");
+    }
+    if (!isTable && !in.accept("VIEW")) {
+      throw in.expected("TABLE or VIEW");
+    }
     in.accept("IF", "NOT", "EXISTS");
     String name = in.newName(declared);
     declared.add(name);
-    if (isTable) { return new TableParser(in).parse(name, position); }
+    if (isTable) {
+      return new TableParser(in).parse(name, position);
+    }
     List<String> columns = columnList();
     in.skipComment();
     in.expect("AS");
     return new ScriptStatement.CreateView(name, position, columns, QueryParser.query(in.until()));
   }
 
-  private List<String> columnList() { return in.at("(") && !atQuery() ? in.names() : List.of(); }
+  private List<String> columnList() {
+    return in.at("(") && !atQuery() ? in.names() : List.of();
+  }
 
-  private boolean atQuery() { return in.at("SELECT") || in.at("WITH") || in.at("(", "SELECT") || in.at("(", "WITH") || in.at("(", "("); }
+  private boolean atQuery() {
+    return in.at("SELECT")
+        || in.at("WITH")
+        || in.at("(", "SELECT")
+        || in.at("(", "WITH")
+        || in.at("(", "(");
+  }
 }

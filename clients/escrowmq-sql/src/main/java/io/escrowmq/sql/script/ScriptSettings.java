@@ -30,28 +30,51 @@ public final class ScriptSettings {
 
   ScriptSettings() {}
 
-  public @Nullable ZoneId zone() { return zone; }
-
-  /** Returns the time zone, and refuses the script if it sets none. */
-  public ZoneId requireZone(Position position, String operation) {
-    if (zone == null) { throw position.refuse(operation + " depends on the time zone; " + Timestamps.ZONE_REMEDY); }
+  public @Nullable ZoneId zone() {
     return zone;
   }
 
-  public OnPoison onError() { return onError; }
+  /** Returns the time zone, and refuses the script if it sets none. */
+  public ZoneId requireZone(Position position, String operation) {
+    if (zone == null) {
+      throw position.refuse(operation + " depends on the time zone; " + Timestamps.ZONE_REMEDY);
+    }
+    return zone;
+  }
 
-  public Optional<Duration> idleAfter() { return Optional.ofNullable(idleAfter); }
+  public OnPoison onError() {
+    return onError;
+  }
 
-  public Optional<Duration> forgetAfter() { return Optional.ofNullable(forgetAfter); }
+  public Optional<Duration> idleAfter() {
+    return Optional.ofNullable(idleAfter);
+  }
+
+  public Optional<Duration> forgetAfter() {
+    return Optional.ofNullable(forgetAfter);
+  }
 
   void set(String key, String value, Position position) {
-    if (!keys.add(key)) { throw position.refuse("'" + key + "' is set twice, but a setting applies to the whole script; remove one"); }
+    if (!keys.add(key)) {
+      throw position.refuse(
+          "'" + key + "' is set twice, but a setting applies to the whole script; remove one");
+    }
     switch (key) {
       case "table.local-time-zone" -> zone = parseZone(value, position);
-      case "on-error" -> onError = OnPoison.valueOf(TableOptions.oneOf(key, value, position, "stop", "dead-letter", "skip").replace('-', '_').toUpperCase(Locale.ROOT));
-      case "idle-after" -> idleAfter = value.equalsIgnoreCase("never") ? NEVER : parseDuration(value, position);
+      case "on-error" ->
+          onError =
+              OnPoison.valueOf(
+                  TableOptions.oneOf(key, value, position, "stop", "dead-letter", "skip")
+                      .replace('-', '_')
+                      .toUpperCase(Locale.ROOT));
+      case "idle-after" ->
+          idleAfter = value.equalsIgnoreCase("never") ? NEVER : parseDuration(value, position);
       case "forget-after" -> forgetAfter = parseDuration(value, position);
-      default -> throw position.refuse("unknown setting '" + key + "'; the settings are table.local-time-zone, on-error, idle-after and forget-after");
+      default ->
+          throw position.refuse(
+              "unknown setting '"
+                  + key
+                  + "'; the settings are table.local-time-zone, on-error, idle-after and forget-after");
     }
   }
 
@@ -59,15 +82,23 @@ public final class ScriptSettings {
     try {
       return ZoneId.of(value);
     } catch (DateTimeException e) {
-      throw position.refuse("unknown time zone " + SqlValues.quote(value) + "; use a name such as 'Europe/Berlin' or 'UTC'");
+      throw position.refuse(
+          "unknown time zone "
+              + SqlValues.quote(value)
+              + "; use a name such as 'Europe/Berlin' or 'UTC'");
     }
   }
 
   private static Duration parseDuration(String value, Position position) {
     Matcher parts = DURATION.matcher(value.strip());
-    Duration duration = parts.matches() ? Duration.of(Long.parseLong(parts.group(1)), unit(parts.group(2))) : Duration.ZERO;
+    Duration duration =
+        parts.matches()
+            ? Duration.of(Long.parseLong(parts.group(1)), unit(parts.group(2)))
+            : Duration.ZERO;
     if (duration.isZero() || duration.compareTo(NEVER) > 0) {
-      throw position.refuse(SqlValues.quote(value) + " is not a duration from 1 ms to ten years; write it like '500ms', '30s', '5m', '12h' or '30d'");
+      throw position.refuse(
+          SqlValues.quote(value)
+              + " is not a duration from 1 ms to ten years; write it like '500ms', '30s', '5m', '12h' or '30d'");
     }
     return duration;
   }

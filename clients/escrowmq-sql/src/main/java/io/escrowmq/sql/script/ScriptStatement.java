@@ -4,14 +4,20 @@ import java.util.List;
 import org.apache.calcite.sql.SqlNode;
 
 /** A statement other than SET. */
-public sealed interface ScriptStatement permits TableDefinition, ScriptStatement.CreateView, ScriptStatement.Insert, ScriptStatement.Select {
+public sealed interface ScriptStatement
+    permits TableDefinition,
+        ScriptStatement.CreateView,
+        ScriptStatement.Insert,
+        ScriptStatement.Select {
   Position position();
 
   /** A view. {@code columns} is empty if the statement lists none. */
-  record CreateView(String name, Position position, List<String> columns, SqlNode query) implements ScriptStatement {}
+  record CreateView(String name, Position position, List<String> columns, SqlNode query)
+      implements ScriptStatement {}
 
   /** An INSERT. {@code columns} is empty if the statement lists none. */
-  record Insert(String table, Position position, List<String> columns, SqlNode query) implements ScriptStatement {}
+  record Insert(String table, Position position, List<String> columns, SqlNode query)
+      implements ScriptStatement {}
 
   /** A query without INSERT, which only a trial run accepts. */
   record Select(Position position, SqlNode query) implements ScriptStatement {}

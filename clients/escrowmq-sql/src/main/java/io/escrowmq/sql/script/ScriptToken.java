@@ -6,13 +6,23 @@ package io.escrowmq.sql.script;
  * @param text the source text, including any quotes
  */
 record ScriptToken(Kind kind, String text, Position position) {
-  enum Kind { WORD, QUOTED_NAME, STRING, SYMBOL, END }
+  enum Kind {
+    WORD,
+    QUOTED_NAME,
+    STRING,
+    SYMBOL,
+    END
+  }
 
-  boolean is(String keywordOrSymbol) { return text.equalsIgnoreCase(keywordOrSymbol); }
+  boolean is(String keywordOrSymbol) {
+    return text.equalsIgnoreCase(keywordOrSymbol);
+  }
 
   /** Returns the text without quotes. */
   String value() {
-    if (kind != Kind.QUOTED_NAME && kind != Kind.STRING) { return text; }
+    if (kind != Kind.QUOTED_NAME && kind != Kind.STRING) {
+      return text;
+    }
     String quote = text.substring(0, 1);
     return text.substring(1, text.length() - 1).replace(quote + quote, quote);
   }

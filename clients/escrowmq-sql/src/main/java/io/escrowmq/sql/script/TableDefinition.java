@@ -18,43 +18,74 @@ import org.jspecify.annotations.Nullable;
  * @param timeColumn the index of the WATERMARK column, or -1
  * @param graceMs the interval of the WATERMARK
  */
-public record TableDefinition(String name, Position position, List<ColumnDefinition> columns, List<Integer> primaryKey, int timeColumn, long graceMs, Map<String, String> options) implements ScriptStatement {
+public record TableDefinition(
+    String name,
+    Position position,
+    List<ColumnDefinition> columns,
+    List<Integer> primaryKey,
+    int timeColumn,
+    long graceMs,
+    Map<String, String> options)
+    implements ScriptStatement {
   public TableDefinition {
     TableOptions.checkTopic(options.getOrDefault("topic", name), position);
   }
 
-  public String topic() { return options.getOrDefault("topic", name); }
+  public String topic() {
+    return options.getOrDefault("topic", name);
+  }
 
-  public boolean isRaw() { return "raw".equals(options.get("format")); }
+  public boolean isRaw() {
+    return "raw".equals(options.get("format"));
+  }
 
-  public boolean isDelivered() { return options.containsKey("deliver-to"); }
+  public boolean isDelivered() {
+    return options.containsKey("deliver-to");
+  }
 
-  public List<String> columnNames() { return columns.stream().map(ColumnDefinition::name).toList(); }
+  public List<String> columnNames() {
+    return columns.stream().map(ColumnDefinition::name).toList();
+  }
 
   public List<Integer> indexesOf(Predicate<ColumnDefinition> test) {
-    return IntStream.range(0, columns.size()).filter(i -> test.test(columns.get(i))).boxed().toList();
+    return IntStream.range(0, columns.size())
+        .filter(i -> test.test(columns.get(i)))
+        .boxed()
+        .toList();
   }
 
   /** Returns the row type of the columns that pass a test. */
   public RelDataType rowType(Predicate<ColumnDefinition> test) {
     List<ColumnDefinition> chosen = columns.stream().filter(test).toList();
-    return SqlTypes.row(chosen.stream().map(ColumnDefinition::name).toList(), chosen.stream().map(ColumnDefinition::type).toList());
+    return SqlTypes.row(
+        chosen.stream().map(ColumnDefinition::name).toList(),
+        chosen.stream().map(ColumnDefinition::type).toList());
   }
 
-  /** Returns the columns that form the ordering key of written messages; -1 stands for an unknown name. */
+  /**
+   * Returns the columns that form the ordering key of written messages; -1 stands for an unknown
+   * name.
+   */
   public List<Integer> orderingKey() {
     String option = options.get("ordering-key");
-    return option == null ? primaryKey : Arrays.stream(option.split("[,;]", -1)).map(it -> columnNames().indexOf(it.strip())).toList();
+    return option == null
+        ? primaryKey
+        : Arrays.stream(option.split("[,;]", -1))
+            .map(it -> columnNames().indexOf(it.strip()))
+            .toList();
   }
 
   public ScalarText scalarText(@Nullable ZoneId zone) {
-    long epochUnitMs = switch (options.getOrDefault("epoch", "")) {
-      case "millis" -> 1;
-      case "seconds" -> 1_000;
-      default -> 0;
-    };
+    long epochUnitMs =
+        switch (options.getOrDefault("epoch", "")) {
+          case "millis" -> 1;
+          case "seconds" -> 1_000;
+          default -> 0;
+        };
     return new ScalarText(zone, epochUnitMs);
   }
 
-  public TableDefinition withColumns(List<ColumnDefinition> resolved) { return new TableDefinition(name, position, resolved, primaryKey, timeColumn, graceMs, options); }
+  public TableDefinition withColumns(List<ColumnDefinition> resolved) {
+    return new TableDefinition(name, position, resolved, primaryKey, timeColumn, graceMs, options);
+  }
 }

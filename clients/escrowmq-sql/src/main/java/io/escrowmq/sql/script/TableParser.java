@@ -28,16 +28,36 @@ final class TableParser {
     static final ColumnList NONE = new ColumnList(Position.UNKNOWN, List.of());
   }
 
-  TableParser(TokenCursor in) { this.in = in; }
+  TableParser(TokenCursor in) {
+    this.in = in;
+  }
 
   TableDefinition parse(String name, Position position) {
-    if (in.at("AS")) { throw in.position().refuse("CREATE TABLE AS is not supported; write INSERT INTO " + name + " SELECT ..., which needs no declaration"); }
+    if (in.at("AS")) {
+      throw in.position()
+          .refuse(
+              "CREATE TABLE AS is not supported; write INSERT INTO "
+                  + name
+                  + " SELECT ..., which needs no declaration");
+    }
     in.expect("(");
-    do { element(); } while (in.accept(","));
-    if (!in.accept(")")) { throw in.expected("\",\" or \")\""); }
+    do {
+      element();
+    } while (in.accept(","));
+    if (!in.accept(")")) {
+      throw in.expected("\",\" or \")\"");
+    }
     in.skipComment();
     Map<String, String> options = in.accept("WITH") ? TableOptions.parse(in) : Map.of();
-    TableDefinition table = new TableDefinition(name, position, List.copyOf(columns.values()), indexes(primaryKey), indexes(watermark).stream().findFirst().orElse(-1), graceMs, options);
+    TableDefinition table =
+        new TableDefinition(
+            name,
+            position,
+            List.copyOf(columns.values()),
+            indexes(primaryKey),
+            indexes(watermark).stream().findFirst().orElse(-1),
+            graceMs,
+            options);
     TableOptions.check(table);
     return table;
   }
@@ -45,20 +65,29 @@ final class TableParser {
   private List<Integer> indexes(ColumnList list) {
     List<String> names = List.copyOf(columns.keySet());
     for (String name : list.names()) {
-      if (!names.contains(name)) { throw list.position().refuse("the table has no column " + name + "; its columns are " + String.join(", ", names)); }
+      if (!names.contains(name)) {
+        throw list.position()
+            .refuse(
+                "the table has no column "
+                    + name
+                    + "; its columns are "
+                    + String.join(", ", names));
+      }
     }
     return list.names().stream().map(names::indexOf).toList();
   }
 
   private void element() {
     Position position = in.position();
-    if (in.accept("WATERMARK", "FOR")) { watermark(position); }
-    else if (in.accept("CONSTRAINT")) {
+    if (in.accept("WATERMARK", "FOR")) {
+      watermark(position);
+    } else if (in.accept("CONSTRAINT")) {
       in.name();
       in.expect("PRIMARY", "KEY");
       primaryKey(position, in.names());
-    } else if (in.accept("PRIMARY", "KEY")) { primaryKey(position, in.names()); }
-    else {
+    } else if (in.accept("PRIMARY", "KEY")) {
+      primaryKey(position, in.names());
+    } else {
       String name = in.newName(columns.keySet());
       columns.put(name, column(name, position));
       in.skipComment();
@@ -67,12 +96,20 @@ final class TableParser {
 
   private ColumnDefinition column(String name, Position position) {
     if (in.accept("AS")) {
-      return new ColumnDefinition(name, position, SqlTypes.of(SqlTypeName.NULL), false, new ColumnDefinition.Unresolved(QueryParser.expression(in.until(",", ")"))));
+      return new ColumnDefinition(
+          name,
+          position,
+          SqlTypes.of(SqlTypeName.NULL),
+          false,
+          new ColumnDefinition.Unresolved(QueryParser.expression(in.until(",", ")"))));
     }
     RelDataType type = TypeParser.parse(in, 0);
     boolean notNull = !in.accept("NULL") && in.accept("NOT", "NULL");
-    ColumnDefinition.Source source = in.accept("METADATA") ? metadata(name, type, position) : new ColumnDefinition.Body();
-    if (in.accept("PRIMARY", "KEY")) { primaryKey(position, List.of(name)); }
+    ColumnDefinition.Source source =
+        in.accept("METADATA") ? metadata(name, type, position) : new ColumnDefinition.Body();
+    if (in.accept("PRIMARY", "KEY")) {
+      primaryKey(position, List.of(name));
+    }
     return new ColumnDefinition(name, position, type, notNull, source);
   }
 
@@ -80,16 +117,27 @@ final class TableParser {
     String key = in.accept("FROM") ? in.string() : column;
     String declared = SqlTypes.name(type);
     String scalar = ValueKind.of(type).isNested() ? "STRING" : declared;
-    String required = switch (key.replaceFirst("^property\\..+", "property.NAME")) {
-      case "tag", "ordering-key", "property.NAME" -> scalar;
-      case "id" -> "STRING";
-      case "keys" -> declared.equals("STRING") ? declared : "ARRAY<STRING>";
-      case "sent", "arrived" -> "TIMESTAMP(3)";
-      default -> throw position.refuse("unknown metadata '" + key + "'; use METADATA FROM 'tag', 'keys', 'ordering-key', 'property.NAME', 'id', 'sent' or 'arrived'");
-    };
-    if (!required.equals(declared)) { throw position.refuse("the metadata '" + key + "' cannot be " + declared + "; declare it as " + required); }
-    if (key.startsWith(ColumnDefinition.Metadata.PROPERTY_PREFIX)) { checkProperty(key.substring(ColumnDefinition.Metadata.PROPERTY_PREFIX.length()), position); }
-    return new ColumnDefinition.Metadata(key, in.accept("VIRTUAL") || READ_ONLY_METADATA.contains(key));
+    String required =
+        switch (key.replaceFirst("^property\\..+", "property.NAME")) {
+          case "tag", "ordering-key", "property.NAME" -> scalar;
+          case "id" -> "STRING";
+          case "keys" -> declared.equals("STRING") ? declared : "ARRAY<STRING>";
+          case "sent", "arrived" -> "TIMESTAMP(3)";
+          default ->
+              throw position.refuse(
+                  "unknown metadata '"
+                      + key
+                      + "'; use METADATA FROM 'tag', 'keys', 'ordering-key', 'property.NAME', 'id', 'sent' or 'arrived'");
+        };
+    if (!required.equals(declared)) {
+      throw position.refuse(
+          "the metadata '" + key + "' cannot be " + declared + "; declare it as " + required);
+    }
+    if (key.startsWith(ColumnDefinition.Metadata.PROPERTY_PREFIX)) {
+      checkProperty(key.substring(ColumnDefinition.Metadata.PROPERTY_PREFIX.length()), position);
+    }
+    return new ColumnDefinition.Metadata(
+        key, in.accept("VIRTUAL") || READ_ONLY_METADATA.contains(key));
   }
 
   private static void checkProperty(String name, Position position) {
@@ -101,13 +149,18 @@ final class TableParser {
   }
 
   private void primaryKey(Position position, List<String> names) {
-    if (!primaryKey.names().isEmpty()) { throw position.refuse("a table has one PRIMARY KEY; for several columns, write PRIMARY KEY (a, b) NOT ENFORCED"); }
+    if (!primaryKey.names().isEmpty()) {
+      throw position.refuse(
+          "a table has one PRIMARY KEY; for several columns, write PRIMARY KEY (a, b) NOT ENFORCED");
+    }
     in.accept("NOT", "ENFORCED");
     primaryKey = new ColumnList(position, names);
   }
 
   private void watermark(Position position) {
-    if (!watermark.names().isEmpty()) { throw position.refuse("a table has one WATERMARK; remove one"); }
+    if (!watermark.names().isEmpty()) {
+      throw position.refuse("a table has one WATERMARK; remove one");
+    }
     String column = in.name();
     in.expect("AS");
     SqlNode time = QueryParser.expression(in.until(",", ")"));
@@ -116,7 +169,12 @@ final class TableParser {
       time = call.operand(0);
     }
     if (!(time instanceof SqlIdentifier name) || !name.names.equals(List.of(column))) {
-      throw position.refuse("a watermark is its column minus a constant; write WATERMARK FOR " + column + " AS " + column + " - INTERVAL '5' SECOND");
+      throw position.refuse(
+          "a watermark is its column minus a constant; write WATERMARK FOR "
+              + column
+              + " AS "
+              + column
+              + " - INTERVAL '5' SECOND");
     }
     watermark = new ColumnList(position, List.of(column));
   }

@@ -14,15 +14,25 @@ final class TokenCursor {
   private final List<ScriptToken> tokens;
   private int index;
 
-  TokenCursor(String script) { this.tokens = ScriptLexer.tokenize(script); }
+  TokenCursor(String script) {
+    this.tokens = ScriptLexer.tokenize(script);
+  }
 
-  private ScriptToken peek(int ahead) { return tokens.get(Math.min(index + ahead, tokens.size() - 1)); }
+  private ScriptToken peek(int ahead) {
+    return tokens.get(Math.min(index + ahead, tokens.size() - 1));
+  }
 
-  Position position() { return peek(0).position(); }
+  Position position() {
+    return peek(0).position();
+  }
 
-  boolean atEnd() { return peek(0).kind() == ScriptToken.Kind.END; }
+  boolean atEnd() {
+    return peek(0).kind() == ScriptToken.Kind.END;
+  }
 
-  boolean at(String... words) { return IntStream.range(0, words.length).allMatch(i -> peek(i).is(words[i])); }
+  boolean at(String... words) {
+    return IntStream.range(0, words.length).allMatch(i -> peek(i).is(words[i]));
+  }
 
   boolean accept(String... words) {
     boolean found = at(words);
@@ -31,13 +41,20 @@ final class TokenCursor {
   }
 
   void expect(String... words) {
-    if (!accept(words)) { throw expected("\"" + String.join(" ", words) + "\""); }
+    if (!accept(words)) {
+      throw expected("\"" + String.join(" ", words) + "\"");
+    }
   }
 
   String name() {
     ScriptToken token = peek(0);
-    if ((token.kind() != ScriptToken.Kind.WORD && token.kind() != ScriptToken.Kind.QUOTED_NAME) || token.value().isEmpty()) { throw expected("a name"); }
-    if (peek(1).is("-") || peek(1).is(".")) { throw position().refuse("a name that contains - or . needs backticks, as in `card-payments`"); }
+    if ((token.kind() != ScriptToken.Kind.WORD && token.kind() != ScriptToken.Kind.QUOTED_NAME)
+        || token.value().isEmpty()) {
+      throw expected("a name");
+    }
+    if (peek(1).is("-") || peek(1).is(".")) {
+      throw position().refuse("a name that contains - or . needs backticks, as in `card-payments`");
+    }
     index++;
     return token.value();
   }
@@ -46,7 +63,9 @@ final class TokenCursor {
   List<String> names() {
     List<String> names = new ArrayList<>();
     expect("(");
-    do { names.add(newName(names)); } while (accept(","));
+    do {
+      names.add(newName(names));
+    } while (accept(","));
     expect(")");
     return names;
   }
@@ -54,40 +73,63 @@ final class TokenCursor {
   String newName(Collection<String> taken) {
     Position position = position();
     String name = name();
-    if (taken.contains(name)) { throw position.refuse("the name " + name + " occurs twice; rename or remove one"); }
+    if (taken.contains(name)) {
+      throw position.refuse("the name " + name + " occurs twice; rename or remove one");
+    }
     return name;
   }
 
   String string() {
-    if (peek(0).kind() != ScriptToken.Kind.STRING) { throw expected("a string in single quotes"); }
+    if (peek(0).kind() != ScriptToken.Kind.STRING) {
+      throw expected("a string in single quotes");
+    }
     return tokens.get(index++).value();
   }
 
   int integer(int min, int max) {
     String text = peek(0).text();
-    if (!text.matches("[0-9]{1,10}") || Long.parseLong(text) < min || Long.parseLong(text) > max) { throw expected("a number from " + min + " to " + max); }
+    if (!text.matches("[0-9]{1,10}") || Long.parseLong(text) < min || Long.parseLong(text) > max) {
+      throw expected("a number from " + min + " to " + max);
+    }
     index++;
     return Integer.parseInt(text);
   }
 
   void skipComment() {
-    if (accept("COMMENT")) { string(); }
+    if (accept("COMMENT")) {
+      string();
+    }
   }
 
-  /** Returns the tokens up to the end of the statement, or up to a terminator outside parentheses. */
+  /**
+   * Returns the tokens up to the end of the statement, or up to a terminator outside parentheses.
+   */
   List<ScriptToken> until(String... terminators) {
     int start = index;
     int depth = 0;
     while (!atEnd() && !at(";") && (depth > 0 || Arrays.stream(terminators).noneMatch(this::at))) {
       depth += peek(0).nesting();
-      if (depth > MAX_NESTING) { throw position().refuse("parentheses are nested more than " + MAX_NESTING + " deep; move a part into a view"); }
+      if (depth > MAX_NESTING) {
+        throw position()
+            .refuse(
+                "parentheses are nested more than "
+                    + MAX_NESTING
+                    + " deep; move a part into a view");
+      }
       index++;
     }
-    if (index == start) { throw expected("a query or an expression"); }
+    if (index == start) {
+      throw expected("a query or an expression");
+    }
     return tokens.subList(start, index);
   }
 
   InvalidScriptException expected(String description) {
-    return position().refuse("expected " + description + ", but " + (atEnd() ? "the script ends" : "found " + SqlValues.quote(peek(0).value())));
+    return position()
+        .refuse(
+            "expected "
+                + description
+                + ", but "
+                + (atEnd() ? "the script ends" : "found " + SqlValues.quote(peek(0).value())));
   }
 }

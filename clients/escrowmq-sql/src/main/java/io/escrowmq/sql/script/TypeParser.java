@@ -14,21 +14,39 @@ public final class TypeParser {
   public static RelDataType parse(String text) {
     TokenCursor in = new TokenCursor(text);
     RelDataType type = parse(in, 0);
-    if (!in.atEnd()) { throw in.expected("the end of the type"); }
+    if (!in.atEnd()) {
+      throw in.expected("the end of the type");
+    }
     return type;
   }
 
   static RelDataType parse(TokenCursor in, int depth) {
     Position position = in.position();
-    if (depth > TokenCursor.MAX_NESTING) { throw position.refuse("the type is nested more than " + TokenCursor.MAX_NESTING + " deep; read the inner part as STRING"); }
-    if (in.at(",") || in.at(")")) { throw in.expected("a type such as STRING"); }
+    if (depth > TokenCursor.MAX_NESTING) {
+      throw position.refuse(
+          "the type is nested more than "
+              + TokenCursor.MAX_NESTING
+              + " deep; read the inner part as STRING");
+    }
+    if (in.at(",") || in.at(")")) {
+      throw in.expected("a type such as STRING");
+    }
     String name = in.name().toUpperCase(Locale.ROOT);
     return switch (name) {
       case "STRING" -> SqlTypes.STRING;
-      case "VARCHAR" -> in.accept("(") ? closed(in, ")", SqlTypes.nullable(SqlTypes.FACTORY.createSqlType(SqlTypeName.VARCHAR, in.integer(1, Integer.MAX_VALUE)))) : SqlTypes.STRING;
+      case "VARCHAR" ->
+          in.accept("(")
+              ? closed(
+                  in,
+                  ")",
+                  SqlTypes.nullable(
+                      SqlTypes.FACTORY.createSqlType(
+                          SqlTypeName.VARCHAR, in.integer(1, Integer.MAX_VALUE))))
+              : SqlTypes.STRING;
       case "BYTES" -> SqlTypes.BYTES;
       case "INT" -> SqlTypes.INT;
-      case "BOOLEAN", "TINYINT", "SMALLINT", "INTEGER", "BIGINT", "DATE" -> SqlTypes.of(SqlTypeName.valueOf(name));
+      case "BOOLEAN", "TINYINT", "SMALLINT", "INTEGER", "BIGINT", "DATE" ->
+          SqlTypes.of(SqlTypeName.valueOf(name));
       case "DOUBLE", "FLOAT", "REAL" -> {
         in.accept("PRECISION");
         yield SqlTypes.DOUBLE;
@@ -44,7 +62,11 @@ public final class TypeParser {
         yield closed(in, ">", SqlTypes.map(parse(in, depth + 1)));
       }
       case "ROW" -> row(in, depth);
-      default -> throw position.refuse("the type " + name + " is not supported; use STRING, BOOLEAN, INT, BIGINT, DECIMAL(p,s), DOUBLE, TIMESTAMP(3), DATE, BYTES, ARRAY, MAP or ROW");
+      default ->
+          throw position.refuse(
+              "the type "
+                  + name
+                  + " is not supported; use STRING, BOOLEAN, INT, BIGINT, DECIMAL(p,s), DOUBLE, TIMESTAMP(3), DATE, BYTES, ARRAY, MAP or ROW");
     };
   }
 
@@ -54,13 +76,18 @@ public final class TypeParser {
   }
 
   private static RelDataType decimal(TokenCursor in) {
-    if (!in.accept("(")) { throw in.expected("the precision and scale, as in DECIMAL(12,2)"); }
+    if (!in.accept("(")) {
+      throw in.expected("the precision and scale, as in DECIMAL(12,2)");
+    }
     int precision = in.integer(1, SqlTypes.MAX_PRECISION);
-    return closed(in, ")", SqlTypes.decimal(precision, in.accept(",") ? in.integer(0, precision) : 0));
+    return closed(
+        in, ")", SqlTypes.decimal(precision, in.accept(",") ? in.integer(0, precision) : 0));
   }
 
   private static RelDataType timestamp(TokenCursor in) {
-    if (!in.accept("(", "3", ")") && in.at("(")) { throw in.position().refuse("times have millisecond precision; use TIMESTAMP(3)"); }
+    if (!in.accept("(", "3", ")") && in.at("(")) {
+      throw in.position().refuse("times have millisecond precision; use TIMESTAMP(3)");
+    }
     in.accept("WITH", "LOCAL", "TIME", "ZONE");
     return SqlTypes.TIMESTAMP;
   }

@@ -1,4 +1,8 @@
-/** Parses a script into settings, table definitions and queries. {@link io.escrowmq.sql.script.ScriptParser} reads the statements, and passes each query to Calcite's parser. */
+/**
+ * Parses a script into settings, table definitions and queries. {@link
+ * io.escrowmq.sql.script.ScriptParser} reads the statements, and passes each query to Calcite's
+ * parser.
+ */
 @NullMarked
 package io.escrowmq.sql.script;
 

@@ -30,24 +30,38 @@ public final class BodyCodec {
     this.writer = new JsonValueWriter(rowType, scalars);
   }
 
-  public RelDataType rowType() { return rowType; }
+  public RelDataType rowType() {
+    return rowType;
+  }
 
   /** Throws {@link IllegalArgumentException} if the body does not fit the columns. */
   public Row read(byte[] body) {
-    if (rowType.getFieldCount() == 0 || (isRaw && body.length == 0)) { return Row.nulls(rowType.getFieldCount()); }
-    else if (!isRaw) { return reader.read(body); }
+    if (rowType.getFieldCount() == 0 || (isRaw && body.length == 0)) {
+      return Row.nulls(rowType.getFieldCount());
+    } else if (!isRaw) {
+      return reader.read(body);
+    }
     RelDataTypeField column = rowType.getFieldList().get(0);
     try {
-      return Row.of(ValueKind.of(column.getType()) == ValueKind.BYTES ? new ByteString(body) : scalars.parse(ScalarText.decode(body), column.getType()));
+      return Row.of(
+          ValueKind.of(column.getType()) == ValueKind.BYTES
+              ? new ByteString(body)
+              : scalars.parse(ScalarText.decode(body), column.getType()));
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException("column " + column.getName() + ": " + e.getMessage(), e);
     }
   }
 
   byte[] write(Row row) {
-    if (!isRaw) { return writer.toJson(row).getBytes(UTF_8); }
+    if (!isRaw) {
+      return writer.toJson(row).getBytes(UTF_8);
+    }
     Object value = row.get(0);
-    if (value == null) { return new byte[0]; }
-    return value instanceof ByteString bytes ? bytes.getBytes() : scalars.print(value, rowType.getFieldList().get(0).getType()).getBytes(UTF_8);
+    if (value == null) {
+      return new byte[0];
+    }
+    return value instanceof ByteString bytes
+        ? bytes.getBytes()
+        : scalars.print(value, rowType.getFieldList().get(0).getType()).getBytes(UTF_8);
   }
 }

@@ -36,17 +36,21 @@ public final class JsonShape {
   private long latestMs = Long.MIN_VALUE;
   private long disorderMs;
 
-  private JsonShape(int depth) { this.depth = depth; }
+  private JsonShape(int depth) {
+    this.depth = depth;
+  }
 
   /** Returns the shape of the bodies that are JSON objects. */
   public static JsonShape ofObjects(List<byte[]> bodies) {
     JsonShape shape = new JsonShape(0);
-    bodies.stream().filter(JsonShape::isObject).forEach(body -> {
-      try (JsonParser in = JsonRowReader.parser(body)) {
-        in.nextToken();
-        shape.add(in);
-      }
-    });
+    bodies.stream()
+        .filter(JsonShape::isObject)
+        .forEach(body -> {
+          try (JsonParser in = JsonRowReader.parser(body)) {
+            in.nextToken();
+            shape.add(in);
+          }
+        });
     return shape;
   }
 
@@ -54,15 +58,23 @@ public final class JsonShape {
   static JsonShape ofTexts(List<String> texts) {
     JsonShape shape = new JsonShape(0);
     for (String text : texts) {
-      if (text.strip().matches("-?(0|[1-9]\\d{0,37})(\\.\\d{1,38})?")) { shape.addNumber(text.strip()); } else { shape.addText(text); }
+      if (text.strip().matches("-?(0|[1-9]\\d{0,37})(\\.\\d{1,38})?")) {
+        shape.addNumber(text.strip());
+      } else {
+        shape.addText(text);
+      }
     }
     return shape;
   }
 
   private static boolean isObject(byte[] body) {
     try (JsonParser in = JsonRowReader.parser(body)) {
-      if (in.nextToken() != JsonToken.START_OBJECT) { return false; }
-      while (!in.streamReadContext().inRoot() && in.nextToken() != null) { in.finishToken(); }
+      if (in.nextToken() != JsonToken.START_OBJECT) {
+        return false;
+      }
+      while (!in.streamReadContext().inRoot() && in.nextToken() != null) {
+        in.finishToken();
+      }
       return in.nextToken() == null;
     } catch (JacksonException e) {
       return false;
@@ -70,15 +82,25 @@ public final class JsonShape {
   }
 
   /** Returns the number of values that are not null. */
-  public int count() { return count; }
+  public int count() {
+    return count;
+  }
 
-  public Map<String, JsonShape> members() { return Collections.unmodifiableMap(members); }
+  public Map<String, JsonShape> members() {
+    return Collections.unmodifiableMap(members);
+  }
 
-  /** Returns whether members were left out, because there are too many or their names are unusable. */
-  public boolean isTruncated() { return truncated; }
+  /**
+   * Returns whether members were left out, because there are too many or their names are unusable.
+   */
+  public boolean isTruncated() {
+    return truncated;
+  }
 
   /** Returns the longest time by which a timestamp was behind an earlier one. */
-  long disorderMs() { return disorderMs; }
+  long disorderMs() {
+    return disorderMs;
+  }
 
   private void add(JsonParser in) {
     count += in.currentToken() == JsonToken.VALUE_NULL ? 0 : 1;
@@ -92,7 +114,9 @@ public final class JsonShape {
         kinds.add(ValueKind.ARRAY);
         JsonShape element = elements == null ? new JsonShape(depth + 1) : elements;
         elements = element;
-        while (in.nextToken() != JsonToken.END_ARRAY) { element.add(in); }
+        while (in.nextToken() != JsonToken.END_ARRAY) {
+          element.add(in);
+        }
       }
       case VALUE_TRUE, VALUE_FALSE -> kinds.add(ValueKind.BOOLEAN);
       case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> addNumber(in.getString());
@@ -105,8 +129,10 @@ public final class JsonShape {
     kinds.add(ValueKind.ROW);
     for (String name = in.nextName(); name != null; name = in.nextName()) {
       in.nextToken();
-      if (members.containsKey(name) || (members.size() < MAX_MEMBERS && name.matches("[^\\p{C}]{1,128}"))) { members.computeIfAbsent(name, it -> new JsonShape(depth + 1)).add(in); }
-      else {
+      if (members.containsKey(name)
+          || (members.size() < MAX_MEMBERS && name.matches("[^\\p{C}]{1,128}"))) {
+        members.computeIfAbsent(name, it -> new JsonShape(depth + 1)).add(in);
+      } else {
         truncated = true;
         in.skipChildren();
       }
@@ -143,7 +169,10 @@ public final class JsonShape {
     }
   }
 
-  boolean isMixed() { return kinds.size() > 1 && !kinds.stream().allMatch(it -> it == ValueKind.STRING || it.isTime()); }
+  boolean isMixed() {
+    return kinds.size() > 1
+        && !kinds.stream().allMatch(it -> it == ValueKind.STRING || it.isTime());
+  }
 
   /** Returns a type that reads all values. STRING reads any JSON value as text. */
   String type() {
@@ -152,7 +181,12 @@ public final class JsonShape {
       case DECIMAL -> numberType();
       case TIMESTAMP -> "TIMESTAMP(3)";
       case ARRAY -> "ARRAY<" + requireNonNull(elements).type() + ">";
-      case ROW -> truncated || members.isEmpty() ? "MAP<STRING, STRING>" : members.entrySet().stream().map(it -> QueryParser.quoteName(it.getKey()) + " " + it.getValue().type()).collect(joining(", ", "ROW<", ">"));
+      case ROW ->
+          truncated || members.isEmpty()
+              ? "MAP<STRING, STRING>"
+              : members.entrySet().stream()
+                  .map(it -> QueryParser.quoteName(it.getKey()) + " " + it.getValue().type())
+                  .collect(joining(", ", "ROW<", ">"));
       default -> kind.name();
     };
   }
@@ -160,8 +194,15 @@ public final class JsonShape {
   /** Leaves room for larger numbers than the sample has, and for cents. */
   private String numberType() {
     int places = scale == 0 ? 0 : Math.max(2, scale);
-    if (places == 0 && integerDigits <= 18) { return "BIGINT"; }
-    else if (integerDigits + places > SqlTypes.MAX_PRECISION) { return integerDigits > 300 ? "STRING" : "DOUBLE"; }
-    return "DECIMAL(" + (integerDigits + places <= 14 ? 18 : SqlTypes.MAX_PRECISION) + "," + places + ")";
+    if (places == 0 && integerDigits <= 18) {
+      return "BIGINT";
+    } else if (integerDigits + places > SqlTypes.MAX_PRECISION) {
+      return integerDigits > 300 ? "STRING" : "DOUBLE";
+    }
+    return "DECIMAL("
+        + (integerDigits + places <= 14 ? 18 : SqlTypes.MAX_PRECISION)
+        + ","
+        + places
+        + ")";
   }
 }

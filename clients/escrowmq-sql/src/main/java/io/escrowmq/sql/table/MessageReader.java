@@ -21,7 +21,10 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Turns the messages of a topic into rows of a table. A message that does not fit throws {@link RowException}. */
+/**
+ * Turns the messages of a topic into rows of a table. A message that does not fit throws {@link
+ * RowException}.
+ */
 public final class MessageReader {
   private final TableDefinition table;
   private final BodyCodec body;
@@ -30,30 +33,44 @@ public final class MessageReader {
   private final Optional<TagFilter> tags;
   private final Map<Integer, Expression> computed = new LinkedHashMap<>();
 
-  public MessageReader(TableDefinition table, ScriptSettings settings, ExpressionCompiler expressions) {
+  public MessageReader(
+      TableDefinition table, ScriptSettings settings, ExpressionCompiler expressions) {
     this.table = table;
     this.body = new BodyCodec(table, settings);
     this.scalars = table.scalarText(settings.zone());
     this.required = new RequiredColumns(table, it -> true);
     this.tags = Optional.ofNullable(table.options().get("tags")).map(TagFilter::of);
     for (int i = 0; i < table.columns().size(); i++) {
-      if (table.columns().get(i).source() instanceof ColumnDefinition.Computed column && (i == table.timeColumn() || !ExpressionCompiler.isProcessingTime(column.expression()))) {
+      if (table.columns().get(i).source() instanceof ColumnDefinition.Computed column
+          && (i == table.timeColumn()
+              || !ExpressionCompiler.isProcessingTime(column.expression()))) {
         computed.put(i, expressions.compile(column.expression()));
       }
     }
   }
 
-  /** Returns whether a table needs more than the bodies, which makes the broker unpack record batches. */
+  /**
+   * Returns whether a table needs more than the bodies, which makes the broker unpack record
+   * batches.
+   */
   public static boolean needsMetadata(TableDefinition table) {
-    return table.options().containsKey("tags") || table.columns().stream().anyMatch(it -> it.source() instanceof ColumnDefinition.Metadata);
+    return table.options().containsKey("tags")
+        || table.columns().stream()
+            .anyMatch(it -> it.source() instanceof ColumnDefinition.Metadata);
   }
 
-  public boolean accepts(InputMessage<byte[]> message) { return tags.isEmpty() || tags.get().matches(message.message().tag()); }
+  public boolean accepts(InputMessage<byte[]> message) {
+    return tags.isEmpty() || tags.get().matches(message.message().tag());
+  }
 
   /** Reads a message of a table that needs no metadata. */
-  public Row read(byte[] bytes) { return read(bytes, null); }
+  public Row read(byte[] bytes) {
+    return read(bytes, null);
+  }
 
-  public Row read(InputMessage<byte[]> message) { return read(Objects.requireNonNullElse(message.message().value(), new byte[0]), message); }
+  public Row read(InputMessage<byte[]> message) {
+    return read(Objects.requireNonNullElse(message.message().value(), new byte[0]), message);
+  }
 
   private Row read(byte[] bytes, @Nullable InputMessage<byte[]> message) {
     try {
@@ -69,15 +86,19 @@ public final class MessageReader {
     int next = 0;
     for (int i = 0; i < values.length; i++) {
       ColumnDefinition column = table.columns().get(i);
-      if (column.isInBody()) { values[i] = bodyColumns.get(next++); }
-      else if (column.source() instanceof ColumnDefinition.Metadata metadata) { values[i] = metadata(column, metadata.key(), requireNonNull(message)); }
+      if (column.isInBody()) {
+        values[i] = bodyColumns.get(next++);
+      } else if (column.source() instanceof ColumnDefinition.Metadata metadata) {
+        values[i] = metadata(column, metadata.key(), requireNonNull(message));
+      }
     }
     Row row = Row.of(values);
     computed.forEach((index, expression) -> values[index] = expression.evaluate(row));
     return row;
   }
 
-  private @Nullable Object metadata(ColumnDefinition column, String key, InputMessage<byte[]> input) {
+  private @Nullable Object metadata(
+      ColumnDefinition column, String key, InputMessage<byte[]> input) {
     StreamMessage<byte[]> message = input.message();
     return switch (key) {
       case "sent" -> input.sent().toEpochMilli();
@@ -85,8 +106,17 @@ public final class MessageReader {
       case "id" -> parse(input.id(), column);
       case "tag" -> parse(message.tag(), column);
       case "ordering-key" -> parse(message.orderingKey(), column);
-      case "keys" -> ValueKind.of(column.type()) == ValueKind.ARRAY ? message.keys() : parse(String.join(" ", message.keys()), column);
-      default -> parse(message.properties().getOrDefault(key.substring(ColumnDefinition.Metadata.PROPERTY_PREFIX.length()), ""), column);
+      case "keys" ->
+          ValueKind.of(column.type()) == ValueKind.ARRAY
+              ? message.keys()
+              : parse(String.join(" ", message.keys()), column);
+      default ->
+          parse(
+              message
+                  .properties()
+                  .getOrDefault(
+                      key.substring(ColumnDefinition.Metadata.PROPERTY_PREFIX.length()), ""),
+              column);
     };
   }
 
@@ -98,19 +128,40 @@ public final class MessageReader {
     }
   }
 
-  /** Reads a message of a table with a PRIMARY KEY as its key, followed by its row or by null for a deletion. */
+  /**
+   * Reads a message of a table with a PRIMARY KEY as its key, followed by its row or by null for a
+   * deletion.
+   */
   public Row readChange(InputMessage<byte[]> input) {
     StreamMessage<byte[]> message = input.message();
-    String key = message.orderingKey().isEmpty() ? String.join(" ", message.keys()) : message.orderingKey();
-    if (key.isEmpty()) { throw misfit("the message has no ordering key; the producer must send the PRIMARY KEY as the ordering key"); }
-    if (message.value() == null || Boolean.parseBoolean(message.properties().get("TOMBSTONE"))) { return Row.of(key, null); }
+    String key =
+        message.orderingKey().isEmpty() ? String.join(" ", message.keys()) : message.orderingKey();
+    if (key.isEmpty()) {
+      throw misfit(
+          "the message has no ordering key; the producer must send the PRIMARY KEY as the ordering key");
+    }
+    if (message.value() == null || Boolean.parseBoolean(message.properties().get("TOMBSTONE"))) {
+      return Row.of(key, null);
+    }
     Row row = read(input);
     String expected = OrderingKeys.of(table, table.primaryKey(), row.select(table.primaryKey()));
-    if (!expected.equals(key)) { throw misfit("the ordering key " + SqlValues.quote(key) + " must equal the PRIMARY KEY " + SqlValues.quote(expected)); }
+    if (!expected.equals(key)) {
+      throw misfit(
+          "the ordering key "
+              + SqlValues.quote(key)
+              + " must equal the PRIMARY KEY "
+              + SqlValues.quote(expected));
+    }
     return Row.of(key, row);
   }
 
   private RowException misfit(String cause) {
-    return new RowException("the message does not fit table " + table.name() + " (line " + table.position().line() + "): " + cause);
+    return new RowException(
+        "the message does not fit table "
+            + table.name()
+            + " (line "
+            + table.position().line()
+            + "): "
+            + cause);
   }
 }

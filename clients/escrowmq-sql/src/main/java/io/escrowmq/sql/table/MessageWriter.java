@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/** Turns rows with all columns of a table into messages. A row that does not fit throws {@link RowException}. */
+/**
+ * Turns rows with all columns of a table into messages. A row that does not fit throws {@link
+ * RowException}.
+ */
 public final class MessageWriter {
   private final TableDefinition table;
   private final List<Integer> orderingKey;
@@ -28,7 +31,9 @@ public final class MessageWriter {
     this.required = new RequiredColumns(table, ColumnDefinition::isWritable);
   }
 
-  public boolean hasMetadata() { return !orderingKey.isEmpty() || !metadataColumns.isEmpty(); }
+  public boolean hasMetadata() {
+    return !orderingKey.isEmpty() || !metadataColumns.isEmpty();
+  }
 
   public byte[] body(Row row) {
     try {
@@ -40,10 +45,17 @@ public final class MessageWriter {
 
   public StreamMessage<byte[]> message(Row row) {
     try {
-      StreamMessage<byte[]> message = new StreamMessage<>(OrderingKeys.of(table, orderingKey, row.select(orderingKey)), "", List.of(), Map.of(), body(row));
+      StreamMessage<byte[]> message =
+          new StreamMessage<>(
+              OrderingKeys.of(table, orderingKey, row.select(orderingKey)),
+              "",
+              List.of(),
+              Map.of(),
+              body(row));
       for (int index : metadataColumns) {
         Object value = row.get(index);
-        message = value == null ? message : withMetadata(message, table.columns().get(index), value);
+        message =
+            value == null ? message : withMetadata(message, table.columns().get(index), value);
       }
       return message;
     } catch (IllegalArgumentException e) {
@@ -51,19 +63,31 @@ public final class MessageWriter {
     }
   }
 
-  private StreamMessage<byte[]> withMetadata(StreamMessage<byte[]> message, ColumnDefinition column, Object value) {
-    if (value instanceof List<?> keys) { return message.withKeys(keys.stream().filter(Objects::nonNull).map(String::valueOf).toArray(String[]::new)); }
+  private StreamMessage<byte[]> withMetadata(
+      StreamMessage<byte[]> message, ColumnDefinition column, Object value) {
+    if (value instanceof List<?> keys) {
+      return message.withKeys(
+          keys.stream().filter(Objects::nonNull).map(String::valueOf).toArray(String[]::new));
+    }
     String key = ((ColumnDefinition.Metadata) column.source()).key();
     String text = table.scalarText(null).print(value, column.type());
     return switch (key) {
       case "tag" -> message.withTag(text);
       case "ordering-key" -> message.withOrderingKey(text);
       case "keys" -> text.isBlank() ? message : message.withKeys(text.strip().split(" +", -1));
-      default -> message.withProperty(key.substring(ColumnDefinition.Metadata.PROPERTY_PREFIX.length()), text);
+      default ->
+          message.withProperty(
+              key.substring(ColumnDefinition.Metadata.PROPERTY_PREFIX.length()), text);
     };
   }
 
   private RowException misfit(IllegalArgumentException cause) {
-    return new RowException("the result does not fit table " + table.name() + " (line " + table.position().line() + "): " + cause.getMessage());
+    return new RowException(
+        "the result does not fit table "
+            + table.name()
+            + " (line "
+            + table.position().line()
+            + "): "
+            + cause.getMessage());
   }
 }

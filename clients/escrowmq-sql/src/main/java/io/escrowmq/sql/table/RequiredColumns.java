@@ -13,11 +13,17 @@ public final class RequiredColumns {
   /** Covers the NOT NULL, PRIMARY KEY and WATERMARK columns that pass a test. */
   public RequiredColumns(TableDefinition table, Predicate<ColumnDefinition> test) {
     this.table = table;
-    this.required = table.indexesOf(test).stream().mapToInt(it -> it).filter(it -> isRequired(table, it)).toArray();
+    this.required =
+        table.indexesOf(test).stream()
+            .mapToInt(it -> it)
+            .filter(it -> isRequired(table, it))
+            .toArray();
   }
 
   public static boolean isRequired(TableDefinition table, int column) {
-    return table.columns().get(column).notNull() || table.primaryKey().contains(column) || column == table.timeColumn();
+    return table.columns().get(column).notNull()
+        || table.primaryKey().contains(column)
+        || column == table.timeColumn();
   }
 
   /** Checks a row with all columns of the table, and throws {@link IllegalArgumentException}. */
@@ -25,7 +31,11 @@ public final class RequiredColumns {
     for (int index : required) {
       if (row.get(index) == null) {
         String rule = table.primaryKey().contains(index) ? "in the PRIMARY KEY" : "NOT NULL";
-        throw new IllegalArgumentException("column " + table.columns().get(index).name() + " is missing or null, but is " + (index == table.timeColumn() ? "the WATERMARK column" : rule));
+        throw new IllegalArgumentException(
+            "column "
+                + table.columns().get(index).name()
+                + " is missing or null, but is "
+                + (index == table.timeColumn() ? "the WATERMARK column" : rule));
       }
     }
     return row;
