@@ -49,6 +49,7 @@ import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.core.env.Environment;
 import org.springframework.messaging.converter.JacksonJsonMessageConverter;
@@ -284,6 +285,7 @@ public class EscrowAutoConfiguration {
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnClass(Topology.class)
   @EnableConfigurationProperties(EscrowStreamsProperties.class)
+  @Import(SqlScriptsConfiguration.class)
   static class WithStreams {
     @Bean
     @ConditionalOnMissingBean
@@ -292,9 +294,13 @@ public class EscrowAutoConfiguration {
     }
   }
 
-  /** For applications with topologies and metrics. */
+  /**
+   * For applications with topologies and metrics. The import registers the topologies of scripts
+   * first.
+   */
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnClass({Topology.class, MeterBinder.class})
+  @Import(SqlScriptsConfiguration.class)
   static class WithTaskMeters {
     @Bean
     @ConditionalOnBean(Topology.class)
