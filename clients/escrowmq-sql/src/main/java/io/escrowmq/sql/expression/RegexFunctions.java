@@ -6,7 +6,6 @@ import com.google.re2j.PatternSyntaxException;
 import io.escrowmq.sql.row.SqlTypes;
 import io.escrowmq.sql.row.SqlValues;
 import java.util.Iterator;
-import java.util.Map;
 
 /** LIKE and regular expressions, on RE2/J, whose time for one match is linear in the input. */
 final class RegexFunctions {
@@ -19,11 +18,8 @@ final class RegexFunctions {
   private RegexFunctions() {}
 
   static void register(FunctionRegistry functions) {
-    Map.of("LIKE", 0, "ILIKE", Pattern.CASE_INSENSITIVE)
-        .forEach((name, flags) -> {
-          functions.implement(name, call -> like(call, flags));
-          functions.implement("NOT " + name, call -> LogicFunctions.not(like(call, flags)));
-        });
+    functions.implement("LIKE", call -> like(call, 0));
+    functions.implement("ILIKE", call -> like(call, Pattern.CASE_INSENSITIVE));
     functions.define(
         "REGEXP",
         "STRING, STRING",

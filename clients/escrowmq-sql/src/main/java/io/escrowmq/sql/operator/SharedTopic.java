@@ -2,6 +2,7 @@ package io.escrowmq.sql.operator;
 
 import io.escrowmq.sql.row.Row;
 import io.escrowmq.sql.row.RowFormat;
+import io.escrowmq.sql.script.Position;
 import io.escrowmq.sql.table.MessageReader;
 import io.escrowmq.streams.InputMessage;
 import io.escrowmq.streams.Stream;
@@ -33,6 +34,11 @@ final class SharedTopic {
 
   /** Adds a table, before the topology starts, and returns its rows. */
   Stream<Row> add(MessageReader reader, int timeColumn) {
+    if (members.stream().anyMatch(it -> (it.timeColumn() < 0) != (timeColumn < 0))) {
+      // The send times of one table would otherwise close the windows of the other.
+      throw Position.UNKNOWN.refuse(
+          "tables of one topic share their watermark; give all of them a WATERMARK, or none");
+    }
     int index = members.size();
     members.add(new Member(reader, timeColumn));
     return tagged.filter(it -> it.getLong(0) == index).map(it -> it.getRow(2), RowFormat.INSTANCE);

@@ -18,6 +18,7 @@ import org.apache.calcite.sql.SqlNode;
 import org.apache.calcite.sql.SqlUtil;
 import org.apache.calcite.sql.fun.SqlBetweenOperator;
 import org.apache.calcite.sql.fun.SqlCase;
+import org.apache.calcite.sql.fun.SqlLikeOperator;
 import org.apache.calcite.sql.fun.SqlStdOperatorTable;
 import org.apache.calcite.sql.parser.SqlParserPos;
 import org.apache.calcite.sql.type.SqlTypeName;
@@ -41,6 +42,7 @@ final class CallConverter implements SqlRexConvertletTable {
           (context, it) -> convert(context, it, it.getOperandList().subList(0, 1));
       case CASE -> (context, it) -> convert(context, it, branches((SqlCase) it));
       case BETWEEN -> CallConverter::between;
+      case LIKE, SIMILAR, RLIKE -> CallConverter::like;
       default -> (context, it) -> convert(context, it, it.getOperandList());
     };
   }
@@ -79,6 +81,16 @@ final class CallConverter implements SqlRexConvertletTable {
     }
     branches.add(requireNonNull(call.getElseOperand()));
     return branches;
+  }
+
+  private static RexNode like(SqlRexContext context, SqlCall call) {
+    if (call.getOperator() instanceof SqlLikeOperator operator && operator.isNegated()) {
+      SqlCall positive = operator.not().createCall(call.getParserPosition(), call.getOperandList());
+      return context
+          .getRexBuilder()
+          .makeCall(call.getParserPosition(), SqlStdOperatorTable.NOT, like(context, positive));
+    }
+    return convert(context, call, call.getOperandList());
   }
 
   private static RexNode between(SqlRexContext context, SqlCall call) {

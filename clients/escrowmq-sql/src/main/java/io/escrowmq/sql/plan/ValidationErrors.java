@@ -11,6 +11,21 @@ import org.apache.calcite.runtime.CalciteContextException;
 
 /** Turns Calcite's exceptions into errors with a place and a remedy. */
 final class ValidationErrors {
+  /** Parts of Calcite's messages, with their remedies. The first match applies. */
+  private static final List<Map.Entry<String, String>> REMEDIES =
+      List.of(
+          Map.entry("is ambiguous", "put the table's name before it"),
+          Map.entry("is not being grouped", "add it to GROUP BY, or use an aggregate such as MAX"),
+          Map.entry("<TIMESTAMP(3)> - <TIMESTAMP(3)>", "use TIMESTAMPDIFF(SECOND, earlier, later)"),
+          Map.entry("Illegal use of 'NULL'", "give it a type, as in CAST(NULL AS INT)"),
+          Map.entry("Cast function cannot", "use CASE, or for times TO_TIMESTAMP_LTZ or EXTRACT"),
+          Map.entry(
+              "Cannot specify IGNORE NULLS", "aggregates always skip NULL, so remove the clause"),
+          Map.entry("Table '", "name the table, window or subquery with AS, and use that name"),
+          Map.entry("Cannot apply", "convert a value with CAST"),
+          Map.entry("Type mismatch", "convert a value with CAST"),
+          Map.entry("Illegal mixing", "convert a value with CAST"));
+
   private ValidationErrors() {}
 
   static InvalidScriptException explain(Throwable failure, Map<String, List<String>> columns) {
@@ -47,15 +62,11 @@ final class ValidationErrors {
       return columns.entrySet().stream()
           .map(it -> "; " + it.getKey() + " has " + String.join(", ", it.getValue()))
           .collect(joining());
-    } else if (message.contains("is ambiguous")) {
-      return "; put the table's name before it";
-    } else if (message.contains("is not being grouped")) {
-      return "; add it to GROUP BY, or use an aggregate such as MAX";
-    } else if (message.contains("<TIMESTAMP(3)> - <TIMESTAMP(3)>")) {
-      return "; use TIMESTAMPDIFF(SECOND, earlier, later)";
     }
-    return message.matches("(Cannot apply|Type mismatch|Illegal mixing).*")
-        ? "; convert a value with CAST"
-        : "";
+    return REMEDIES.stream()
+        .filter(it -> message.contains(it.getKey()))
+        .map(it -> "; " + it.getValue())
+        .findFirst()
+        .orElse("");
   }
 }

@@ -26,8 +26,8 @@ public final class QueryParser {
   /** Reserved words that are more likely misplaced syntax than names. */
   private static final Set<String> CLAUSE_WORDS =
       Set.of(
-          "SELECT", "FROM", "WHERE", "AS", "BY", "ON", "AND", "OR", "NOT", "JOIN", "HAVING", "THEN",
-          "WHEN", "ELSE", "DEFINE", "NULL");
+          "SELECT", "FROM", "WHERE", "AS", "BY", "ON", "AND", "OR", "NOT", "JOIN", "HAVING", "CASE",
+          "THEN", "WHEN", "ELSE", "DEFINE", "NULL");
 
   private QueryParser() {}
 

@@ -1,0 +1,88 @@
+package io.escrowmq.sql;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class SqlTrialTest {
+  private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
+
+  private static SqlMessage message(int second, String json) {
+    return new SqlMessage(
+        "t",
+        "id-" + second,
+        "",
+        "",
+        List.of(),
+        Map.of(),
+        START.plusSeconds(second),
+        START.plusSeconds(second),
+        json.replace('\'', '"').getBytes(UTF_8));
+  }
+
+  @Test
+  void describesJsonAndRawTopics() {
+    List<SqlMessage> sample =
+        List.of(
+            message(
+                0, "{'value':1,'a`;':'x','mixed':1,'ts':'2026-01-01T00:00:00Z','r':{'user':[1]}}"),
+            message(1, "{'value':2.5,'mixed':'x','ts':'2026-01-01T00:00:01Z'}"));
+    assertThat(Sql.describe("t", sample))
+        .isEqualTo(
+            """
+            CREATE TABLE t (
+              `value` DECIMAL(18,2),
+              `a``;` STRING,
+              -- mixed has values of mixed types; STRING reads them all as text
+              ts TIMESTAMP(3),
+              r ROW<`user` ARRAY<BIGINT>>,
+              WATERMARK FOR ts AS ts - INTERVAL '5' SECOND
+            );\
+            """);
+    assertThat(SqlTrial.start("SELECT * FROM t", List.of(), sample).poll()).hasSize(2);
+    assertThat(SqlTrial.start("SELECT * FROM t", List.of(), List.of(message(0, "21.5"))).poll())
+        .containsExactly(
+            new SqlTrial.Result(
+                "result", "{\"body\":21.50,\"arrived\":\"2026-01-01T00:00:00Z\"}", false));
+  }
+
+  @Test
+  void explainsWhyThereAreNoMoreResults() {
+    SqlTrial trial =
+        SqlTrial.start(
+            """
+            CREATE TABLE t (v INT, typo INT, ts TIMESTAMP(3), WATERMARK FOR ts AS ts);
+            SELECT 6 / SUM(v) AS q FROM TUMBLE(TABLE t, DESCRIPTOR(ts), INTERVAL '1' MINUTE) WHERE v >= 0 GROUP BY window_start, window_end\
+            """,
+            List.of(),
+            List.of(
+                message(0, "{'v':1,'ts':'2026-01-01T00:00Z'}"),
+                message(1, "{'v':-1,'ts':'2026-01-01T00:00Z'}"),
+                message(2, "broken"),
+                message(60, "{'v':0,'ts':'2026-01-01T00:01Z'}")));
+    trial.feed(
+        List.of(
+            message(100, "{'v':1,'ts':'2026-01-01T00:00Z'}"),
+            message(120, "{'v':2,'ts':'2026-01-01T00:02Z'}")),
+        START.plusSeconds(130));
+    assertThat(trial.poll()).containsExactly(new SqlTrial.Result("result", "{\"q\":6}", false));
+    trial.finish(START.plusSeconds(131));
+    assertThat(trial.poll()).containsExactly(new SqlTrial.Result("result", "{\"q\":3}", true));
+    SqlTrial.Statistics statistics = trial.statistics();
+    assertThat(statistics).isEqualTo(new SqlTrial.Statistics(6, 1, 2, 1, 1, statistics.errors()));
+    assertThat(statistics.errors().toString()).contains("not valid JSON", "division by zero");
+    assertThat(trial.warnings()).singleElement().asString().contains("member typo");
+  }
+
+  @Test
+  void findsTheInputTopicsWithoutValidating() {
+    assertThat(
+            SqlTrial.inputTopics(
+                "CREATE TABLE a (x INT) WITH ('topic' = 'a-1'); CREATE VIEW v AS SELECT * FROM a; WITH w AS (SELECT * FROM b) SELECT * FROM v, w, TUMBLE(TABLE c, DESCRIPTOR(ts), INTERVAL '1' HOUR) AS d"))
+        .containsExactly("a-1", "b", "c");
+  }
+}
