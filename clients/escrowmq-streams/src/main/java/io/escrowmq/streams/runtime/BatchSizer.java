@@ -42,6 +42,12 @@ final class BatchSizer {
   private int events = 64;
   private int singlesLeft;
 
+  /**
+   * A rerun has only one round. Otherwise, cheap rounds could raise the count again and lead to the
+   * same overflow for ever.
+   */
+  private boolean rerun;
+
   int events() {
     return isSingle() ? 1 : events;
   }
@@ -68,7 +74,7 @@ final class BatchSizer {
   }
 
   boolean hasRoom(double fill, long tookMs) {
-    return fill < MAX_FILL && tookMs < maxBatchMs;
+    return !rerun && fill < MAX_FILL && tookMs < maxBatchMs;
   }
 
   /** Called when the task runner's set of tasks has changed. */
@@ -78,11 +84,13 @@ final class BatchSizer {
 
   /** Called when a batch has ended with a commit. */
   void committed() {
+    rerun = false;
     maxBatchMs = Math.min(MAX_BATCH_MS, GROWTH * maxBatchMs);
   }
 
   /** Called when a batch was too large. */
   void overflowed() {
+    rerun = true;
     singlesLeft = events == MIN_EVENTS ? MIN_EVENTS : 0;
     events = Math.max(MIN_EVENTS, events / 4);
   }

@@ -21,4 +21,13 @@ final class BatchSizerTest {
     batchSizer.slowStart();
     assertThat(batchSizer.hasRoom(0, 20)).isFalse();
   }
+
+  @Test
+  void aRerunCommitsAfterItsFirstRound() {
+    BatchSizer overflowing = new BatchSizer();
+    overflowing.overflowed();
+    assertThat(overflowing.hasRoom(0, 0)).isFalse();
+    overflowing.committed();
+    assertThat(overflowing.hasRoom(0, 0)).isTrue();
+  }
 }
