@@ -2,6 +2,7 @@ package io.escrowmq.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Collections;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -90,6 +91,53 @@ final class JoinsTest {
             .formatted(windows("a"));
     assertThat(TimedQueryRun.of(query).send("a", "x 1 1", "y 2 9", "z 1 10").finalResults())
         .containsExactlyInAnyOrder("y 2", "z 1");
+  }
+
+  @Test
+  void aRowOfAWindowMayHaveMorePartnersThanFitIntoOneCommit() {
+    TimedQueryRun run =
+        TimedQueryRun.of(
+            "SELECT l.n, r.n AS m FROM %s l FULL JOIN %s r USING (window_start, window_end, k)"
+                .formatted(windows("a"), windows("b")));
+    run.streams()
+        .together(() -> run.send("b", Collections.nCopies(4_100, "x 2 1").toArray(String[]::new)));
+    assertThat(run.send("a", "x 1 2", "- 3 2").send("b", "- 4 2").results()).isEmpty();
+    assertThat(run.finalResults()).hasSize(4_102).containsOnly("1 2.0", "3 null", "null 4.0");
+  }
+
+  @Test
+  void threeTablesJoinThroughWhere() {
+    String query =
+        "SELECT c.n FROM a, b, a c WHERE a.k = b.k AND c.k = b.k AND b.ts = a.ts + INTERVAL '1' SECOND AND c.ts BETWEEN b.ts AND b.ts + 2 * INTERVAL '1' SECOND";
+    assertThat(
+            TimedQueryRun.of(query)
+                .send("a", "x 1 1", "x 2 4", "x 3 5")
+                .send("b", "x 0 2")
+                .results())
+        .containsExactly("2");
+  }
+
+  @Test
+  void oneEventLooksUpTwoVersions() {
+    String query =
+        AS_OF.formatted("a.ts")
+            + " JOIN rates FOR SYSTEM_TIME AS OF a.ts AS base ON base.k = 'y' WHERE base.n = 5";
+    assertThat(
+            TimedQueryRun.of(query)
+                .send("a", "x 1 2", "x 2 4")
+                .send("rates", "x 60 1", "y 5 3")
+                .finalResults())
+        .containsExactly("2 60");
+  }
+
+  @Test
+  void aLookupByAProcessingTimeColumnConvertsThePartsOfItsKey() {
+    TimedQueryRun run =
+        TimedQueryRun.of(
+            "CREATE TABLE fees (k STRING, n INT, fee INT, PRIMARY KEY (k, n) NOT ENFORCED);",
+            "SELECT f.fee FROM (SELECT *, PROCTIME() AS p FROM b) e LEFT JOIN fees FOR SYSTEM_TIME AS OF e.p AS f ON f.n = e.n AND e.k = f.k");
+    run.streams().send("fees", ScriptRun.message("{'k':'x','n':2,'fee':9}").withOrderingKey("x/2"));
+    assertThat(run.send("b", "x 2.0 1", "x 2.5 1").results()).containsExactly("9", "null");
   }
 
   @Test

@@ -101,6 +101,15 @@ final class OverAndRankingTest {
   }
 
   @Test
+  void aRankingMayBeAViewAndPartitionByAnExpression() {
+    TimedQueryRun run =
+        TimedQueryRun.of(
+            "CREATE VIEW v AS SELECT UPPER(k) AS u, n, ROW_NUMBER() OVER (PARTITION BY UPPER(k) ORDER BY n) AS place FROM a;",
+            "SELECT u, n FROM v WHERE place = 1");
+    assertThat(run.send("a", "x 5 1", "X 6 1", "X 4 1").results()).containsExactly("X 5", "X 4");
+  }
+
+  @Test
   void aWindowIsRankedWhenItCloses() {
     TimedQueryRun run =
         TimedQueryRun.of(

@@ -117,7 +117,9 @@ record OverPartitions(StoredColumns stored, RexWindow window, TranslationContext
 
   Keyed<Row, Row> keyBy(String store) {
     Function<Row, Row> key = key();
-    return stored.rows().keyBy(store + "-key", row -> key.apply(row), RowFormat.INSTANCE);
+    return stored
+        .rows()
+        .keyBy(context.state().stepName(store, "key"), row -> key.apply(row), RowFormat.INSTANCE);
   }
 
   /** Applies 'forget-after' to a store that would otherwise keep each key for ever. */

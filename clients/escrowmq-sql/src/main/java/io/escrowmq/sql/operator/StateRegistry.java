@@ -1,5 +1,8 @@
 package io.escrowmq.sql.operator;
 
+import static java.util.Objects.requireNonNull;
+
+import io.escrowmq.sql.expression.Digests;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -10,6 +13,8 @@ import java.util.Map;
 public final class StateRegistry {
   /** Leaves room for the suffixes of steps within the library's 48 characters. */
   private static final int MAX_NAME_LENGTH = 40;
+
+  private static final int STEP_DIGEST_LENGTH = 7;
 
   private final Map<String, String> signatures = new LinkedHashMap<>();
   private final List<String> unbounded = new ArrayList<>();
@@ -28,6 +33,18 @@ public final class StateRegistry {
     }
     signatures.put(name, signature);
     return name;
+  }
+
+  /**
+   * Names a step that repartitions the rows of a store. Brokers keep the queues of removed steps,
+   * so the name depends on the signature: a later store of the same name must not read rows with
+   * other columns.
+   */
+  String stepName(String store, String role) {
+    return Signatures.shorten(store + "-" + role, MAX_NAME_LENGTH)
+        + "-"
+        + Digests.hex("SHA-256", requireNonNull(signatures.get(store)))
+            .substring(0, STEP_DIGEST_LENGTH);
   }
 
   void markUnbounded(String store) {

@@ -68,7 +68,8 @@ record TemporalJoinBuilder(
     // Events in transit have the stored columns, so the step has a signature although it has no
     // store.
     String step =
-        context.store("lookup", "keys " + keySignature(left) + "; columns " + left.signature());
+        context.repartition(
+            "lookup", "keys " + keySignature(left) + "; columns " + left.signature());
     Stream<Row> pairs =
         left.rows()
             .keyBy(step, row -> key.apply(row), Format.text())
@@ -111,7 +112,9 @@ record TemporalJoinBuilder(
         events
             .merge(versions)
             .keyBy(
-                store + "-key", it -> (String) it.get(VersionedTableProcessor.KEY), Format.text())
+                context.state().stepName(store, "key"),
+                it -> (String) it.get(VersionedTableProcessor.KEY),
+                Format.text())
             .inOrder(grace)
             .late(context.lateTopic(), lateFormat(store, left, right))
             .process(store, RowFormat.INSTANCE, new VersionedTableProcessor(), RowFormat.INSTANCE)

@@ -165,6 +165,11 @@ public final class TranslationContext {
     return name;
   }
 
+  /** Registers a step that repartitions rows without storing them, and returns the step's name. */
+  String repartition(String kind, String signature) {
+    return state.stepName(state.add(owner, kind, signature), "key");
+  }
+
   void unbounded(String store) {
     state.markUnbounded(store);
   }
