@@ -48,6 +48,7 @@
     <module>protocols/protocol-mqtt</module>
     <module>protocols/protocol-coap</module>
     <module>tools/console</module>
+    <module>lib/job-protocol</module>
     <module>core/server-settings</module>
     <module>tools/command-line</module>
     <module>mq-server</module>
@@ -78,6 +79,7 @@
     <module>tests/client-tests/spring-boot-3</module>
     <module>tools/migration</module>
     <module>tools/storage-check</module>
+    <module>core/job-worker</module>
     <module>tools/packaging</module>
     <module>clients/escrowmq-openmessaging-core</module>
     <module>clients/escrowmq-openmessaging</module>

@@ -111,6 +111,11 @@
     </dependency>
     <dependency>
       <groupId>io.escrowmq</groupId>
+      <artifactId>job-protocol</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.escrowmq</groupId>
       <artifactId>server-settings</artifactId>
       <version>${project.version}</version>
     </dependency>

@@ -25,6 +25,11 @@
     </dependency>
     <dependency>
       <groupId>io.escrowmq</groupId>
+      <artifactId>job-protocol</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.escrowmq</groupId>
       <artifactId>mq-node</artifactId>
     </dependency>
     <dependency>

@@ -61,6 +61,20 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <!-- The servers of the tests start this program, so it must be packaged first. -->
+      <groupId>io.escrowmq</groupId>
+      <artifactId>job-worker</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>io.escrowmq</groupId>
       <artifactId>dev-mqtt</artifactId>
       <scope>test</scope>

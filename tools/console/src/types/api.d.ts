@@ -370,6 +370,45 @@ interface StreamSummary {
   homes: string[];
 }
 
+interface Job {
+  name: string;
+  state: string;
+  error?: string;
+  version: number;
+  owner: string;
+  appliedAt: string;
+  script: string;
+  inputs: string[];
+  outputs: string[];
+  lag: number;
+  deliveries: Array<{table: string; destination: string; group: string; lag: number; error?: string}>;
+}
+
+interface JobChangeResult {
+  version: number;
+  keptState: string[];
+  newState: string[];
+  droppedState: string[];
+  unboundedState: string[];
+  waiting: number;
+  warnings: string[];
+}
+
+interface TrialRow {
+  table: string;
+  values: Record<string, string | null>;
+  incomplete: boolean;
+}
+
+interface TrialStatistics {
+  read: number;
+  filtered: number;
+  failed: number;
+  late: number;
+  waiting: number;
+  errors: string[];
+}
+
 interface StreamList {
   applications: StreamSummary[];
   silent: Array<{broker: string; detail: string}>;

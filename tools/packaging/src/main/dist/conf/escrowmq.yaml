@@ -397,6 +397,23 @@
 # How many stream applications a broker keeps.
 #escrowmq.streams.max-applications: 100
 
+# ---- jobs ----
+
+# Heap of the process that runs all SQL jobs of a server, and of the process that plans and tries scripts.
+#escrowmq.jobs.heap: 256MB
+# How many SQL jobs compute at the same time. Default: half of the cores.
+#escrowmq.jobs.cores:
+# How long a job may compute without a pause before the server restarts the worker.
+#escrowmq.jobs.slice-timeout: 30s
+# How long planning a script, or one step of a trial run, may take.
+#escrowmq.jobs.plan-timeout: 10s
+# File with the web hooks and databases to which jobs may deliver. Changes need no restart. Default: none.
+#escrowmq.jobs.destinations-file:
+# Folder of jars with Java functions for SQL. The jars are trusted like the server. Default: none.
+#escrowmq.jobs.functions-dir:
+# Further JVM options for the worker and the planner, separated by blanks.
+#escrowmq.jobs.java-options: ''
+
 # ---- retained ----
 
 # Maximum number of retained messages of MQTT and CoAP.

@@ -75,10 +75,10 @@ export function address(method, path, query = {}) {
  *
  * @param {string} method
  * @param {string} path below /api/v1, its parts encoded
- * @param {{query?: Record<string, any>, body?: object, signal?: AbortSignal}} [more]
- * @returns {Promise<any>} the response's JSON
+ * @param {{query?: Record<string, any>, body?: object, signal?: AbortSignal, isStream?: boolean}} [more]
+ * @returns {Promise<any>} the response's JSON, or with `isStream` its body
  */
-export async function request(method, path, {query, body, signal} = {}) {
+export async function request(method, path, {query, body, signal, isStream} = {}) {
   /** @type {Record<string, string>} */
   const headers = {Accept: 'application/json', 'X-Requested-With': 'console'};
   const csrf = session.get()?.csrf;
@@ -96,7 +96,7 @@ export async function request(method, path, {query, body, signal} = {}) {
   }).catch(lost);
   lostSince.set(null);
   if (answer.ok) {
-    return answer.status === 204 ? null : answer.json();
+    return answer.status === 204 ? null : isStream ? answer.body : answer.json();
   }
   const error = new ApiError(answer.status, await answer.json().catch(() => ({})));
   if (error.code === 'SESSION_ENDED') {

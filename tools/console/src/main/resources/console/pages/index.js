@@ -10,7 +10,6 @@ import {Messages} from './messages.js';
 import {OverviewPage} from './overview.js';
 import {Sagas} from './sagas.js';
 import {Search} from './search.js';
-import {Streams} from './streams.js';
 import {Topics} from './topics.js';
 import {Transactions} from './transactions.js';
 
@@ -23,7 +22,8 @@ export const PAGES = [
   {name: 'overview', view: OverviewPage},
   {name: 'transactions', view: Transactions, count: 'transactions'},
   {name: 'sagas', view: Sagas},
-  {name: 'streams', view: Streams, count: 'streams'},
+  {name: 'streams', view: lazy(async () => (await import('./streams.js')).Streams), count: 'streams'},
+  {name: 'sql', view: lazy(async () => (await import('./sql.js')).Sql)},
   {name: 'topics', view: Topics},
   {name: 'groups', view: Groups, count: 'groups'},
   {name: 'messages', view: Messages},

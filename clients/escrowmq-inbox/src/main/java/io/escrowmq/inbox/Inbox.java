@@ -6,6 +6,9 @@ import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -41,6 +44,9 @@ public final class Inbox {
    * @deprecated Use {@link #MAX_CHARACTERS}.
    */
   @Deprecated public static final int MOST_CHARACTERS = MAX_CHARACTERS;
+
+  /** The maximum number of messages for {@link #onceEach}. */
+  public static final int MAX_BATCH_SIZE = 1024;
 
   private static final Pattern NAME = Pattern.compile("[A-Za-z_][A-Za-z0-9_]{0,62}");
 
@@ -186,6 +192,48 @@ public final class Inbox {
     return true;
   }
 
+  /**
+   * Runs the work once, in the connection's open transaction, for those of several messages that
+   * the group has not processed. Unless there are duplicates, one statement writes the rows of all
+   * messages. The caller commits and then acknowledges all messages. If the work or the database
+   * fails, this method rolls the transaction back. The exceptions are those of {@link
+   * #once(Connection, String, String, byte[], Work)}.
+   *
+   * @param contents the content of each message by its key, in the order of processing; at most
+   *     {@link #MAX_BATCH_SIZE}
+   * @return the keys that were passed to the work; empty if all messages were duplicates
+   */
+  public <X extends Exception> List<String> onceEach(
+      Connection connection, String group, Map<String, byte[]> contents, BatchWork<X> work)
+      throws X, SQLException {
+    if (contents.size() > MAX_BATCH_SIZE) {
+      throw new IllegalArgumentException(
+          "a batch may have " + MAX_BATCH_SIZE + " messages, not " + contents.size());
+    }
+    List<InboxEntry> entries = new ArrayList<>();
+    contents.forEach((key, content) -> entries.add(InboxEntry.of(group, key, content)));
+    for (InboxEntry entry : entries) {
+      checkInsert(connection, entry);
+    }
+    long nowMs = clock.millis();
+    boolean complete = false;
+    try {
+      List<InboxEntry> inserted =
+          InboxDialect.of(connection).insertEach(connection, table, entries, nowMs);
+      List<String> keys = inserted.stream().map(InboxEntry::messageKey).toList();
+      if (!keys.isEmpty()) {
+        work.on(connection, keys);
+        new InboxRow(table, inserted.get(0), nowMs).verify(connection);
+      }
+      complete = true;
+      return keys;
+    } finally {
+      if (!complete) {
+        rollBack(connection);
+      }
+    }
+  }
+
   /** Rolls back on failure, so that a caller that commits anyway keeps no part of the work. */
   private static void verify(Connection connection, InboxRow row) throws SQLException {
     try {
@@ -210,6 +258,14 @@ public final class Inbox {
   }
 
   private Optional<InboxRow> insert(Connection connection, InboxEntry entry) throws SQLException {
+    checkInsert(connection, entry);
+    long nowMs = clock.millis();
+    return InboxDialect.of(connection).insert(connection, table, entry, nowMs)
+        ? Optional.of(new InboxRow(table, entry, nowMs))
+        : Optional.empty();
+  }
+
+  private static void checkInsert(Connection connection, InboxEntry entry) throws SQLException {
     check("group", entry.group());
     check("message key", entry.messageKey());
     if (connection.getAutoCommit()) {
@@ -217,10 +273,6 @@ public final class Inbox {
           "auto-commit is on, so changes could commit without the inbox record: switch"
               + " auto-commit off, or use once(DataSource, ...)");
     }
-    long nowMs = clock.millis();
-    return InboxDialect.of(connection).insert(connection, table, entry, nowMs)
-        ? Optional.of(new InboxRow(table, entry, nowMs))
-        : Optional.empty();
   }
 
   /**

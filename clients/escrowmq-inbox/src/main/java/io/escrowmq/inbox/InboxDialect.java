@@ -9,7 +9,10 @@ import java.sql.Savepoint;
 import java.sql.Statement;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import javax.sql.DataSource;
@@ -87,6 +90,45 @@ enum InboxDialect {
             e);
       }
       throw e;
+    }
+  }
+
+  /**
+   * Inserts the rows, and returns those that did not exist. Duplicates are rare, so a batch with a
+   * duplicate is inserted again row by row.
+   */
+  List<InboxEntry> insertEach(
+      Connection connection, String table, List<InboxEntry> entries, long nowMs)
+      throws SQLException {
+    if (entries.size() > 1 && insertAllOrNone(connection, table, entries, nowMs)) {
+      return entries;
+    }
+    List<InboxEntry> inserted = new ArrayList<>();
+    for (InboxEntry entry : entries) {
+      if (insert(connection, table, entry, nowMs)) {
+        inserted.add(entry);
+      }
+    }
+    return inserted;
+  }
+
+  private static boolean insertAllOrNone(
+      Connection connection, String table, List<InboxEntry> entries, long nowMs)
+      throws SQLException {
+    String sql =
+        "insert into "
+            + table
+            + " (consumer_group, message_key, processed_at_ms, content_hash) values "
+            + String.join(", ", Collections.nCopies(entries.size(), "(?, ?, ?, ?)"));
+    try (PreparedStatement statement = connection.prepareStatement(sql)) {
+      int parameter = 0;
+      for (InboxEntry entry : entries) {
+        statement.setString(++parameter, entry.group());
+        statement.setString(++parameter, entry.messageKey());
+        statement.setLong(++parameter, nowMs);
+        statement.setString(++parameter, entry.contentHash());
+      }
+      return insertWithSavepoint(connection, statement);
     }
   }
 

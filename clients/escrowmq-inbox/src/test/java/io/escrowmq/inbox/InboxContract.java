@@ -21,8 +21,10 @@ import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
@@ -63,6 +65,36 @@ abstract class InboxContract {
   }
 
   /** Three deliveries of one step: the first rolls back while two wait for it. */
+  @Test
+  void onceEachPassesOnlyNewMessagesAndRollsBackAfterAFailure() throws Exception {
+    byte[] content = {1};
+    List<String> processed = new ArrayList<>();
+    BatchWork<RuntimeException> work = (connection, keys) -> processed.addAll(keys);
+    Map<String, byte[]> first = new TreeMap<>(Map.of("a", content, "b", content));
+    Map<String, byte[]> second = new TreeMap<>(Map.of("0", content, "b", content, "c", content));
+    try (Connection open = fresh().getConnection()) {
+      open.setAutoCommit(false);
+      assertThat(inbox.onceEach(open, GROUP, first, work)).containsExactly("a", "b");
+      open.commit();
+      assertThatThrownBy(() ->
+              inbox.onceEach(
+                  open,
+                  GROUP,
+                  second,
+                  (connection, keys) -> {
+                    throw new IllegalStateException("failed");
+                  }))
+          .hasMessage("failed");
+      open.commit();
+      assertThat(inbox.onceEach(open, GROUP, second, work)).containsExactly("0", "c");
+      assertThat(inbox.onceEach(open, GROUP, first, work)).isEmpty();
+      assertThatThrownBy(
+              () -> inbox.onceEach(open, GROUP, Map.of("a", new byte[0], "d", content), work))
+          .isInstanceOf(ReusedKeyException.class);
+    }
+    assertThat(processed).containsExactly("a", "b", "0", "c");
+  }
+
   @Test
   void ofAllWhoComeToAStepOneFindsItNew() throws Exception {
     DataSource steps = empty();

@@ -321,6 +321,7 @@ final class BrokerComponents {
         new BrokerSagaAdmin(
             engines.sagas(), sagaDependencies(), core.settings().transactions().fourEyes()),
         engines.streams().admin(),
+        core.authority().jobTable(),
         deviceSupport.admin(),
         core.quotas(),
         core.audit(),

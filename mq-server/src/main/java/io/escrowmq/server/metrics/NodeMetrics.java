@@ -5,6 +5,7 @@ import io.escrowmq.node.EscrowNode;
 import io.escrowmq.node.RunningServer;
 import io.escrowmq.node.ShardStatsAggregator;
 import io.escrowmq.server.NodeLifecycle;
+import io.escrowmq.server.jobs.JobSupervisor;
 import io.escrowmq.server.tls.CertificateWatcher;
 import io.escrowmq.server.tracing.SpanCounters;
 import io.escrowmq.spi.protocol.BrokerException;
@@ -36,6 +37,7 @@ final class NodeMetrics implements MultiCollector {
 
   private final NodeLifecycle lifecycle;
   private final CertificateWatcher certificates;
+  private final JobSupervisor jobs;
   private final Optional<SpanCounters> spans;
   private final MetricHelp help = new MetricHelp();
   private final TimeSource time = TimeSource.system();
@@ -45,7 +47,9 @@ final class NodeMetrics implements MultiCollector {
       NodeLifecycle lifecycle,
       CertificateWatcher certificates,
       Optional<SpanCounters> spans,
+      JobSupervisor jobs,
       PrometheusRegistry registry) {
+    this.jobs = jobs;
     this.spans = spans;
     this.lifecycle = lifecycle;
     this.certificates = certificates;
@@ -100,6 +104,7 @@ final class NodeMetrics implements MultiCollector {
         ConsumerMetrics.add(broker, nowMs, gaugeCollector);
         UndecidedTransactionMetrics.add(broker, nowMs, gaugeCollector);
         StreamApplicationMetrics.add(broker, nowMs, gaugeCollector);
+        JobMetrics.add(broker, jobs, gaugeCollector);
         QuotaMetrics.add(broker, gaugeCollector);
       }
       return gaugeCollector;

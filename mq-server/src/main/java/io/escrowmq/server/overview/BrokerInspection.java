@@ -2,6 +2,7 @@ package io.escrowmq.server.overview;
 
 import io.escrowmq.certificates.CertificateState;
 import io.escrowmq.node.NodeHealth;
+import io.escrowmq.server.jobs.JobSupervisor;
 import io.escrowmq.server.overview.Finding.Code;
 import io.escrowmq.server.overview.GroupLags.Cause;
 import io.escrowmq.server.streams.BrokerStreamSnapshot;
@@ -24,6 +25,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -84,6 +86,24 @@ public final class BrokerInspection {
         inspection.findings.stream().noneMatch(it -> it.severity() == Finding.Severity.ACT),
         List.copyOf(inspection.findings),
         new Overview.Counts(transactions, groups, deadLetters, streams));
+  }
+
+  /**
+   * Returns an overview that also has the findings about SQL jobs, whose status the broker does not
+   * know.
+   */
+  public static Overview withJobs(
+      Overview overview, BrokerServices broker, JobSupervisor jobs, long nowMs) {
+    BrokerInspection inspection = new BrokerInspection(broker, nowMs, Optional.empty());
+    new JobInspection(inspection, nowMs).inspect(broker, jobs);
+    List<Finding> findings =
+        Stream.concat(overview.findings().stream(), inspection.findings.stream())
+            .sorted(Comparator.comparing(Finding::severity))
+            .toList();
+    return new Overview(
+        findings.stream().noneMatch(it -> it.severity() == Finding.Severity.ACT),
+        findings,
+        overview.counts());
   }
 
   private void health(NodeHealth health) {

@@ -85,6 +85,14 @@ public record Finding(
     STREAM_STALLED(Severity.ACT),
     /** A stream application is running but does not keep up. */
     STREAM_BEHIND(Severity.LOOK),
+    /** An SQL job has ended the worker repeatedly, so the server has stopped the job. */
+    JOB_FAILED(Severity.ACT),
+    /** An SQL job cannot start or proceed, or its last change is incomplete. */
+    JOB_NOT_RUNNING(Severity.ACT),
+    /** The destination of an SQL job has been unavailable for a minute, or rejects a message. */
+    JOB_DELIVERY_FAILING(Severity.ACT),
+    /** The file with the destinations of SQL jobs has become missing or invalid. */
+    DESTINATIONS_FILE_UNUSABLE(Severity.ACT),
     /** A group has unconsumed messages and no consumer. */
     GROUP_WITHOUT_MEMBER(Severity.ACT),
     /** A group has unconsumed messages and has had no consumer for a long time. */

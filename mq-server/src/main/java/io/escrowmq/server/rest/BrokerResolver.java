@@ -79,6 +79,14 @@ public record BrokerResolver(
     return !broker().streams().inputs(group).isEmpty();
   }
 
+  /**
+   * Returns the broker of the current request without permission checks, for the side effects of a
+   * change that the caller is allowed to make.
+   */
+  public BrokerServices unchecked() {
+    return broker();
+  }
+
   private BrokerServices broker() {
     String name = request.getParameter(BROKER);
     if (lifecycle.require() instanceof EscrowCluster cluster && name != null) {

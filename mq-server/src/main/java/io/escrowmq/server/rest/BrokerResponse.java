@@ -45,14 +45,14 @@ public record BrokerResponse(int status, String type, String body) {
   }
 
   /** Returns the same error with a different detail, and with a sentence appended to the hint. */
-  BrokerResponse withDetail(String detail, String moreHint) {
+  public BrokerResponse withDetail(String detail, String moreHint) {
     return of(
         new ApiException(
             HttpStatus.valueOf(status), text("code"), detail, text("hint") + moreHint));
   }
 
   /** Returns a member of a problem response, or the whole body if there is no such member. */
-  String text(String member) {
+  public String text(String member) {
     try {
       return JSON.readTree(body).path(member).asString(body);
     } catch (JacksonException e) {

@@ -1,6 +1,7 @@
 package io.escrowmq.server.rest;
 
 import io.escrowmq.http.api.ContentType;
+import io.escrowmq.http.api.JsonRequests;
 import io.escrowmq.node.EscrowCluster;
 import io.escrowmq.server.NodeLifecycle;
 import io.escrowmq.server.rest.AnsweredBy.RouteTarget;
@@ -39,7 +40,7 @@ import org.springframework.web.filter.OncePerRequestFilter;
  * {@code BodyLimitFilter}.
  */
 @Component
-final class ClusterForwarding extends OncePerRequestFilter {
+public final class ClusterForwarding extends OncePerRequestFilter {
 
   private static final List<String> FORWARDED_HEADERS =
       List.of(
@@ -153,7 +154,12 @@ final class ClusterForwarding extends OncePerRequestFilter {
       HttpServletResponse response)
       throws IOException {
     HttpResponse<InputStream> brokerResponse =
-        send(cluster, broker, request, new byte[0], BodyHandlers.ofInputStream());
+        send(
+            cluster,
+            broker,
+            request,
+            request.getInputStream().readAllBytes(),
+            BodyHandlers.ofInputStream());
     response.setStatus(brokerResponse.statusCode());
     for (String header : FORWARDED_HEADERS) {
       brokerResponse
@@ -306,5 +312,36 @@ final class ClusterForwarding extends OncePerRequestFilter {
     response.setStatus(brokerResponse.status());
     response.setContentType(brokerResponse.type());
     response.getOutputStream().write(brokerResponse.body().getBytes(StandardCharsets.UTF_8));
+  }
+
+  /**
+   * Calls another route of a broker with the credentials of a request.
+   *
+   * @throws ApiException if the broker is unavailable or rejects the call
+   */
+  public BrokerResponse post(
+      EscrowCluster cluster, String broker, HttpServletRequest original, String path, Record body) {
+    HttpServletRequest request =
+        new HttpServletRequestWrapper(original) {
+          @Override
+          public String getMethod() {
+            return "POST";
+          }
+
+          @Override
+          public String getRequestURI() {
+            return getContextPath() + path;
+          }
+        };
+    BrokerResponse response =
+        forward(cluster, broker, request, JsonRequests.MAPPER.writeValueAsBytes(body));
+    if (!response.ok()) {
+      throw new ApiException(
+          HttpStatus.valueOf(response.status()),
+          response.text("code"),
+          response.text("detail"),
+          response.text("hint"));
+    }
+    return response;
   }
 }

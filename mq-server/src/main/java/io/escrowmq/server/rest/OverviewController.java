@@ -1,6 +1,7 @@
 package io.escrowmq.server.rest;
 
 import io.escrowmq.server.NodeLifecycle;
+import io.escrowmq.server.jobs.JobSupervisor;
 import io.escrowmq.server.overview.BrokerInspection;
 import io.escrowmq.server.overview.Overview;
 import io.escrowmq.server.tls.CertificateWatcher;
@@ -15,16 +16,22 @@ import org.springframework.web.bind.annotation.RestController;
 @RequiresRole(Role.LOOK)
 @RequestMapping("/api/v1/overview")
 record OverviewController(
-    BrokerResolver brokers, NodeLifecycle lifecycle, CertificateWatcher certificates) {
+    BrokerResolver brokers,
+    NodeLifecycle lifecycle,
+    CertificateWatcher certificates,
+    JobSupervisor jobs) {
 
   /** Lists the conditions that need an operator's attention, most urgent first. */
   @GetMapping
   Overview overview() {
-    return BrokerInspection.of(
-        brokers.current(),
-        lifecycle.require().health(),
-        certificates.states(),
-        TimeSource.system().nowMs(),
-        brokers.brokerNameIfSeveral());
+    Overview overview =
+        BrokerInspection.of(
+            brokers.current(),
+            lifecycle.require().health(),
+            certificates.states(),
+            TimeSource.system().nowMs(),
+            brokers.brokerNameIfSeveral());
+    return BrokerInspection.withJobs(
+        overview, brokers.current(), jobs, TimeSource.system().nowMs());
   }
 }

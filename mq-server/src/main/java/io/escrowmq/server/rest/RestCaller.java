@@ -42,7 +42,7 @@ public record RestCaller(HttpServletRequest request) {
       Pattern.compile("[^@\\s\\p{Cntrl}]{1,60}@[^@\\s\\p{Cntrl}]{1,60}");
 
   /** Returns the caller, which is anonymous if the server does not authenticate users. */
-  Caller current() {
+  public Caller current() {
     return request.getAttribute(PRINCIPAL) instanceof Principal user
         ? Caller.of(user, address(), OmissionNotice.Reason.of(request)::note)
         : Caller.NOBODY;

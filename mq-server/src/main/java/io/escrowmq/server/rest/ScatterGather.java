@@ -72,7 +72,7 @@ public record ScatterGather(
   }
 
   /** Sends the request to each broker in turn, and returns the responses by broker name. */
-  Map<String, BrokerResponse> sendToAll(Map<String, String> changedParameters) {
+  public Map<String, BrokerResponse> sendToAll(Map<String, String> changedParameters) {
     Map<String, BrokerResponse> responses = new LinkedHashMap<>();
     brokers.forEach(broker -> responses.put(broker, send(broker, changedParameters)));
     return responses;

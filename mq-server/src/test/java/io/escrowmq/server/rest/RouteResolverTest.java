@@ -24,6 +24,57 @@ import org.springframework.web.servlet.mvc.method.annotation.RequestMappingHandl
 /** Who answers a request where servers share a store, by the annotations of all controllers. */
 final class RouteResolverTest {
 
+  private static final List<String> ROUTES_WITHOUT_BROKER =
+      List.of(
+          "GET /api/v1/backups/{id} THIS_SERVER",
+          "POST /api/v1/backups THIS_SERVER",
+          "GET /api/v1/cluster THIS_SERVER",
+          "GET /api/v1/cluster/status THIS_SERVER",
+          "POST /api/v1/cluster/drain THIS_SERVER",
+          "DELETE /api/v1/cluster/drain THIS_SERVER",
+          "GET /api/v1/cluster/members THIS_SERVER",
+          "POST /api/v1/cluster/members FIRST_BROKER",
+          "DELETE /api/v1/cluster/members/{member} FIRST_BROKER",
+          "GET /api/v1/devices FIRST_BROKER",
+          "GET /api/v1/devices/session FIRST_BROKER",
+          "DELETE /api/v1/devices/session FIRST_BROKER",
+          "GET /api/v1/devices/retained FIRST_BROKER",
+          "DELETE /api/v1/devices/retained FIRST_BROKER",
+          "GET /api/v1/encryption-keys THIS_SERVER",
+          "POST /api/v1/groups EACH_BROKER",
+          "PUT /api/v1/links/{site} EACH_BROKER",
+          "DELETE /api/v1/links/{site} EACH_BROKER",
+          "GET /api/v1/openapi.json THIS_SERVER",
+          "GET /api/v1/jobs EACH_BROKER",
+          "GET /api/v1/jobs/{name} EACH_BROKER",
+          "PUT /api/v1/jobs/{name} EACH_BROKER",
+          "DELETE /api/v1/jobs/{name} EACH_BROKER",
+          "POST /api/v1/jobs/{name}/stop EACH_BROKER",
+          "POST /api/v1/jobs/{name}/start EACH_BROKER",
+          "GET /api/v1/topics/{name}/columns FIRST_BROKER",
+          "POST /api/v1/sql/try FIRST_BROKER",
+          "GET /api/v1/quotas ANY_BROKER",
+          "PUT /api/v1/quotas/defaults/{type} EACH_BROKER",
+          "DELETE /api/v1/quotas/defaults/{type} EACH_BROKER",
+          "PUT /api/v1/quotas/{type}/{name} EACH_BROKER",
+          "DELETE /api/v1/quotas/{type}/{name} EACH_BROKER",
+          "GET /api/v1/session THIS_SERVER",
+          "POST /api/v1/session THIS_SERVER",
+          "DELETE /api/v1/session THIS_SERVER",
+          "GET /api/v1/session/methods THIS_SERVER",
+          "POST /api/v1/session/oidc/start THIS_SERVER",
+          "POST /api/v1/session/oidc/finish THIS_SERVER",
+          "GET /api/v1/topics THIS_SERVER_FOR_ALL",
+          "POST /api/v1/topics EACH_BROKER",
+          "PUT /api/v1/topics/{name} EACH_BROKER",
+          "DELETE /api/v1/topics/{name} EACH_BROKER",
+          "GET /api/v1/users ANY_BROKER",
+          "GET /api/v1/users/{name} ANY_BROKER",
+          "PUT /api/v1/users/{name} EACH_BROKER",
+          "DELETE /api/v1/users/{name} EACH_BROKER",
+          "GET /api/v1/users/{name}/rights ANY_BROKER",
+          "PUT /api/v1/users/{name}/rights EACH_BROKER");
+
   private static final GenericWebApplicationContext CONTEXT =
       new GenericWebApplicationContext(new MockServletContext());
 
@@ -64,48 +115,7 @@ final class RouteResolverTest {
                 method + " " + route.getPatternValues().iterator().next() + " " + routeTarget);
           }
         });
-    assertThat(found)
-        .containsExactlyInAnyOrder(
-            "GET /api/v1/backups/{id} THIS_SERVER",
-            "POST /api/v1/backups THIS_SERVER",
-            "GET /api/v1/cluster THIS_SERVER",
-            "GET /api/v1/cluster/status THIS_SERVER",
-            "POST /api/v1/cluster/drain THIS_SERVER",
-            "DELETE /api/v1/cluster/drain THIS_SERVER",
-            "GET /api/v1/cluster/members THIS_SERVER",
-            "POST /api/v1/cluster/members FIRST_BROKER",
-            "DELETE /api/v1/cluster/members/{member} FIRST_BROKER",
-            "GET /api/v1/devices FIRST_BROKER",
-            "GET /api/v1/devices/session FIRST_BROKER",
-            "DELETE /api/v1/devices/session FIRST_BROKER",
-            "GET /api/v1/devices/retained FIRST_BROKER",
-            "DELETE /api/v1/devices/retained FIRST_BROKER",
-            "GET /api/v1/encryption-keys THIS_SERVER",
-            "POST /api/v1/groups EACH_BROKER",
-            "PUT /api/v1/links/{site} EACH_BROKER",
-            "DELETE /api/v1/links/{site} EACH_BROKER",
-            "GET /api/v1/openapi.json THIS_SERVER",
-            "GET /api/v1/quotas ANY_BROKER",
-            "PUT /api/v1/quotas/defaults/{type} EACH_BROKER",
-            "DELETE /api/v1/quotas/defaults/{type} EACH_BROKER",
-            "PUT /api/v1/quotas/{type}/{name} EACH_BROKER",
-            "DELETE /api/v1/quotas/{type}/{name} EACH_BROKER",
-            "GET /api/v1/session THIS_SERVER",
-            "POST /api/v1/session THIS_SERVER",
-            "DELETE /api/v1/session THIS_SERVER",
-            "GET /api/v1/session/methods THIS_SERVER",
-            "POST /api/v1/session/oidc/start THIS_SERVER",
-            "POST /api/v1/session/oidc/finish THIS_SERVER",
-            "GET /api/v1/topics THIS_SERVER_FOR_ALL",
-            "POST /api/v1/topics EACH_BROKER",
-            "PUT /api/v1/topics/{name} EACH_BROKER",
-            "DELETE /api/v1/topics/{name} EACH_BROKER",
-            "GET /api/v1/users ANY_BROKER",
-            "GET /api/v1/users/{name} ANY_BROKER",
-            "PUT /api/v1/users/{name} EACH_BROKER",
-            "DELETE /api/v1/users/{name} EACH_BROKER",
-            "GET /api/v1/users/{name}/rights ANY_BROKER",
-            "PUT /api/v1/users/{name}/rights EACH_BROKER");
+    assertThat(found).containsExactlyInAnyOrderElementsOf(ROUTES_WITHOUT_BROKER);
   }
 
   @ParameterizedTest

@@ -2,6 +2,7 @@ package io.escrowmq.spi.protocol;
 
 import io.escrowmq.spi.protocol.audit.AuditLog;
 import io.escrowmq.spi.protocol.devices.DeviceDesk;
+import io.escrowmq.spi.protocol.jobs.JobAdmin;
 import io.escrowmq.spi.protocol.letters.MessageDesk;
 import io.escrowmq.spi.protocol.quotas.QuotaAdmin;
 import io.escrowmq.spi.protocol.sagas.SagaDesk;
@@ -52,6 +53,11 @@ public interface Operations {
   /** Stream application administration. */
   default StreamDesk streamDesk() {
     throw new UnsupportedOperationException("this server does not support stream applications");
+  }
+
+  /** The stored SQL jobs. */
+  default JobAdmin jobs() {
+    throw new UnsupportedOperationException("this server does not support SQL jobs");
   }
 
   /** Device session administration. */

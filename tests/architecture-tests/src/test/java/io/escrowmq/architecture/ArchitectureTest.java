@@ -153,6 +153,9 @@ final class ArchitectureTest {
   void noProcessStartsAndNothingIsDeserialized() {
     noClasses()
         .that(predicate("run in a server", type -> !isTestkit(type)))
+        // The one exception starts the worker and the planner of SQL jobs.
+        .and()
+        .doNotHaveFullyQualifiedName("io.escrowmq.server.jobs.ChildProcess")
         .should()
         .dependOnClassesThat()
         .belongToAnyOf(ProcessBuilder.class, ObjectInputStream.class)

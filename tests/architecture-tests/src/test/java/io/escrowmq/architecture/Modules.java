@@ -16,6 +16,7 @@ final class Modules {
           Map.entry("spi.storage", Set.of()),
           Map.entry("certificates", Set.of()),
           Map.entry("codec", Set.of()),
+          Map.entry("job.protocol", Set.of("spi.protocol")),
           Map.entry("json.reader", Set.of()),
           Map.entry("http.api", Set.of("json.reader", "spi.protocol", "spi.storage")),
           Map.entry("spi.storage.testkit", Set.of("spi.storage")),
@@ -82,6 +83,7 @@ final class Modules {
           Map.entry(
               "server.settings",
               Set.of(
+                  "job.protocol",
                   "certificates",
                   "json.reader",
                   "server.checks",
@@ -124,6 +126,7 @@ final class Modules {
           Map.entry(
               "server",
               Set.of(
+                  "job.protocol",
                   "server.tracing",
                   "codec",
                   "http.api",
@@ -170,6 +173,7 @@ final class Modules {
           Map.entry(
               "tools.jackson",
               Set.of(
+                  "job.protocol",
                   "storage.jdbc",
                   "tx",
                   "http.api",

@@ -25,7 +25,6 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -135,6 +134,7 @@ final class RestRightsTableIT {
             .substring(route.indexOf(' ') + 1)
             .replaceAll("\\{(handle|id)}", handle)
             .replace("{scope}/{name}", "groups/" + GROUP)
+            .replace("jobs/{name}", "jobs/" + GROUP)
             .replace("{group}", GROUP)
             .replaceAll("\\{.*?}|\\*\\*", TOPIC);
     HttpRequest.Builder request =
@@ -143,7 +143,9 @@ final class RestRightsTableIT {
             .method(
                 route.substring(0, route.indexOf(' ')),
                 HttpRequest.BodyPublishers.ofString(
-                    Optional.ofNullable(BODIES.get(route)).orElse("{}")));
+                    route.endsWith("/sql/sample")
+                        ? "{\"topic\":\"secret\"}"
+                        : BODIES.getOrDefault(route, "{}")));
     if (!user.isEmpty()) {
       byte[] login = (user + ":" + user + "-secret").getBytes(StandardCharsets.UTF_8);
       request.header("Authorization", "Basic " + Base64.getEncoder().encodeToString(login));

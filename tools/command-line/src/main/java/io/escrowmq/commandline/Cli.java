@@ -7,6 +7,7 @@ import io.escrowmq.commandline.login.LoginCommand;
 import io.escrowmq.commandline.login.LogoutCommand;
 import io.escrowmq.commandline.machine.InstalledDefaults;
 import io.escrowmq.commandline.quotas.QuotaCommand;
+import io.escrowmq.commandline.sql.SqlCommand;
 import java.io.PrintWriter;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -30,6 +31,7 @@ import picocli.CommandLine.ScopeType;
       TransactionRulesCommand.class,
       SagaCommand.class,
       StreamsCommand.class,
+      SqlCommand.class,
       DeviceCommand.class,
       LinkCommand.class,
       ClusterCommand.class,

@@ -27,7 +27,8 @@ import org.apache.commons.io.FileUtils;
 record InstallationLayout(Path folder, SourceTree tree) {
 
   /** The programs, named after their modules. Their libraries are in the folder {@code lib/lib}. */
-  private static final List<String> PROGRAMS = List.of("mq-server", "migration", "storage-check");
+  private static final List<String> PROGRAMS =
+      List.of("mq-server", "migration", "storage-check", SourceTree.WORKER);
 
   private static final List<String> PAGES = List.of("README.md", "CHANGELOG.md", "LICENSE");
 
@@ -77,14 +78,17 @@ record InstallationLayout(Path folder, SourceTree tree) {
 
   /** Copies the programs with their libraries, and returns a checksum of all their bytes. */
   private static String copyPrograms(SourceTree tree, Path lib) throws IOException {
-    Path libraries = Files.createDirectories(lib.resolve("lib"));
+
     MessageDigest sum = DigestUtils.getSha256Digest();
     for (String program : PROGRAMS) {
       Path jar = tree.target(program).resolve(program + ".jar");
       if (!Files.exists(jar)) {
         throw new IOException(jar + " is missing: ./mq package builds it");
       }
-      copy(jar, lib.resolve(jar.getFileName()), sum);
+      // The worker has a folder of its own, so that Calcite is not among the server's libraries.
+      Path home = program.equals(SourceTree.WORKER) ? lib.resolve("worker") : lib;
+      Path libraries = Files.createDirectories(home.resolve("lib"));
+      copy(jar, home.resolve(jar.getFileName()), sum);
       for (String library : libraries(jar)) {
         Path target = libraries.resolve(Path.of(library).getFileName());
         if (!Files.exists(target)) {

@@ -16,6 +16,9 @@ import java.util.regex.Pattern;
  */
 record SourceTree(Path folder, String version, Instant time) {
 
+  /** The program that plans and runs SQL jobs. */
+  static final String WORKER = "job-worker";
+
   private static final Pattern VERSION = Pattern.compile("(?m)^ {2}<version>(.+)</version>");
   private static final Pattern TIME =
       Pattern.compile("<project.build.outputTimestamp>(.+)</project.build.outputTimestamp>");
@@ -37,7 +40,12 @@ record SourceTree(Path folder, String version, Instant time) {
 
   /** Returns the build directory of a program: the server, or a tool in {@code tools}. */
   Path target(String program) {
-    String module = program.equals("mq-server") ? program : "tools/" + program;
+    String module =
+        switch (program) {
+          case "mq-server" -> program;
+          case WORKER -> "core/" + program;
+          default -> "tools/" + program;
+        };
     return folder.resolve(module).resolve("target");
   }
 

@@ -29,7 +29,7 @@ final class InstallationLayoutIT {
   static void lay() throws IOException {
     SourceTree tree = SourceTree.at(Commands.tree());
     boolean listed =
-        Stream.of("mq-server", "migration", "storage-check")
+        Stream.of("mq-server", "migration", "storage-check", "job-worker")
             .allMatch(program -> Files.exists(tree.target(program).resolve("bom.json")));
     if (!listed) {
       System.out.println("left out: InstallationIT needs a build without Maven's offline mode");
@@ -53,6 +53,18 @@ final class InstallationLayoutIT {
     assertThat(installationLayout.folder().resolve("licenses/Apache-2.0.txt")).isNotEmptyFile();
     assertThat(licences).contains("The ANTLR Project", "BSD-3-Clause.txt");
     assertThat(installationLayout.folder().resolve("licenses/BSD-3-Clause.txt")).isNotEmptyFile();
+  }
+
+  @Test
+  void theJobWorkerIsInstalledAndCalciteIsNotAmongTheServersLibraries() {
+    Path folder = installationLayout.folder();
+    assertThat(folder.resolve("lib/worker/job-worker.jar")).isNotEmptyFile();
+    assertThat(folder.resolve("lib/worker/lib")).isDirectoryContaining("glob:**/calcite-core-*");
+    assertThat(folder.resolve("lib/lib"))
+        .isDirectoryNotContaining("glob:**/{calcite,escrowmq-sql}-*");
+    assertThat(folder.resolve("licenses/README.md"))
+        .content()
+        .contains("| calcite-core ", "| re2j ");
   }
 
   @Test

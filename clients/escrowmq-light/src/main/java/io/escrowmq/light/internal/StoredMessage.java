@@ -201,7 +201,7 @@ public record StoredMessage(
   }
 
   /** Returns the compression bits of the system flag. */
-  int compression() {
+  public int compression() {
     return systemFlag & (COMPRESSED | COMPRESSION);
   }
 

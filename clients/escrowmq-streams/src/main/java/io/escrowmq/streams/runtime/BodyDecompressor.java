@@ -14,7 +14,7 @@ import net.jpountz.xxhash.XXHashFactory;
  * Decompresses the body of an input message. The flags and frame formats are those of Apache
  * RocketMQ's {@code MessageSysFlag}, {@code Lz4Compressor} and {@code ZstdCompressor}.
  */
-final class BodyDecompressor {
+public final class BodyDecompressor {
   private static final int COMPRESSION_BITS = 0x701;
   private static final int LZ4 = 0x101;
   private static final int ZSTD = 0x201;
@@ -26,7 +26,7 @@ final class BodyDecompressor {
    *
    * @throws IllegalStateException if the body is damaged, or larger than 64 MiB when decompressed
    */
-  static byte[] decompress(byte[] body, int systemFlag) {
+  public static byte[] decompress(byte[] body, int systemFlag) {
     int compression = systemFlag & COMPRESSION_BITS;
     if (compression != LZ4 && compression != ZSTD) {
       return StoredMessage.decompress(ByteBuffer.wrap(body), systemFlag);

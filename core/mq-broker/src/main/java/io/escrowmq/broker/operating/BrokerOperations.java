@@ -7,6 +7,7 @@ import io.escrowmq.spi.protocol.Operations;
 import io.escrowmq.spi.protocol.RetentionReport;
 import io.escrowmq.spi.protocol.audit.AuditLog;
 import io.escrowmq.spi.protocol.devices.DeviceDesk;
+import io.escrowmq.spi.protocol.jobs.JobAdmin;
 import io.escrowmq.spi.protocol.letters.MessageDesk;
 import io.escrowmq.spi.protocol.quotas.QuotaAdmin;
 import io.escrowmq.spi.protocol.sagas.SagaDesk;
@@ -39,6 +40,7 @@ public record BrokerOperations(
     MessageDesk messageDesk,
     SagaDesk sagaDesk,
     StreamDesk streamDesk,
+    JobAdmin jobs,
     DeviceDesk deviceDesk,
     QuotaAdmin quotas,
     AuditLog auditLog,

@@ -2,11 +2,13 @@ package io.escrowmq.broker.operating;
 
 import io.escrowmq.broker.audit.AuditDescriptions;
 import io.escrowmq.broker.audit.StoredAuditLog;
+import io.escrowmq.broker.jobs.JobTable;
 import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.broker.runtime.TableScan;
 import io.escrowmq.broker.settings.SecuritySettings;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
+import io.escrowmq.spi.protocol.jobs.StoredJob;
 import io.escrowmq.spi.protocol.security.Acl;
 import io.escrowmq.spi.protocol.security.Acls;
 import io.escrowmq.spi.protocol.security.Authority;
@@ -45,6 +47,7 @@ public final class StoredAuthority implements Authority {
   private final boolean fourEyes;
   private final StoredAuditLog audit;
   private final UserTable userTable;
+  private final JobTable jobTable;
   private final Map<String, User> users = new ConcurrentSkipListMap<>();
   private final Map<String, Acl> acls = new ConcurrentSkipListMap<>();
 
@@ -65,6 +68,7 @@ public final class StoredAuthority implements Authority {
     this.settings = settings;
     this.fourEyes = fourEyes;
     this.audit = audit;
+    this.jobTable = new JobTable(storage, audit);
     this.userTable = new UserTable(storage, settings.keys(), audit, RandomBytesSource.system());
     userTable.load().forEach(user -> users.put(user.name(), user));
     TableScan.all(storage.tables(), AclCodec.TABLE)
@@ -77,6 +81,11 @@ public final class StoredAuthority implements Authority {
   /** Returns the stored rows of the users. */
   public UserTable userTable() {
     return userTable;
+  }
+
+  /** Returns the SQL jobs, which log in with permissions of their owners. */
+  public JobTable jobTable() {
+    return jobTable;
   }
 
   private Principal loadAllDevices() {
@@ -118,6 +127,9 @@ public final class StoredAuthority implements Authority {
 
   @Override
   public Optional<Principal> principal(String name) {
+    if (name.startsWith(StoredJob.LOGIN_PREFIX)) {
+      return jobTable.principal(name.substring(StoredJob.LOGIN_PREFIX.length()), principals::get);
+    }
     Principal user = principals.get(name);
     return user != null
         ? Optional.of(user)

@@ -5,7 +5,9 @@ import io.escrowmq.broker.runtime.ChunkedWrite;
 import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
+import io.escrowmq.spi.protocol.GroupConfig;
 import io.escrowmq.spi.protocol.TopicConfig;
+import io.escrowmq.spi.protocol.jobs.StoredJob;
 import io.escrowmq.spi.protocol.messages.MessageOrigin;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Mutation;
@@ -108,6 +110,7 @@ final class ApplicationRegistry {
 
   /** Stores the definition of the application that an instance runs. Blocks. */
   synchronized void define(String name, Open.Definition definition) {
+    checkNotNamedAfterJob(name, definition.plan());
     Optional<ApplicationState> before = find(name);
     before.ifPresent(this::deleteMarkedStores);
     ApplicationRow row = ApplicationRow.opened(name, before.map(ApplicationState::row), definition);
@@ -151,6 +154,18 @@ final class ApplicationRegistry {
       List<TaskName> _ = row.tasks(dependencies.broker(), topic -> queues.of(topic).size());
     }
     return started;
+  }
+
+  /** Protects the state of an SQL job from an application that has the same name by mistake. */
+  private void checkNotNamedAfterJob(String name, Plan plan) {
+    GroupConfig group = dependencies.readContext().checks().groups().stored(name);
+    if (group != null
+        && group.others().containsKey(StoredJob.GROUP_SETTING)
+        && !plan.description().contains("Version: " + StoredJob.LOGIN_PREFIX)) {
+      throw new StreamRejectedException(
+          "the name " + name + " belongs to an SQL job",
+          "Give the application another name, or delete the job.");
+    }
   }
 
   private void checkNew(String name) {

@@ -72,6 +72,7 @@ public final class NamedBroker implements BrokerServices {
         whole.messageDesk(),
         whole.sagaDesk(),
         whole.streamDesk(),
+        whole.jobs(),
         whole.deviceDesk(),
         whole.quotas(),
         whole.auditLog(),

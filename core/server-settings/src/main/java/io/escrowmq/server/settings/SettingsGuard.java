@@ -142,6 +142,7 @@ final class SettingsGuard implements EnvironmentPostProcessor, Ordered {
     problems.check(() -> IntakeSettingsFactory.from(settings.intake()), INTAKE);
     problems.check(() -> SiteSettingsFactory.from(settings), SiteSettingsFactory.LINK);
     problems.check(() -> CollectorCredentials.read(settings.tracing()), TracingSettings.PREFIX);
+    problems.check(settings.jobs()::checkFiles, EscrowSettings.PREFIX + ".jobs");
     List<Path> secrets = new ArrayList<>(settings.tracing().secretFiles());
     @Nullable Path checks = settings.transactions().checksFile();
     if (checks != null) {

@@ -8,6 +8,7 @@ import io.escrowmq.spi.protocol.Operations;
 import io.escrowmq.spi.protocol.RetentionReport;
 import io.escrowmq.spi.protocol.audit.AuditLog;
 import io.escrowmq.spi.protocol.devices.DeviceDesk;
+import io.escrowmq.spi.protocol.jobs.JobAdmin;
 import io.escrowmq.spi.protocol.letters.MessageDesk;
 import io.escrowmq.spi.protocol.quotas.QuotaAdmin;
 import io.escrowmq.spi.protocol.sagas.SagaDesk;
@@ -60,6 +61,11 @@ record CheckedOperations(
   @Override
   public StreamDesk streamDesk() {
     return new CheckedStreamDesk(operations.streamDesk(), permissionChecker);
+  }
+
+  @Override
+  public JobAdmin jobs() {
+    return new CheckedJobs(operations.jobs(), permissionChecker);
   }
 
   @Override

@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.util.Collections;
 import java.util.EnumSet;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -32,6 +33,7 @@ public final class Principal {
   private final EntryList defaults;
   private final Set<Role> roles;
   private final Origin origin;
+  private final @Nullable Delegation delegation;
 
   private enum Origin {
     STORE,
@@ -46,6 +48,16 @@ public final class Principal {
   }
 
   private Principal(User user, EntryList custom, EntryList defaults, Origin origin) {
+    this(user, custom, defaults, origin, null);
+  }
+
+  private Principal(
+      User user,
+      EntryList custom,
+      EntryList defaults,
+      Origin origin,
+      @Nullable Delegation delegation) {
+    this.delegation = delegation;
     this.origin = origin;
     this.user = user;
     this.custom = custom;
@@ -116,9 +128,37 @@ public final class Principal {
   }
 
   /**
+   * Returns the principal of a program that acts for this user, such as an SQL job. The program has
+   * this user's name and quotas, no role, and those permissions in the scope that this user has.
+   * Its secret only signs requests. The secret is derived from this user's, so that no further
+   * secret is stored.
+   *
+   * @param login the name under which {@link Authority#principal} knows the program
+   * @param context a text on which the secret depends
+   * @param scope permissions with one action each
+   * @throws IllegalStateException unless {@link #canSign}
+   */
+  public Principal delegate(String login, String context, List<Need> scope) {
+    byte[] key =
+        keyed("HmacSHA512").doFinal((login + "\n" + context).getBytes(StandardCharsets.UTF_8));
+    User program =
+        new User(
+            name(),
+            new Secret(HexFormat.of().formatHex(key)),
+            User.Type.NORMAL,
+            User.Status.ENABLED);
+    EntryList none = EntryList.of(List.of());
+    return new Principal(
+        program, none, none, origin, new Delegation(login, this, Set.copyOf(scope)));
+  }
+
+  /**
    * Returns the name under which {@link Authority#principal} has the current state of this login.
    */
   public String login() {
+    if (delegation != null) {
+      return delegation.login();
+    }
     return origin == Origin.CERTIFICATE ? certificateLogin(name()) : name();
   }
 
@@ -160,7 +200,7 @@ public final class Principal {
 
   /** Whether the text equals the user's secret. */
   public boolean knows(String secret) {
-    return user.secret().is(secret);
+    return delegation == null && user.secret().is(secret);
   }
 
   /** Whether the secret itself is known, which {@link #keyed} and {@link #sharedKey} need. */
@@ -230,6 +270,9 @@ public final class Principal {
    * @param from the peer's address
    */
   public Optional<String> refusal(Need need, InetAddress from) {
+    if (delegation != null) {
+      return delegation.refusal(need, from);
+    }
     if (superUser()) {
       return Optional.empty();
     }
@@ -254,6 +297,9 @@ public final class Principal {
    * @param from the peer's address
    */
   public Optional<PolicyEntry> denial(Need need, InetAddress from) {
+    if (delegation != null) {
+      return delegation.owner().denial(need, from);
+    }
     PolicyEntry denial = null;
     for (Action action : need.anyOf()) {
       PolicyEntry decisive = superUser() ? null : decisive(need.resource(), action, from);
@@ -283,6 +329,9 @@ public final class Principal {
    * actions and source addresses. Entries that apply only to device paths are omitted.
    */
   public List<ResourcePattern> deniedTopics() {
+    if (delegation != null) {
+      return delegation.owner().deniedTopics();
+    }
     return superUser()
         ? List.of()
         : Stream.concat(custom.byName().stream(), defaults.byName().stream())

@@ -111,6 +111,7 @@ final class DeniedTopicTest {
           "GroupProgress.of",
           "MessageDesk.recallable",
           "PullChecks.open",
+          "JobAdmin.list",
           "SagaDesk.list",
           "SagaDesk.sharedSteps",
           "StreamDesk.list",

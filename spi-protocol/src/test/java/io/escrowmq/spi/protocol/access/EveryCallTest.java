@@ -35,6 +35,7 @@ final class EveryCallTest {
           // Takes away only what the connection itself announced.
           "GroupServices.unregister",
           // Shows each caller what it may decide about.
+          "JobAdmin.list", // lists only the jobs that the caller may view
           "PullChecks.open",
           // A client without the right must get as far as the refusal that says so.
 

@@ -33,6 +33,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -72,6 +73,9 @@ record Samples(Principal user, String text, Message message) {
   }
 
   private Object container(Class<?> type, Type[] of) {
+    if (type == UnaryOperator.class) {
+      return UnaryOperator.identity();
+    }
     if (type == Optional.class) {
       return Optional.ofNullable(of(of[0]));
     }

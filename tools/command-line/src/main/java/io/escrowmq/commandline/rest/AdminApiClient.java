@@ -178,7 +178,19 @@ public final class AdminApiClient {
    * @throws CliException also if the response is truncated
    */
   public HttpHeaders download(String path, Map<String, Object> query, BodyConsumer target) {
-    HttpRequest.Builder request = request(path + queryString(query), credentialHeaders()).GET();
+    return stream(request(path + queryString(query), credentialHeaders()).GET(), target);
+  }
+
+  /** Posts JSON, and passes the response's body to the target while the body arrives. */
+  public void postAndStream(String path, Object body, BodyConsumer target) {
+    stream(
+        request(path, credentialHeaders())
+            .header("Content-Type", "application/json")
+            .POST(BodyPublishers.ofString(JSON.writeValueAsString(body))),
+        target);
+  }
+
+  private HttpHeaders stream(HttpRequest.Builder request, BodyConsumer target) {
     try (HttpClient client = client()) {
       HttpResponse<InputStream> response =
           client.send(request.build(), BodyHandlers.ofInputStream());

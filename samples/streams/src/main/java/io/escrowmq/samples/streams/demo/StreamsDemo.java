@@ -9,6 +9,7 @@ import io.escrowmq.samples.streams.AlertPage;
 import io.escrowmq.samples.streams.FraudAlert.Customer;
 import io.escrowmq.samples.streams.FraudAlert.Payment;
 import io.escrowmq.samples.streams.Shoppers;
+import io.escrowmq.samples.streams.sql.SqlDemo;
 import io.escrowmq.server.process.ServerProcess;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -63,7 +64,11 @@ public final class StreamsDemo implements DemoCommand.Run {
     // Otherwise the demo's own client would log warnings after each kill.
     LoggingSystem.get(StreamsDemo.class.getClassLoader())
         .setLogLevel(LoggingSystem.ROOT_LOGGER_NAME, LogLevel.ERROR);
-    System.exit(run(List.of(arguments), System.out, System.err));
+    List<String> words = List.of(arguments);
+    System.exit(
+        words.contains("--sql")
+            ? SqlDemo.run(words, System.out, System.err)
+            : run(words, System.out, System.err));
   }
 
   static int run(List<String> arguments, PrintStream out, PrintStream err) {

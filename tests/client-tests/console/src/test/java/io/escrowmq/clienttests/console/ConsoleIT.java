@@ -1,12 +1,14 @@
 package io.escrowmq.clienttests.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.AfterParameterizedClassInvocation;
 import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
@@ -28,6 +30,7 @@ final class ConsoleIT {
           Map.entry("sagas?key=trip-1", "trip-1"),
           Map.entry("streams", "receipts"),
           Map.entry("streams/receipts", "stopped in step"),
+          Map.entry("sql", "Click a topic"),
           Map.entry("topics", "orders"),
           Map.entry("topics/orders", "order-1"),
           Map.entry("groups", "mailer"),
@@ -219,6 +222,42 @@ final class ConsoleIT {
     browser.click("Delete…");
     browser.click(By.cssSelector("dialog button.danger"));
     browser.sees("No quotas");
+  }
+
+  @Test
+  void triesAQueryAndMarksTheErrorInAnother() {
+    browser.open("sql");
+    browser.write("script", "SELECT nothing FROM orders");
+    browser.click("Try");
+    browser.sees("line 1, column 8");
+    browser.press("note"); // replaces the marked word
+    browser.click("Try");
+    browser.sees("<b>gift</b>", "Rows read");
+  }
+
+  @Test
+  @Tag("campaign")
+  void followsAScriptAndSavesItAsAJob() {
+    browser.open("sql");
+    browser.write("script", "INSERT INTO notes SELECT note FROM orders;");
+    browser.click("orders");
+    await()
+        .atMost(Duration.ofMinutes(2))
+        .until(() -> browser.shows(By.cssSelector(".sql-topics button:enabled")));
+    browser.click("Follow");
+    browser.sees("<b>gift</b>", "Running…");
+    browser.click("Stop");
+    browser.click("Save as job…");
+    browser.write("name", "copy");
+    browser.sees("Version 1; messages to read", "sql apply copy");
+    browser.click("Apply");
+    browser.sees("running", "CREATE TABLE orders");
+    browser.click("Stop…");
+    browser.click(By.cssSelector("dialog button.primary"));
+    browser.sees("Start…");
+    browser.click("Delete…");
+    browser.click(By.cssSelector("dialog button.danger"));
+    browser.sees("Job copy deleted");
   }
 
   @Test

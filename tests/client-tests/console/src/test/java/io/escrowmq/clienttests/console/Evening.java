@@ -81,6 +81,7 @@ final class Evening implements AutoCloseable {
             "--escrowmq.security.admin-secret=" + SECRET,
             "--escrowmq.topics.auto-create=true",
             "--escrowmq.mqtt.port=0",
+            "--escrowmq.jobs.plan-timeout=2m",
             "--escrowmq.transactions.check-first=1s",
             "--escrowmq.transactions.check-interval=1s",
             "--escrowmq.transactions.check-max=1"));

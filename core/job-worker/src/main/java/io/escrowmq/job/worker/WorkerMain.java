@@ -1,0 +1,54 @@
+package io.escrowmq.job.worker;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.escrowmq.job.protocol.TimeSliceFile;
+import io.escrowmq.job.worker.planner.ScriptPlanner;
+import io.escrowmq.sql.SqlFunction;
+import java.io.BufferedOutputStream;
+import java.io.BufferedReader;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.InputStreamReader;
+import java.io.OutputStream;
+import java.nio.file.Path;
+import java.util.List;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The entry point of the worker and of the planner. A server starts the process and talks to it
+ * through standard input and output. The process opens no port, and exits at the end of its input.
+ */
+public final class WorkerMain {
+  private WorkerMain() {}
+
+  /**
+   * Runs the process.
+   *
+   * @param arguments {@code planner FUNCTIONS} or {@code worker FUNCTIONS TIME_SLICE_FILE}, where
+   *     FUNCTIONS is a folder or empty
+   */
+  public static void main(String[] arguments) {
+    OutputStream out = new BufferedOutputStream(new FileOutputStream(FileDescriptor.out));
+    BufferedReader in = new BufferedReader(new InputStreamReader(System.in, UTF_8));
+    // A function that prints must not corrupt the messages to the server.
+    System.setOut(System.err);
+    // The caller of a trial run gets its errors, which do not belong into the server's log.
+    System.setProperty("streams.log.level", arguments[0].equals("planner") ? "OFF" : "WARN");
+    int status = 0;
+    try {
+      List<SqlFunction> functions =
+          arguments[1].isEmpty() ? List.of() : FunctionLoader.load(Path.of(arguments[1]));
+      if (arguments[0].equals("planner")) {
+        new ScriptPlanner(functions).serve(in, out);
+      } else {
+        new JobWorker(functions, new TimeSliceFile(Path.of(arguments[2]))).serve(in, out);
+      }
+    } catch (Exception | Error e) {
+      LoggerFactory.getLogger(WorkerMain.class).error("{}", e.toString(), e);
+      status = 1;
+    }
+    // A function may never return, so the process does not wait for its threads.
+    Runtime.getRuntime().halt(status);
+  }
+}

@@ -1,0 +1,228 @@
+package io.escrowmq.job.worker.delivery;
+
+import static java.util.Objects.requireNonNull;
+
+import com.zaxxer.hikari.HikariConfig;
+import com.zaxxer.hikari.HikariDataSource;
+import io.escrowmq.inbox.Inbox;
+import io.escrowmq.inbox.ReusedKeyException;
+import io.escrowmq.job.protocol.JobDestination;
+import io.escrowmq.light.Received;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jdbi.v3.core.Handle;
+import org.jdbi.v3.core.Jdbi;
+import org.jdbi.v3.core.JdbiException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Writes messages as rows of a database table, exactly once: the rows and the messages' ids in
+ * {@code escrow_inbox} are one transaction.
+ */
+public final class DatabaseSink implements DeliverySink {
+  private static final Logger log = LoggerFactory.getLogger(DatabaseSink.class);
+  private static final int MAX_BATCH_SIZE = 256;
+  private static final int MAX_CONNECTIONS = 4;
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration STATEMENT_TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration INBOX_RETENTION = Duration.ofDays(7);
+  private static final Duration CLEAN_INTERVAL = Duration.ofMinutes(1);
+
+  /**
+   * After a start or a failure, old messages may be redelivered, and their rows must still exist.
+   */
+  private static final Duration CLEAN_DELAY = Duration.ofHours(1);
+
+  private static final int MIN_CLEANED_ROWS = 10_000;
+
+  private final DeliveredTable table;
+  private final DatabaseProduct product;
+  private final HikariDataSource pool;
+  private final Jdbi jdbi;
+  private final Inbox inbox = Inbox.create();
+  private final AtomicLong nextCleanNanos =
+      new AtomicLong(System.nanoTime() + CLEAN_DELAY.toNanos());
+  private volatile @Nullable TargetTable target;
+
+  DatabaseSink(DeliveredTable table, JobDestination.Jdbc database) {
+    this.table = table;
+    this.product = DatabaseProduct.of(database.url());
+    HikariConfig config = new HikariConfig();
+    config.setPoolName(table.group());
+    config.setJdbcUrl(database.url());
+    config.setUsername(database.username());
+    config.setPassword(database.password());
+    config.setMaximumPoolSize(MAX_CONNECTIONS);
+    config.setMinimumIdle(0);
+    config.setInitializationFailTimeout(-1);
+    config.setConnectionTimeout(CONNECT_TIMEOUT.toMillis());
+    config.setTransactionIsolation("TRANSACTION_READ_COMMITTED");
+    product.configure(config, STATEMENT_TIMEOUT);
+    this.pool = new HikariDataSource(config);
+    this.jdbi = Jdbi.create(pool);
+  }
+
+  /**
+   * Checks that the database has the inbox and a fitting table. Changes nothing.
+   *
+   * @throws IllegalArgumentException with the cause and the remedy
+   */
+  public static void check(DeliveredTable table, JobDestination.Jdbc database) {
+    try (DatabaseSink sink = new DatabaseSink(table, database);
+        Handle handle = sink.jdbi.open()) {
+      TargetTable _ = sink.target(handle);
+    } catch (DeliveryException | JdbiException | SQLException e) {
+      throw new IllegalArgumentException(
+          "table %s cannot be delivered to %s: %s"
+              .formatted(
+                  table.delivery().table(),
+                  table.delivery().destination(),
+                  classify(e).getMessage()),
+          e);
+    }
+  }
+
+  @Override
+  public int maxBatchSize() {
+    return MAX_BATCH_SIZE;
+  }
+
+  @Override
+  public int concurrency() {
+    return MAX_CONNECTIONS;
+  }
+
+  @Override
+  public void deliver(List<Received> messages) {
+    Map<String, byte[]> bodies = bodiesById(messages);
+    try (Handle handle = jdbi.open()) {
+      TargetTable resolved = target(handle);
+      handle.useTransaction(transaction ->
+          inbox.onceEach(
+              transaction.getConnection(),
+              table.group(),
+              bodies,
+              (_, ids) ->
+                  resolved.write(
+                      transaction,
+                      ids.stream()
+                          .map(id -> table.values(requireNonNull(bodies.get(id))))
+                          .toList())));
+    } catch (RuntimeException | SQLException e) {
+      DeliveryException failure = classify(e);
+      if (!failure.isRejection()) {
+        target = null;
+        nextCleanNanos.set(System.nanoTime() + CLEAN_DELAY.toNanos());
+      }
+      throw failure;
+    }
+    long dueNanos = nextCleanNanos.get();
+    if (System.nanoTime() - dueNanos > 0
+        && nextCleanNanos.compareAndSet(dueNanos, System.nanoTime() + CLEAN_INTERVAL.toNanos())
+        && cleanInbox(Instant.now().minus(INBOX_RETENTION))) {
+      nextCleanNanos.set(dueNanos);
+    }
+  }
+
+  private static Map<String, byte[]> bodiesById(List<Received> messages) {
+    Map<String, byte[]> bodies = new LinkedHashMap<>();
+    for (Received message : messages) {
+      if (message.id().length() > Inbox.MAX_CHARACTERS) {
+        throw DeliveryException.rejected(
+            "the id is longer than " + Inbox.MAX_CHARACTERS + " characters");
+      }
+      if (bodies.put(message.id(), DeliveredTable.body(message)) != null) {
+        // The client then passes the messages one at a time, and the inbox compares their content.
+        throw DeliveryException.outage("two messages have the id " + message.id());
+      }
+    }
+    return bodies;
+  }
+
+  private TargetTable target(Handle handle) throws SQLException {
+    TargetTable known = target;
+    if (known == null) {
+      known = TargetTable.resolve(handle, product, table.delivery().targetTable(), table.output());
+      try {
+        List<String> _ =
+            handle
+                .createQuery("select content_hash from escrow_inbox where 1 = 0")
+                .mapTo(String.class)
+                .list();
+      } catch (JdbiException e) {
+        throw DeliveryException.outage(
+            "exactly-once delivery needs the table escrow_inbox. Create the table with the output of './mq inbox ddl --vendor %s' (%s)"
+                .formatted(product.name().toLowerCase(Locale.ROOT), classify(e).getMessage()));
+      }
+      target = known;
+    }
+    return known;
+  }
+
+  /**
+   * Deletes some of this group's old rows, and returns whether more remain. {@link Inbox#clean}
+   * would also delete the rows of other applications.
+   */
+  boolean cleanInbox(Instant before) {
+    String oldRows = " from escrow_inbox where consumer_group = ? and processed_at_ms <= ?";
+    try (Handle handle = jdbi.open()) {
+      Optional<Long> pageEndMs =
+          handle
+              .select(
+                  "select processed_at_ms"
+                      + oldRows
+                      + " order by processed_at_ms limit 1 offset "
+                      + MIN_CLEANED_ROWS,
+                  table.group(),
+                  before.toEpochMilli())
+              .mapTo(Long.class)
+              .findOne();
+      handle.execute("delete" + oldRows, table.group(), pageEndMs.orElse(before.toEpochMilli()));
+      return pageEndMs.isPresent();
+    } catch (JdbiException e) {
+      log.warn(
+          "delivery {} cannot delete old rows of escrow_inbox: {}",
+          table.group(),
+          classify(e).getMessage());
+      return false;
+    }
+  }
+
+  /**
+   * The SQLSTATE classes 22 and 23 are errors in data and violated constraints; P0001 and 45000
+   * come from triggers.
+   */
+  private static DeliveryException classify(Exception failure) {
+    if (failure instanceof DeliveryException known) {
+      return known;
+    }
+    if (failure instanceof ReusedKeyException) {
+      return DeliveryException.rejected("another message with the same id has been delivered");
+    }
+    DeliveryException innermost = DeliveryException.outage(failure.toString());
+    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+      if (cause instanceof SQLException error) {
+        String text = String.valueOf(error.getMessage());
+        innermost =
+            String.valueOf(error.getSQLState()).matches("2[23]...|P0001|45000")
+                ? DeliveryException.rejected(text)
+                : DeliveryException.outage(text);
+      }
+    }
+    return innermost;
+  }
+
+  @Override
+  public void close() {
+    pool.close();
+  }
+}

@@ -1,0 +1,45 @@
+package io.escrowmq.job.worker.delivery;
+
+import io.escrowmq.light.Received;
+import io.escrowmq.light.Wire;
+import io.escrowmq.light.internal.StoredMessage;
+import io.escrowmq.spi.protocol.jobs.JobDelivery;
+import io.escrowmq.sql.CompiledScript;
+import io.escrowmq.sql.SqlOutput;
+import io.escrowmq.streams.runtime.BodyDecompressor;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** A table with the option {@code deliver-to}, in its compiled script. */
+public record DeliveredTable(String job, JobDelivery delivery, CompiledScript script) {
+  String group() {
+    return delivery.group(job);
+  }
+
+  SqlOutput output() {
+    return script.outputs().stream()
+        .filter(it -> it.table().equals(delivery.table()))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  /** Returns the values of a message's columns. */
+  List<@Nullable Object> values(byte[] body) {
+    try {
+      return script.values(delivery.table(), body);
+    } catch (IllegalArgumentException e) {
+      throw DeliveryException.rejected(String.valueOf(e.getMessage()));
+    }
+  }
+
+  /** Returns the decompressed body. */
+  static byte[] body(Received message) {
+    StoredMessage stored = Wire.stored(message);
+    try {
+      return BodyDecompressor.decompress(
+          StoredMessage.decompress(stored.body(), 0), stored.compression());
+    } catch (IllegalStateException e) {
+      throw DeliveryException.rejected(String.valueOf(e.getMessage()));
+    }
+  }
+}

@@ -1,0 +1,165 @@
+package io.escrowmq.job.worker.delivery;
+
+import io.escrowmq.job.protocol.JobDestination;
+import io.escrowmq.job.protocol.WorkerReport.DeliveryReport;
+import io.escrowmq.light.EscrowClient;
+import io.escrowmq.light.Listening;
+import io.escrowmq.light.Received;
+import io.escrowmq.light.Subscription;
+import io.escrowmq.light.Verdict;
+import io.escrowmq.light.Wire;
+import io.escrowmq.streams.OnPoison;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Consumes the topic of a delivered table in queue order, passes the messages to a sink, and
+ * handles failures. Thread-safe.
+ */
+public final class DeliveryConsumer implements AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(DeliveryConsumer.class);
+
+  /**
+   * How long the messages of a killed worker wait. A consumer by queue would keep its locks for a
+   * minute.
+   */
+  private static final Duration LEASE = Duration.ofSeconds(10);
+
+  private static final Duration MAX_BACKOFF = Duration.ofMinutes(1);
+
+  /**
+   * A failure that is not repeated this long after its retry was due has moved to another worker.
+   */
+  private static final Duration FAILURE_EXPIRY = Duration.ofMinutes(2);
+
+  private final DeliveredTable table;
+  private final DeliverySink sink;
+  private final Subscription subscription;
+  private final LongAdder delivered = new LongAdder();
+  private final LongAdder rejected = new LongAdder();
+
+  /** By message id. Each queue waits at one message at most. */
+  private final Map<String, PendingRetry> retries = new ConcurrentHashMap<>();
+
+  private volatile boolean closing;
+  private volatile long lastHealthyMs = System.currentTimeMillis();
+
+  private record PendingRetry(String cause, boolean rejection, long sinceMs, long dueMs) {}
+
+  private DeliveryConsumer(EscrowClient client, DeliveredTable table, DeliverySink sink) {
+    this.table = table;
+    this.sink = sink;
+    this.subscription =
+        client.listen(
+            Listening.to(table.delivery().topic(), table.group())
+                .ordered()
+                .lease(LEASE)
+                .concurrency(sink.concurrency())
+                .onFailure(this::onFailure),
+            sink.maxBatchSize(),
+            this::deliver);
+  }
+
+  /** Starts delivering. The destination need not be available. */
+  public static DeliveryConsumer start(
+      EscrowClient client, DeliveredTable table, JobDestination destination) {
+    return new DeliveryConsumer(
+        client,
+        table,
+        switch (destination) {
+          case JobDestination.Http http -> new WebHookSink(table, http, client::send);
+          case JobDestination.Jdbc database -> new DatabaseSink(table, database);
+        });
+  }
+
+  /** Returns the counters, and the oldest failure that still blocks a queue. */
+  public DeliveryReport report() {
+    long nowMs = System.currentTimeMillis();
+    retries.values().removeIf(it -> nowMs - it.dueMs() > FAILURE_EXPIRY.toMillis());
+    String brokerError = subscription.lastError().map(Throwable::getMessage).orElse("");
+    if (brokerError.isEmpty()) {
+      lastHealthyMs = nowMs;
+    }
+    PendingRetry oldest =
+        retries.values().stream()
+            .min(Comparator.comparingLong(PendingRetry::sinceMs))
+            .orElse(new PendingRetry(brokerError, false, lastHealthyMs, nowMs));
+    return new DeliveryReport(
+        delivered.sum(), rejected.sum(), oldest.cause(), oldest.sinceMs(), oldest.rejection());
+  }
+
+  private void deliver(List<Received> messages) throws InterruptedException {
+    if (closing) {
+      throw DeliveryException.outage("the job is stopping");
+    }
+    sink.deliver(messages);
+    delivered.add(messages.size());
+    if (!retries.isEmpty()) {
+      messages.forEach(message -> retries.remove(message.id()));
+      if (retries.isEmpty()) {
+        log.info("delivery {} has resumed", table.group());
+      }
+    }
+  }
+
+  private Verdict onFailure(Received message, Throwable thrown) {
+    if (closing) {
+      return Verdict.retry();
+    }
+    DeliveryException failure =
+        thrown instanceof DeliveryException known
+            ? known
+            : DeliveryException.outage(thrown.toString());
+    OnPoison onError = table.script().onError();
+    if (!failure.isRejection() || onError == OnPoison.STOP) {
+      return retry(message, failure);
+    }
+    retries.remove(message.id());
+    rejected.increment();
+    if (Long.bitCount(rejected.sum()) == 1) {
+      log.warn(
+          "delivery {} has rejected {} messages ({}); the last cause: {}",
+          table.group(),
+          rejected.sum(),
+          onError,
+          failure.getMessage());
+    }
+    return onError == OnPoison.SKIP ? Verdict.done() : Verdict.deadLetter();
+  }
+
+  /** The backoff equals the time since the first failure, so it doubles with each attempt. */
+  private Verdict retry(Received message, DeliveryException failure) {
+    long nowMs = System.currentTimeMillis();
+    PendingRetry previous = retries.get(message.id());
+    long sinceMs = previous == null ? nowMs : previous.sinceMs();
+    long backoffMs =
+        Math.max(
+            failure.retryAfter().toMillis(),
+            Math.clamp(nowMs - sinceMs, 1_000, MAX_BACKOFF.toMillis()));
+    String cause =
+        failure.isRejection()
+            ? "message %s was rejected: %s. Fix the destination, or apply the script with SET 'on-error' = 'dead-letter'"
+                .formatted(message.id(), failure.getMessage())
+            : String.valueOf(failure.getMessage());
+    if (retries.isEmpty()) {
+      log.warn("delivery {} failed and will retry: {}", table.group(), failure.getMessage());
+    }
+    retries.put(
+        message.id(), new PendingRetry(cause, failure.isRejection(), sinceMs, nowMs + backoffMs));
+    return Verdict.retryAfter(Duration.ofMillis(backoffMs));
+  }
+
+  @Override
+  public void close() {
+    Wire.beginToClose(subscription);
+    closing = true;
+    subscription.close();
+    sink.close();
+  }
+}

@@ -1,0 +1,189 @@
+package io.escrowmq.job.worker.delivery;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.escrowmq.job.protocol.JobDestination;
+import io.escrowmq.light.ClientException;
+import io.escrowmq.light.Outgoing;
+import io.escrowmq.light.Received;
+import java.io.ByteArrayOutputStream;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.security.GeneralSecurityException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeParseException;
+import java.util.Base64;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
+
+/**
+ * Posts each message with the signature of Standard Webhooks 1.0. For an HTTP function, also sends
+ * the response's body to a topic.
+ */
+final class WebHookSink implements DeliverySink {
+  static final int MAX_ANSWER_BYTES = 1 << 20;
+  private static final int MAX_CONCURRENT_CALLS = 16;
+  private static final Duration MAX_RETRY_AFTER = Duration.ofHours(1);
+  private static final Set<Integer> REJECTIONS = Set.of(400, 413, 422);
+  private static final String ALGORITHM = "HmacSHA256";
+
+  /** The remoting protocol has no response code for a used idempotency key. */
+  private static final Pattern KEY_USED =
+      Pattern.compile(
+          "another message has this key|a message with this idempotency key was stored but has since been deleted");
+
+  private final DeliveredTable table;
+  private final JobDestination.Http destination;
+  private final Consumer<Outgoing> answers;
+  private final String contentType;
+  private final HttpClient http =
+      HttpClient.newBuilder()
+          .version(HttpClient.Version.HTTP_1_1)
+          .followRedirects(HttpClient.Redirect.NEVER)
+          .build();
+
+  WebHookSink(DeliveredTable table, JobDestination.Http destination, Consumer<Outgoing> answers) {
+    this.table = table;
+    this.destination = destination;
+    this.answers = answers;
+    this.contentType =
+        table.output().format().equals("json") ? "application/json" : "application/octet-stream";
+  }
+
+  @Override
+  public int maxBatchSize() {
+    return 1;
+  }
+
+  @Override
+  public int concurrency() {
+    return MAX_CONCURRENT_CALLS;
+  }
+
+  @Override
+  public void deliver(List<Received> messages) throws InterruptedException {
+    Received message = messages.getFirst();
+    ByteArrayOutputStream body = new ByteArrayOutputStream();
+    HttpResponse<Void> response = call(request(message), body);
+    int status = response.statusCode();
+    if (status / 100 != 2) {
+      String cause = name() + " responded with status " + status;
+      throw REJECTIONS.contains(status)
+          ? DeliveryException.rejected(cause)
+          : DeliveryException.outage(
+              cause,
+              response
+                  .headers()
+                  .firstValue("Retry-After")
+                  .map(it -> retryAfter(it, Instant.now()))
+                  .orElse(Duration.ZERO));
+    }
+    if (!table.delivery().answers().isEmpty() && body.size() > 0) {
+      sendAnswer(message, body.toByteArray());
+    }
+  }
+
+  private HttpRequest request(Received message) {
+    byte[] body = DeliveredTable.body(message);
+    // Producers choose the id, and dots separate the signed parts.
+    String id = URLEncoder.encode(message.id(), UTF_8).replace(".", "%2E");
+    String timestamp = Long.toString(Instant.now().getEpochSecond());
+    return HttpRequest.newBuilder(URI.create(destination.url()))
+        .header("Content-Type", contentType)
+        .header("User-Agent", "EscrowMQ")
+        .header("webhook-id", id)
+        .header("webhook-timestamp", timestamp)
+        .header("webhook-signature", "v1," + sign(id + "." + timestamp + ".", body))
+        .POST(HttpRequest.BodyPublishers.ofByteArray(body))
+        .build();
+  }
+
+  private String sign(String prefix, byte[] body) {
+    try {
+      Mac mac = Mac.getInstance(ALGORITHM);
+      mac.init(new SecretKeySpec(Base64.getDecoder().decode(destination.keyBase64()), ALGORITHM));
+      mac.update(prefix.getBytes(UTF_8));
+      return Base64.getEncoder().encodeToString(mac.doFinal(body));
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("the Java runtime lacks " + ALGORITHM, e);
+    }
+  }
+
+  /** Unlike the timeout of a request, this timeout also covers the response's body. */
+  private HttpResponse<Void> call(HttpRequest request, ByteArrayOutputStream body)
+      throws InterruptedException {
+    CompletableFuture<HttpResponse<Void>> response =
+        http.sendAsync(
+            request,
+            BodyHandlers.ofByteArrayConsumer(part ->
+                part.filter(_ -> body.size() <= MAX_ANSWER_BYTES).ifPresent(body::writeBytes)));
+    try {
+      return response.get(destination.timeoutMs(), TimeUnit.MILLISECONDS);
+    } catch (ExecutionException e) {
+      throw DeliveryException.outage(name() + " cannot be reached: " + e.getCause());
+    } catch (TimeoutException e) {
+      throw DeliveryException.outage(
+          name() + " did not respond within " + destination.timeoutMs() + " ms");
+    } finally {
+      response.cancel(true);
+    }
+  }
+
+  private void sendAnswer(Received message, byte[] body) {
+    if (body.length > MAX_ANSWER_BYTES) {
+      throw DeliveryException.rejected("the response of " + name() + " is larger than 1 MiB");
+    }
+    String key =
+        UUID.nameUUIDFromBytes((table.group() + " " + message.id()).getBytes(UTF_8)).toString();
+    Outgoing answer = Outgoing.to(table.delivery().answers(), body).idempotencyKey(key);
+    try {
+      answers.accept(message.orderingKey().map(answer::orderedBy).orElse(answer));
+    } catch (ClientException e) {
+      // If an earlier call has stored an answer, the first answer counts.
+      if (!KEY_USED.matcher(String.valueOf(e.getMessage())).find()) {
+        throw DeliveryException.outage("the answer cannot be stored: " + e.getMessage());
+      }
+    }
+  }
+
+  /**
+   * Parses the seconds or the date of RFC 9110, section 10.2.3. Any other text requests no pause.
+   */
+  static Duration retryAfter(String header, Instant now) {
+    try {
+      Duration pause =
+          header.matches("\\d{1,18}")
+              ? Duration.ofSeconds(Long.parseLong(header))
+              : Duration.between(
+                  now, DateTimeFormatter.RFC_1123_DATE_TIME.parse(header, Instant::from));
+      return Collections.min(List.of(pause, MAX_RETRY_AFTER));
+    } catch (DateTimeParseException _) {
+      return Duration.ZERO;
+    }
+  }
+
+  private String name() {
+    return "destination " + table.delivery().destination();
+  }
+
+  @Override
+  public void close() {
+    http.shutdownNow();
+  }
+}

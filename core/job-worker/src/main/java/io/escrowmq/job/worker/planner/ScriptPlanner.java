@@ -1,0 +1,134 @@
+package io.escrowmq.job.worker.planner;
+
+import io.escrowmq.job.protocol.JsonLines;
+import io.escrowmq.job.protocol.PlannerRequest;
+import io.escrowmq.job.protocol.PlannerResponse;
+import io.escrowmq.job.worker.delivery.DatabaseSink;
+import io.escrowmq.job.worker.delivery.DeliveredTable;
+import io.escrowmq.spi.protocol.jobs.JobDelivery;
+import io.escrowmq.spi.protocol.jobs.JobPlan;
+import io.escrowmq.sql.CompiledScript;
+import io.escrowmq.sql.Sql;
+import io.escrowmq.sql.SqlFunction;
+import io.escrowmq.sql.SqlOutput;
+import io.escrowmq.sql.SqlScriptException;
+import io.escrowmq.sql.SqlTrial;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Handles the server's {@link PlannerRequest}s, one at a time. The server kills the process if a
+ * request takes too long.
+ */
+public final class ScriptPlanner {
+  private static final Logger log = LoggerFactory.getLogger(ScriptPlanner.class);
+  private static final String WARM_UP_SCRIPT =
+      "CREATE TABLE a (n INT); INSERT INTO b SELECT n + 1 AS m FROM a WHERE n > 0;";
+
+  private final List<SqlFunction> functions;
+  private final Map<Long, TrialSession> sessions = new HashMap<>();
+
+  public ScriptPlanner(List<SqlFunction> functions) {
+    this.functions = functions;
+  }
+
+  /** Runs until the input ends, even if a request is still in progress then. */
+  public void serve(BufferedReader in, OutputStream out) throws IOException {
+    // Loading Calcite takes seconds, which must not count against the first request's timeout.
+    CompiledScript _ = Sql.compile("warm-up", WARM_UP_SCRIPT, functions);
+    JsonLines.write(out, new PlannerResponse.Done());
+    Executor handler = Executors.newSingleThreadExecutor();
+    in.lines()
+        .map(line -> JsonLines.parse(line, PlannerRequest.class))
+        .forEach(request ->
+            handler.execute(() -> {
+              try {
+                JsonLines.write(out, respond(request));
+              } catch (IOException e) {
+                throw new UncheckedIOException(e);
+              }
+            }));
+  }
+
+  PlannerResponse respond(PlannerRequest request) {
+    try {
+      return handle(request);
+    } catch (SqlScriptException e) {
+      return new PlannerResponse.Rejected(e.line(), e.column(), e.reason());
+    } catch (IllegalArgumentException e) {
+      return new PlannerResponse.Rejected(0, 0, String.valueOf(e.getMessage()));
+    } catch (RuntimeException | Error e) {
+      log.error("{} failed", request.getClass().getSimpleName(), e);
+      return new PlannerResponse.Rejected(0, 0, "the script could not be processed: " + e);
+    }
+  }
+
+  private PlannerResponse handle(PlannerRequest request) {
+    return switch (request) {
+      case PlannerRequest.Compile it -> compile(it);
+      case PlannerRequest.CheckDatabase it -> {
+        DatabaseSink.check(
+            new DeliveredTable(
+                it.job(), it.delivery(), Sql.compile(it.job(), it.script(), functions)),
+            it.database());
+        yield new PlannerResponse.Done();
+      }
+      case PlannerRequest.ListInputs it ->
+          new PlannerResponse.Inputs(SqlTrial.inputTopics(it.script()));
+      case PlannerRequest.AddMessages it ->
+          new PlannerResponse.Added(!session(it.session()).add(it.messages()));
+      case PlannerRequest.Describe it ->
+          new PlannerResponse.Described(
+              Sql.describe(it.topic(), session(it.session()).takeSample()));
+      case PlannerRequest.StartTrial it ->
+          session(it.session()).start(it.script(), functions, it.last());
+      case PlannerRequest.AdvanceTrial it ->
+          session(it.session()).advance(Instant.ofEpochMilli(it.nowMs()), it.finish());
+      case PlannerRequest.CloseSession it -> {
+        sessions.remove(it.session());
+        yield new PlannerResponse.Done();
+      }
+    };
+  }
+
+  private TrialSession session(long id) {
+    return sessions.computeIfAbsent(id, _ -> new TrialSession());
+  }
+
+  private PlannerResponse compile(PlannerRequest.Compile request) {
+    CompiledScript script = Sql.compile(request.job(), request.script(), functions);
+    List<JobDelivery> deliveries =
+        script.outputs().stream()
+            .filter(it -> it.options().containsKey("deliver-to"))
+            .map(ScriptPlanner::delivery)
+            .toList();
+    List<String> warnings = new ArrayList<>(script.warnings());
+    warnings.addAll(script.sampleWarnings(session(request.session()).takeSample()));
+    return new PlannerResponse.Compiled(
+        new JobPlan(
+            script.inputTopics(), script.outputTopics(), deliveries, script.stateSignatures()),
+        script.unboundedState(),
+        warnings);
+  }
+
+  private static JobDelivery delivery(SqlOutput output) {
+    Map<String, String> options = output.options();
+    return new JobDelivery(
+        output.table(),
+        output.topic(),
+        options.getOrDefault("deliver-to", ""),
+        options.getOrDefault("table-name", ""),
+        options.getOrDefault("answers", ""));
+  }
+}

@@ -1,0 +1,150 @@
+package io.escrowmq.job.worker.delivery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.escrowmq.inbox.Inbox;
+import io.escrowmq.job.protocol.JobDestination;
+import io.escrowmq.light.Outgoing;
+import io.escrowmq.light.Received;
+import io.escrowmq.light.Wire;
+import io.escrowmq.spi.protocol.jobs.JobDelivery;
+import io.escrowmq.sql.Sql;
+import java.time.Instant;
+import java.time.LocalDateTime;
+import java.util.List;
+import java.util.Locale;
+import org.jdbi.v3.core.Handle;
+import org.jdbi.v3.core.Jdbi;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
+
+/** Delivery to a table, on each supported database. */
+abstract class DatabaseSinkContract {
+  private static final String COLUMNS = "shop STRING, total DECIMAL(20,2), since TIMESTAMP(3)";
+  private static final String KEYED = COLUMNS + ", PRIMARY KEY (shop) NOT ENFORCED";
+
+  private JobDestination.Jdbc database;
+  private Handle handle;
+
+  /** Returns the URL of an empty database or schema. */
+  abstract String url(String name);
+
+  @BeforeEach
+  void createTables(TestInfo test) {
+    database =
+        new JobDestination.Jdbc(
+            url(test.getTestMethod().orElseThrow().getName().toLowerCase(Locale.ROOT)), null, null);
+    handle = Jdbi.open(database.url());
+    handle.createScript(Inbox.ddl(DatabaseProduct.of(database.url()).name())).execute();
+    handle.execute(
+        "create table revenue (shop varchar(10) not null, total decimal(20,2), since timestamp(3) null)");
+  }
+
+  @AfterEach
+  void disconnect() {
+    handle.close();
+  }
+
+  @Test
+  void insertsEachMessageOnce() {
+    Received first = message("1", "a'); --", "123456789012345678.91");
+    Received second = message("2", "b", "2.00");
+    try (DatabaseSink sink = new DatabaseSink(table(COLUMNS), database)) {
+      sink.deliver(List.of(first, second));
+      sink.deliver(List.of(second, message("3", "b", "2.00"), first));
+      sink.deliver(List.of(first));
+    }
+    assertThat(rows()).containsExactly("a'); -- 123456789012345678.91", "b 2.00", "b 2.00");
+    assertThat(handle.select("select since from revenue").mapTo(LocalDateTime.class).set())
+        .containsExactly(LocalDateTime.parse("2024-01-02T03:04:05.678"));
+  }
+
+  @Test
+  void aRedeliveryDoesNotUndoAnUpsert() {
+    handle.execute("create unique index by_shop on revenue (shop)");
+    try (DatabaseSink sink = new DatabaseSink(table(KEYED), database)) {
+      sink.deliver(List.of(message("1", "a", "null"), message("2", "a", "2.00")));
+      sink.deliver(List.of(message("1", "a", "null")));
+    }
+    assertThat(rows()).containsExactly("a 2.00");
+  }
+
+  @Test
+  void aBadRowIsRejectedAndAMissingTableIsAnOutage() {
+    Received good = message("1", "a", "1.00");
+    try (DatabaseSink sink = new DatabaseSink(table(COLUMNS), database)) {
+      assertFails(sink, true, good, message("2", "longer than ten", "1.00"));
+      assertFails(sink, true, good, message("2", "b", "1.001"));
+      assertThat(rows()).isEmpty();
+      sink.deliver(List.of(good));
+      assertFails(sink, true, message("1", "same id", "1.00"));
+      assertThat(rows()).containsExactly("a 1.00");
+      handle.execute("drop table revenue");
+      assertFails(sink, false, message("3", "c", "1.00"));
+    }
+  }
+
+  @Test
+  void theCheckNamesTheMismatch() {
+    DatabaseSink.check(table(COLUMNS), database);
+    assertThatThrownBy(() -> DatabaseSink.check(table("total DECIMAL(20,3)"), database))
+        .hasMessageContaining("would round");
+    assertThatThrownBy(() -> DatabaseSink.check(table("town STRING"), database))
+        .hasMessageContaining("has no column town");
+    assertThatThrownBy(() -> DatabaseSink.check(table(KEYED), database))
+        .hasMessageContaining("no primary key");
+    handle.execute("drop table escrow_inbox");
+    assertThatThrownBy(() -> DatabaseSink.check(table(COLUMNS), database))
+        .hasMessageContaining("inbox ddl");
+  }
+
+  @Test
+  void cleansOnlyItsOwnOldInboxRows() {
+    handle.execute(
+        "insert into escrow_inbox values ('books-revenue', 'a', 1, null), ('other', 'b', 2, null), ('books-revenue', 'c', 9, null)");
+    try (DatabaseSink sink = new DatabaseSink(table(COLUMNS), database)) {
+      assertThat(sink.cleanInbox(Instant.ofEpochMilli(5))).isFalse();
+    }
+    assertThat(handle.select("select processed_at_ms from escrow_inbox").mapTo(Long.class).set())
+        .containsExactlyInAnyOrder(2L, 9L);
+  }
+
+  private static void assertFails(DatabaseSink sink, boolean rejection, Received... messages) {
+    assertThatThrownBy(() -> sink.deliver(List.of(messages)))
+        .isInstanceOfSatisfying(
+            DeliveryException.class,
+            e -> assertThat(e.isRejection()).as("%s", e).isEqualTo(rejection));
+  }
+
+  private List<String> rows() {
+    return handle
+        .select("select concat(shop, ' ', total) from revenue order by 1")
+        .mapTo(String.class)
+        .list();
+  }
+
+  private static DeliveredTable table(String columns) {
+    return new DeliveredTable(
+        "books",
+        new JobDelivery("revenue", "revenue", "ledger", "", ""),
+        Sql.compile(
+            "books",
+            "CREATE TABLE revenue (" + columns + ") WITH ('deliver-to' = 'ledger');",
+            List.of()));
+  }
+
+  private static Received message(String id, String shop, String total) {
+    return Received.of(
+        Wire.with(
+            Outgoing.to(
+                "revenue",
+                "{\"shop\":\"%s\",\"total\":%s,\"since\":\"2024-01-02T03:04:05.678Z\"}"
+                    .formatted(shop, total)),
+            "UNIQ_KEY",
+            id),
+        1);
+  }
+}

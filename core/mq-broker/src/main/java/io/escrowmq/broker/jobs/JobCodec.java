@@ -1,0 +1,77 @@
+package io.escrowmq.broker.jobs;
+
+import io.escrowmq.codec.ByteReader;
+import io.escrowmq.codec.ByteWriter;
+import io.escrowmq.spi.protocol.jobs.JobControl;
+import io.escrowmq.spi.protocol.jobs.JobDelivery;
+import io.escrowmq.spi.protocol.jobs.JobPlan;
+import io.escrowmq.spi.protocol.jobs.StoredJob;
+import io.escrowmq.spi.storage.Bytes;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/** Encodes the rows of the table {@code jobs}; see {@code docs/formats/jobs.md}. */
+final class JobCodec {
+  static final String TABLE = "jobs";
+  private static final int VERSION = 1;
+
+  private JobCodec() {}
+
+  static Bytes encode(StoredJob job) {
+    JobPlan plan = job.plan();
+    return Bytes.wrap(
+        new ByteWriter()
+            .int8(VERSION)
+            .int64(job.version())
+            .text(job.script())
+            .text(job.owner())
+            .int64(job.appliedAtMs())
+            .text(job.from())
+            .int64(job.fromMs())
+            .texts(plan.inputs())
+            .texts(plan.outputs())
+            .list(
+                plan.deliveries(),
+                (it, out) ->
+                    out.text(it.table())
+                        .text(it.topic())
+                        .text(it.destination())
+                        .text(it.databaseTable())
+                        .text(it.answers()))
+            .list(
+                plan.stateSignatures().entrySet(),
+                (it, out) -> out.text(it.getKey()).text(it.getValue()))
+            .texts(job.formerInputs())
+            .texts(job.formerOutputs())
+            .bool(job.control().stopped())
+            .bool(job.control().paused())
+            .text(job.control().failure())
+            .toArray());
+  }
+
+  static StoredJob decode(String name, Bytes value) {
+    ByteReader in = ByteReader.ofRow("job " + name, value.toArray());
+    in.rowVersion(VERSION);
+    return new StoredJob(
+        name,
+        in.int64(),
+        in.text(),
+        in.text(),
+        in.int64(),
+        in.text(),
+        in.int64(),
+        plan(in),
+        in.texts(),
+        in.texts(),
+        new JobControl(in.bool(), in.bool(), in.text()));
+  }
+
+  private static JobPlan plan(ByteReader in) {
+    return new JobPlan(
+        in.texts(),
+        in.texts(),
+        in.list(it -> new JobDelivery(it.text(), it.text(), it.text(), it.text(), it.text())),
+        in.list(it -> Map.entry(it.text(), it.text())).stream()
+            .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue)));
+  }
+}

@@ -1,0 +1,41 @@
+package io.escrowmq.job.protocol;
+
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import io.escrowmq.spi.protocol.jobs.JobDelivery;
+import java.util.List;
+
+/**
+ * A request to the planner, which sends one {@link PlannerResponse} for each request. A session
+ * holds a sample of messages and at most one trial run.
+ */
+@JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME)
+public sealed interface PlannerRequest {
+  /** Compiles the script of a job, and compares its tables with the session's sample. */
+  record Compile(long session, String job, String script) implements PlannerRequest {}
+
+  /** Checks that a database can store the rows of a table of a script. */
+  record CheckDatabase(
+      String job, String script, JobDelivery delivery, JobDestination.Jdbc database)
+      implements PlannerRequest {}
+
+  /** Lists the topics that a trial run of a script reads. */
+  record ListInputs(String script) implements PlannerRequest {}
+
+  /** Adds messages to a session's sample. */
+  record AddMessages(long session, List<SampledMessage> messages) implements PlannerRequest {}
+
+  /** Derives a {@code CREATE TABLE} statement from a session's sample. */
+  record Describe(long session, String topic) implements PlannerRequest {}
+
+  /** Runs a script on the {@code last} newest messages of each topic in the sample. */
+  record StartTrial(long session, String script, int last) implements PlannerRequest {}
+
+  /**
+   * Passes the messages that were added since the last request to the trial run, and returns the
+   * new results.
+   */
+  record AdvanceTrial(long session, long nowMs, boolean finish) implements PlannerRequest {}
+
+  /** Releases a session's memory. */
+  record CloseSession(long session) implements PlannerRequest {}
+}

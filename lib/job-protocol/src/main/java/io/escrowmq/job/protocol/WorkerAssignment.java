@@ -1,0 +1,35 @@
+package io.escrowmq.job.protocol;
+
+import io.escrowmq.spi.protocol.jobs.StoredJob;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * All jobs that a worker must run. The server sends an assignment with the next number after every
+ * change.
+ */
+public record WorkerAssignment(long number, List<AssignedJob> jobs) {
+
+  /**
+   * One job. The worker restarts the job if any component changes.
+   *
+   * @param destinations by table name; lacks the tables whose destination the job may not use
+   */
+  public record AssignedJob(
+      StoredJob job, BrokerAccess access, Map<String, JobDestination> destinations) {}
+
+  /**
+   * How a job connects.
+   *
+   * @param certificateFile the server's certificate chain; null to connect without TLS
+   * @param secret the secret of the job's login; null without authentication
+   */
+  public record BrokerAccess(
+      String nameServer, @Nullable String certificateFile, @Nullable String secret) {
+    @Override
+    public String toString() {
+      return nameServer;
+    }
+  }
+}

@@ -1,0 +1,121 @@
+package io.escrowmq.server.jobs;
+
+import static java.util.Objects.requireNonNull;
+
+import io.escrowmq.job.protocol.JobDestination;
+import io.escrowmq.node.NodeStartException;
+import io.escrowmq.server.settings.DestinationsFile;
+import io.escrowmq.server.settings.DestinationsFile.NamedDestination;
+import io.escrowmq.spi.protocol.jobs.JobDelivery;
+import io.escrowmq.spi.protocol.jobs.StoredJob;
+import io.escrowmq.spi.storage.TimeSource;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The current destinations, and the rules for their use. If the file becomes invalid, its last
+ * valid content stays in force. Thread-safe.
+ */
+public final class DestinationRegistry {
+  private static final Logger log = LoggerFactory.getLogger(DestinationRegistry.class);
+  private static final long RELOAD_INTERVAL_MS = 2_000;
+
+  private final @Nullable Path file;
+  private final TimeSource time;
+  private Map<String, NamedDestination> destinations;
+  private String error = "";
+  private long readAtMs;
+
+  DestinationRegistry(@Nullable Path file, TimeSource time) {
+    this.file = file;
+    this.time = time;
+    this.destinations = file == null ? Map.of() : DestinationsFile.read(file);
+    this.readAtMs = time.steadyMs();
+  }
+
+  /** Reads the file and the files with its secrets again. */
+  public synchronized void reload() {
+    readAtMs = time.steadyMs();
+    try {
+      destinations = file == null ? Map.of() : DestinationsFile.read(file);
+      error = "";
+    } catch (NodeStartException e) {
+      String cause = e.why() + ". " + e.remedy();
+      if (!cause.equals(error)) {
+        log.warn("{} is invalid, so its previous content stays in force: {}", file, cause);
+      }
+      error = cause;
+    }
+  }
+
+  private void reloadIfDue() {
+    if (time.steadyMs() - readAtMs >= RELOAD_INTERVAL_MS) {
+      reload();
+    }
+  }
+
+  /** Returns why the file's present content cannot be used. */
+  public synchronized Optional<String> error() {
+    reloadIfDue();
+    return Optional.of(error).filter(it -> !it.isEmpty());
+  }
+
+  /** Returns the destination of each table that the job may deliver. */
+  public synchronized Map<String, JobDestination> allowedFor(StoredJob job) {
+    Map<String, JobDestination> allowed = new HashMap<>();
+    for (JobDelivery delivery : job.plan().deliveries()) {
+      if (refusal(job.owner(), delivery).isEmpty()) {
+        allowed.put(
+            delivery.table(), requireNonNull(destinations.get(delivery.destination())).target());
+      }
+    }
+    return allowed;
+  }
+
+  /** Returns the cause and the remedy if a job of this owner may not make the delivery. */
+  public synchronized Optional<String> refusal(String owner, JobDelivery delivery) {
+    reloadIfDue();
+    String name = delivery.destination();
+    NamedDestination destination = destinations.get(name);
+    if (destination == null) {
+      return Optional.of(
+          "there is no destination "
+              + name
+              + "; an administrator can add it to the file escrowmq.jobs.destinations-file"
+              + (error.isEmpty() ? "" : ", which is invalid at the moment"));
+    }
+    if (!destination.users().contains("*") && !destination.users().contains(owner)) {
+      return Optional.of(
+          owner.isEmpty()
+              ? "destination %1$s is restricted to certain users, but the job has no owner; enable authentication, or set %1$s.users=*"
+                  .formatted(name)
+              : "user %s may not use destination %2$s; an administrator can add the user to %2$s.users"
+                  .formatted(owner, name));
+    }
+    return optionRefusal(destination, delivery);
+  }
+
+  private static Optional<String> optionRefusal(
+      NamedDestination destination, JobDelivery delivery) {
+    String name = delivery.destination();
+    if (destination.target() instanceof JobDestination.Http) {
+      return delivery.databaseTable().isEmpty()
+          ? Optional.empty()
+          : Optional.of(
+              "destination " + name + " is not a database; remove the option 'table-name'");
+    }
+    if (!delivery.answers().isEmpty()) {
+      return Optional.of("destination " + name + " is a database; remove the option 'answers'");
+    }
+    return destination.tables().contains(delivery.targetTable())
+        ? Optional.empty()
+        : Optional.of(
+            "destination %1$s allows the tables %2$s, but not %3$s; set the option 'table-name', or have an administrator extend %1$s.sql.tables"
+                .formatted(name, destination.tables(), delivery.targetTable()));
+  }
+}

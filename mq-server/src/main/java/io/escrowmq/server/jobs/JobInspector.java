@@ -1,0 +1,137 @@
+package io.escrowmq.server.jobs;
+
+import io.escrowmq.job.protocol.WorkerReport.DeliveryReport;
+import io.escrowmq.job.protocol.WorkerReport.JobReport;
+import io.escrowmq.server.jobs.JobStatus.DeliveryStatus;
+import io.escrowmq.spi.protocol.BrokerServices;
+import io.escrowmq.spi.protocol.GroupProgress;
+import io.escrowmq.spi.protocol.jobs.JobControl;
+import io.escrowmq.spi.protocol.jobs.JobDelivery;
+import io.escrowmq.spi.protocol.jobs.StoredJob;
+import io.escrowmq.spi.protocol.streams.StreamApplication;
+import io.escrowmq.spi.storage.OwnCommand;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Derives the status of a job from its row, its stream application and the worker's report. */
+record JobInspector(BrokerServices broker, DestinationRegistry destinations, StoredJob job) {
+
+  private record Diagnosis(JobState state, @Nullable String error) {}
+
+  JobStatus status(Optional<JobReport> report, String workerError) {
+    Optional<StreamApplication> application = broker.operations().streamDesk().find(job.name());
+    List<DeliveryStatus> deliveries =
+        job.plan().deliveries().stream()
+            .map(delivery ->
+                delivery(
+                    delivery,
+                    report
+                        .map(it -> it.deliveries().get(delivery.table()))
+                        .orElse(DeliveryReport.NONE)))
+            .toList();
+    Diagnosis diagnosis =
+        fromControl()
+            .or(() ->
+                ownerError()
+                    .or(() ->
+                        Optional.of(report.map(JobReport::error).orElse(workerError))
+                            .filter(it -> !it.isEmpty()))
+                    .map(it -> new Diagnosis(JobState.RETRYING, it)))
+            .or(() -> application.flatMap(this::fromParkedTask))
+            .orElseGet(() ->
+                new Diagnosis(
+                    deliveries.stream().anyMatch(it -> it.error() != null)
+                        ? JobState.RETRYING
+                        : report.filter(JobReport::started).isPresent()
+                            ? JobState.RUNNING
+                            : JobState.STARTING,
+                    null));
+    long lag =
+        application.stream()
+            .flatMap(it -> it.backlogs().values().stream())
+            .mapToLong(StreamApplication.Backlog::events)
+            .sum();
+    return new JobStatus(
+        job.name(),
+        diagnosis.state(),
+        diagnosis.error() == null ? null : OwnCommand.in(diagnosis.error()),
+        job.version(),
+        job.owner(),
+        Instant.ofEpochMilli(job.appliedAtMs()),
+        job.from(),
+        job.script(),
+        job.plan().inputs(),
+        job.plan().outputs(),
+        lag,
+        deliveries);
+  }
+
+  private Optional<Diagnosis> fromControl() {
+    JobControl control = job.control();
+    if (control.paused()) {
+      return Optional.of(new Diagnosis(JobState.HALF_APPLIED, JobStatus.HALF_APPLIED_ERROR));
+    }
+    if (!control.failure().isEmpty()) {
+      return Optional.of(
+          new Diagnosis(
+              JobState.FAILED,
+              control.failure()
+                  + ". Apply a corrected script, or run './mq sql start "
+                  + job.name()
+                  + "'"));
+    }
+    return control.stopped()
+        ? Optional.of(new Diagnosis(JobState.STOPPED, null))
+        : Optional.empty();
+  }
+
+  private Optional<String> ownerError() {
+    if (!broker.authority().enforced() || broker.authority().principal(job.login()).isPresent()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        job.owner().isEmpty()
+            ? "the job was applied without authentication and has no owner; apply the script again"
+            : "the owner "
+                + job.owner()
+                + " is deleted or disabled; enable the user, or apply the script as another user");
+  }
+
+  private Optional<Diagnosis> fromParkedTask(StreamApplication application) {
+    return application.tasks().stream()
+        .flatMap(task -> task.row().stop().stream())
+        .findFirst()
+        .map(stop ->
+            new Diagnosis(
+                JobState.PARKED,
+                "a task is parked at %s: %s. Fix the script and run './mq streams resume %s', or add --skip to skip the message"
+                    .formatted(stop.origin(), stop.cause(), job.name())));
+  }
+
+  private DeliveryStatus delivery(JobDelivery delivery, DeliveryReport report) {
+    String group = delivery.group(job.name());
+    long lag =
+        broker
+            .operations()
+            .groups()
+            .progress()
+            .places(group, Set.of(delivery.topic()))
+            .values()
+            .stream()
+            .mapToLong(GroupProgress.Place::behind)
+            .sum();
+    String error = destinations.refusal(job.owner(), delivery).orElse(report.error());
+    boolean outage = !report.error().isEmpty() && !report.blocked();
+    return new DeliveryStatus(
+        delivery.table(),
+        delivery.topic(),
+        delivery.destination(),
+        group,
+        lag,
+        error.isEmpty() ? null : error,
+        outage ? Instant.ofEpochMilli(report.errorSinceMs()) : null);
+  }
+}

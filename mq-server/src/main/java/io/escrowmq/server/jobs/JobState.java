@@ -1,0 +1,16 @@
+package io.escrowmq.server.jobs;
+
+/** The state of a job, from the most to the least urgent. */
+public enum JobState {
+  /** A change has not been completed on all brokers. Repeating the change completes it. */
+  HALF_APPLIED,
+  /** The job has ended the worker repeatedly, and waits for an operator. */
+  FAILED,
+  /** Tasks have stopped at a message that fails, and wait for an operator. */
+  PARKED,
+  /** The job or one of its deliveries cannot proceed, and keeps trying. */
+  RETRYING,
+  STARTING,
+  RUNNING,
+  STOPPED
+}

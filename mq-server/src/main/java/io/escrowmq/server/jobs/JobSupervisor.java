@@ -1,0 +1,205 @@
+package io.escrowmq.server.jobs;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.escrowmq.job.protocol.WorkerAssignment.AssignedJob;
+import io.escrowmq.job.protocol.WorkerAssignment.BrokerAccess;
+import io.escrowmq.job.protocol.WorkerReport;
+import io.escrowmq.node.RunningServer;
+import io.escrowmq.server.NodeLifecycle;
+import io.escrowmq.server.settings.EscrowSettings;
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.BrokerServices;
+import io.escrowmq.spi.protocol.ErrorCode;
+import io.escrowmq.spi.protocol.jobs.JobControl;
+import io.escrowmq.spi.protocol.jobs.StoredJob;
+import io.escrowmq.spi.protocol.security.Authority;
+import io.escrowmq.spi.storage.TimeSource;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.context.SmartLifecycle;
+import org.springframework.stereotype.Component;
+
+/**
+ * Assigns the jobs of this server's brokers to the worker. Every server with a broker runs an
+ * instance of every job; the brokers distribute and fence the tasks as for any stream application.
+ * Thread-safe.
+ */
+@Component
+public final class JobSupervisor implements SmartLifecycle {
+  private static final Logger log = LoggerFactory.getLogger(JobSupervisor.class);
+  private static final long POLL_INTERVAL_MS = 250;
+  private static final String TIME_SLICE_FILE = "job-time-slices";
+
+  private final NodeLifecycle lifecycle;
+  private final DestinationRegistry destinations;
+  private final PlannerClient planner;
+  private final WorkerKeeper keeper;
+  private volatile @Nullable ScheduledExecutorService poller;
+
+  JobSupervisor(NodeLifecycle lifecycle, EscrowSettings settings) {
+    TimeSource time = TimeSource.system();
+    ChildLauncher launcher = new ChildLauncher(settings.jobs());
+    this.lifecycle = lifecycle;
+    this.destinations = new DestinationRegistry(settings.jobs().destinationsFile(), time);
+    this.planner = new PlannerClient(launcher, time);
+    this.keeper =
+        new WorkerKeeper(launcher, settings.dataDir().resolve(TIME_SLICE_FILE), time, this::fail);
+  }
+
+  public PlannerClient planner() {
+    return planner;
+  }
+
+  public DestinationRegistry destinations() {
+    return destinations;
+  }
+
+  /** Returns how often a worker has ended unexpectedly. */
+  public long workerExits() {
+    return keeper.exits();
+  }
+
+  /** Returns the status of a job's deliveries in this server's worker, by table. */
+  public Map<String, WorkerReport.DeliveryReport> deliveryReports(String job) {
+    return keeper.report(job).map(WorkerReport.JobReport::deliveries).orElse(Map.of());
+  }
+
+  /** Whether this server's worker has an instance of the job, which may be starting or stopping. */
+  public boolean hasInstance(String job) {
+    ScheduledExecutorService running = poller;
+    // Runs between two polls, because a poll in progress may be assigning the job.
+    return running != null
+        && CompletableFuture.supplyAsync(() -> keeper.mayRun(job), running).join();
+  }
+
+  /** Returns the status of a job of one of this server's brokers. */
+  public JobStatus status(String broker, StoredJob job) {
+    BrokerServices unchecked =
+        brokers().stream()
+            .filter(it -> it.identity().name().equals(broker))
+            .findFirst()
+            .orElseThrow(() ->
+                new BrokerException(
+                    ErrorCode.NOT_SERVING,
+                    "broker " + broker + " is no longer running on this server",
+                    "Retry the request."));
+    return new JobInspector(unchecked, destinations, job)
+        .status(
+            keeper.report(job.name()).filter(it -> it.version() == job.version()), keeper.error());
+  }
+
+  /** Returns the status of the jobs that the broker lists for its caller. */
+  public List<JobStatus> statuses(BrokerServices broker) {
+    return broker.operations().jobs().list().stream()
+        .map(job -> status(broker.identity().name(), job))
+        .toList();
+  }
+
+  private List<BrokerServices> brokers() {
+    return lifecycle.node().map(NodeLifecycle::brokers).orElse(List.of());
+  }
+
+  private void poll() {
+    try {
+      planner.closeIfIdle();
+      keeper.poll(lifecycle.node().map(this::runnableJobs).orElse(List.of()), POLL_INTERVAL_MS);
+    } catch (RuntimeException e) {
+      log.warn("supervising the SQL jobs failed and will be retried", e);
+    }
+  }
+
+  /**
+   * A job runs only if all local brokers have the same version, and none has a reason against it.
+   */
+  private List<AssignedJob> runnableJobs(RunningServer server) {
+    List<BrokerServices> brokers = NodeLifecycle.brokers(server);
+    List<AssignedJob> runnable = new ArrayList<>();
+    for (StoredJob job :
+        brokers.isEmpty() ? List.<StoredJob>of() : brokers.getFirst().operations().jobs().list()) {
+      boolean active =
+          brokers.stream()
+              .allMatch(broker ->
+                  broker
+                      .operations()
+                      .jobs()
+                      .find(job.name())
+                      .filter(it ->
+                          it.version() == job.version() && it.control().equals(JobControl.ACTIVE))
+                      .isPresent());
+      Authority authority = brokers.getFirst().authority();
+      Optional<String> secret =
+          authority
+              .principal(job.login())
+              .map(it -> new String(it.sharedKey().getEncoded(), UTF_8));
+      if (active && (secret.isPresent() || !authority.enforced())) {
+        access(server, secret.orElse(null))
+            .ifPresent(
+                access -> runnable.add(new AssignedJob(job, access, destinations.allowedFor(job))));
+      }
+    }
+    return runnable;
+  }
+
+  private static Optional<BrokerAccess> access(RunningServer server, @Nullable String secret) {
+    Map<String, String> remoting = server.settings().protocols().getOrDefault("remoting", Map.of());
+    String certificate =
+        Optional.ofNullable(remoting.get("tls-certificate"))
+            .filter(file ->
+                !file.isBlank() && !remoting.getOrDefault("tls", "").matches("(?i)off|false"))
+            .orElse(null);
+    return Optional.ofNullable(server.endpoints().get("nameServer"))
+        .map(bound -> {
+          String host =
+              (bound.getAddress().isAnyLocalAddress()
+                      ? InetAddress.getLoopbackAddress()
+                      : bound.getAddress())
+                  .getHostAddress();
+          return new BrokerAccess(
+              (host.contains(":") ? "[" + host + "]" : host) + ":" + bound.getPort(),
+              certificate,
+              secret);
+        });
+  }
+
+  private void fail(String job, String cause) {
+    log.error("job {} has failed: {}", job, cause);
+    brokers()
+        .forEach(broker -> broker.operations().jobs().control(job, it -> it.withFailure(cause)));
+  }
+
+  @Override
+  public void start() {
+    ScheduledExecutorService started =
+        Executors.newSingleThreadScheduledExecutor(
+            Thread.ofPlatform().daemon().name("job-supervisor").factory());
+    Future<?> _ =
+        started.scheduleWithFixedDelay(this::poll, 0, POLL_INTERVAL_MS, TimeUnit.MILLISECONDS);
+    poller = started;
+  }
+
+  /** Runs before the node stops, because this bean depends on the node's lifecycle. */
+  @Override
+  public void stop() {
+    Optional.ofNullable(poller).ifPresent(ScheduledExecutorService::close);
+    poller = null;
+    planner.close();
+    keeper.close();
+  }
+
+  @Override
+  public boolean isRunning() {
+    return poller != null;
+  }
+}

@@ -1,0 +1,61 @@
+package io.escrowmq.server.overview;
+
+import io.escrowmq.server.jobs.JobState;
+import io.escrowmq.server.jobs.JobStatus;
+import io.escrowmq.server.jobs.JobSupervisor;
+import io.escrowmq.server.overview.BrokerInspection.FindingSubject;
+import io.escrowmq.server.overview.Finding.Code;
+import io.escrowmq.spi.protocol.BrokerServices;
+import java.time.Duration;
+
+/**
+ * Reports the problems of SQL jobs. Lag and parked tasks are reported for their stream
+ * applications.
+ */
+record JobInspection(BrokerInspection inspection, long nowMs) {
+  private static final Duration TOLERATED_OUTAGE = Duration.ofMinutes(1);
+
+  void inspect(BrokerServices broker, JobSupervisor supervisor) {
+    supervisor
+        .destinations()
+        .error()
+        .ifPresent(cause ->
+            inspection.add(
+                Code.DESTINATIONS_FILE_UNUSABLE,
+                new FindingSubject(null, null, null),
+                "The destinations file is invalid, so its previous content stays in force: "
+                    + cause,
+                new DetailsLink("sql", "sql list")));
+    supervisor.statuses(broker).stream()
+        .filter(job -> job.state() != JobState.STOPPED)
+        .forEach(this::inspect);
+  }
+
+  private void inspect(JobStatus job) {
+    DetailsLink link = new DetailsLink("sql/" + job.name(), "sql show " + job.name());
+    if (job.error() != null && job.state() != JobState.PARKED) {
+      inspection.add(
+          job.state() == JobState.FAILED ? Code.JOB_FAILED : Code.JOB_NOT_RUNNING,
+          new FindingSubject(null, job.name(), null),
+          "Job " + job.name() + " is not running: " + job.error(),
+          link);
+    }
+    for (JobStatus.DeliveryStatus delivery : job.deliveries()) {
+      Long sinceMs =
+          delivery.errorSince() == null ? null : (Long) delivery.errorSince().toEpochMilli();
+      if (delivery.error() != null
+          && (sinceMs == null || nowMs - sinceMs >= TOLERATED_OUTAGE.toMillis())) {
+        inspection.add(
+            Code.JOB_DELIVERY_FAILING,
+            new FindingSubject(delivery.lag(), job.name(), sinceMs),
+            "Job "
+                + job.name()
+                + " cannot deliver table "
+                + delivery.table()
+                + ": "
+                + delivery.error(),
+            link);
+      }
+    }
+  }
+}

@@ -1,0 +1,33 @@
+package io.escrowmq.server.rest.jobs;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A request to create or change a job.
+ *
+ * @param from where a new or reset job begins to read: {@code oldest} (the default), {@code now} or
+ *     a time
+ * @param owner the user whose permissions the job has; the default is the caller
+ * @param preview true to check the change and describe its effect without changing anything
+ * @param reset true to delete the job's state and positions
+ * @param reason the reason, which is kept in the audit log
+ */
+record JobChange(
+    @Nullable String script,
+    @Nullable String from,
+    @Nullable String owner,
+    @Nullable Boolean preview,
+    @Nullable Boolean reset,
+    @Nullable String reason) {
+  boolean previews() {
+    return Boolean.TRUE.equals(preview);
+  }
+
+  boolean resets() {
+    return Boolean.TRUE.equals(reset);
+  }
+
+  JobChange asPreview() {
+    return new JobChange(script, from, owner, true, reset, reason);
+  }
+}

@@ -1,0 +1,42 @@
+package io.escrowmq.server.rest.jobs;
+
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * The effect of applying a script. The four lists of state contain names of state stores.
+ *
+ * @param applied false for a preview
+ * @param changed false if the job already has this script and owner
+ * @param unboundedState the stores that never delete a key
+ * @param waiting the number of messages that the job has yet to read
+ */
+record JobChangeResult(
+    String name,
+    long version,
+    boolean applied,
+    boolean changed,
+    List<String> keptState,
+    List<String> newState,
+    List<String> droppedState,
+    List<String> unboundedState,
+    long waiting,
+    List<String> warnings) {
+
+  static JobChangeResult merge(List<JobChangeResult> parts, boolean applied) {
+    JobChangeResult newest =
+        Collections.max(parts, Comparator.comparingLong(JobChangeResult::version));
+    return new JobChangeResult(
+        newest.name,
+        newest.version,
+        applied,
+        parts.stream().anyMatch(it -> it.changed || it.version != newest.version),
+        newest.keptState,
+        newest.newState,
+        newest.droppedState,
+        newest.unboundedState,
+        parts.stream().mapToLong(JobChangeResult::waiting).sum(),
+        parts.stream().flatMap(it -> it.warnings.stream()).distinct().toList());
+  }
+}

@@ -1,0 +1,179 @@
+package io.escrowmq.server.rest.jobs;
+
+import static java.util.Objects.requireNonNullElse;
+
+import io.escrowmq.job.protocol.PlannerRequest;
+import io.escrowmq.job.protocol.PlannerResponse;
+import io.escrowmq.server.jobs.JobSupervisor;
+import io.escrowmq.server.jobs.PlannerClient.PlannerSession;
+import io.escrowmq.server.rest.ApiException;
+import io.escrowmq.server.rest.BrokerResolver;
+import io.escrowmq.server.rest.RestCaller;
+import io.escrowmq.spi.protocol.BrokerServices;
+import io.escrowmq.spi.protocol.jobs.JobAdmin;
+import io.escrowmq.spi.protocol.jobs.JobControl;
+import io.escrowmq.spi.protocol.jobs.StoredJob;
+import io.escrowmq.spi.protocol.security.Action;
+import io.escrowmq.spi.protocol.security.Need;
+import io.escrowmq.spi.protocol.security.Resource;
+import io.escrowmq.spi.storage.TimeSource;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.springframework.http.HttpStatus;
+import org.springframework.stereotype.Component;
+
+/**
+ * Applies and deletes jobs on the current request's broker, one change at a time. A change of
+ * several writes pauses the job first, so an interrupted change is visible and can be repeated.
+ */
+@Component
+final class JobChangeService {
+  private static final Pattern JOB_NAME = Pattern.compile("[A-Za-z0-9_-]{1,48}");
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(25);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+  private static final int SAMPLE_SIZE = 100;
+
+  private final BrokerResolver brokers;
+  private final RestCaller caller;
+  private final JobSupervisor supervisor;
+  private final TimeSource time = TimeSource.system();
+
+  JobChangeService(BrokerResolver brokers, RestCaller caller, JobSupervisor supervisor) {
+    this.brokers = brokers;
+    this.caller = caller;
+    this.supervisor = supervisor;
+  }
+
+  /**
+   * Applies a script.
+   *
+   * @param step null to run all steps
+   * @param minVersion the version on which the brokers have agreed, or 0
+   */
+  synchronized JobChangeResult apply(
+      String name, JobChange change, @Nullable ChangeStep step, long minVersion) {
+    BrokerServices broker = brokers.unchecked();
+    Optional<StoredJob> before = broker.operations().jobs().find(name);
+    brokers
+        .current()
+        .authority()
+        .require(new Need(Resource.group(name), Set.of(Action.CREATE, Action.UPDATE)));
+    if (!JOB_NAME.matcher(name).matches()) {
+      throw ApiException.invalid(
+          "'" + name + "' is not a valid name for a job", "Use 1 to 48 letters, digits, _ and -.");
+    }
+    if (!change.previews() && (step == ChangeStep.PAUSE || step == ChangeStep.RESUME)) {
+      jobs().control(name, it -> it.withPaused(step == ChangeStep.PAUSE));
+      return new JobChangeResult(
+          name, minVersion, true, false, List.of(), List.of(), List.of(), List.of(), 0, List.of());
+    }
+    JobRevision revision = new JobRevision(broker, before, change);
+    StoredJob job;
+    JobChangeResult result;
+    try (PlannerSession planner = supervisor.planner().open()) {
+      PlannerRequest compile =
+          new PlannerRequest.Compile(planner.id(), name, ScriptText.normalize(change.script()));
+      job =
+          revision.next(
+              name,
+              owner(change),
+              planner.call(compile, PlannerResponse.Compiled.class).plan(),
+              minVersion,
+              time.nowMs());
+      validate(revision, job, planner);
+      new TopicSampler(
+              List.of(request -> SamplePage.read(broker, request)),
+              job.plan().inputs(),
+              SAMPLE_SIZE)
+          .copyTo(planner);
+      result = revision.describe(job, planner.call(compile, PlannerResponse.Compiled.class));
+    }
+    if (result.applied() && result.changed()) {
+      store(revision, job, step != null);
+    }
+    return result;
+  }
+
+  private String owner(JobChange change) {
+    if (change.owner() != null && !brokers.current().authority().enforced()) {
+      throw ApiException.invalid(
+          "A job cannot have an owner, because this server does not authenticate users",
+          "Omit the owner (--as), or set escrowmq.security.enabled=true.");
+    }
+    return requireNonNullElse(change.owner(), caller.current().userName());
+  }
+
+  private void validate(JobRevision revision, StoredJob job, PlannerSession planner) {
+    jobs().validate(job);
+    JobRequirements requirements = new JobRequirements(revision.broker(), job);
+    requirements.checkPermissions(caller.current());
+    requirements.checkTopics(
+        brokers.lifecycle().require().settings().broker().topics().autoCreate());
+    new JobGroups(revision.broker(), job.name(), revision.before()).checkAvailable(job);
+    revision.checkCompatible(job);
+    requirements.checkDestinations(supervisor.destinations(), planner);
+  }
+
+  private void store(JobRevision revision, StoredJob job, boolean staysPaused) {
+    BrokerServices broker = revision.broker();
+    JobGroups groups = new JobGroups(broker, job.name(), revision.before());
+    boolean reset = revision.change().resets();
+    if (revision.before().isPresent()) {
+      jobs().control(job.name(), it -> it.withPaused(true));
+      awaitStopped(broker, job.name());
+      if (reset) {
+        boolean _ = broker.operations().streamDesk().reset(job.name());
+      }
+    }
+    groups.deleteAllExcept(job.plan().groups(job.name()));
+    groups.create(job, reset);
+    boolean stopped =
+        broker
+            .operations()
+            .jobs()
+            .find(job.name())
+            .filter(it -> it.control().stopped())
+            .isPresent();
+    jobs().put(job.withControl(new JobControl(stopped, staysPaused, "")));
+  }
+
+  /** Deletes a job for which the caller has called {@link JobAdmin#prepareRemoval}. */
+  synchronized void delete(StoredJob job) {
+    BrokerServices broker = brokers.unchecked();
+    awaitStopped(broker, job.name());
+    if (!job.plan().inputs().isEmpty()) {
+      boolean _ = broker.operations().streamDesk().reset(job.name());
+    }
+    new JobGroups(broker, job.name(), Optional.of(job)).deleteAllExcept(List.of());
+    jobs().remove(job.name());
+  }
+
+  private void awaitStopped(BrokerServices broker, String name) {
+    long deadlineMs = time.steadyMs() + STOP_TIMEOUT.toMillis();
+    while (supervisor.hasInstance(name)
+        || broker
+            .operations()
+            .streamDesk()
+            .find(name)
+            .filter(it -> !it.instances().isEmpty())
+            .isPresent()) {
+      if (time.steadyMs() > deadlineMs) {
+        throw new ApiException(
+            HttpStatus.SERVICE_UNAVAILABLE,
+            "JOB_STOPPING",
+            "Job " + name + " is still stopping",
+            "Repeat the request; the job stays paused until then.");
+      }
+      LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+    }
+  }
+
+  private JobAdmin jobs() {
+    return brokers.current().operations().jobs();
+  }
+}

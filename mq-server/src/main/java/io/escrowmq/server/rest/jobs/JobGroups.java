@@ -1,0 +1,110 @@
+package io.escrowmq.server.rest.jobs;
+
+import io.escrowmq.server.rest.ApiException;
+import io.escrowmq.spi.protocol.BrokerServices;
+import io.escrowmq.spi.protocol.GroupConfig;
+import io.escrowmq.spi.protocol.GroupDirectory;
+import io.escrowmq.spi.protocol.RetryPolicy;
+import io.escrowmq.spi.protocol.jobs.JobDelivery;
+import io.escrowmq.spi.protocol.jobs.StoredJob;
+import io.escrowmq.spi.storage.QueueId;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Creates and deletes the consumer groups of a job.
+ *
+ * @param broker the broker without permission checks
+ * @param before the stored job
+ */
+record JobGroups(BrokerServices broker, String name, Optional<StoredJob> before) {
+
+  /**
+   * The broker's maximum. Each restart of a worker during an outage uses one attempt of the waiting
+   * messages.
+   */
+  private static final int MAX_RETRIES = 10_000;
+
+  void checkAvailable(StoredJob job) {
+    for (String group : Stream.concat(Stream.of(name), job.plan().groups(name).stream()).toList()) {
+      if (directory().find(group).filter(it -> !isOwn(it)).isPresent()) {
+        throw ApiException.conflict(
+            "JOB_NAME_IN_USE",
+            "Job "
+                + name
+                + " needs the consumer group "
+                + group
+                + ", which belongs to another consumer, stream application or job",
+            "Give the job another name, or delete the group.");
+      }
+    }
+  }
+
+  /**
+   * A new delivery of the job's own results begins at the end of the topic, and a delivery of
+   * another topic where the job begins.
+   */
+  void create(StoredJob job, boolean reset) {
+    for (String group : job.plan().groups(name)) {
+      if (directory().find(group).isEmpty()) {
+        directory()
+            .createOrUpdate(
+                new GroupConfig(
+                    group,
+                    true,
+                    false,
+                    false,
+                    true,
+                    1,
+                    MAX_RETRIES,
+                    Map.of(),
+                    Map.of(StoredJob.GROUP_SETTING, name),
+                    RetryPolicy.LEVELS));
+      }
+    }
+    for (JobDelivery delivery : job.plan().deliveries()) {
+      boolean ownResults = job.plan().topicsWritten().contains(delivery.topic());
+      boolean known =
+          before.stream()
+              .flatMap(it -> it.plan().deliveries().stream())
+              .anyMatch(
+                  it -> it.table().equals(delivery.table()) && it.topic().equals(delivery.topic()));
+      if (!known || (reset && !ownResults)) {
+        position(
+            delivery,
+            queue ->
+                ownResults
+                    ? broker.offsets().bounds(queue).max()
+                    : broker.offsets().offsetAt(queue, job.fromMs(), false));
+      }
+    }
+  }
+
+  private void position(JobDelivery delivery, Function<QueueId, Long> offset) {
+    Map<QueueId, Long> offsets =
+        SamplePage.queues(broker, delivery.topic()).stream()
+            .collect(Collectors.toMap(queue -> queue, offset));
+    if (!offsets.isEmpty()) {
+      directory().progress().move(delivery.group(name), offsets);
+    }
+  }
+
+  void deleteAllExcept(List<String> kept) {
+    directory().list().stream()
+        .filter(it -> isOwn(it) && !kept.contains(it.name()))
+        .forEach(it -> directory().delete(it.name(), true));
+  }
+
+  private boolean isOwn(GroupConfig group) {
+    return name.equals(group.others().get(StoredJob.GROUP_SETTING))
+        || before.filter(it -> it.plan().groups(name).contains(group.name())).isPresent();
+  }
+
+  private GroupDirectory directory() {
+    return broker.operations().groups();
+  }
+}

@@ -1,0 +1,118 @@
+package io.escrowmq.server.rest.jobs;
+
+import io.escrowmq.server.jobs.JobStatus;
+import io.escrowmq.server.rest.BrokerResponse;
+import io.escrowmq.server.rest.MergeFunction;
+import io.escrowmq.server.rest.ScatterGather;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.springframework.http.HttpStatus;
+
+/**
+ * Combines the responses of several brokers about jobs, and leads a change through its {@link
+ * ChangeStep}s.
+ */
+final class JobMerges {
+  private static final String STEP = "step";
+
+  private JobMerges() {}
+
+  static final class ListMerge implements MergeFunction {
+    @Override
+    public BrokerResponse merge(ScatterGather request) {
+      Collection<BrokerResponse> responses = request.sendToAll(Map.of()).values();
+      return failure(responses)
+          .orElseGet(() -> {
+            Map<String, List<JobStatus>> parts =
+                responses.stream()
+                    .flatMap(it -> it.read(JobController.JobList.class).jobs().stream())
+                    .collect(
+                        Collectors.groupingBy(JobStatus::name, TreeMap::new, Collectors.toList()));
+            return BrokerResponse.merged(
+                new JobController.JobList(
+                    parts.values().stream()
+                        .map(it -> JobStatus.merge(it, responses.size()))
+                        .toList()),
+                responses);
+          });
+    }
+  }
+
+  static final class StatusMerge implements MergeFunction {
+    @Override
+    public BrokerResponse merge(ScatterGather request) {
+      Collection<BrokerResponse> responses = request.sendToAll(Map.of()).values();
+      List<BrokerResponse> found = withJob(responses);
+      return failure(found)
+          .orElseGet(() ->
+              BrokerResponse.merged(
+                  JobStatus.merge(
+                      found.stream().map(it -> it.read(JobStatus.class)).toList(),
+                      responses.size()),
+                  responses));
+    }
+  }
+
+  static final class ApplyMerge implements MergeFunction {
+    @Override
+    public BrokerResponse merge(ScatterGather request) {
+      if (request.brokers().size() == 1) {
+        return request.send(request.brokers().getFirst());
+      }
+      JobChange change = request.body(JobChange.class);
+      Collection<BrokerResponse> previews =
+          request.withBody(change.asPreview()).sendToAll(Map.of()).values();
+      return failure(previews)
+          .orElseGet(() -> {
+            JobChangeResult result =
+                JobChangeResult.merge(
+                    previews.stream().map(it -> it.read(JobChangeResult.class)).toList(),
+                    !change.previews());
+            Optional<BrokerResponse> failure =
+                result.applied() && result.changed()
+                    ? runSteps(request, result.version())
+                    : Optional.empty();
+            return failure.orElseGet(() -> BrokerResponse.merged(result, previews));
+          });
+    }
+
+    private static Optional<BrokerResponse> runSteps(ScatterGather request, long version) {
+      for (ChangeStep step : ChangeStep.values()) {
+        Optional<BrokerResponse> failure =
+            failure(
+                request
+                    .sendToAll(Map.of(STEP, step.name(), "version", Long.toString(version)))
+                    .values());
+        if (failure.isPresent()) {
+          return failure.map(it ->
+              it.withDetail(
+                  it.text("detail"), " The job is paused until the request is repeated."));
+        }
+      }
+      return Optional.empty();
+    }
+  }
+
+  static final class DeleteMerge implements MergeFunction {
+    @Override
+    public BrokerResponse merge(ScatterGather request) {
+      return failure(withJob(request.sendToAll(Map.of(STEP, ChangeStep.PAUSE.name())).values()))
+          .orElseGet(() -> new MergeFunction.ReplicatedChange().merge(request));
+    }
+  }
+
+  /** Omits the brokers that lack the job, unless all do. */
+  private static List<BrokerResponse> withJob(Collection<BrokerResponse> responses) {
+    List<BrokerResponse> found =
+        responses.stream().filter(it -> it.status() != HttpStatus.NOT_FOUND.value()).toList();
+    return found.isEmpty() ? List.copyOf(responses) : found;
+  }
+
+  private static Optional<BrokerResponse> failure(Collection<BrokerResponse> responses) {
+    return responses.stream().filter(it -> !it.ok()).findFirst();
+  }
+}

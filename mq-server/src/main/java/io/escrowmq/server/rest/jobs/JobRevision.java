@@ -1,0 +1,197 @@
+package io.escrowmq.server.rest.jobs;
+
+import io.escrowmq.job.protocol.PlannerResponse;
+import io.escrowmq.server.rest.ApiException;
+import io.escrowmq.spi.protocol.BrokerServices;
+import io.escrowmq.spi.protocol.jobs.JobControl;
+import io.escrowmq.spi.protocol.jobs.JobPlan;
+import io.escrowmq.spi.protocol.jobs.StoredJob;
+import io.escrowmq.spi.protocol.messages.EpochTimes;
+import io.escrowmq.spi.storage.OwnCommand;
+import io.escrowmq.spi.storage.QueueId;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * Compares a requested change with the stored job. Changes nothing.
+ *
+ * @param broker the broker without permission checks
+ */
+record JobRevision(BrokerServices broker, Optional<StoredJob> before, JobChange change) {
+  private static final String OLDEST = "oldest";
+  private static final String RESET_HINT =
+      "To delete the job's state and positions and start again, apply with --reset; results are then produced again. To keep the state, use a new name for the changed output or for the job.";
+
+  /** The job whose state and positions the new version continues. */
+  private Optional<StoredJob> continued() {
+    return before.filter(_ -> !change.resets());
+  }
+
+  /** Returns the job as it is after the change. */
+  StoredJob next(String name, String owner, JobPlan plan, long minVersion, long nowMs) {
+    String script = ScriptText.normalize(change.script());
+    boolean same =
+        continued()
+            .filter(it ->
+                it.script().equals(script) && it.owner().equals(owner) && it.plan().equals(plan))
+            .isPresent();
+    long version = Math.max(minVersion, before.map(StoredJob::version).orElse(0L) + (same ? 0 : 1));
+    String from =
+        Optional.ofNullable(change.from())
+            .map(String::strip)
+            .or(() -> continued().map(StoredJob::from))
+            .orElse(OLDEST);
+    return new StoredJob(
+        name,
+        version,
+        script,
+        owner,
+        nowMs,
+        from,
+        continued().map(StoredJob::fromMs).orElseGet(() -> startMs(from, nowMs)),
+        plan,
+        former(broker.streams().inputs(name), JobPlan::inputs),
+        former(broker.streams().outputs(name), JobPlan::outputs),
+        JobControl.ACTIVE);
+  }
+
+  /** Includes the topics of the previous version, which may be starting at this moment. */
+  private List<String> former(List<String> ofApplication, Function<JobPlan, List<String>> topics) {
+    return continued().stream()
+        .flatMap(job -> Stream.concat(ofApplication.stream(), topics.apply(job.plan()).stream()))
+        .distinct()
+        .toList();
+  }
+
+  private static long startMs(String from, long nowMs) {
+    long startMs =
+        switch (from.toLowerCase(Locale.ROOT)) {
+          case OLDEST -> 0;
+          case "now" -> nowMs;
+          default -> EpochTimes.parseMs("from", from);
+        };
+    if (startMs > nowMs) {
+      throw ApiException.invalid(
+          "'from' is in the future: " + from, "Use oldest, now or a time in the past.");
+    }
+    return startMs;
+  }
+
+  /** Throws if the new version cannot continue with the stored state and positions. */
+  void checkCompatible(StoredJob job) {
+    List<String> differences = continued().map(old -> differences(old, job)).orElse(List.of());
+    if (!differences.isEmpty()) {
+      throw ApiException.conflict(
+          "JOB_STATE_INCOMPATIBLE",
+          "The change does not fit the state of job "
+              + job.name()
+              + ": "
+              + String.join("; ", differences),
+          RESET_HINT);
+    }
+  }
+
+  private static List<String> differences(StoredJob old, StoredJob job) {
+    List<String> differences = new ArrayList<>();
+    if (!old.from().equalsIgnoreCase(job.from())) {
+      differences.add("the job began from " + old.from() + ", not from " + job.from());
+    }
+    if (!old.plan().inputs().isEmpty()
+        && Collections.disjoint(old.plan().inputs(), job.plan().inputs())) {
+      differences.add("the queries no longer read any of " + old.plan().inputs());
+    }
+    old.plan()
+        .stateSignatures()
+        .forEach((store, signature) -> {
+          String changed = job.plan().stateSignatures().getOrDefault(store, signature);
+          if (!changed.equals(signature)) {
+            differences.add(
+                "step %s was [%s] and would be [%s]".formatted(store, signature, changed));
+          }
+        });
+    return differences;
+  }
+
+  JobChangeResult describe(StoredJob job, PlannerResponse.Compiled compiled) {
+    Set<String> stores = job.plan().stateSignatures().keySet();
+    List<String> kept = stores(continued()).filter(stores::contains).toList();
+    boolean changed =
+        before.filter(it -> it.version() == job.version() && !it.control().paused()).isEmpty();
+    return new JobChangeResult(
+        job.name(),
+        job.version(),
+        !change.previews(),
+        changed,
+        kept,
+        stores.stream().filter(it -> !kept.contains(it)).toList(),
+        stores(before).filter(it -> !kept.contains(it)).toList(),
+        compiled.unboundedState(),
+        waiting(job),
+        Stream.concat(compiled.warnings().stream(), warnings(job).stream())
+            .map(OwnCommand::in)
+            .toList());
+  }
+
+  private static Stream<String> stores(Optional<StoredJob> job) {
+    return job.stream().flatMap(it -> it.plan().stateSignatures().keySet().stream());
+  }
+
+  private List<String> warnings(StoredJob job) {
+    List<String> warnings = new ArrayList<>();
+    for (String topic : job.plan().topicsRead()) {
+      if (broker.topics().route(topic).isEmpty() && !job.plan().topicsWritten().contains(topic)) {
+        warnings.add(
+            "topic " + topic + " does not exist; the job waits until the topic is created");
+      }
+    }
+    before.ifPresent(old -> {
+      if (change.resets()) {
+        warnings.add(
+            "the reset makes the job read from "
+                + job.from()
+                + ": results of messages that it reads again are produced and delivered again");
+      }
+      if (old.control().stopped()) {
+        warnings.add("the job stays stopped; start it with './mq sql start " + job.name() + "'");
+      }
+      if (!old.owner().equals(job.owner())) {
+        warnings.add("the owner changes from '" + old.owner() + "' to '" + job.owner() + "'");
+      }
+      old.plan().groups(job.name()).stream()
+          .filter(it -> !job.plan().groups(job.name()).contains(it))
+          .forEach(it ->
+              warnings.add(
+                  "consumer group " + it + " is deleted with its positions and dead letters"));
+    });
+    return warnings;
+  }
+
+  private long waiting(StoredJob job) {
+    Map<QueueId, Long> positions = new HashMap<>();
+    continued()
+        .ifPresent(old ->
+            old.plan()
+                .groups(job.name())
+                .forEach(
+                    group -> positions.putAll(broker.operations().groups().progress().of(group))));
+    return job.plan().topicsRead().stream()
+        .filter(topic -> !job.plan().outputs().contains(topic))
+        .flatMap(topic -> SamplePage.queues(broker, topic).stream())
+        .mapToLong(queue ->
+            broker
+                .offsets()
+                .bounds(queue)
+                .sizeFrom(
+                    positions.computeIfAbsent(
+                        queue, it -> broker.offsets().offsetAt(it, job.fromMs(), false))))
+        .sum();
+  }
+}

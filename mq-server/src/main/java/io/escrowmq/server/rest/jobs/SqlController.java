@@ -1,0 +1,156 @@
+package io.escrowmq.server.rest.jobs;
+
+import static java.util.Objects.requireNonNullElse;
+
+import io.escrowmq.job.protocol.PlannerRequest;
+import io.escrowmq.job.protocol.PlannerResponse;
+import io.escrowmq.node.EscrowCluster;
+import io.escrowmq.server.jobs.JobSupervisor;
+import io.escrowmq.server.jobs.PlannerClient.PlannerSession;
+import io.escrowmq.server.rest.AnsweredBy;
+import io.escrowmq.server.rest.ApiException;
+import io.escrowmq.server.rest.BrokerResolver;
+import io.escrowmq.server.rest.ClusterForwarding;
+import io.escrowmq.server.rest.ForApplications;
+import io.escrowmq.server.rest.NotFoundErrors;
+import io.escrowmq.server.rest.jobs.SamplePage.SampleRequest;
+import io.escrowmq.spi.storage.TimeSource;
+import jakarta.servlet.http.HttpServletResponse;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Semaphore;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.springframework.http.HttpStatus;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.PathVariable;
+import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.RequestBody;
+import org.springframework.web.bind.annotation.RestController;
+
+/** Describes topics and tries scripts. The caller needs only the permission to read the topics. */
+@RestController
+@ForApplications
+@AnsweredBy(AnsweredBy.RouteTarget.FIRST_BROKER)
+final class SqlController {
+  private static final String SAMPLE_PATH = "/api/v1/sql/sample";
+  private static final int DEFAULT_SAMPLE_SIZE = 1_000;
+  private static final int MAX_SAMPLE_SIZE = 100_000;
+  private static final int MAX_TRIALS = 4;
+
+  private final BrokerResolver brokers;
+  private final JobSupervisor supervisor;
+  private final ClusterForwarding forwarding;
+  private final Semaphore trials = new Semaphore(MAX_TRIALS);
+
+  /**
+   * A table declaration that fits a topic.
+   *
+   * @param statement a {@code CREATE TABLE} statement
+   */
+  record TopicColumns(String topic, String statement) {}
+
+  /**
+   * A request for a trial run.
+   *
+   * @param last the number of newest messages to read from each input topic; the default is 1,000
+   * @param follow true to continue with new messages, for up to ten minutes
+   */
+  record TrialRequest(@Nullable String script, @Nullable Integer last, @Nullable Boolean follow) {}
+
+  SqlController(BrokerResolver brokers, JobSupervisor supervisor, ClusterForwarding forwarding) {
+    this.brokers = brokers;
+    this.supervisor = supervisor;
+    this.forwarding = forwarding;
+  }
+
+  /** Derives a CREATE TABLE statement from the newest 1,000 messages of a topic. */
+  @GetMapping("/api/v1/topics/{name}/columns")
+  TopicColumns columns(@PathVariable String name) {
+    try (PlannerSession planner = supervisor.planner().open()) {
+      TopicSampler sampler = new TopicSampler(sources(), List.of(name), DEFAULT_SAMPLE_SIZE);
+      sampler.copyTo(planner);
+      if (!sampler.exists(name)) {
+        throw NotFoundErrors.topic(name);
+      }
+      if (sampler.isEmpty()) {
+        throw ApiException.conflict(
+            "TOPIC_EMPTY",
+            "Topic " + name + " has no messages from which to derive columns",
+            "Send a message, or write the CREATE TABLE statement yourself.");
+      }
+      return new TopicColumns(
+          name,
+          planner
+              .call(
+                  new PlannerRequest.Describe(planner.id(), name), PlannerResponse.Described.class)
+              .statement());
+    }
+  }
+
+  /**
+   * Runs a script on recent messages without writing or delivering anything. The response consists
+   * of server-sent events, as docs/operating/sql-jobs.md describes.
+   */
+  @PostMapping("/api/v1/sql/try")
+  void trial(@RequestBody TrialRequest request, HttpServletResponse response) {
+    String script = ScriptText.normalize(request.script());
+    int last = requireNonNullElse(request.last(), DEFAULT_SAMPLE_SIZE);
+    if (last < 0 || last > MAX_SAMPLE_SIZE) {
+      throw ApiException.invalid("'last' is " + last, "Use 0 to " + MAX_SAMPLE_SIZE + " messages.");
+    }
+    if (!trials.tryAcquire()) {
+      throw new ApiException(
+          HttpStatus.TOO_MANY_REQUESTS,
+          "TOO_MANY_TRIALS",
+          MAX_TRIALS + " trial runs are in progress, which is the limit",
+          "End one of them, or try again later.");
+    }
+    try (PlannerSession planner = supervisor.planner().open()) {
+      List<String> topics =
+          planner
+              .call(new PlannerRequest.ListInputs(script), PlannerResponse.Inputs.class)
+              .topics();
+      TopicSampler sampler = new TopicSampler(sources(), topics, last);
+      sampler.copyTo(planner);
+      List<String> warnings =
+          new ArrayList<>(
+              planner
+                  .call(
+                      new PlannerRequest.StartTrial(planner.id(), script, last),
+                      PlannerResponse.TrialStarted.class)
+                  .warnings());
+      topics.stream()
+          .filter(topic -> !sampler.exists(topic))
+          .forEach(topic -> warnings.add("topic " + topic + " does not exist"));
+      new TrialEventStream(planner, sampler, response, TimeSource.system())
+          .run(warnings, Boolean.TRUE.equals(request.follow()));
+    } finally {
+      trials.release();
+    }
+  }
+
+  /**
+   * Returns a page of one broker's newest messages of a topic. Servers use this route to collect
+   * the input of a trial run.
+   */
+  @PostMapping(SAMPLE_PATH)
+  @AnsweredBy(AnsweredBy.RouteTarget.ONE_BROKER)
+  SamplePage sample(@RequestBody SampleRequest request) {
+    return SamplePage.read(brokers.current(), request);
+  }
+
+  private List<Function<SampleRequest, SamplePage>> sources() {
+    if (brokers.lifecycle().require() instanceof EscrowCluster cluster
+        && cluster.brokers().size() > 1) {
+      return cluster.brokers().stream()
+          .<Function<SampleRequest, SamplePage>>map(broker ->
+              request ->
+                  forwarding
+                      .post(cluster, broker, brokers.request(), SAMPLE_PATH, request)
+                      .read(SamplePage.class))
+          .toList();
+    }
+    return List.of(request -> SamplePage.read(brokers.first(), request));
+  }
+}

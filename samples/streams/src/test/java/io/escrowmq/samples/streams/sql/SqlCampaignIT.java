@@ -1,0 +1,132 @@
+package io.escrowmq.samples.streams.sql;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.escrowmq.dev.postgres.DevPostgres;
+import io.escrowmq.samples.streams.sql.SqlScenario.Fault;
+import io.escrowmq.server.process.MemberSettings;
+import io.escrowmq.server.process.ServerProcess;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * The demo's jobs under random faults. The property {@code escrowmq.rounds} sets the number of
+ * kills on each engine.
+ */
+@Tag("campaign")
+@Timeout(value = 3, unit = TimeUnit.HOURS)
+final class SqlCampaignIT {
+  private static final int KILLS = Integer.getInteger("escrowmq.rounds", 70);
+
+  private final long seed = Long.getLong("escrowmq.seed", System.nanoTime());
+  private final Path folder = ServerProcess.newFolder("sql-campaign").toAbsolutePath();
+  private final List<ServerProcess> servers = new ArrayList<>();
+
+  @AfterEach
+  void stopServers() {
+    servers.forEach(ServerProcess::close);
+  }
+
+  @Test
+  void resultsAreExactOnTheCommitlog() throws Exception {
+    assertExact(List.of(List.of()));
+  }
+
+  @Test
+  void resultsAreExactOnPostgres() throws Exception {
+    try (DevPostgres postgres = DevPostgres.start()) {
+      assertExact(
+          List.of(
+              List.of(
+                  "--escrowmq.storage.type=jdbc",
+                  "--escrowmq.storage.jdbc.url=" + postgres.url("jobs"))));
+    }
+  }
+
+  @Test
+  void resultsAreExactOnThreeReplicatingServers() throws Exception {
+    assertExact(MemberSettings.of(3));
+  }
+
+  /** Shows that the comparison detects duplicates, and that the inbox prevents them. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void redeliveredRowsAreExactOnlyWithTheInbox(boolean keepsInbox) throws Exception {
+    try (DemoDestinations destinations = new DemoDestinations(folder);
+        SqlScenario scenario = start(List.of(List.of()), destinations)) {
+      if (!keepsInbox) {
+        destinations.execute("delete from escrow_inbox");
+      }
+      assertThat(
+              servers
+                  .get(0)
+                  .request(
+                      "POST",
+                      "/api/v1/groups/books-unpaid/offset-resets",
+                      "{\"topic\":\"unpaid\",\"to\":\"EARLIEST\"}"))
+          .contains("\"applied\":true");
+      assertThat(scenario.finish()).isEqualTo(keepsInbox);
+    }
+  }
+
+  private void assertExact(List<List<String>> members) throws Exception {
+    Random random = new Random(seed);
+    try (DemoDestinations destinations = new DemoDestinations(folder);
+        SqlScenario scenario = start(members, destinations)) {
+      for (int kill = 0; kill < KILLS; kill++) {
+        if (kill % 2 == 0) {
+          scenario.inject(
+              kill % 4 == 0 ? Fault.CHANGE_SCRIPTS : Fault.FAIL_WEB_HOOK, servers.get(0));
+        }
+        List<ServerProcess> working =
+            await()
+                .atMost(Duration.ofMinutes(1))
+                .until(
+                    () ->
+                        servers.stream()
+                            .filter(it -> SqlScenario.workerOf(it).isPresent())
+                            .toList(),
+                    it -> !it.isEmpty());
+        scenario.inject(
+            random.nextBoolean() ? Fault.KILL_WORKER : Fault.KILL_SERVER,
+            working.get(random.nextInt(working.size())));
+      }
+      assertThat(scenario.finish()).as("seed %d", seed).isTrue();
+    }
+  }
+
+  private SqlScenario start(List<List<String>> members, DemoDestinations destinations)
+      throws Exception {
+    System.out.println("seed " + seed);
+    for (List<String> member : members) {
+      List<String> settings = new ArrayList<>(member);
+      settings.addAll(
+          List.of(
+              destinations.setting(),
+              "--escrowmq.jobs.plan-timeout=2m",
+              "--escrowmq.jobs.java-options=-XX:TieredStopAtLevel=1"));
+      servers.add(
+          ServerProcess.launch(
+              Path.of(System.getProperty("java.home"), "bin", "java"),
+              ServerProcess.jar(),
+              folder.resolve("server-" + servers.size()),
+              List.of("-Xmx512m", "-XX:TieredStopAtLevel=1"),
+              settings));
+    }
+    servers.forEach(ServerProcess::awaitReady);
+    SqlScenario scenario = new SqlScenario(servers, destinations, seed, System.out);
+    scenario.start();
+    return scenario;
+  }
+}

@@ -1,0 +1,28 @@
+package io.escrowmq.spi.protocol.jobs;
+
+/**
+ * The reasons why a job must not run.
+ *
+ * @param stopped whether an operator has stopped the job
+ * @param paused whether a change of several steps has begun and has not finished
+ * @param failure why the server has stopped the job; otherwise empty
+ */
+public record JobControl(boolean stopped, boolean paused, String failure) {
+  /** The control of a job that runs. */
+  public static final JobControl ACTIVE = new JobControl(false, false, "");
+
+  /** Returns a copy that an operator has stopped or started. Either action clears a failure. */
+  public JobControl withStopped(boolean changed) {
+    return new JobControl(changed, paused, "");
+  }
+
+  /** Returns a copy with another value of {@code paused}. */
+  public JobControl withPaused(boolean changed) {
+    return new JobControl(stopped, changed, failure);
+  }
+
+  /** Returns a copy with another failure. */
+  public JobControl withFailure(String changed) {
+    return new JobControl(stopped, paused, changed);
+  }
+}

@@ -1,0 +1,51 @@
+package io.escrowmq.spi.protocol.jobs;
+
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * The facts about a compiled script that a server needs, so that the server does not parse SQL.
+ *
+ * @param inputs the topics that the queries read; empty if the script only delivers
+ * @param outputs the topics that the queries write
+ * @param stateSignatures for each state store, a text that changes if the stored state becomes
+ *     unusable
+ */
+public record JobPlan(
+    List<String> inputs,
+    List<String> outputs,
+    List<JobDelivery> deliveries,
+    Map<String, String> stateSignatures) {
+  public JobPlan {
+    inputs = List.copyOf(inputs);
+    outputs = List.copyOf(outputs);
+    deliveries = List.copyOf(deliveries);
+    stateSignatures = Collections.unmodifiableMap(new TreeMap<>(stateSignatures));
+  }
+
+  /** Returns the topics that the queries and the deliveries read. */
+  public List<String> topicsRead() {
+    return Stream.concat(inputs.stream(), deliveries.stream().map(JobDelivery::topic))
+        .distinct()
+        .toList();
+  }
+
+  /** Returns the topics that the queries and the HTTP functions write. */
+  public List<String> topicsWritten() {
+    return Stream.concat(outputs.stream(), deliveries.stream().map(JobDelivery::answers))
+        .filter(topic -> !topic.isEmpty())
+        .distinct()
+        .toList();
+  }
+
+  /** Returns the consumer groups of a job with this plan. */
+  public List<String> groups(String job) {
+    return Stream.concat(
+            inputs.isEmpty() ? Stream.empty() : Stream.of(job),
+            deliveries.stream().map(it -> it.group(job)))
+        .toList();
+  }
+}

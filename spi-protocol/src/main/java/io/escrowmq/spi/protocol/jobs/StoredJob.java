@@ -1,0 +1,77 @@
+package io.escrowmq.spi.protocol.jobs;
+
+import io.escrowmq.spi.protocol.security.Action;
+import io.escrowmq.spi.protocol.security.Need;
+import io.escrowmq.spi.protocol.security.Resource;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * A named SQL script that the server runs.
+ *
+ * @param version counts the changes of the script and the owner, from 1
+ * @param owner the user whose permissions the job has; empty without authentication
+ * @param from where the job began to read, as requested: {@code oldest}, {@code now} or a time
+ * @param fromMs that position in milliseconds since the epoch; 0 for the oldest message
+ * @param formerInputs the topics from which earlier versions derived the job's state
+ * @param formerOutputs the topics that the job's stream application wrote when this version was
+ *     applied
+ */
+public record StoredJob(
+    String name,
+    long version,
+    String script,
+    String owner,
+    long appliedAtMs,
+    String from,
+    long fromMs,
+    JobPlan plan,
+    List<String> formerInputs,
+    List<String> formerOutputs,
+    JobControl control) {
+
+  /** Begins the name under which a job logs in. The name of a user cannot contain a slash. */
+  public static final String LOGIN_PREFIX = "job/";
+
+  /** The setting of a consumer group that names the job to which the group belongs. */
+  public static final String GROUP_SETTING = "sqlJob";
+
+  public StoredJob {
+    formerInputs = List.copyOf(formerInputs);
+    formerOutputs = List.copyOf(formerOutputs);
+  }
+
+  /** Returns the name under which the job logs in. */
+  public String login() {
+    return LOGIN_PREFIX + name;
+  }
+
+  /** Returns the permissions that the job needs. The job never has any others. */
+  public List<Need> permissions() {
+    return Stream.of(
+            plan.groups(name).stream().map(it -> new Need(Resource.group(it), Action.SUB)),
+            Stream.concat(plan.topicsRead().stream(), formerInputs.stream())
+                .map(it -> new Need(Resource.topic(it), Action.SUB)),
+            Stream.concat(plan.topicsWritten().stream(), formerOutputs.stream())
+                .map(it -> new Need(Resource.topic(it), Action.PUB)))
+        .flatMap(needs -> needs)
+        .distinct()
+        .toList();
+  }
+
+  /** Returns a copy with another control. */
+  public StoredJob withControl(JobControl changed) {
+    return new StoredJob(
+        name,
+        version,
+        script,
+        owner,
+        appliedAtMs,
+        from,
+        fromMs,
+        plan,
+        formerInputs,
+        formerOutputs,
+        changed);
+  }
+}

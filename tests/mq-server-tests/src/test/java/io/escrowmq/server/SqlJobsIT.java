@@ -1,0 +1,225 @@
+package io.escrowmq.server;
+
+import static io.escrowmq.server.SqlTestServer.ADMIN;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import io.escrowmq.light.EscrowClient;
+import io.escrowmq.streams.Format;
+import io.escrowmq.streams.Streams;
+import io.escrowmq.streams.Topology;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** SQL through the command line, with a real planner and worker. */
+@Timeout(value = 10, unit = TimeUnit.MINUTES)
+final class SqlJobsIT {
+  private static final String TOTALS =
+      """
+      CREATE TABLE orders (shop STRING, amount DECIMAL(12,2));
+      INSERT INTO totals SELECT shop, SUM(amount) AS total FROM orders WHERE amount > 0 GROUP BY shop;
+      """;
+
+  @TempDir private static Path folder;
+  private static HttpServer function;
+  private static volatile int score = 7;
+  private static SqlTestServer server;
+
+  @BeforeAll
+  static void start() throws Exception {
+    function = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    function.createContext("/", SqlJobsIT::score);
+    function.start();
+    Files.writeString(folder.resolve("secret"), "whsec_" + "A".repeat(32));
+    Path destinations =
+        Files.writeString(
+            folder.resolve("destinations"),
+            "scorer.users=admin\nscorer.http.secret-file=secret\nscorer.http.url=http://127.0.0.1:"
+                + function.getAddress().getPort());
+    server =
+        SqlTestServer.start(
+            folder,
+            "--escrowmq.jobs.plan-timeout=2m",
+            "--escrowmq.jobs.slice-timeout=5m",
+            "--escrowmq.jobs.destinations-file=" + destinations);
+    assertThat(server.admin("sql list")).contains("There are no jobs");
+    assertThat(SqlTestServer.childProcesses()).as("processes of a server without jobs").isEmpty();
+    // Unlike the command line, this request has no timeout for the planner's start.
+    server.send("first", "{'n':1}");
+    assertThat(server.get("/api/v1/topics/first/columns")).contains("CREATE TABLE");
+  }
+
+  private static void score(HttpExchange exchange) throws IOException {
+    try (exchange) {
+      String body = new String(exchange.getRequestBody().readAllBytes(), UTF_8);
+      exchange.sendResponseHeaders(body.contains("bad") ? 422 : 200, 0);
+      exchange
+          .getResponseBody()
+          .write(body.replace("}", ",\"score\":" + score + "}").getBytes(UTF_8));
+    }
+  }
+
+  @AfterAll
+  static void stop() {
+    server.close();
+    function.stop(0);
+    assertThat(SqlTestServer.childProcesses()).isEmpty();
+  }
+
+  @Test
+  void describesATopicAndTriesAQuery() {
+    server.send(
+        "prices",
+        "{'item':'tea','price':1.10}",
+        "{'item':'gold','price':12345678901234567.80}",
+        "{'item':'air','price':0.00}");
+    assertThat(server.admin("sql describe prices"))
+        .contains("CREATE TABLE prices", "price DECIMAL(");
+    assertThat(
+            server.admin("sql try --last 2 -e", "select item, price from prices where price > 0"))
+        .contains("gold  12345678901234567.80", "read: 2, filtered: 1")
+        .doesNotContain("tea");
+    assertThat(server.mq(ADMIN, "sql try -e", "SELECT item,\r\n  prize FROM prices"))
+        .startsWith("2 ")
+        .contains("line 2, column 3", "  prize FROM prices\n  ^");
+    assertThat(server.mq(ADMIN, "sql try -e", "SELECT 1 / price AS n FROM prices"))
+        .startsWith("7 ")
+        .contains("failed: 1");
+    assertThat(server.mq(ADMIN, "sql describe nothing")).startsWith("3 ");
+  }
+
+  @Test
+  void aJobKeepsItsStateThroughCompatibleChangesAndLosesItOnlyOnRequest() throws Exception {
+    server.send("orders", "{'shop':'a','amount':1.10}");
+    assertThat(server.admin("sql apply sums -e", TOTALS))
+        .contains("version 1, applied", "grows for ever", "messages to read: 1");
+    awaitTotal("1.10");
+    Path windows =
+        Files.writeString(
+            folder.resolve("sums.sql"), TOTALS.replace("\n", "\r\n"), StandardCharsets.UTF_16);
+    assertThat(server.admin("sql apply sums", windows.toString())).contains("is unchanged");
+
+    assertThat(server.admin("sql apply sums -e", TOTALS.replace("> 0", "> 2")))
+        .contains("version 2", "state kept");
+    server.send("orders", "{'shop':'a','amount':1.00}", "{'shop':'a','amount':3.00}");
+    awaitTotal("4.10");
+
+    String maximum = TOTALS.replace("SUM", "MAX");
+    assertThat(server.admin("sql stop sums")).contains("is stopped");
+    assertThat(server.mq(ADMIN, "sql apply sums -e", maximum))
+        .startsWith("4 ")
+        .contains("SUM", "MAX", "--reset");
+    assertThat(server.mq(ADMIN, "sql apply sums --from now -e", TOTALS))
+        .startsWith("4 ")
+        .contains("began from oldest");
+    assertThat(server.mq(ADMIN, "sql apply sums --reset -e", maximum))
+        .contains("nothing was changed");
+    assertThat(server.admin("sql apply sums --reset --yes -e", maximum))
+        .contains("state dropped", "stays stopped");
+    server.admin("sql start sums");
+    awaitTotal("3.00");
+
+    server.admin("sql delete sums --yes --reason obsolete");
+    assertThat(server.mq(ADMIN, "sql show sums")).startsWith("3 ");
+    assertThat(server.get("/api/v1/audit?subject=sums"))
+        .contains("job.create", "job.update", "job.stop", "job.delete", "obsolete", "MAX(amount)");
+    assertThat(server.admin("sql apply sums --from now -e", TOTALS))
+        .contains("version 1", "messages to read: 0");
+    server.send("orders", "{'shop':'a','amount':0.25}");
+    awaitTotal("0.25");
+  }
+
+  private static void awaitTotal(String total) {
+    SqlTestServer.eventually(
+        () -> assertThat(server.bodies("totals")).endsWith("{'shop':'a','total':" + total + "}"));
+  }
+
+  @Test
+  void aJobHasTheCurrentPermissionsOfItsOwner() {
+    String script = "CREATE TABLE wages (n INT); INSERT INTO copies SELECT n FROM wages;";
+    server.addUser("ann");
+    server.send("wages", "{'n':1}");
+    assertThat(server.mq("ann", "sql try -e", "SELECT * FROM wages")).startsWith("5 ");
+    assertThat(server.mq("ann", "sql apply ann -e", script)).startsWith("5 ").contains("Group:ann");
+    server.admin("acl allow ann Group:ann* All");
+    assertThat(server.mq("ann", "sql apply ann -e", script))
+        .startsWith("5 ")
+        .contains("Topic:wages Sub, Topic:copies Pub");
+    assertThat(server.mq("ann", "sql apply ann --as admin -e", script))
+        .startsWith("5 ")
+        .contains("ADMIN");
+    server.admin("acl allow ann Topic:* All");
+    assertThat(
+            server.mq(
+                "ann",
+                "sql apply ann -e",
+                "CREATE TABLE wages (n INT) WITH ('deliver-to' = 'scorer');"))
+        .contains("ann may not use destination scorer");
+    assertThat(server.mq("ann", "sql apply ann -e", script)).startsWith("0 ");
+    server.awaitBodies("copies", "{'n':1}");
+
+    server.admin("acl deny ann Topic:wages Sub");
+    server.send("wages", "{'n':2}");
+    server.awaitJob("ann", "RETRYING", "Topic:wages");
+    assertThat(server.bodies("copies")).hasSize(1);
+    server.admin("acl allow ann Topic:wages Sub");
+    server.awaitBodies("copies", "{'n':1}", "{'n':2}");
+  }
+
+  @Test
+  void aRejectedCallBlocksItsQueueUntilTheScriptAllowsDeadLetters() throws Exception {
+    String script =
+        "CREATE TABLE loans (id STRING) WITH ('deliver-to' = 'scorer', 'answers' = 'scores');";
+    server.send("loans", "{'id':'1'}", "{'id':'bad'}", "{'id':'3'}");
+    server.admin("sql apply risk -e", script);
+    server.awaitJob("risk", "RETRYING", "status 422");
+    assertThat(server.bodies("scores")).containsExactly("{'id':'1','score':7}");
+    assertThat(server.get("/api/v1/overview")).contains("JOB_DELIVERY_FAILING");
+    assertThat(server.get("/actuator/prometheus"))
+        .contains("escrowmq_job_unhealthy{name=\"risk\"} 1.0");
+
+    server.admin("sql apply risk -e", "SET 'on-error' = 'dead-letter'; " + script);
+    server.awaitBodies("scores", "{'id':'1','score':7}", "{'id':'3','score':7}");
+    server.awaitBodies("%DLQ%risk-loans", "{'id':'bad'}");
+
+    // The function is called again and answers differently, but its first answers count.
+    score = 8;
+    server.admin("sql apply risk --reset --yes -e", "SET 'on-error' = 'skip'; " + script);
+    server.send("loans", "{'id':'4'}");
+    server.awaitBodies(
+        "scores", "{'id':'1','score':7}", "{'id':'3','score':7}", "{'id':'4','score':8}");
+    assertThat(server.mq(ADMIN, "sql apply risk-loans -e", TOTALS))
+        .startsWith("4 ")
+        .contains("belongs to another");
+  }
+
+  @Test
+  void aStreamApplicationCannotTakeTheNameOfAJob() {
+    server.admin(
+        "sql apply mirror -e",
+        "CREATE TABLE clicks (n INT); INSERT INTO mirrored SELECT n FROM clicks;");
+    Topology topology = Topology.of("mirror");
+    topology.stream("clicks", Format.text()).to("mirrored");
+    try (EscrowClient client =
+        EscrowClient.at(
+                "127.0.0.1:" + server.server().node().endpoints().get("nameServer").getPort())
+            .user(ADMIN, "admin-secret")
+            .start()) {
+      assertThatThrownBy(() -> Streams.over(client).start(topology).close())
+          .hasMessageContaining("belongs to an SQL job");
+    }
+  }
+}

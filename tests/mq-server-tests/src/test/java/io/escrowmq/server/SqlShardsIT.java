@@ -1,0 +1,88 @@
+package io.escrowmq.server;
+
+import static io.escrowmq.server.SqlTestServer.ADMIN;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.escrowmq.node.EscrowCluster;
+import io.netty.pkitesting.CertificateBuilder;
+import io.netty.pkitesting.X509Bundle;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** SQL on two brokers, with authentication and enforced TLS. */
+@Tag("campaign")
+@Timeout(value = 10, unit = TimeUnit.MINUTES)
+final class SqlShardsIT {
+  private static final String SCRIPT =
+      "CREATE TABLE sales (shop STRING, n INT); INSERT INTO totals SELECT shop, SUM(n) AS total FROM sales GROUP BY shop;";
+
+  @Test
+  void trialsAndChangesReachAllBrokers(@TempDir Path folder) throws Exception {
+    try (SqlTestServer server = start(folder)) {
+      EscrowCluster cluster =
+          (EscrowCluster) server.server().context().getBean(NodeLifecycle.class).require();
+      SqlTestServer.eventually(() -> server.admin("sql list"));
+      server.admin("topic create sales");
+      cluster
+          .brokers()
+          .forEach(broker ->
+              server.admin("message send sales --broker " + broker, "{\"shop\":\"a\",\"n\":21}"));
+      assertThat(server.admin("sql try -e", "SELECT n FROM sales")).contains("21\n21\n");
+
+      assertThat(server.admin("sql apply sums -e", SCRIPT))
+          .contains("version 1", "messages to read: 2");
+      awaitTotal(server, 42);
+      assertThat(server.admin("sql apply sums -e", SCRIPT)).contains("unchanged");
+
+      String commented = "-- changed\n" + SCRIPT;
+      server.admin("sql apply sums --broker " + cluster.brokerOf(1) + " -e", commented);
+      assertThat(server.admin("sql list")).contains("half applied");
+      assertThat(server.admin("sql apply sums -e", commented)).contains("version 2, applied");
+      server.awaitJob("sums", "RUNNING");
+
+      server.admin("sql apply sums --reset --yes -e", SCRIPT.replace("SUM", "COUNT"));
+      awaitTotal(server, 2);
+      assertThat(server.admin("sql stop sums")).contains("is stopped");
+      server.admin("sql delete sums --yes");
+      assertThat(server.mq(ADMIN, "sql show sums")).startsWith("3 ");
+      assertThat(server.get("/api/v1/streams")).doesNotContain("sums");
+    }
+  }
+
+  private static void awaitTotal(SqlTestServer server, int total) {
+    SqlTestServer.eventually(() ->
+        assertThat(server.admin("sql try --last 2 -e", "SELECT total FROM totals"))
+            .contains("\n" + total + "\n"));
+  }
+
+  private static SqlTestServer start(Path folder) throws Exception {
+    X509Bundle certificate =
+        new CertificateBuilder()
+            .subject("CN=broker.example")
+            .setIsCertificateAuthority(true)
+            .buildSelfSigned();
+    String member;
+    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      member = "127.0.0.1:" + socket.getLocalPort();
+    }
+    return SqlTestServer.start(
+        folder,
+        "--escrowmq.storage.type=raft",
+        "--escrowmq.storage.raft.members=" + member,
+        "--escrowmq.cluster.shards=2",
+        "--escrowmq.cluster.lease=30s",
+        "--escrowmq.jobs.plan-timeout=2m",
+        "--escrowmq.remoting.tls=enforced",
+        "--escrowmq.remoting.tls-certificate="
+            + Files.writeString(folder.resolve("chain.pem"), certificate.getCertificatePEM()),
+        "--escrowmq.remoting.tls-key="
+            + Files.writeString(folder.resolve("key.pem"), certificate.getPrivateKeyPEM()));
+  }
+}

@@ -1,0 +1,263 @@
+package io.escrowmq.commandline.sql;
+
+import io.escrowmq.commandline.common.ConfirmationPrompt;
+import io.escrowmq.commandline.common.ParentCommand;
+import io.escrowmq.commandline.rest.AdminApiClient;
+import io.escrowmq.commandline.text.ConsoleTable;
+import io.escrowmq.commandline.text.RestFields;
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
+
+/** Tries SQL scripts and manages jobs through the REST API. */
+@Command(
+    name = "sql",
+    description =
+        "Tries SQL on recent messages, and runs SQL scripts as jobs in the server. See docs/sql.md.")
+public final class SqlCommand extends ParentCommand {
+  private static final String JOBS = "/api/v1/jobs";
+  private static final String FILE_DESCRIPTION = "The script; - for standard input";
+
+  static final class JobOptions {
+    @Parameters(index = "0", paramLabel = "NAME", description = "The job")
+    String name = "";
+
+    @Option(names = "--reason", paramLabel = "TEXT", description = "The reason, for the audit log")
+    @Nullable String reason;
+
+    String path(String action) {
+      return JOBS
+          + "/"
+          + AdminApiClient.encode(name)
+          + action
+          + AdminApiClient.queryString(RestFields.of("reason", reason));
+    }
+  }
+
+  static final class ApplyOptions {
+    @Option(
+        names = "--from",
+        paramLabel = "oldest|now|TIME",
+        description = "Where a new or reset job begins to read (default: oldest)")
+    @Nullable String from;
+
+    @Option(
+        names = "--as",
+        paramLabel = "USER",
+        description = "The user whose permissions the job has (default: you); needs the role ADMIN")
+    @Nullable String owner;
+
+    @Option(names = "--preview", description = "Only check the script and show the effect")
+    boolean preview;
+
+    @Option(
+        names = "--reset",
+        description = "Delete the job's state and positions; results may be produced again")
+    boolean reset;
+
+    @Option(names = "--yes", description = "Do not ask before state is deleted")
+    boolean yes;
+
+    Map<String, Object> body(String script, boolean onlyPreview) {
+      return RestFields.of(
+          "script", script, "from", from, "owner", owner, "preview", onlyPreview, "reset", reset);
+    }
+  }
+
+  @Command(
+      name = "describe",
+      description =
+          "Prints a CREATE TABLE statement that fits the newest 1,000 messages of a topic.")
+  int describe(
+      @Mixin AdminApiClient api,
+      @Parameters(paramLabel = "TOPIC", description = "The topic") String topic) {
+    JsonNode answer = api.get("/api/v1/topics/" + AdminApiClient.encode(topic) + "/columns");
+    return api.print(answer, answer.path("statement").asString().stripTrailing());
+  }
+
+  @Command(
+      name = "try",
+      description =
+          "Runs a script or a SELECT on recent messages. Writes and delivers nothing. Exits with 7 if a row failed or a limit was reached.")
+  int trial(
+      @Mixin AdminApiClient api,
+      @Mixin ScriptOptions source,
+      @Parameters(arity = "0..1", paramLabel = "FILE", description = FILE_DESCRIPTION)
+          @Nullable String file,
+      @Option(
+              names = "--last",
+              paramLabel = "N",
+              defaultValue = "1000",
+              description =
+                  "Number of newest messages to read from each topic (default: ${DEFAULT-VALUE})")
+          int last,
+      @Option(names = "--follow", description = "Continue with new messages, for up to ten minutes")
+          boolean follow) {
+    return source.withScript(
+        api,
+        file,
+        script -> {
+          TrialPrinter printer = new TrialPrinter(api);
+          api.postAndStream(
+              "/api/v1/sql/try",
+              Map.of("script", script, "last", last, "follow", follow),
+              printer::print);
+          return printer.exitCode();
+        });
+  }
+
+  @Command(
+      name = "apply",
+      description = "Creates or changes a job, and says which state is kept, new or dropped.")
+  int apply(
+      @Mixin AdminApiClient api,
+      @Mixin JobOptions job,
+      @Parameters(index = "1", arity = "0..1", paramLabel = "FILE", description = FILE_DESCRIPTION)
+          @Nullable String file,
+      @Mixin ScriptOptions source,
+      @Mixin ApplyOptions options) {
+    return source.withScript(
+        api,
+        file,
+        script -> {
+          if (!options.preview && !options.yes) {
+            JsonNode dropped =
+                api.send("PUT", job.path(""), options.body(script, true)).path("droppedState");
+            if (options.reset || !dropped.isEmpty()) {
+              String loss =
+                  options.reset
+                      ? "all state and positions of job " + job.name
+                      : "the state " + join(dropped);
+              ConfirmationPrompt.require(
+                  "Delete " + loss + "?", "nothing was changed: the change would delete " + loss);
+            }
+          }
+          JsonNode answer = api.send("PUT", job.path(""), options.body(script, options.preview));
+          return api.print(answer, out -> printChange(out, answer));
+        });
+  }
+
+  private static void printChange(PrintWriter out, JsonNode change) {
+    String outcome =
+        !change.path("changed").asBoolean()
+            ? "is unchanged"
+            : change.path("applied").asBoolean()
+                ? "applied"
+                : "can be applied; nothing was changed";
+    out.println(
+        "Job "
+            + change.path("name").asString()
+            + ", version "
+            + change.path("version")
+            + ", "
+            + outcome
+            + ".");
+    printField(out, "state kept", join(change.path("keptState")));
+    printField(out, "state new", join(change.path("newState")));
+    printField(out, "state dropped", join(change.path("droppedState")));
+    printField(out, "grows for ever", join(change.path("unboundedState")));
+    printField(out, "messages to read", change.path("waiting").asString());
+    change.path("warnings").forEach(it -> out.println("warning: " + it.asString()));
+  }
+
+  @Command(name = "list", description = "Lists the jobs.")
+  int list(@Mixin AdminApiClient api) {
+    JsonNode answer = api.get(JOBS);
+    return answer.path("jobs").isEmpty()
+        ? api.print(answer, "There are no jobs.")
+        : api.print(
+            answer,
+            new ConsoleTable("JOB", "STATE", "VERSION", "LAG", "APPLIED", "OWNER")
+                .rows(
+                    answer.path("jobs"), "name", "state*", "version", "lag", "appliedAt", "owner"));
+  }
+
+  @Command(name = "show", description = "Shows a job with its state, deliveries and script.")
+  int show(
+      @Mixin AdminApiClient api,
+      @Parameters(paramLabel = "NAME", description = "The job") String name,
+      @Option(names = "--script", description = "Print only the script") boolean onlyScript) {
+    JsonNode job = api.get(JOBS + "/" + AdminApiClient.encode(name));
+    return api.print(
+        job,
+        out -> {
+          if (!onlyScript) {
+            printStatus(out, job);
+          }
+          String script = job.path("script").asString();
+          out.print(onlyScript ? script : script.stripTrailing() + "\n");
+          out.flush();
+        });
+  }
+
+  private static void printStatus(PrintWriter out, JsonNode job) {
+    printField(out, "state", ConsoleTable.enumLabel(job.path("state")));
+    List.of("error", "version", "owner", "from", "lag")
+        .forEach(member -> printField(out, member, job.path(member).asString("")));
+    printField(out, "applied", job.path("appliedAt").asString());
+    printField(out, "reads", join(job.path("inputs")));
+    printField(out, "writes", join(job.path("outputs")));
+    out.println();
+    if (!job.path("deliveries").isEmpty()) {
+      new ConsoleTable("TABLE", "DESTINATION", "GROUP", "LAG", "ERROR")
+          .rows(job.path("deliveries"), "table", "destination", "group", "lag", "error?")
+          .print(out);
+      out.println();
+    }
+  }
+
+  @Command(name = "stop", description = "Stops a job, which keeps its state and positions.")
+  int stop(@Mixin AdminApiClient api, @Mixin JobOptions job) {
+    return printState(api, api.send("POST", job.path("/stop"), null));
+  }
+
+  @Command(name = "start", description = "Starts a job that is stopped or has failed.")
+  int start(@Mixin AdminApiClient api, @Mixin JobOptions job) {
+    return printState(api, api.send("POST", job.path("/start"), null));
+  }
+
+  private static int printState(AdminApiClient api, JsonNode job) {
+    return api.print(
+        job,
+        "Job "
+            + job.path("name").asString()
+            + " is "
+            + ConsoleTable.enumLabel(job.path("state"))
+            + job.path("error").stringValueOpt().map(it -> ": " + it).orElse("")
+            + ".");
+  }
+
+  @Command(
+      name = "delete",
+      description =
+          "Deletes a job with its state, consumer groups and dead letters. Its topics are kept.")
+  int delete(
+      @Mixin AdminApiClient api,
+      @Mixin JobOptions job,
+      @Option(names = "--yes", description = "Do not ask for confirmation") boolean yes) {
+    if (!yes) {
+      ConfirmationPrompt.require(
+          "Delete job " + job.name + " with its state and dead letters?",
+          "job " + job.name + " was not deleted");
+    }
+    api.send("DELETE", job.path(""), null);
+    return api.done("Job " + job.name + " deleted.");
+  }
+
+  private static void printField(PrintWriter out, String label, String value) {
+    if (!value.isEmpty()) {
+      out.println("%-18s%s".formatted(label + ":", value));
+    }
+  }
+
+  private static String join(JsonNode names) {
+    return names.valueStream().map(JsonNode::asString).collect(Collectors.joining(", "));
+  }
+}
