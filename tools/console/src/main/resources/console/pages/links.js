@@ -27,7 +27,7 @@ export function Links() {
     <${Listed} list=${list} empty=${html`<${Nothing} names=${[]} title=${t('link.none')}><p>${t('link.none.more')}</p><//>`}>
       ${table({
         label: t('page.links'),
-        rows: [...list.rows].sort((a, b) => Math.sign(b.problems.length) - Math.sign(a.problems.length)),
+        rows: list.rows?.slice().sort((a, b) => Math.sign(b.problems.length) - Math.sign(a.problems.length)),
         keyOf: (it) => it.site,
         link: (it) => href(['links'], {open: it.site}),
         isOpen: (it) => it.site === open,

@@ -4,9 +4,12 @@ import static io.escrowmq.broker.BrokerFixture.codeOf;
 import static io.escrowmq.broker.BrokerFixture.get;
 import static io.escrowmq.broker.LinkSiteFixture.drain;
 import static io.escrowmq.broker.LinkSiteFixture.read;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.escrowmq.broker.links.protocol.LinkBatch;
+import io.escrowmq.broker.links.protocol.MessageFingerprint;
 import io.escrowmq.broker.links.session.LinkSession;
 import io.escrowmq.broker.links.session.TopicMapping;
 import io.escrowmq.broker.settings.BrokerSettings;
@@ -19,6 +22,9 @@ import io.escrowmq.spi.protocol.TransactionServices.Decision;
 import io.escrowmq.spi.protocol.TransactionServices.EndRequest;
 import io.escrowmq.spi.protocol.links.LinkCall;
 import io.escrowmq.spi.protocol.links.LinkStatus;
+import io.escrowmq.spi.protocol.quotas.QuotaEntity;
+import io.escrowmq.spi.protocol.quotas.QuotaKind;
+import io.escrowmq.spi.protocol.quotas.QuotaLimits;
 import io.escrowmq.spi.protocol.security.Acl;
 import io.escrowmq.spi.protocol.security.Action;
 import io.escrowmq.spi.protocol.security.Caller;
@@ -26,10 +32,13 @@ import io.escrowmq.spi.protocol.security.PolicyEntry;
 import io.escrowmq.spi.protocol.security.ResourcePattern;
 import io.escrowmq.spi.protocol.security.Secret;
 import io.escrowmq.spi.protocol.security.User;
+import io.escrowmq.spi.storage.Capability;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageFormat;
 import io.escrowmq.spi.storage.MessageProperties;
 import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.batch.RecordBatchBuilder;
 import io.escrowmq.spi.storage.testkit.SampleMessages;
 import java.time.Duration;
 import java.util.Base64;
@@ -343,6 +352,51 @@ final class LinkMessagesTest {
     session.store(session.read(2_000, 0));
     assertThat(centre.bodies(SENSORS)).containsExactly("shop/alarm");
     assertThat(centre.bodies(SALES)).hasSizeBetween(1, 20);
+  }
+
+  @Test
+  void theQuotaOfASiteDelaysItsReads() {
+    centre
+        .broker
+        .operations()
+        .quotas()
+        .put(QuotaEntity.user("shop"), new QuotaLimits(Map.of(QuotaKind.MESSAGES_OUT, 1L)));
+    centre.send(SALES, "a", "b", "c", "d", "e");
+    centre.copyTo(shop, SALES);
+    centre.send(SALES, "f");
+    centre.copyTo(shop, SALES);
+    assertThat(shop.bodies(SALES)).hasSize(5);
+    centre.time.advanceMs(10_000);
+    centre.copyTo(shop, SALES);
+    assertThat(shop.bodies(SALES)).hasSize(6);
+  }
+
+  @Test
+  void eachEntryOfARecordBatchNeedsItsPermission() {
+    centre.startOn(
+        new SwitchableStorage(
+            centre.backup(), Set.of(Capability.PUSH_NOTIFICATIONS, Capability.RECORD_BATCHES)));
+    QueueId queue = new QueueId(SENSORS, 0);
+    RecordBatchBuilder entries = RecordBatchBuilder.withSequentialIds(0, "0".repeat(32));
+    for (String tag : List.of("shop/1", "other/1")) {
+      assertThat(entries.add(0, 0, MessageProperties.append("", "TAGS", tag), UTF_8.encode(tag)))
+          .isTrue();
+    }
+    Message envelope =
+        SampleMessages.builder(queue, "")
+            .propertiesText("")
+            .body(entries.build())
+            .buildRecordBatch()
+            .stamped(0, 0, 0);
+    LinkBatch batch =
+        new LinkBatch(
+            List.of(
+                new LinkBatch.QueuePart(
+                    queue, 0, 2, 0, MessageFingerprint.NONE, List.of(envelope), "")),
+            false);
+    assertThat(shop.sessionTo(centre, SENSORS).store(batch)).containsExactly(queue);
+    assertThat(centre.bodies(SENSORS)).containsExactly("shop/1");
+    assertThat(centre.stoppedQueue(shop).position()).isEqualTo(1);
   }
 
   @Test

@@ -12,6 +12,7 @@ import io.escrowmq.broker.links.protocol.LinkLimits;
 import io.escrowmq.broker.links.session.LinkRoute;
 import io.escrowmq.broker.links.session.LinkSession;
 import io.escrowmq.broker.links.session.TopicMapping;
+import io.escrowmq.broker.runtime.TableScan;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.TopicConfig;
@@ -28,6 +29,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
@@ -273,6 +275,24 @@ final class LinkRecoveryTest {
     assertThat(status.queues().getFirst().waiting()).isEqualTo(2);
     assertThat(status.queues().getFirst().oldestAgeMs()).isEqualTo(900_700);
     assertThat(centre.broker.statistics()).containsEntry("link-sites-silent", 1L);
+  }
+
+  @Test
+  void theRowsHaveTheirDocumentedFormat() {
+    sendAndCopy("a");
+    shop.restart();
+    assertThat(rows(shop, "link-topics")).isEqualTo("centre@sales=01040200");
+    assertThat(rows(shop, "link-start-offsets")).isEqualTo("2@0=010a73616c6573040200");
+    assertThat(rows(shop, "link-incarnations")).matches("history=010600.{16}0002.{16}0004.{16}02");
+    assertThat(rows(centre, "link-sessions")).matches("shop@escrowmq=01.{16}");
+    assertThat(rows(centre, "link-sites")).isEqualTo("shop@=01");
+    assertThat(rows(centre, "link-positions")).startsWith("shop@escrowmq@sales@0=010a73616c657300");
+  }
+
+  private static String rows(LinkSiteFixture site, String table) {
+    return TableScan.all(site.storage.tables(), table).stream()
+        .map(it -> it.key().asUtf8() + "=" + it.value())
+        .collect(Collectors.joining(" "));
   }
 
   @Test

@@ -6,7 +6,9 @@ import static io.escrowmq.server.overview.BrokerInspection.countOf;
 import io.escrowmq.server.overview.BrokerInspection.FindingSubject;
 import io.escrowmq.server.overview.Finding.Code;
 import io.escrowmq.spi.protocol.BrokerServices;
+import io.escrowmq.spi.protocol.LinkServices;
 import io.escrowmq.spi.protocol.RetentionReport;
+import io.escrowmq.spi.protocol.links.LinkStatus;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -34,7 +36,9 @@ record DataLossInspection(BrokerServices broker, BrokerInspection inspection) {
   void retention() {
     RetentionReport report = broker.operations().retention();
     reportWorst(report.deleted(), this::deleted);
-    reportWorst(report.endangered(), this::expiring);
+    reportWorst(
+        report.endangered().stream().filter(it -> !isKeptForLink(it.consumerGroup())).toList(),
+        this::expiring);
     Duration unseen = report.unseen();
     if (unseen.compareTo(MIN_REPORTED_CLOCK_JUMP) > 0) {
       inspection.add(
@@ -47,6 +51,16 @@ record DataLossInspection(BrokerServices broker, BrokerInspection inspection) {
               + " later",
           new DetailsLink("cluster", "cluster info"));
     }
+  }
+
+  private boolean isKeptForLink(String group) {
+    return group.startsWith(LinkServices.GROUP_PREFIX)
+        && broker
+            .links()
+            .admin()
+            .find(group.substring(LinkServices.GROUP_PREFIX.length()))
+            .filter(LinkStatus::declaredHere)
+            .isPresent();
   }
 
   private static void reportWorst(

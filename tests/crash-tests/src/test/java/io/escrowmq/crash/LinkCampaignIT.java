@@ -44,6 +44,10 @@ import org.junit.jupiter.api.io.TempDir;
 final class LinkCampaignIT {
 
   private static final int ROUNDS = Integer.getInteger("escrowmq.rounds", 200);
+
+  /** The share of rounds that kill the edge, and of the other rounds that kill a single centre. */
+  private static final int KILL_PERCENT = Integer.getInteger("escrowmq.kill-percent", 30);
+
   private static final int KEYS = 8;
   private static final String END = "end";
   private static final Duration TIMEOUT = Duration.ofMinutes(5);
@@ -91,7 +95,7 @@ final class LinkCampaignIT {
           centre,
           storage.apply("shop"),
           line -> {
-            if (random.nextInt(3) == 0) {
+            if (random.nextInt(100) < KILL_PERCENT) {
               centre.kill();
               centre.restart();
             } else {
@@ -129,7 +133,7 @@ final class LinkCampaignIT {
         } finally {
           running.set(false);
         }
-        if (random.nextInt(4) == 0) {
+        if (random.nextInt(100) < KILL_PERCENT) {
           edge.kill();
           edge.restart();
         } else {

@@ -49,6 +49,7 @@ record LinkInspector(LinkDependencies dependencies, OutboundTopics outbound, lon
     }
     return new LinkStatus(
         site.name(),
+        site.connector().isPresent(),
         site.isConnected(),
         site.lastContactMs(),
         error(site),

@@ -1,6 +1,10 @@
 package io.escrowmq.node.links;
 
+import io.escrowmq.broker.links.protocol.LinkBatch;
 import io.escrowmq.broker.links.protocol.LinkLimits;
+import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.batch.RecordBatch;
+import java.util.List;
 
 /**
  * Adapts the batch size to the line. A batch should take long enough to hide the round trip, but an
@@ -8,7 +12,7 @@ import io.escrowmq.broker.links.protocol.LinkLimits;
  */
 final class BatchSizer {
 
-  private static final long TARGET_DURATION_MS = 6_500;
+  private static final long TARGET_DURATION_MS = 7_000;
   private static final int INITIAL_BYTES = 16 << 10;
   private static final int MIN_BYTES = 2 << 10;
   private static final int MAX_GROWTH = 8;
@@ -21,11 +25,25 @@ final class BatchSizer {
   }
 
   /** Records how long a full batch took, including the pause of the rate limit. */
-  void onFullBatch(long durationMs) {
-    long fitting = maxBytes * TARGET_DURATION_MS / Math.max(1, durationMs);
+  void onFullBatch(LinkBatch batch, long durationMs) {
+    long fitting = scannedBytes(batch) * TARGET_DURATION_MS / Math.max(1, durationMs);
     maxBytes =
         Math.clamp(
             Math.min(fitting, (long) maxBytes * MAX_GROWTH), MIN_BYTES, LinkLimits.MAX_BATCH_BYTES);
+  }
+
+  /**
+   * Estimates how much of the limit the source used, including the messages that it filtered out.
+   */
+  private long scannedBytes(LinkBatch batch) {
+    long offsets =
+        batch.parts().stream().mapToLong(it -> it.next() - it.from() - it.missed()).sum();
+    List<Message> records = batch.parts().stream().flatMap(it -> it.records().stream()).toList();
+    long bytes = records.stream().mapToLong(Message::size).sum();
+    long messages = records.stream().mapToLong(RecordBatch::messageCount).sum();
+    return messages == 0
+        ? maxBytes
+        : Math.max(bytes, (long) Math.min(maxBytes, (double) bytes * offsets / messages));
   }
 
   void onFailure() {

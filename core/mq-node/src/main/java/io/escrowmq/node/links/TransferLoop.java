@@ -127,6 +127,8 @@ final class TransferLoop {
     long readAtMs = link.time().steadyMs();
     LinkBatch batch = session.read(sizer.maxBytes(), waitMs);
     if (batch.parts().isEmpty()) {
+      // Retention can remove a backlog while the source reads it.
+      link.threads().pause(batch.hasMore() ? LOCAL_WAIT_MS : 0);
       return false;
     }
     stopped.store(
@@ -135,7 +137,7 @@ final class TransferLoop {
     link.threads()
         .pause(Math.max(rateDelayMs, batch.hasMore() ? 0 : link.settings().linger().toMillis()));
     if (batch.hasMore() && waitMs == 0) {
-      sizer.onFullBatch(link.time().steadyMs() - readAtMs);
+      sizer.onFullBatch(batch, link.time().steadyMs() - readAtMs);
     }
     return batch.hasMore();
   }

@@ -6,12 +6,15 @@ import java.util.List;
 /**
  * The state of the link to one site, as one broker sees it.
  *
+ * @param declaredHere whether this server's settings declare the link, so that retention keeps its
+ *     outbound messages
  * @param lastContactMs the time of the last request or response; 0 if there has been none
  * @param error the reason why this server cannot reach the site; otherwise empty
  * @param server the site's last report about itself
  */
 public record LinkStatus(
     String site,
+    boolean declaredHere,
     boolean connected,
     long lastContactMs,
     String error,

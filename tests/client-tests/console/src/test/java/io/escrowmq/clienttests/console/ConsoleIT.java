@@ -42,6 +42,7 @@ final class ConsoleIT {
           Map.entry("cluster", "Connected clients"),
           Map.entry("access", Evening.ADMIN),
           Map.entry("quotas", "No quotas"),
+          Map.entry("links", "No site is linked"),
           Map.entry("audit", "Export"));
 
   private static Evening evening;
