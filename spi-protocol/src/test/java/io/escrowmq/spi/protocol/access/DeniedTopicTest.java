@@ -65,6 +65,7 @@ final class DeniedTopicTest {
           "Operations.statistics",
           "QuotaAdmin.list",
           "QuotaAdmin.usage",
+          "RetentionReport.compactedOffsets",
           "RetentionReport.deleted",
           "RetentionReport.endangered",
           "RetentionReport.keptFor",
