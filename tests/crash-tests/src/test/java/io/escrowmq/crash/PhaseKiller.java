@@ -7,11 +7,11 @@ import io.escrowmq.server.process.ServerProcess;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.Files;
 import java.time.Duration;
 import java.util.Random;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 
 /**
  * Kills a server at a random moment of a phase whose start and end the server logs. The window of
@@ -33,11 +33,13 @@ final class PhaseKiller {
     this.random = random;
   }
 
-  /** Kills the server in the next phase, or outside of a phase once none is expected any more. */
+  /** Kills the server in the current or next phase, or outside of one once none is expected. */
   void kill(ServerProcess server, BooleanSupplier noneExpected) throws IOException {
     StringBuilder lines = new StringBuilder();
     try (InputStream log = new FileInputStream(server.log().toFile())) {
-      log.skipNBytes(Files.size(server.log()));
+      if (!isInPhase(log, lines)) {
+        lines.setLength(0);
+      }
       await(startText)
           .atMost(RetentionLoad.TIMEOUT)
           .pollInSameThread()
@@ -62,6 +64,9 @@ final class PhaseKiller {
 
   private boolean isInPhase(InputStream log, StringBuilder lines) throws IOException {
     lines.append(new String(log.readNBytes(log.available()), ISO_8859_1));
-    return lines.lastIndexOf(startText) > lines.lastIndexOf(endText);
+    // A restart or the stack trace of a failure also ends a phase.
+    int start = lines.lastIndexOf(startText);
+    return start >= 0
+        && Stream.of(endText, "store open", "\tat ").allMatch(end -> lines.indexOf(end, start) < 0);
   }
 }
