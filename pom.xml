@@ -38,6 +38,7 @@
     <module>protocols/protocol-net</module>
     <module>protocols/http-api</module>
     <module>protocols/protocol-remoting</module>
+    <module>core/archive</module>
     <module>core/mq-broker</module>
     <module>protocols/protocol-grpc</module>
     <module>core/mq-node</module>
@@ -258,6 +259,11 @@
       <dependency>
         <groupId>io.escrowmq</groupId>
         <artifactId>tx-coordinator</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.escrowmq</groupId>
+        <artifactId>archive</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -17,6 +17,10 @@
   <dependencies>
     <dependency>
       <groupId>io.escrowmq</groupId>
+      <artifactId>archive</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.escrowmq</groupId>
       <artifactId>mq-broker</artifactId>
     </dependency>
     <dependency>

@@ -2,6 +2,25 @@
 
 type Role = 'LOOK' | 'OPERATE' | 'SETTLE' | 'ADMIN';
 
+interface BrokerArchive {
+  broker: string;
+  url: string;
+  problems: Array<{kind: string, detail: string, remedy: string}>;
+}
+
+interface ArchivedTopic {
+  broker?: string;
+  topic: string;
+  archived: boolean;
+  messages: number;
+  bytes: number;
+  oldestAt: string | null;
+  pendingMessages: number;
+  pendingSince: string | null;
+  retentionHours: number;
+  locked: boolean;
+}
+
 interface Session {
   user?: string;
   roles: Role[];

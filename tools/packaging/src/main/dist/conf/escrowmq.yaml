@@ -474,6 +474,37 @@
 # Directory in which ./mq backup makes its folders; the server writes backups nowhere else. Default: the folder backups of data-dir.
 #escrowmq.backup.dir:
 
+# ---- archive ----
+
+# Address of the [archive](archive.md): https://HOST/BUCKET/PREFIX for an S3 bucket, or file:DIRECTORY. Without an address, the server has no archive.
+#escrowmq.archive.url: ''
+# Id of the access key for the S3 bucket.
+#escrowmq.archive.access-key: ''
+# File whose first line is the secret of that key. Changes need no restart. Default: .
+#escrowmq.archive.secret-file:
+# Region for which requests to the bucket are signed.
+#escrowmq.archive.region: us-east-1
+# true if the bucket is the first segment of the address's path, false if the bucket is part of the host name. Default: false for BUCKET.s3.REGION.amazonaws.com, otherwise true.
+#escrowmq.archive.path-style:
+# PEM file with the authorities that may sign the object store's certificate. Default: the authorities of the JVM.
+#escrowmq.archive.tls-authority:
+# Retention of an archived topic that has none of its own. Default: 90d, or storage.retention.max-age if that is longer.
+#escrowmq.archive.max-age:
+# Topics that are archived, with commas between them. A final * matches any suffix, and a leading ! excludes. Compacted topics are never archived.
+#escrowmq.archive.topics: '*,!RMQ_SYS_TRACE_TOPIC'
+# Object lock of new objects, for their topic's retention. compliance locks only topics with a retention of their own.
+#escrowmq.archive.lock: off
+# Age at which a message is uploaded even if its object is not full.
+#escrowmq.archive.max-wait: 1h
+# Compressed size at which an object is full, 64KB to 128MB. An upload needs twice this size in the heap.
+#escrowmq.archive.object-size: 32MB
+# Limit of each broker's average upload rate, in compressed bytes per second. Backups are not limited. Default: no limit.
+#escrowmq.archive.max-rate:
+# Heap in which each broker caches archived messages.
+#escrowmq.archive.cache-size: 64MB
+# Time for one request to the S3 bucket, including the transfer of an object.
+#escrowmq.archive.timeout: 1m
+
 # ---- tracing ----
 
 # Address of a collector's OTLP/HTTP port, such as http://collector:4318, to which the server exports its spans. Without a path, /v1/traces is added. Empty turns the export off; messages keep their trace context in any case.

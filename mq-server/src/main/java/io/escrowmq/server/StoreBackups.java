@@ -29,11 +29,14 @@ public final class StoreBackups implements SmartLifecycle {
   /**
    * Starts a backup. Returns empty if the servers share a database, which has its own backup tools.
    */
-  public Optional<BackupState> begin(Optional<String> to, boolean verify) {
+  public Optional<BackupState> begin(Optional<String> to, boolean verify, boolean toArchive) {
     RunningServer server = lifecycle.require();
     return server instanceof EscrowCluster && server.snapshots().isEmpty()
         ? Optional.empty()
-        : Optional.of(backupManager.begin(server, to, verify));
+        : Optional.of(
+            toArchive
+                ? backupManager.beginToArchive(server, to, verify)
+                : backupManager.begin(server, to, verify));
   }
 
   /** Finds a running or existing backup by its id. */

@@ -31,6 +31,7 @@ export const PAGES = [
   {name: 'delayed', view: Delayed},
   {name: 'devices', view: Devices},
   {name: 'links', view: lazy(async () => (await import('./links.js')).Links)},
+  {name: 'archive', view: lazy(async () => (await import('./archive.js')).Archive)},
   {name: 'cluster', view: ClusterPage},
   {name: 'access', view: lazy(async () => (await import('./access.js')).Access)},
   {name: 'quotas', view: lazy(async () => (await import('./quotas.js')).Quotas)},

@@ -334,6 +334,38 @@ groups:
         annotations:
           summary: "the certificate of {{ $labels.port }} of {{ $labels.instance }} ends in {{ $value | humanizeDuration }}"
           runbook: docs/operating/alerts.md#escrowmqcertificateends
+      - alert: EscrowMQArchiveNotTaken
+        expr: escrowmq_storage_archive_not_taken > 0
+        for: 15m
+        labels:
+          severity: ticket
+        annotations:
+          summary: "{{ $labels.instance }} is a restored or copied store, and uploads nothing to the archive"
+          runbook: docs/operating/alerts.md#escrowmqarchivenottaken
+      - alert: EscrowMQArchiveUnreachable
+        expr: escrowmq_storage_archive_unreachable > 0
+        for: 10m
+        labels:
+          severity: page
+        annotations:
+          summary: "{{ $labels.instance }} cannot use the archive's bucket"
+          runbook: docs/operating/alerts.md#escrowmqarchiveunreachable
+      - alert: EscrowMQArchiveDamaged
+        expr: escrowmq_storage_archive_damaged > 0
+        for: 5m
+        labels:
+          severity: page
+        annotations:
+          summary: "{{ $labels.instance }} has found an archived object missing or damaged"
+          runbook: docs/operating/alerts.md#escrowmqarchivedamaged
+      - alert: EscrowMQArchiveBehind
+        expr: escrowmq_storage_archive_behind > 0
+        for: 15m
+        labels:
+          severity: ticket
+        annotations:
+          summary: "{{ $labels.instance }} has messages that wait too long for the archive"
+          runbook: docs/operating/alerts.md#escrowmqarchivebehind
       - alert: EscrowMQEncryptionKeys
         expr: escrowmq_broker_key_file_unusable > 0 or escrowmq_broker_secrets_unreadable > 0
         for: 5m

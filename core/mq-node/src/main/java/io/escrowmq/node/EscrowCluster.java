@@ -1,5 +1,6 @@
 package io.escrowmq.node;
 
+import io.escrowmq.archive.ArchiveAdmin;
 import io.escrowmq.broker.StoredAddresses;
 import io.escrowmq.spi.protocol.AdvertisedAddress;
 import io.escrowmq.spi.protocol.BrokerIdentity;
@@ -372,6 +373,15 @@ public final class EscrowCluster implements RunningServer {
   @Override
   public Optional<Snapshots> snapshots() {
     return store.snapshots().ofAllShards();
+  }
+
+  @Override
+  public Map<String, ArchiveAdmin> archives() {
+    Map<String, ArchiveAdmin> all = new LinkedHashMap<>();
+    for (OwnedShard shard : leaseManager.owned()) {
+      Optional.ofNullable(nodeOf(shard.shard())).ifPresent(node -> all.putAll(node.archives()));
+    }
+    return all;
   }
 
   @Override

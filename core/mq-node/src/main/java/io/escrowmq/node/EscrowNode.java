@@ -1,5 +1,7 @@
 package io.escrowmq.node;
 
+import io.escrowmq.archive.ArchiveAdmin;
+import io.escrowmq.archive.ArchivedStorage;
 import io.escrowmq.broker.MessageBroker;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.ProtocolProvider;
@@ -130,6 +132,13 @@ public final class EscrowNode implements RunningServer {
   @Override
   public Optional<Snapshots> snapshots() {
     return storage.snapshots();
+  }
+
+  @Override
+  public Map<String, ArchiveAdmin> archives() {
+    return storage instanceof ArchivedStorage archived
+        ? Map.of(settings.broker().name(), archived.admin())
+        : Map.of();
   }
 
   @Override

@@ -92,9 +92,7 @@ final class NodeBootstrap {
       BooleanSupplier mayServe) {
     boolean complete = false;
     try {
-      Storage storage = opened.get();
-      started.push(storage);
-      rejectUnfinishedCopy(storage);
+      Storage storage = openStorage(opened);
       MessageBroker broker = startBroker(storage);
       broker.serveWhile(mayServe);
       configureLinks(broker);
@@ -111,6 +109,7 @@ final class NodeBootstrap {
       }
       broker.startIntakes();
       LinkRunner.startAll(settings.site(), broker, context.time());
+      ArchiveOpener.start(storage, broker.topics());
       complete = true;
       return new EscrowNode(settings, context.time(), storage, broker, running);
     } catch (ServiceConfigurationError e) {
@@ -125,6 +124,17 @@ final class NodeBootstrap {
         closeStarted();
       }
     }
+  }
+
+  private Storage openStorage(Supplier<Storage> opened) {
+    Storage engine = opened.get();
+    started.push(engine);
+    rejectUnfinishedCopy(engine);
+    Storage storage = new ArchiveOpener(settings, context.time()).open(engine);
+    // The result closes the engine.
+    started.pop();
+    started.push(storage);
+    return storage;
   }
 
   /** Starts every enabled protocol. If one fails, closes those already started. */

@@ -1,5 +1,6 @@
 package io.escrowmq.node;
 
+import io.escrowmq.archive.ArchiveOptions;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.node.links.SiteSettings;
 import io.escrowmq.spi.protocol.ListenerRules;
@@ -9,6 +10,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The settings of a node.
@@ -25,6 +27,7 @@ import java.util.Map;
  * @param shutdownGrace how long a shutdown may take to complete the accepted requests
  * @param intakes the intake tables by name
  * @param site the name of this site, and its links
+ * @param archive empty if old messages are not kept in object storage
  */
 public record NodeSettings(
     String bindAddress,
@@ -36,7 +39,8 @@ public record NodeSettings(
     Map<String, Map<String, String>> protocols,
     Duration shutdownGrace,
     Map<String, IntakeSettings> intakes,
-    SiteSettings site) {
+    SiteSettings site,
+    Optional<ArchiveOptions> archive) {
 
   public static final String DEFAULT_STORAGE_TYPE = "commitlog";
 
@@ -81,7 +85,8 @@ public record NodeSettings(
         Map.of(),
         DEFAULT_SHUTDOWN_GRACE,
         Map.of(),
-        SiteSettings.DEFAULT);
+        SiteSettings.DEFAULT,
+        Optional.empty());
   }
 
   private NodeSettings with(
@@ -101,7 +106,8 @@ public record NodeSettings(
         options,
         grace,
         tables,
-        site);
+        site,
+        archive);
   }
 
   public NodeSettings withStorageType(String id) {
@@ -147,7 +153,8 @@ public record NodeSettings(
         protocols,
         shutdownGrace,
         intakes,
-        changed);
+        changed,
+        archive);
   }
 
   boolean enabled(String protocol) {

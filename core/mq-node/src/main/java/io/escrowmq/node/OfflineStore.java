@@ -1,8 +1,10 @@
 package io.escrowmq.node;
 
+import io.escrowmq.archive.catalog.StoreRow;
 import io.escrowmq.node.StorageCopy.StoreLocation;
 import io.escrowmq.node.StorageCopyException.Reason;
 import io.escrowmq.spi.storage.Maintenance;
+import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.ShardFiles;
 import io.escrowmq.spi.storage.Snapshots;
 import io.escrowmq.spi.storage.Storage;
@@ -10,6 +12,7 @@ import io.escrowmq.spi.storage.StorageContext;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.StorageProvider;
 import io.escrowmq.spi.storage.StorageSettings;
+import io.escrowmq.spi.storage.WriteBatch;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -109,8 +112,13 @@ public final class OfflineStore {
       StoreLocation location, StorageContext context, boolean preview) {
     StorageProvider engine = engine(location);
     StorageSettings settings = withoutRetention(engine, location.settings());
-    return translateErrors(
-        location, () -> engine.shardFiles().orElseThrow().promote(settings, context, preview));
+    List<Long> keptUntilMs =
+        translateErrors(
+            location, () -> engine.shardFiles().orElseThrow().promote(settings, context, preview));
+    if (!preview) {
+      markArchiveAsCopy(location, context);
+    }
+    return keptUntilMs;
   }
 
   /** Reads all shards of a store completely. Throws {@code Corrupt} on damage. */
@@ -126,6 +134,28 @@ public final class OfflineStore {
       }
     }
     return new Maintenance.Verification(records, bytes);
+  }
+
+  /**
+   * Keeps all shards of a restored or promoted store from changing the original store's archive.
+   */
+  public static void markArchiveAsCopy(StoreLocation location, StorageContext context) {
+    StorageProvider engine = engine(location);
+    if (engine.shardFiles().isEmpty()) {
+      try (Storage store = open(location, context)) {
+        StoreRow.markAsCopy(store);
+      }
+      return;
+    }
+    StorageSettings settings = withoutRetention(engine, location.settings());
+    for (int shard : shards(location)) {
+      Optional<Mutation> mark;
+      try (Storage store = read(location.withShard(shard), context)) {
+        mark = StoreRow.copyMark(store.tables());
+      }
+      mark.ifPresent(it ->
+          engine.shardFiles().orElseThrow().write(settings, context, shard, WriteBatch.of(it)));
+    }
   }
 
   private static int shard(StoreLocation location, ShardFiles files) {

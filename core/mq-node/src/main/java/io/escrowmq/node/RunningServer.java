@@ -1,5 +1,6 @@
 package io.escrowmq.node;
 
+import io.escrowmq.archive.ArchiveAdmin;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.storage.Mishap;
 import io.escrowmq.spi.storage.Snapshots;
@@ -31,6 +32,11 @@ public sealed interface RunningServer extends AutoCloseable permits EscrowNode, 
 
   /** Returns the means to back up the running store; empty if the server cannot make backups. */
   Optional<Snapshots> snapshots();
+
+  /**
+   * Returns the archives of the brokers on this server by broker name; empty without an archive.
+   */
+  Map<String, ArchiveAdmin> archives();
 
   /**
    * Returns this server's encryption keys, and the keys that the store's users need. Blocks.

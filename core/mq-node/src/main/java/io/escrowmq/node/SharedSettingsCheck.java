@@ -109,6 +109,12 @@ final class SharedSettingsCheck {
     all.put("escrowmq.storage.retention.max-age", storage.retention().maxAge().toString());
     all.put("escrowmq.storage.retention.max-bytes", Long.toString(storage.retention().maxBytes()));
     all.put("escrowmq.storage.decision-retention", storage.decisionRetention().toString());
+    node.archive()
+        .ifPresent(archive -> {
+          all.put("escrowmq.archive.max-age", archive.maxAge().toString());
+          all.put("escrowmq.archive.lock", archive.lock().name());
+          all.put("escrowmq.archive.topics", String.join(",", archive.topics().patterns()));
+        });
     all.put(FOUR_EYES, Boolean.toString(broker.transactions().fourEyes().required()));
     return all;
   }

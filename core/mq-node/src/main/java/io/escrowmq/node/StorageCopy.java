@@ -1,5 +1,6 @@
 package io.escrowmq.node;
 
+import io.escrowmq.archive.catalog.StoreRow;
 import io.escrowmq.node.StorageCopyException.Reason;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.StorageContext;
@@ -108,6 +109,7 @@ public final class StorageCopy {
         CopyFigures same =
             translateErrors(() -> new StoreComparison(source, target, progress).run());
         translateErrors(() -> {
+          StoreRow.markAsCopy(target);
           CopyMark.clear(target);
           return same;
         });

@@ -239,7 +239,8 @@ final class BackupsTest {
         Map.of("remoting", Map.of("enabled", "false")),
         defaults.shutdownGrace(),
         Map.of(),
-        SiteSettings.DEFAULT);
+        SiteSettings.DEFAULT,
+        Optional.empty());
   }
 
   /** Whoever measures a time with it waits for the test first, as a backup does when it begins. */

@@ -13,6 +13,7 @@ import io.escrowmq.spi.storage.StorageOption;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** What a server makes of a protocol that it does not know by name. */
@@ -94,7 +95,8 @@ final class InstalledProtocolsTest {
             protocols.optionsAt(ListenerPlace.FIRST, plan(Map.of(), false)),
             NodeSettings.DEFAULT_SHUTDOWN_GRACE,
             Map.of(),
-            SiteSettings.DEFAULT);
+            SiteSettings.DEFAULT,
+            Optional.empty());
     assertThat(open.address("paper")).isEqualTo("127.0.0.1");
     assertThat(open.address("remoting")).isEqualTo("0.0.0.0");
     assertThat(open.options("paper")).doesNotContainKey(NodeSettings.ADDRESS);

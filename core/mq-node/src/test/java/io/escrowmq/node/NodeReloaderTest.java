@@ -12,6 +12,7 @@ import java.sql.DriverManager;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -64,7 +65,8 @@ final class NodeReloaderTest {
         Map.of("remoting", Map.of("name-server-port", "0", "port", "0", "vip-port", "false")),
         defaults.shutdownGrace(),
         defaults.intakes(),
-        SiteSettings.DEFAULT);
+        SiteSettings.DEFAULT,
+        Optional.empty());
   }
 
   private static void loseAllMessages(String url) throws Exception {

@@ -358,7 +358,8 @@ final class StorageCopyTest {
         Map.of("remoting", Map.of("enabled", "false")),
         defaults.shutdownGrace(),
         Map.of(),
-        SiteSettings.DEFAULT);
+        SiteSettings.DEFAULT,
+        Optional.empty());
   }
 
   /** Flips a bit of the first message. */

@@ -1,5 +1,6 @@
 package io.escrowmq.server.overview;
 
+import io.escrowmq.archive.ArchiveProblem;
 import io.escrowmq.certificates.CertificateState;
 import io.escrowmq.node.NodeHealth;
 import io.escrowmq.server.jobs.JobSupervisor;
@@ -62,15 +63,30 @@ public final class BrokerInspection {
       List<CertificateState> certificates,
       long nowMs,
       Optional<String> name) {
+    return of(broker, health, certificates, nowMs, name, List.of());
+  }
+
+  /** Inspects a broker whose archive has the given problems. Blocks. */
+  public static Overview of(
+      BrokerServices broker,
+      NodeHealth health,
+      List<CertificateState> certificates,
+      long nowMs,
+      Optional<String> name,
+      List<ArchiveProblem> archive) {
     BrokerInspection inspection = new BrokerInspection(broker, nowMs, name);
-    inspection.health(health);
+    if (archive.stream().noneMatch(it -> it.remedy().equals(health.remedy()))) {
+      inspection.health(health);
+    }
+    archive.forEach(new ArchiveInspection(inspection)::report);
     certificates.forEach(inspection::certificate);
     Map<String, Long> statistics = broker.operations().statistics();
     DataLossInspection losses = new DataLossInspection(broker, inspection);
     losses.rewinds(statistics);
     long transactions = inspection.transactions(statistics);
     inspection.sagas(statistics);
-    List<BrokerStreamSnapshot> applications = BrokerStreamSnapshot.all(broker, nowMs);
+    List<BrokerStreamSnapshot> applications =
+        ArchiveFallback.orElse(() -> BrokerStreamSnapshot.all(broker, nowMs), List.of());
     long streams = inspection.streams(applications);
     long groups =
         inspection.groups(

@@ -45,7 +45,10 @@ public record DeadLetterCount(String group, long all, long lastDay, long sinceMs
       QueueBounds bounds = broker.offsets().bounds(queue);
       if (bounds.size() > 0) {
         long first =
-            Math.max(bounds.min(), broker.offsets().offsetAt(queue, nowMs - DAY_MS, false));
+            Math.max(
+                bounds.min(),
+                ArchiveFallback.orElse(
+                    () -> broker.offsets().offsetAt(queue, nowMs - DAY_MS, false), 0L));
         Open open = desk.open(queue, first, bounds.max());
         all += open.count();
         if (first > bounds.min()) {

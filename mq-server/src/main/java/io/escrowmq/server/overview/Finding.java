@@ -45,6 +45,16 @@ public record Finding(
     NOT_ACCEPTING(Severity.ACT),
     /** Messages are accepted, but the store is degraded. */
     STORE_DEGRADED(Severity.ACT),
+    /**
+     * The store is a restored or copied one, and uploads nothing until it takes the archive over.
+     */
+    ARCHIVE_NOT_TAKEN(Severity.ACT),
+    /** Requests to the archive's bucket fail. */
+    ARCHIVE_UNREACHABLE(Severity.ACT),
+    /** An archived object is missing or damaged. */
+    ARCHIVE_DAMAGED(Severity.ACT),
+    /** Messages have waited for their upload for more than twice the configured time. */
+    ARCHIVE_BEHIND(Severity.ACT),
     /** A port's certificate expires soon, or a changed certificate cannot be used. */
     CERTIFICATE(Severity.ACT),
     /** The store has users' secrets that are not encrypted. */

@@ -254,7 +254,8 @@ public final class GroupLags {
    */
   public static OptionalLong storedAtMs(BrokerServices broker, QueueId queue, long offset) {
     long first = Math.max(offset, broker.offsets().bounds(queue).min());
-    return broker.offsets().look(queue, first, 1).stream()
+    return ArchiveFallback.orElse(() -> broker.offsets().look(queue, first, 1), List.<Message>of())
+        .stream()
         .mapToLong(Message::storeTimeMs)
         .findFirst();
   }

@@ -1,5 +1,6 @@
 package io.escrowmq.server.rest;
 
+import io.escrowmq.archive.ArchiveAdmin;
 import io.escrowmq.http.api.TransactionHandlers;
 import io.escrowmq.node.EscrowCluster;
 import io.escrowmq.node.RunningServer;
@@ -47,6 +48,11 @@ public record BrokerResolver(
             ? local(cluster, cluster.brokerOf(0))
             : server.services())
         .as(caller.current());
+  }
+
+  /** Returns the archive of the current request's broker; empty if the server has no archive. */
+  public Optional<ArchiveAdmin> archive() {
+    return Optional.ofNullable(lifecycle.require().archives().get(broker().identity().name()));
   }
 
   /** Returns all brokers on this server, restricted to the caller's permissions. */

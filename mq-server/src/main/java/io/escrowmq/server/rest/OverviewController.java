@@ -1,5 +1,6 @@
 package io.escrowmq.server.rest;
 
+import io.escrowmq.archive.ArchiveAdmin;
 import io.escrowmq.server.NodeLifecycle;
 import io.escrowmq.server.jobs.JobSupervisor;
 import io.escrowmq.server.overview.BrokerInspection;
@@ -7,6 +8,7 @@ import io.escrowmq.server.overview.Overview;
 import io.escrowmq.server.tls.CertificateWatcher;
 import io.escrowmq.spi.protocol.security.Role;
 import io.escrowmq.spi.storage.TimeSource;
+import java.util.List;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RestController;
@@ -30,7 +32,8 @@ record OverviewController(
             lifecycle.require().health(),
             certificates.states(),
             TimeSource.system().nowMs(),
-            brokers.brokerNameIfSeveral());
+            brokers.brokerNameIfSeveral(),
+            brokers.archive().map(ArchiveAdmin::problems).orElse(List.of()));
     return BrokerInspection.withJobs(
         overview, brokers.current(), jobs, TimeSource.system().nowMs());
   }

@@ -15,7 +15,6 @@ import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.security.Role;
 import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
-import io.escrowmq.spi.storage.RetentionPolicy;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.tx.MultiMessageCoordinator;
 import io.escrowmq.tx.audit.AuditTrail;
@@ -64,9 +63,7 @@ final class TopicController {
             TopicNames.TRACE,
             TopicNames.replyOf(settings.cluster().name()));
     this.defaultQueues = settings.topics().defaultQueues();
-    this.retention =
-        new TopicRetentionAdmin(
-            new RetentionPolicy(settings.storage().retention().maxAge(), Long.MAX_VALUE));
+    this.retention = TopicRetentionAdmin.of(settings);
   }
 
   /** The resulting topic, or the result of a preview. */

@@ -1,6 +1,9 @@
 package io.escrowmq.server.retention;
 
+import io.escrowmq.archive.ArchiveOptions;
 import io.escrowmq.broker.topics.CleanupPolicy;
+import io.escrowmq.server.settings.ArchiveOptionsFactory;
+import io.escrowmq.server.settings.EscrowSettings;
 import io.escrowmq.spi.protocol.RetentionReport;
 import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.storage.RetentionPolicy;
@@ -10,12 +13,19 @@ import java.util.Optional;
  * Describes and judges changes of a topic's retention. Stateless.
  *
  * @param store the retention of topics without their own
+ * @param archive replaces that retention for the topics that it selects
  */
-public record TopicRetentionAdmin(RetentionPolicy store) {
+public record TopicRetentionAdmin(RetentionPolicy store, Optional<ArchiveOptions> archive) {
+
+  public static TopicRetentionAdmin of(EscrowSettings settings) {
+    return new TopicRetentionAdmin(
+        new RetentionPolicy(settings.storage().retention().maxAge(), Long.MAX_VALUE),
+        ArchiveOptionsFactory.from(settings));
+  }
 
   /** Returns the retention that applies to the topic. */
   public RetentionView view(TopicConfig topic) {
-    return RetentionView.of(topic, store);
+    return RetentionView.of(topic, defaultPolicy(topic));
   }
 
   /** Returns the effect of a change; empty if it changes neither retention nor compaction. */
@@ -33,7 +43,8 @@ public record TopicRetentionAdmin(RetentionPolicy store) {
 
   /** Whether the change shortens a limit, or turns compaction on or off. */
   public boolean needsConfirmation(TopicConfig before, TopicConfig after) {
-    return CleanupPolicy.of(after).needsConfirmationAfter(CleanupPolicy.of(before), store);
+    return CleanupPolicy.of(after)
+        .needsConfirmationAfter(CleanupPolicy.of(before), defaultPolicy(after));
   }
 
   /**
@@ -45,5 +56,12 @@ public record TopicRetentionAdmin(RetentionPolicy store) {
         && RetentionChange.LIMIT_ATTRIBUTES.stream()
             .anyMatch(
                 it -> before.attributes().containsKey(it) && !after.attributes().containsKey(it));
+  }
+
+  private RetentionPolicy defaultPolicy(TopicConfig topic) {
+    return archive
+        .filter(it -> it.topics().selects(topic.name()))
+        .map(it -> new RetentionPolicy(it.maxAge(), Long.MAX_VALUE))
+        .orElse(store);
   }
 }

@@ -53,6 +53,8 @@ final class RouteResolverTest {
           "POST /api/v1/jobs/{name}/start EACH_BROKER",
           "GET /api/v1/topics/{name}/columns FIRST_BROKER",
           "POST /api/v1/sql/try FIRST_BROKER",
+          "POST /api/v1/archive/take EACH_BROKER",
+          "DELETE /api/v1/archive/topics/{topic} EACH_BROKER",
           "GET /api/v1/quotas ANY_BROKER",
           "PUT /api/v1/quotas/defaults/{type} EACH_BROKER",
           "DELETE /api/v1/quotas/defaults/{type} EACH_BROKER",

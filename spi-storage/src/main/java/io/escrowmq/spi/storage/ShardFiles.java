@@ -51,4 +51,16 @@ public interface ShardFiles {
   default List<Long> promote(StorageSettings settings, StorageContext context, boolean preview) {
     throw StorageException.refused("this engine has no standbys", "Restore a backup instead.");
   }
+
+  /**
+   * Applies one batch to a restored or promoted shard on which no server has run yet.
+   *
+   * @throws StorageException as for {@link #fill}
+   */
+  default void write(
+      StorageSettings settings, StorageContext context, int shard, WriteBatch batch) {
+    try (Storage store = fill(settings, context, shard)) {
+      var _ = store.write(batch).toCompletableFuture().join();
+    }
+  }
 }

@@ -72,6 +72,11 @@ public interface Storage extends StoreReads, AutoCloseable {
     return Optional.empty();
   }
 
+  /** The messages in object storage. A wrapper of a store must forward this method. */
+  default ArchiveTier archive() {
+    return ArchiveTier.NONE;
+  }
+
   /** Retention, checkpoint, verification, statistics, health. */
   Maintenance maintenance();
 

@@ -7,6 +7,7 @@ import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.StorageContext;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.StorageSettings;
+import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.rewind.StoreRewind;
 import io.escrowmq.storage.commitlog.CommitLogStorageProvider;
 import io.escrowmq.storage.commitlog.replica.ReplicaStore;
@@ -107,6 +108,14 @@ final class RaftShardFiles implements ShardFiles {
   }
 
   @Override
+  public void write(StorageSettings settings, StorageContext context, int shard, WriteBatch batch) {
+    requireNeverStarted(settings, shard);
+    try (ReplicaStore store = ReplicaStore.open(store(settings, shard), context)) {
+      OfflineLeader.write(store, batch, chunk -> LogChunkCodec.decode(LogChunkCodec.encode(chunk)));
+    }
+  }
+
+  @Override
   public boolean take(String engine, Snapshots.OfFiles files, StorageSettings settings, int shard) {
     if (!engine.equals(CommitLogStorageProvider.ID)) {
       return false;
@@ -188,12 +197,7 @@ final class RaftShardFiles implements ShardFiles {
       for (int shard = 0; shard < rewinds.size(); shard++) {
         FolderTree.delete(raftDirectory(settings, shard));
         Disk.real().forceDirectory(RaftCluster.directory(settings, shard));
-        try (ReplicaStore store = ReplicaStore.open(store(settings, shard), context)) {
-          OfflineLeader.write(
-              store,
-              PromotionRewind.batchOf(rewinds.get(shard)),
-              chunk -> LogChunkCodec.decode(LogChunkCodec.encode(chunk)));
-        }
+        write(settings, context, shard, PromotionRewind.batchOf(rewinds.get(shard)));
       }
       Files.deleteIfExists(members);
       Files.deleteIfExists(members.resolveSibling("witness"));

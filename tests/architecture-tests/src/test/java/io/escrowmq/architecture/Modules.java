@@ -24,6 +24,7 @@ final class Modules {
           Map.entry("spi.protocol", Set.of("spi.storage", "stream.coordinator")),
           Map.entry(
               "spi.protocol.testkit", Set.of("spi.protocol", "spi.storage", "broker", "node")),
+          Map.entry("archive", Set.of("codec", "spi.storage")),
           Map.entry("rocksdb.files", Set.of("spi.storage")),
           Map.entry("storage.commitlog", Set.of("spi.storage", "rocksdb.files")),
           Map.entry("storage.rocksdb", Set.of("spi.storage", "rocksdb.files")),
@@ -71,7 +72,7 @@ final class Modules {
                   "spi.storage",
                   "stream.coordinator",
                   "tx")),
-          Map.entry("node", Set.of("broker", "spi.protocol", "spi.storage", "tx")),
+          Map.entry("node", Set.of("archive", "broker", "spi.protocol", "spi.storage", "tx")),
           // What applications have in their databases: the server prints the scripts.
           Map.entry("inbox", Set.of()),
           Map.entry("journal", Set.of("inbox")),
@@ -84,6 +85,7 @@ final class Modules {
               "server.settings",
               Set.of(
                   "job.protocol",
+                  "archive",
                   "certificates",
                   "json.reader",
                   "server.checks",
@@ -97,6 +99,8 @@ final class Modules {
           Map.entry(
               "commandline",
               Set.of(
+                  "archive",
+                  "codec",
                   "certificates",
                   "server.files",
                   "server.settings",
@@ -127,6 +131,7 @@ final class Modules {
               "server",
               Set.of(
                   "job.protocol",
+                  "archive",
                   "server.tracing",
                   "codec",
                   "http.api",
@@ -168,6 +173,7 @@ final class Modules {
                   "protocol.http",
                   "protocol.mqtt",
                   "storage.raft")),
+          Map.entry("software.amazon", Set.of("archive")),
           Map.entry("io.opentelemetry", Set.of("server.tracing")),
           Map.entry("org.eclipse.californium", Set.of("protocol.coap")),
           Map.entry(

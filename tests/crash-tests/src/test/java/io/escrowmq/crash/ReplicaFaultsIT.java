@@ -10,6 +10,8 @@ import java.util.Random;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -50,6 +52,34 @@ final class ReplicaFaultsIT {
       servers.awaitWell();
       servers.createTopics();
       underLoad(servers);
+    }
+    assertThat(verdict.violations()).isEmpty();
+  }
+
+  /** The stores keep messages for a minute only, so the final read comes from the archive. */
+  @Test
+  @Tag("campaign")
+  @Timeout(value = 4, unit = TimeUnit.HOURS)
+  void faultsOfLeadersLeaveNoGapInTheArchive() throws Exception {
+    System.out.printf("archive faults: %d rounds, seed %d%n", ROUNDS, seed);
+    try (ReplicatedServers servers =
+        ReplicatedServers.start(
+            directory,
+            ReplicatedServers.MEMBERS,
+            "--escrowmq.transactions.check-first=2s",
+            "--escrowmq.transactions.check-interval=2s",
+            "--escrowmq.transactions.check-max=100000",
+            "--escrowmq.storage.raft.segment-bytes=64KB",
+            "--escrowmq.storage.retention.max-age=60s",
+            "--escrowmq.archive.url=file:" + directory.resolve("bucket"),
+            "--escrowmq.archive.max-wait=5s")) {
+      servers.awaitWell();
+      servers.createTopics();
+      underLoad(servers);
+      assertThat(
+              IntStream.range(0, ReplicatedServers.MEMBERS)
+                  .mapToObj(it -> servers.server(it).get("/api/v1/cluster")))
+          .anyMatch(Pattern.compile("archive-fetched-bytes-total\":[1-9]").asPredicate());
     }
     assertThat(verdict.violations()).isEmpty();
   }

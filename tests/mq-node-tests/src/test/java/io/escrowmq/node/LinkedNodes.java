@@ -47,7 +47,8 @@ final class LinkedNodes implements AutoCloseable {
         Map.of("remoting", Map.of("name-server-port", "0", "port", "0")),
         usual.shutdownGrace(),
         Map.of(),
-        SiteSettings.DEFAULT);
+        SiteSettings.DEFAULT,
+        Optional.empty());
   }
 
   static SiteSettings site(

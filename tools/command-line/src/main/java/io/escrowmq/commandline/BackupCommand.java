@@ -42,13 +42,23 @@ final class BackupCommand implements Callable<Integer> {
       description = "Also opens a store on the backup and reads all its data.")
   private boolean verify;
 
+  @Option(
+      names = "--to-archive",
+      description = "Moves the finished backup into the archive's bucket.")
+  private boolean toArchive;
+
   private final TimeSource time = TimeSource.system();
 
   @Override
   public Integer call() {
     long start = time.nanos();
     JsonNode backup =
-        awaitFinished(adminApiClient.send("POST", PATH, RestFields.of("to", to, "verify", verify)));
+        awaitFinished(
+            adminApiClient.send(
+                "POST",
+                PATH,
+                RestFields.of(
+                    "to", to, "verify", verify, "toArchive", toArchive ? Boolean.TRUE : null)));
     JsonNode problem = backup.path("problem");
     if (problem.isObject()) {
       throw new CliException(
@@ -59,7 +69,9 @@ final class BackupCommand implements Callable<Integer> {
         String.format(
             Locale.ROOT,
             "%s: %.1f MiB%s%s in %.1f s, with everything acknowledged before %s",
-            backup.path("directory").asString(),
+            toArchive
+                ? backup.path("id").asString() + " in the archive"
+                : backup.path("directory").asString(),
             backup.path("bytes").asLong() / (double) (1 << 20),
             backup.has("shards") ? " of the shards " + backup.path("shards") : "",
             verify ? ", verified," : "",

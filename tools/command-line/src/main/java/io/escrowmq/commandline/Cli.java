@@ -1,5 +1,6 @@
 package io.escrowmq.commandline;
 
+import io.escrowmq.commandline.archive.ArchiveCommand;
 import io.escrowmq.commandline.common.CommandEnvironment;
 import io.escrowmq.commandline.common.ParentCommand;
 import io.escrowmq.commandline.context.ContextCommand;
@@ -42,6 +43,7 @@ import picocli.CommandLine.ScopeType;
       QuotaCommand.class,
       AuditCommand.class,
       StorageCommand.class,
+      ArchiveCommand.class,
       BackupCommand.class,
       RestoreCommand.class,
       ApplicationTableCommands.IntakeCommand.class,

@@ -1,6 +1,5 @@
 package io.escrowmq.commandline;
 
-import io.escrowmq.commandline.common.CliException;
 import io.escrowmq.commandline.common.ExitCode;
 import io.escrowmq.commandline.common.ParentCommand;
 import io.escrowmq.commandline.machine.InstalledDefaults;
@@ -11,7 +10,6 @@ import io.escrowmq.server.settings.HostNameDiagnostics;
 import io.escrowmq.server.settings.SettingsCatalog;
 import io.escrowmq.server.settings.SettingsReport;
 import java.io.PrintWriter;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -43,7 +41,8 @@ final class ConfigCommand extends ParentCommand {
           boolean all,
       @Option(names = "--json", description = "Print JSON, for scripts") boolean json) {
     SettingsReport report =
-        SettingsReport.of(existing(file == null ? InstalledDefaults.settings() : file));
+        SettingsReport.of(
+            InstalledDefaults.existing(file == null ? InstalledDefaults.settings() : file));
     PrintWriter out = out();
     if (json) {
       out.println(
@@ -58,29 +57,6 @@ final class ConfigCommand extends ParentCommand {
       print(report, all, out);
     }
     return report.problems().isEmpty() ? ExitCode.OK : ExitCode.FAILED;
-  }
-
-  /**
-   * Returns the file after checking it.
-   *
-   * @throws CliException if the file cannot be read
-   */
-  static @Nullable Path existing(@Nullable Path file) {
-    if (file != null && !Files.isReadable(file)) {
-      throw new CliException(
-          ExitCode.NOT_FOUND,
-          file + (Files.exists(file) ? " may not be read by this account" : " does not exist"),
-          Files.exists(file)
-              ? "Run this as root or as the server's account, for example with sudo."
-              : "Specify the server's settings file.");
-    }
-    if (file != null && !file.toString().matches(".*\\.(ya?ml|properties)")) {
-      throw new CliException(
-          ExitCode.USAGE,
-          file + " has an unsupported file name extension",
-          "The file name must end in .yaml, .yml or .properties.");
-    }
-    return file;
   }
 
   private static void print(SettingsReport report, boolean all, PrintWriter out) {

@@ -117,7 +117,7 @@ final class DoctorCommand implements Callable<Integer> {
 
   private SettingsReport checkSettings() {
     @Nullable Path file =
-        ConfigCommand.existing(config == null ? InstalledDefaults.settings() : config);
+        InstalledDefaults.existing(config == null ? InstalledDefaults.settings() : config);
     SettingsReport report = SettingsReport.of(file);
     if (file != null
         && OwnerOnlyPermissions.isWorldReadable(file)

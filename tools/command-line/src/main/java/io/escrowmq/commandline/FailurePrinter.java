@@ -1,5 +1,6 @@
 package io.escrowmq.commandline;
 
+import io.escrowmq.archive.bucket.ArchiveException;
 import io.escrowmq.commandline.common.CliException;
 import io.escrowmq.commandline.common.ExitCode;
 import io.escrowmq.commandline.text.TerminalText;
@@ -51,6 +52,7 @@ final class FailurePrinter {
       case StorageException e -> failed(e, e.remedy());
       case StorageCopyException e -> failed(e, e.remedy());
       case BackupException e -> failed(e, e.remedy());
+      case ArchiveException e -> failed(e, e.remedy());
       case CopyFailure e -> failed(e, e.remedy());
       case BrokerException e -> failed(e, e.remedy());
       case NodeStartException e -> failed(e, e.remedy());

@@ -54,6 +54,8 @@ final class AlertsIT {
           .forEach(found::add);
     }
     found.remove("escrowmq_certificate_end_timestamp_seconds"); // where a port has a certificate
+    found.removeIf(
+        metric -> metric.startsWith("escrowmq_storage_archive_")); // only with an archive
     // Where MQTT has its port.
     found.remove("escrowmq_mqtt_messages_missed_total");
     found.remove("escrowmq_mqtt_shared_client_ids");

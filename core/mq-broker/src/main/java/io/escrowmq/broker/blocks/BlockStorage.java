@@ -1,5 +1,6 @@
 package io.escrowmq.broker.blocks;
 
+import io.escrowmq.spi.storage.ArchiveTier;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Capability;
 import io.escrowmq.spi.storage.Durability;
@@ -63,10 +64,11 @@ public final class BlockStorage implements Storage {
 
   /**
    * Whether the engine still has the queue's first message. A new group that starts at the end
-   * reads such a queue from its beginning, as in RocketMQ; blocks must not extend that to years.
+   * reads such a queue from its beginning, as in RocketMQ; blocks and the archive must not extend
+   * that to years.
    */
   public boolean isYoung(QueueId queue) {
-    return engine.log().bounds(queue).min() == 0;
+    return engine.log().bounds(queue).min() == 0 && archive().localStartOffset(queue) == 0;
   }
 
   /** Returns the summaries of all such queues. Served from memory. */
@@ -177,6 +179,11 @@ public final class BlockStorage implements Storage {
   @Override
   public Optional<Snapshots> snapshots() {
     return engine.snapshots();
+  }
+
+  @Override
+  public ArchiveTier archive() {
+    return engine.archive();
   }
 
   @Override

@@ -16,6 +16,7 @@ import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.ReadLimits;
 import io.escrowmq.spi.storage.Registration;
+import io.escrowmq.spi.storage.Storage;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -33,16 +34,19 @@ final class DeviceQueues implements DeviceLog {
   private final MessageLog log;
   private final TopicManager topicManager;
   private final BrokerSettings settings;
+  private final Duration retention;
 
   /** One watcher per protocol. */
   private final List<Watcher> watchers = new CopyOnWriteArrayList<>();
 
   private record Watcher(Predicate<String> topics, Consumer<QueueId> listener) {}
 
-  DeviceQueues(MessageLog log, TopicManager topicManager, BrokerSettings settings) {
-    this.log = log;
+  DeviceQueues(Storage storage, TopicManager topicManager, BrokerSettings settings) {
+    this.log = storage.log();
     this.topicManager = topicManager;
     this.settings = settings;
+    // A session may read any topic, so only an archive that selects topics by default counts.
+    this.retention = storage.archive().defaultPolicy("*", settings.retention().store()).maxAge();
   }
 
   /**
@@ -111,7 +115,7 @@ final class DeviceQueues implements DeviceLog {
 
   @Override
   public Duration retention() {
-    return settings.retention().store().maxAge();
+    return retention;
   }
 
   boolean isReadable(String topic) {

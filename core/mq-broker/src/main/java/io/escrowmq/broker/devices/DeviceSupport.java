@@ -64,7 +64,7 @@ public final class DeviceSupport {
     Storage storage = dependencies.messageWriter().storage();
     DeviceSessionAdmin sessions = retentionDependencies.sessions();
     this.retained = new RetainedMessageStore(storage, brokerRuntime.workers(), settings.retained());
-    this.queues = new DeviceQueues(storage.log(), dependencies.topics(), settings);
+    this.queues = new DeviceQueues(storage, dependencies.topics(), settings);
     this.tables =
         new DeviceTables(storage, retentionDependencies.retentionClock(), brokerRuntime.time());
     this.admin =

@@ -60,6 +60,9 @@ record UnresolvedDeadLetters(Storage storage, OffsetTable offsets) {
    * then consumed.
    */
   private boolean isResolved(QueueId deadLetterQueue, long offset) {
+    if (offset < storage.archive().localStartOffset(deadLetterQueue)) {
+      return false; // Counting dead letters must not depend on the archive's bucket.
+    }
     Optional<Message> deadLetter = read(storage.log(), deadLetterQueue, offset);
     Optional<String> topic =
         deadLetter.flatMap(it ->

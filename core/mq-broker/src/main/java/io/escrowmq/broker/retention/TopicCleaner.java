@@ -70,12 +70,7 @@ public final class TopicCleaner {
     Registration registration =
         storage
             .maintenance()
-            .readBy(
-                new ExpiringMessageMover(
-                    storage,
-                    consumers,
-                    topic -> policyOf(topic).outlivesStore(retention.store()),
-                    () -> closed));
+            .readBy(new ExpiringMessageMover(storage, consumers, this::needsBlocks, () -> closed));
     return () -> {
       closed = true;
       registration.close();
@@ -135,6 +130,13 @@ public final class TopicCleaner {
         BrokerExceptions.logRetry(LOG, "compacting queue " + queue, e);
       }
     }
+  }
+
+  private boolean needsBlocks(String topic) {
+    CleanupPolicy policy = policyOf(topic);
+    boolean archived =
+        policy.compaction().isEmpty() && storage.archive().defaultMaxAge(topic).isPresent();
+    return !archived && policy.outlivesStore(retention.store());
   }
 
   private CleanupPolicy policyOf(String topic) {

@@ -13,6 +13,7 @@ import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.QueueReaders;
 import io.escrowmq.spi.storage.RetentionClock;
 import io.escrowmq.spi.storage.RetentionPolicy;
+import io.escrowmq.spi.storage.StorageException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -60,9 +61,8 @@ public record TopicRetention(
     Set<String> measured = new HashSet<>();
     queues.forEach((topic, ofTopic) -> {
       CleanupPolicy policy = topics.cleanupPolicyOf(topic);
-      policy.effectiveMaxAge(store).ifPresent(age -> expire(topic, ofTopic, age, policy));
+      enforce(topic, ofTopic, policy);
       if (policy.maxBytes().isPresent()) {
-        limitSize(topic, ofTopic, policy);
         measured.add(topic);
       }
     });
@@ -91,6 +91,22 @@ public record TopicRetention(
   static long firstOffsetSince(MessageLog log, QueueId queue, long timeMs) {
     QueueBounds bounds = log.bounds(queue);
     return bounds.size() == 0 || timeMs <= 0 ? bounds.min() : log.offsetAt(queue, timeMs);
+  }
+
+  private void enforce(String topic, List<QueueId> queues, CleanupPolicy policy) {
+    try {
+      policy
+          .effectiveMaxAge(storage.archive().defaultPolicy(topic, store))
+          .ifPresent(age -> expire(topic, queues, age, policy));
+      if (policy.maxBytes().isPresent()) {
+        limitSize(topic, queues, policy);
+      }
+    } catch (StorageException.Unavailable e) {
+      // An outage of the bucket, which the archive reports, must not stop the rest of the pass.
+      if (storage.archive().defaultMaxAge(topic).isEmpty()) {
+        throw e;
+      }
+    }
   }
 
   private void expire(String topic, List<QueueId> queues, Duration age, CleanupPolicy policy) {

@@ -22,6 +22,7 @@ import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.QueueReaders;
 import io.escrowmq.spi.storage.RetentionClock;
 import io.escrowmq.spi.storage.RetentionPolicy;
+import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.spi.storage.WriteBatch;
 import java.time.Duration;
@@ -243,12 +244,15 @@ public record UnreadMessageTracker(
 
   private RiskThreshold riskThreshold(TopicConfig topic, boolean storeTooLarge) {
     CleanupPolicy policy = CleanupPolicy.of(topic);
-    RetentionPolicy store = settings.retention().store();
+    RetentionPolicy store = defaultPolicy(topic.name());
     boolean topicTooLarge =
         sizes.lastBytes(topic.name()).orElse(0)
             > policy.maxBytes().orElse(Long.MAX_VALUE) / 100 * AT_RISK_PERCENT;
     return new RiskThreshold(
-        topicTooLarge || (storeTooLarge && !policy.outlivesStore(store)),
+        topicTooLarge
+            || (storeTooLarge
+                && store.maxBytes() != Long.MAX_VALUE
+                && !policy.outlivesStore(store)),
         policy.effectiveMaxAge(store).map(this::storedBefore).orElse(0L));
   }
 
@@ -260,12 +264,28 @@ public record UnreadMessageTracker(
       QueueBounds bounds = storage.log().bounds(queue);
       long from = Math.max(bounds.min(), offsets.getOrDefault(queue, 0L));
       if (from < bounds.max()) {
-        long old = TopicRetention.firstOffsetSince(storage.log(), queue, riskThreshold.beforeMs());
+        long old = firstOffsetSince(queue, riskThreshold.beforeMs());
         long oldest = bounds.min() + bounds.size() * (100 - AT_RISK_PERCENT) / 100;
         messages += Math.max(0, (riskThreshold.tooLarge() ? Math.max(old, oldest) : old) - from);
       }
     }
     return messages;
+  }
+
+  /** Returns 0 while the archive cannot be read, so that other topics are still reported. */
+  private long firstOffsetSince(QueueId queue, long timeMs) {
+    try {
+      return TopicRetention.firstOffsetSince(storage.log(), queue, timeMs);
+    } catch (StorageException.Unavailable e) {
+      if (storage.archive().defaultMaxAge(queue.topic()).isEmpty()) {
+        throw e;
+      }
+      return 0;
+    }
+  }
+
+  private RetentionPolicy defaultPolicy(String topic) {
+    return storage.archive().defaultPolicy(topic, settings.retention().store());
   }
 
   private long storedBefore(Duration retention) {
@@ -280,7 +300,7 @@ public record UnreadMessageTracker(
 
   @Override
   public Optional<Duration> keptFor(String topic) {
-    return topics.cleanupPolicyOf(topic).effectiveMaxAge(settings.retention().store());
+    return topics.cleanupPolicyOf(topic).effectiveMaxAge(defaultPolicy(topic));
   }
 
   @Override
@@ -304,7 +324,7 @@ public record UnreadMessageTracker(
     return BrokerExceptions.translate(() -> {
       RetentionPreviewer previewer = new RetentionPreviewer(storage.log(), topic, earlier);
       policy
-          .effectiveMaxAge(settings.retention().store())
+          .effectiveMaxAge(defaultPolicy(topic))
           .ifPresent(age -> previewer.deleteBefore(clock.storedBefore(age)));
       policy.maxBytes().ifPresent(maxBytes -> previewer.limitSize(sizes, maxBytes));
       if (!policy.keySource().equals(earlier.keySource())) {

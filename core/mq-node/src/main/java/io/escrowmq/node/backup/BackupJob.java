@@ -23,12 +23,18 @@ final class BackupJob {
   private volatile boolean stopping;
 
   /** Creates a job without starting it. The folder must not exist. */
-  BackupJob(StoreBackup.BackupSource source, Path folder, StorageContext context, boolean verify) {
+  BackupJob(
+      StoreBackup.BackupSource source,
+      Path folder,
+      StorageContext context,
+      boolean verify,
+      Optional<BackupUploader> uploader) {
     this.backup = new StoreBackup(source, folder, context, this::progress);
     this.folder = folder;
     this.context = context;
     this.state = state(Phase.RUNNING, BackupStep.SNAPSHOT, 0, 0);
-    this.thread = Thread.ofPlatform().daemon().name("backup").unstarted(() -> run(verify));
+    this.thread =
+        Thread.ofPlatform().daemon().name("backup").unstarted(() -> run(verify, uploader));
   }
 
   void start() {
@@ -57,11 +63,14 @@ final class BackupJob {
     }
   }
 
-  private void run(boolean verify) {
+  private void run(boolean verify, Optional<BackupUploader> uploader) {
     long start = context.time().nanos();
     log.info("backup {} started", folder);
     try {
       BackupManifest made = backup.run(verify);
+      BackupFolder finished = new BackupFolder(folder, made);
+      List<Integer> shards = finished.shards();
+      uploader.ifPresent(it -> it.upload(finished, this::progress));
       state =
           new BackupState(
               state.id(),
@@ -72,7 +81,7 @@ final class BackupJob {
               made.bytes(),
               Optional.of(made.takenAt()),
               made.bytes(),
-              new BackupFolder(folder, made).shards(),
+              shards,
               Optional.empty());
       long ms = (context.time().nanos() - start) / NANOS_PER_MS;
       log.info("backup {} finished: {} bytes in {} ms", folder, made.bytes(), ms);

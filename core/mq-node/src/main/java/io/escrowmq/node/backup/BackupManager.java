@@ -1,5 +1,8 @@
 package io.escrowmq.node.backup;
 
+import io.escrowmq.archive.ArchiveAdmin;
+import io.escrowmq.archive.ArchiveOptions;
+import io.escrowmq.archive.bucket.ArchiveException;
 import io.escrowmq.node.RunningServer;
 import io.escrowmq.node.backup.BackupException.Reason;
 import io.escrowmq.node.backup.BackupState.Phase;
@@ -63,7 +66,34 @@ public final class BackupManager implements AutoCloseable {
    * within the backup directory; if empty, the name is derived from the time. Verification opens a
    * store on the backup and reads it completely. Throws if the backup cannot be started.
    */
-  public synchronized BackupState begin(RunningServer server, Optional<String> to, boolean verify) {
+  public BackupState begin(RunningServer server, Optional<String> to, boolean verify) {
+    return start(server, to, verify, Optional.empty());
+  }
+
+  /** Like {@link #begin}, but moves the finished backup into the archive's bucket. */
+  public BackupState beginToArchive(RunningServer server, Optional<String> to, boolean verify) {
+    ArchiveOptions archive =
+        server
+            .settings()
+            .archive()
+            .orElseThrow(() ->
+                new BackupException(
+                    Reason.NOT_POSSIBLE,
+                    "this server has no archive",
+                    "Set escrowmq.archive.url, or make the backup in a folder."));
+    try {
+      server.archives().values().forEach(ArchiveAdmin::requireOwner);
+    } catch (ArchiveException e) {
+      throw new BackupException(Reason.NOT_POSSIBLE, e.getMessage(), e.remedy(), e);
+    }
+    return start(server, to, verify, Optional.of(new BackupUploader(archive)));
+  }
+
+  private synchronized BackupState start(
+      RunningServer server,
+      Optional<String> to,
+      boolean verify,
+      Optional<BackupUploader> uploader) {
     BackupJob running = last;
     if (running != null && running.isRunning()) {
       throw new BackupException(
@@ -92,7 +122,7 @@ public final class BackupManager implements AutoCloseable {
     StoreBackup.BackupSource source =
         new StoreBackup.BackupSource(
             server.settings().storageType(), server.settings().storage().directory(), snapshots);
-    BackupJob run = new BackupJob(source, folder, context, verify);
+    BackupJob run = new BackupJob(source, folder, context, verify, uploader);
     last = run;
     BackupState begun = run.state();
     run.start();

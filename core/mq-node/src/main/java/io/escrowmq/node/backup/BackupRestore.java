@@ -95,7 +95,9 @@ public final class BackupRestore {
       progress.onPhase("copying " + (total >> MIB_BITS) + " MiB of " + backup);
       folder.copyTo(fresh, false, progressReporter(total, progress));
       progress.onPhase("verifying the restored files");
-      Verification verified = verify(fresh);
+      StoreLocation restored = new StoreLocation(to.type(), inDirectory(fresh), to.name());
+      Verification verified = OfflineStore.verify(restored, context);
+      OfflineStore.markArchiveAsCopy(restored, context);
       Files.deleteIfExists(directory);
       Files.move(fresh, directory, StandardCopyOption.ATOMIC_MOVE);
       FileTree.sync(directory);
@@ -103,11 +105,6 @@ public final class BackupRestore {
     } finally {
       FileTree.delete(fresh);
     }
-  }
-
-  private Verification verify(Path directory) {
-    StoreLocation storeLocation = new StoreLocation(to.type(), inDirectory(directory), to.name());
-    return OfflineStore.verify(storeLocation, context);
   }
 
   private StorageSettings inDirectory(Path directory) {
@@ -142,7 +139,7 @@ public final class BackupRestore {
   }
 
   /** Reports the progress of a copy in steps of ten percent. */
-  private static LongConsumer progressReporter(long total, StorageCopy.Progress progress) {
+  static LongConsumer progressReporter(long total, StorageCopy.Progress progress) {
     long[] done = new long[1];
     return bytes -> {
       long before = done[0] * PROGRESS_STEPS / Math.max(total, 1);

@@ -12,5 +12,7 @@ public enum BackupStep {
    * A store is opened on the backup and verified. Progress is counted in bytes until the store is
    * open.
    */
-  VERIFICATION
+  VERIFICATION,
+  /** The files are uploaded into the archive's bucket. Progress is counted in bytes. */
+  UPLOAD
 }

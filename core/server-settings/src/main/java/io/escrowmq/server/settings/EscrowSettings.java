@@ -40,6 +40,7 @@ public record EscrowSettings(
     Map<String, Intake> intake,
     Map<String, LinkOptions> link,
     @DefaultValue Backup backup,
+    @DefaultValue ArchiveSettings archive,
     @DefaultValue TracingSettings tracing,
     @DefaultValue AccessSettings security) {
 
@@ -97,6 +98,7 @@ public record EscrowSettings(
         intake,
         link,
         backup,
+        archive,
         tracing,
         security);
   }

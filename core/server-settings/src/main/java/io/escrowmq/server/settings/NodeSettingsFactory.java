@@ -53,7 +53,8 @@ public final class NodeSettingsFactory {
         protocols(settings),
         settings.shutdownGrace(),
         IntakeSettingsFactory.from(settings.intake()),
-        SiteSettingsFactory.from(settings));
+        SiteSettingsFactory.from(settings),
+        ArchiveOptionsFactory.from(settings));
   }
 
   /**

@@ -140,6 +140,7 @@ final class SettingsGuard implements EnvironmentPostProcessor, Ordered {
         () -> LoginSettingsCheck.check(settings.security(), settings.transactions().fourEyes()),
         SECURITY);
     problems.check(() -> IntakeSettingsFactory.from(settings.intake()), INTAKE);
+    problems.check(() -> ArchiveOptionsFactory.from(settings), ArchiveSettings.PREFIX);
     problems.check(() -> SiteSettingsFactory.from(settings), SiteSettingsFactory.LINK);
     problems.check(() -> CollectorCredentials.read(settings.tracing()), TracingSettings.PREFIX);
     problems.check(settings.jobs()::checkFiles, EscrowSettings.PREFIX + ".jobs");
@@ -149,6 +150,7 @@ final class SettingsGuard implements EnvironmentPostProcessor, Ordered {
       problems.check(() -> secrets.addAll(ChecksFile.read(checks).secretFiles()), CHECKS);
     }
     Stream.of(
+            settings.archive().secretFile(),
             settings.security().adminSecretFile(),
             settings.security().encryptionKeyFile(),
             settings.security().ldap().bindPasswordFile(),
@@ -171,6 +173,10 @@ final class SettingsGuard implements EnvironmentPostProcessor, Ordered {
         .map(EscrowSettings.Intake::passwordFile)
         .filter(Objects::nonNull)
         .forEach(secrets::add);
+    warnIfWorldReadable(secrets);
+  }
+
+  private void warnIfWorldReadable(List<Path> secrets) {
     secrets.stream()
         .distinct()
         .filter(OwnerOnlyPermissions::isWorldReadable)

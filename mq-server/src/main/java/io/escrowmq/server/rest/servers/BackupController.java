@@ -33,15 +33,16 @@ record BackupController(StoreBackups backups, ServerAuditRecorder auditRecorder)
    *
    * @param to the name of the backup's folder; derived from the time if absent
    * @param verify whether the backup is read back in full before it counts as finished
+   * @param toArchive whether the backup is moved into the archive's bucket, and its folder deleted
    */
-  record Wanted(@Nullable String to, @Nullable Boolean verify) {}
+  record Wanted(@Nullable String to, @Nullable Boolean verify, @Nullable Boolean toArchive) {}
 
   /**
    * A backup.
    *
    * @param state {@code RUNNING}, {@code FINISHED} or {@code FAILED}
-   * @param step the current step: {@code SNAPSHOT}, {@code MESSAGES}, {@code FILES} or {@code
-   *     VERIFICATION}
+   * @param step the current step: {@code SNAPSHOT}, {@code MESSAGES}, {@code FILES}, {@code
+   *     VERIFICATION} or {@code UPLOAD}
    * @param done the progress of the step, in messages or bytes; like {@code total}, absent once the
    *     backup has ended
    * @param takenAt the backup contains every write that was acknowledged before this time
@@ -92,7 +93,7 @@ record BackupController(StoreBackups backups, ServerAuditRecorder auditRecorder)
     boolean verify = request != null && Boolean.TRUE.equals(request.verify());
     try {
       return backups
-          .begin(to, verify)
+          .begin(to, verify, request != null && Boolean.TRUE.equals(request.toArchive()))
           .map(this::recorded)
           .map(begun -> ResponseEntity.status(HttpStatus.ACCEPTED).body(View.of(begun)))
           .orElseThrow(() ->

@@ -1,6 +1,9 @@
 package io.escrowmq.commandline.machine;
 
+import io.escrowmq.commandline.common.CliException;
+import io.escrowmq.commandline.common.ExitCode;
 import io.escrowmq.server.settings.CommandSettingsBinder;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.IDefaultValueProvider;
@@ -31,5 +34,28 @@ public record InstalledDefaults(@Nullable Path config) implements IDefaultValueP
       return variable;
     }
     return config == null ? null : CommandSettingsBinder.dataDirectory(config).orElse(null);
+  }
+
+  /**
+   * Returns a settings file after checking it.
+   *
+   * @throws CliException if the file cannot be read
+   */
+  public static @Nullable Path existing(@Nullable Path file) {
+    if (file != null && !Files.isReadable(file)) {
+      throw new CliException(
+          ExitCode.NOT_FOUND,
+          file + (Files.exists(file) ? " may not be read by this account" : " does not exist"),
+          Files.exists(file)
+              ? "Run this as root or as the server's account, for example with sudo."
+              : "Specify the server's settings file.");
+    }
+    if (file != null && !file.toString().matches(".*\\.(ya?ml|properties)")) {
+      throw new CliException(
+          ExitCode.USAGE,
+          file + " has an unsupported file name extension",
+          "The file name must end in .yaml, .yml or .properties.");
+    }
+    return file;
   }
 }

@@ -1,5 +1,6 @@
 package io.escrowmq.spi.storage.testkit;
 
+import io.escrowmq.spi.storage.ArchiveTier;
 import io.escrowmq.spi.storage.Capability;
 import io.escrowmq.spi.storage.Durability;
 import io.escrowmq.spi.storage.Escrow;
@@ -88,5 +89,10 @@ public class ForwardingStorage implements Storage {
   @Override
   public void close() {
     storage.close();
+  }
+
+  @Override
+  public ArchiveTier archive() {
+    return storage.archive();
   }
 }

@@ -43,6 +43,7 @@ final class ConsoleIT {
           Map.entry("access", Evening.ADMIN),
           Map.entry("quotas", "No quotas"),
           Map.entry("links", "No site is linked"),
+          Map.entry("archive", "No archive"),
           Map.entry("audit", "Export"));
 
   private static Evening evening;

@@ -1,0 +1,126 @@
+package io.escrowmq.archive;
+
+import io.escrowmq.archive.bucket.ObjectLock;
+import io.escrowmq.archive.catalog.TopicRow;
+import io.escrowmq.spi.storage.QueueBounds;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.QueueReaders;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * The operations of operators on one broker's archive. Thread-safe. Methods throw {@link
+ * ArchiveException} or {@link StorageException}.
+ */
+public final class ArchiveAdmin {
+
+  private final ArchiveContext context;
+  private final BacklogScanner scanner;
+  private final QueueReaders readers;
+
+  ArchiveAdmin(ArchiveContext context, BacklogScanner scanner, QueueReaders readers) {
+    this.context = context;
+    this.scanner = scanner;
+    this.readers = readers;
+  }
+
+  public String url() {
+    return context.options().url();
+  }
+
+  public String archiveId() {
+    return context.catalog().store().archiveId();
+  }
+
+  /** Returns the current problems. Cheap. */
+  public List<ArchiveProblem> problems() {
+    return context.monitor().problems();
+  }
+
+  /** Throws if this store is a copy that must not change the bucket. */
+  public void requireOwner() {
+    context.requireOwner();
+  }
+
+  /** Returns the topics with objects or waiting messages, in name order. Needs no bucket. */
+  public List<ArchivedTopic> topics() {
+    Map<String, Optional<UploadBacklog>> topics = new TreeMap<>();
+    context.catalog().topics().stream()
+        .filter(it -> it.nextNumber() > it.firstNumber() || it.dropped())
+        .forEach(it -> topics.put(it.topic(), Optional.empty()));
+    scanner.scan().forEach(it -> topics.put(it.topic(), Optional.of(it)));
+    return topics.entrySet().stream().map(it -> describe(it.getKey(), it.getValue())).toList();
+  }
+
+  /** Whether a topic has ever had objects, or has waiting messages. */
+  public boolean contains(String topic) {
+    TopicRow row = context.catalog().topic(topic);
+    return row.nextNumber() > 0
+        || row.dropped()
+        || scanner.scan().stream().anyMatch(it -> it.topic().equals(topic));
+  }
+
+  private ArchivedTopic describe(String topic, Optional<UploadBacklog> backlog) {
+    TopicRow row = context.catalog().topic(topic);
+    long messages = context.catalog().messageCount(row);
+    ArchivePolicy policy = context.policy();
+    return new ArchivedTopic(
+        topic,
+        policy.isArchived(topic),
+        messages,
+        row.nextNumber() - row.firstNumber(),
+        row.sizeBytes(),
+        messages == 0
+            ? null
+            : Instant.ofEpochMilli(
+                context.catalog().object(topic, row.liveNumber()).firstStoreMs()),
+        backlog.map(UploadBacklog::messages).orElse(0L),
+        backlog.map(it -> Instant.ofEpochMilli(it.oldestStoreMs())).orElse(null),
+        policy.maxAge(topic).toHours(),
+        policy.lock(topic, 0).mode() != ObjectLock.Mode.OFF);
+  }
+
+  /**
+   * Reads objects back, starting with the given number.
+   *
+   * @param deleteUnknown whether the last page deletes the objects of this store's failed uploads
+   */
+  public VerificationPage verify(String topic, long fromNumber, boolean deleteUnknown) {
+    if (deleteUnknown) {
+      requireOwner();
+    }
+    return new ArchiveVerifier(context, context.catalog().topic(topic))
+        .verify(fromNumber, deleteUnknown);
+  }
+
+  /** Lets a restored or copied store change the bucket. Returns false if it already may. */
+  public boolean takeOver() {
+    if (context.catalog().store().owner()) {
+      return false;
+    }
+    context.catalog().takeOver((int) context.random().getAsLong());
+    return true;
+  }
+
+  /**
+   * Stops archiving a topic, and gives up the messages that only the archive has.
+   *
+   * @return the number of messages that consumers can no longer read
+   */
+  public long drop(String topic) {
+    TopicRow row = context.catalog().topic(topic);
+    Map<QueueId, QueueBounds> lost = new HashMap<>();
+    for (int number : row.marks().keySet()) {
+      QueueId queue = new QueueId(topic, number);
+      lost.put(queue, context.bounds(queue));
+    }
+    context.catalog().update(row, row.emptied(true), List.of());
+    lost.replaceAll((queue, before) -> new QueueBounds(before.min(), context.bounds(queue).min()));
+    readers.forgotten(lost);
+    return lost.values().stream().mapToLong(QueueBounds::size).sum();
+  }
+}

@@ -1,0 +1,50 @@
+package io.escrowmq.archive;
+
+import io.escrowmq.archive.bucket.ArchiveException;
+import io.escrowmq.archive.bucket.Bucket;
+import io.escrowmq.archive.catalog.ArchiveCatalog;
+import io.escrowmq.archive.catalog.ObjectRow;
+import io.escrowmq.archive.format.ObjectReader;
+import io.escrowmq.spi.storage.QueueBounds;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.Storage;
+import io.escrowmq.spi.storage.TimeSource;
+import java.util.function.LongSupplier;
+
+/** The components that the parts of one store's archive share. */
+record ArchiveContext(
+    Storage engine,
+    ArchiveCatalog catalog,
+    Bucket bucket,
+    ArchiveOptions options,
+    ArchivePolicy policy,
+    ArchiveMonitor monitor,
+    TimeSource time,
+    LongSupplier random) {
+
+  /** Extends the engine's bounds by the archived offsets, if these reach the local ones. */
+  QueueBounds bounds(QueueId queue, QueueBounds local) {
+    if (local.min() == 0) {
+      return local;
+    }
+    QueueBounds archived = catalog.range(queue);
+    return archived.min() < local.min() && archived.max() >= local.min()
+        ? new QueueBounds(archived.min(), local.max())
+        : local;
+  }
+
+  QueueBounds bounds(QueueId queue) {
+    return bounds(queue, engine.log().bounds(queue));
+  }
+
+  ObjectReader reader(String topic, ObjectRow row) {
+    return new ObjectReader(bucket, catalog.locate(topic, row));
+  }
+
+  void requireOwner() {
+    if (!catalog.store().owner()) {
+      throw ArchiveException.refused(
+          ArchiveProblem.NOT_TAKEN.detail(), ArchiveProblem.NOT_TAKEN.remedy());
+    }
+  }
+}

@@ -1,0 +1,141 @@
+package io.escrowmq.archive;
+
+import io.escrowmq.archive.catalog.ObjectRow;
+import io.escrowmq.archive.catalog.TopicRow;
+import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.QueueBounds;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.RetentionClock;
+import io.escrowmq.spi.storage.ToldReaders;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+
+/**
+ * Applies retention in three steps: raises the start offsets past expired objects, marks the
+ * objects without readable messages as unused, and deletes them after a delay. An object is deleted
+ * before its row, so no object is forgotten. Only the deletion needs the bucket.
+ */
+record ArchiveExpiry(ArchiveContext context, ToldReaders readers) {
+
+  private static final int MAX_OBJECTS_PER_STEP = 256;
+
+  /** Allows for an object store whose clock is behind. */
+  private static final long LOCK_MARGIN_MS = Duration.ofHours(1).toMillis();
+
+  /** Trims expired messages before their upload, which limits the disk use during an outage. */
+  void expireWaiting(UploadBacklog backlog) {
+    long cutoffMs = cutoffMs(backlog.topic());
+    Map<Integer, Long> starts = new HashMap<>();
+    backlog.queues().stream()
+        .filter(it -> it.firstStoreMs() < cutoffMs)
+        .forEach(it ->
+            starts.put(it.queue().queue(), context.engine().log().offsetAt(it.queue(), cutoffMs)));
+    trim(context.catalog().topic(backlog.topic()), starts);
+  }
+
+  void expireObjects(String topic) {
+    TopicRow row = context.catalog().topic(topic);
+    if (row.liveNumber() == row.nextNumber()) {
+      return;
+    }
+    if (context.policy().isArchived(topic)) {
+      long cutoffMs = cutoffMs(topic);
+      Map<Integer, Long> starts = new HashMap<>();
+      objects(topic, row.liveNumber(), row.nextNumber())
+          .takeWhile(it -> it.lastStoreMs() < cutoffMs)
+          .forEach(it -> it.marks().forEach((queue, mark) -> starts.put(queue, mark.endOffset())));
+      trim(row, starts);
+    }
+    markUnused(context.catalog().topic(topic));
+  }
+
+  /** The readers can keep expired messages, for example those that a link has not sent yet. */
+  private void trim(TopicRow row, Map<Integer, Long> expiredBelow) {
+    Map<QueueId, Long> planned = new HashMap<>();
+    expiredBelow.forEach((number, end) -> planned.put(new QueueId(row.topic(), number), end));
+    Map<Integer, Long> starts = new HashMap<>();
+    List<Mutation> trims = new ArrayList<>();
+    Map<QueueId, QueueBounds> deleted = new HashMap<>();
+    readers
+        .deletableBelow(planned, context.engine().tables())
+        .forEach((queue, start) -> {
+          long min = context.bounds(queue).min();
+          if (start > min) {
+            starts.put(queue.queue(), start);
+            trims.add(new Mutation.Trim(queue, start));
+            deleted.put(queue, new QueueBounds(min, start));
+          }
+        });
+    if (!trims.isEmpty()) {
+      context.catalog().update(row, row.startingAt(starts), trims);
+      readers.forgotten(deleted);
+    }
+  }
+
+  private void markUnused(TopicRow row) {
+    String topic = row.topic();
+    Map<Integer, Long> minimums = new HashMap<>();
+    row.marks()
+        .keySet()
+        .forEach(queue -> minimums.put(queue, context.bounds(new QueueId(topic, queue)).min()));
+    TopicRow raised = row.startingAt(minimums);
+    List<ObjectRow> unused =
+        objects(topic, row.liveNumber(), row.nextNumber())
+            .takeWhile(it ->
+                it.marks().keySet().stream()
+                    .allMatch(queue -> it.mark(queue).endOffset() <= raised.startOffset(queue)))
+            .toList();
+    if (!unused.isEmpty()) {
+      long observedMs = observedMs();
+      context
+          .catalog()
+          .update(
+              row,
+              raised.withLiveNumber(row.liveNumber() + unused.size()),
+              unused.stream().map(it -> it.unusedSince(observedMs).put(topic)).toList());
+      unused.forEach(
+          it -> context.monitor().clearDamage(context.catalog().locate(topic, it).name()));
+    }
+  }
+
+  void deleteUnused(TopicRow row) {
+    String topic = row.topic();
+    objects(topic, row.firstNumber(), row.liveNumber())
+        .takeWhile(this::isDeletable)
+        .forEachOrdered(object -> {
+          context.bucket().delete(context.catalog().locate(topic, object));
+          TopicRow current = context.catalog().topic(topic);
+          context.catalog().update(current, current.without(object), List.of(object.delete(topic)));
+        });
+  }
+
+  private boolean isDeletable(ObjectRow object) {
+    return observedMs() - object.unusedSinceMs() >= ArchiveOptions.DELETION_DELAY.toMillis()
+        && context.time().nowMs() > object.lockedUntilMs() + LOCK_MARGIN_MS;
+  }
+
+  private Stream<ObjectRow> objects(String topic, long from, long to) {
+    return LongStream.range(from, to)
+        .limit(MAX_OBJECTS_PER_STEP)
+        .mapToObj(number -> context.catalog().object(topic, number));
+  }
+
+  private long cutoffMs(String topic) {
+    Duration age = context.policy().maxAge(topic);
+    return clock().map(it -> it.storedBefore(age)).orElse(context.time().nowMs() - age.toMillis());
+  }
+
+  private long observedMs() {
+    return clock().map(RetentionClock::observedMs).orElse(context.time().nowMs());
+  }
+
+  private Optional<RetentionClock> clock() {
+    return context.engine().maintenance().clock();
+  }
+}

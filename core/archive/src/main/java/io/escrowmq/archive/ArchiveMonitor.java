@@ -1,0 +1,161 @@
+package io.escrowmq.archive;
+
+import io.escrowmq.archive.bucket.ArchiveException;
+import io.escrowmq.archive.catalog.ArchiveCatalog;
+import io.escrowmq.archive.catalog.TopicRow;
+import io.escrowmq.spi.storage.TimeSource;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Tracks the problems and counters of an archive. Thread-safe; never blocks for I/O. */
+final class ArchiveMonitor {
+
+  private static final Logger LOG = LoggerFactory.getLogger(ArchiveMonitor.class);
+  private static final int MAX_DAMAGED_OBJECTS = 1000;
+
+  /** With a very short maximum wait, the duration of an upload alone would count as a lag. */
+  private static final Duration MIN_REPORTED_LAG = Duration.ofMinutes(1);
+
+  final LongAdder uploadedBytes = new LongAdder();
+  final LongAdder fetchedBytes = new LongAdder();
+
+  private final ArchiveCatalog catalog;
+  private final TimeSource time;
+  private final long maxLagMs;
+  private final LongAdder failures = new LongAdder();
+  private final Map<Operation, ArchiveProblem> outages = new ConcurrentSkipListMap<>();
+  private final Map<String, Damage> damaged = new ConcurrentSkipListMap<>();
+  private volatile List<UploadBacklog> backlogs = List.of();
+
+  /** The uses of the bucket, which can fail independently because of permissions. */
+  enum Operation {
+    READ,
+    UPLOAD,
+    DELETE
+  }
+
+  /** The damaged part of an object: the position of a block, or a negative constant. */
+  private record Damage(long part, ArchiveProblem problem) {}
+
+  ArchiveMonitor(ArchiveCatalog catalog, TimeSource time, Duration maxWait) {
+    this.catalog = catalog;
+    this.time = time;
+    this.maxLagMs = Math.max(2 * maxWait.toMillis(), MIN_REPORTED_LAG.toMillis());
+  }
+
+  /** Runs an operation, records its result, and returns whether the operation succeeded. */
+  boolean attempt(Operation operation, Runnable work) {
+    try {
+      work.run();
+    } catch (ArchiveException e) {
+      onOutage(operation, e);
+      return false;
+    }
+    if (outages.remove(operation) != null) {
+      LOG.info("the archive's bucket accepts {} requests again", operation);
+    }
+    return true;
+  }
+
+  /** Reads a part of an object, and records the result. */
+  <T> T read(String object, long part, Supplier<T> work) {
+    try {
+      T result = work.get();
+      damaged.computeIfPresent(object, (_, damage) -> damage.part() == part ? null : damage);
+      return result;
+    } catch (ArchiveException e) {
+      if (e.reason() == ArchiveException.Reason.DAMAGED) {
+        onDamage(object, part, e);
+      } else {
+        onOutage(Operation.READ, e);
+      }
+      throw e;
+    }
+  }
+
+  private void onOutage(Operation operation, ArchiveException e) {
+    failures.increment();
+    if (outages.put(
+            operation,
+            new ArchiveProblem(ArchiveProblem.Kind.UNREACHABLE, e.getMessage(), e.remedy()))
+        == null) {
+      LOG.warn("{}. {}", e.getMessage(), e.remedy());
+    }
+  }
+
+  private void onDamage(String object, long part, ArchiveException e) {
+    failures.increment();
+    Damage damage =
+        new Damage(
+            part, new ArchiveProblem(ArchiveProblem.Kind.DAMAGED, e.getMessage(), e.remedy()));
+    if (damaged.size() < MAX_DAMAGED_OBJECTS && damaged.putIfAbsent(object, damage) == null) {
+      LOG.error("{}. {}", e.getMessage(), e.remedy());
+    }
+  }
+
+  /** Forgets the damage of an object that was verified or is no longer needed. */
+  void clearDamage(String object) {
+    damaged.remove(object);
+  }
+
+  boolean isFailing(Operation operation) {
+    return outages.containsKey(operation);
+  }
+
+  void setBacklogs(List<UploadBacklog> current) {
+    backlogs = List.copyOf(current);
+  }
+
+  /** Returns at most one problem of each kind, causes before their effects. */
+  List<ArchiveProblem> problems() {
+    List<ArchiveProblem> problems = new ArrayList<>();
+    boolean owner = catalog.store().owner();
+    if (!owner) {
+      problems.add(ArchiveProblem.NOT_TAKEN);
+    }
+    outages.values().stream().findFirst().ifPresent(problems::add);
+    damaged.values().stream().findFirst().map(Damage::problem).ifPresent(problems::add);
+    long lagMs = lagMs();
+    if (owner && lagMs > maxLagMs) {
+      problems.add(
+          new ArchiveProblem(
+              ArchiveProblem.Kind.BEHIND,
+              "messages have waited %s minutes for their upload, and stay on the local disk meanwhile"
+                  .formatted(Duration.ofMillis(lagMs).toMinutes()),
+              "See './mq archive status'. Check the bucket's speed and escrowmq.archive.max-rate, or narrow escrowmq.archive.topics."));
+    }
+    return problems;
+  }
+
+  private long lagMs() {
+    long nowMs = time.nowMs();
+    return backlogs.stream().mapToLong(it -> nowMs - it.oldestStoreMs()).reduce(0, Math::max);
+  }
+
+  void addTo(Map<String, Long> statistics) {
+    List<TopicRow> topics = catalog.topics();
+    statistics.put("archive-bytes", topics.stream().mapToLong(TopicRow::sizeBytes).sum());
+    statistics.put(
+        "archive-objects",
+        topics.stream().mapToLong(it -> it.nextNumber() - it.firstNumber()).sum());
+    statistics.put(
+        "archive-pending-messages", backlogs.stream().mapToLong(UploadBacklog::messages).sum());
+    statistics.put("archive-uploaded-bytes-total", uploadedBytes.sum());
+    statistics.put("archive-fetched-bytes-total", fetchedBytes.sum());
+    statistics.put("archive-failures-total", failures.sum());
+    List<ArchiveProblem> problems = problems();
+    for (ArchiveProblem.Kind kind : ArchiveProblem.Kind.values()) {
+      statistics.put(
+          "archive-" + kind.name().toLowerCase(Locale.ROOT).replace('_', '-'),
+          problems.stream().filter(it -> it.kind() == kind).count());
+    }
+  }
+}

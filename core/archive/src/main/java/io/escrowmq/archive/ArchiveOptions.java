@@ -1,0 +1,31 @@
+package io.escrowmq.archive;
+
+import io.escrowmq.archive.bucket.Bucket;
+import io.escrowmq.archive.bucket.ObjectLock;
+import java.time.Duration;
+import java.util.function.Supplier;
+
+/**
+ * The configuration of an archive.
+ *
+ * @param url the bucket's address, for display
+ * @param bucket opens a client, which its user closes
+ * @param maxAge the retention of a topic that has none of its own
+ * @param maxWait the age at which a message is uploaded even if its object is not full
+ * @param objectBytes the compressed size at which an object is full
+ * @param maxBytesPerSecond the limit of the average upload rate; 0 for none
+ */
+public record ArchiveOptions(
+    String url,
+    Supplier<Bucket> bucket,
+    TopicSelector topics,
+    Duration maxAge,
+    Duration maxWait,
+    ObjectLock.Mode lock,
+    long objectBytes,
+    long cacheBytes,
+    long maxBytesPerSecond) {
+
+  /** The time for which an unused object stays, so that the backups of that time are complete. */
+  public static final Duration DELETION_DELAY = Duration.ofDays(7);
+}

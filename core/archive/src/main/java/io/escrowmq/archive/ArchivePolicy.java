@@ -1,0 +1,64 @@
+package io.escrowmq.archive;
+
+import io.escrowmq.archive.bucket.ObjectLock;
+import io.escrowmq.archive.catalog.ArchiveCatalog;
+import io.escrowmq.spi.storage.ArchiveTier;
+import io.escrowmq.spi.storage.MessageLog;
+import io.escrowmq.spi.storage.QueueId;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** Decides which topics are archived, for how long, and with which lock. Thread-safe. */
+final class ArchivePolicy implements ArchiveTier {
+
+  private final ArchiveOptions options;
+  private final ArchiveCatalog catalog;
+  private final MessageLog localLog;
+
+  /** Until the broker supplies the rules, the engine keeps the messages of all selected topics. */
+  private volatile Function<String, TopicRule> rules = _ -> TopicRule.DEFAULT;
+
+  ArchivePolicy(ArchiveOptions options, ArchiveCatalog catalog, MessageLog localLog) {
+    this.options = options;
+    this.catalog = catalog;
+    this.localLog = localLog;
+  }
+
+  void setRules(Function<String, TopicRule> topicRules) {
+    rules = topicRules;
+  }
+
+  @Override
+  public Optional<Duration> defaultMaxAge(String topic) {
+    return options.topics().selects(topic) && !catalog.topic(topic).dropped()
+        ? Optional.of(options.maxAge())
+        : Optional.empty();
+  }
+
+  @Override
+  public long localStartOffset(QueueId queue) {
+    return localLog.bounds(queue).min();
+  }
+
+  boolean isArchived(String topic) {
+    return defaultMaxAge(topic).isPresent() && !rules.apply(topic).compacted();
+  }
+
+  Duration maxAge(String topic) {
+    return rules.apply(topic).maxAge().orElse(options.maxAge());
+  }
+
+  /** A compliance lock cannot be undone, so it needs a retention that was set for the topic. */
+  ObjectLock lock(String topic, long nowMs) {
+    Optional<Duration> duration =
+        switch (options.lock()) {
+          case OFF -> Optional.empty();
+          case GOVERNANCE -> Optional.of(maxAge(topic));
+          case COMPLIANCE -> rules.apply(topic).maxAge();
+        };
+    return duration
+        .map(it -> new ObjectLock(options.lock(), nowMs + it.toMillis()))
+        .orElse(ObjectLock.NONE);
+  }
+}

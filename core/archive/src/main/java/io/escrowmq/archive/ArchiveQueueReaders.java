@@ -1,0 +1,61 @@
+package io.escrowmq.archive;
+
+import io.escrowmq.spi.storage.QueueBounds;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.QueueReaders;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Answers the engine's retention for archived queues, and passes all other queues to the broker's
+ * readers. An archived message may be deleted locally if and only if its object has a row.
+ */
+record ArchiveQueueReaders(ArchiveContext context, ArchiveWorker worker, QueueReaders broker)
+    implements QueueReaders {
+
+  /**
+   * Archived queues count as read, so that a full disk leads to {@link #keptFrom} and an upload.
+   */
+  @Override
+  public Map<QueueId, Long> readUntil(Set<QueueId> queues) {
+    Set<QueueId> others =
+        queues.stream()
+            .filter(it -> !context.policy().isArchived(it.topic()))
+            .collect(Collectors.toSet());
+    Map<QueueId, Long> read = new HashMap<>(broker.readUntil(others));
+    queues.stream().filter(it -> !others.contains(it)).forEach(it -> read.put(it, Long.MAX_VALUE));
+    return read;
+  }
+
+  @Override
+  public Map<QueueId, Long> keptFrom(Map<QueueId, Long> expiringBelow) {
+    Map<QueueId, Long> kept = new HashMap<>();
+    Map<QueueId, Long> others = new HashMap<>();
+    expiringBelow.forEach((queue, end) -> {
+      long uploaded = context.catalog().range(queue).max();
+      if (!context.policy().isArchived(queue.topic())) {
+        others.put(queue, end);
+      } else if (uploaded < end) {
+        kept.put(queue, uploaded);
+        worker.requestUpload(queue, end);
+      }
+    });
+    if (!others.isEmpty()) {
+      broker.keptFrom(others).forEach((queue, offset) -> kept.merge(queue, offset, Math::min));
+    }
+    return kept;
+  }
+
+  @Override
+  public void forgotten(Map<QueueId, QueueBounds> messages) {
+    Map<QueueId, QueueBounds> lost = new HashMap<>(messages);
+    lost.replaceAll((queue, gone) ->
+        new QueueBounds(gone.min(), Math.min(gone.max(), context.bounds(queue).min())));
+    lost.values().removeIf(gone -> gone.size() <= 0);
+    if (!lost.isEmpty()) {
+      broker.forgotten(lost);
+    }
+  }
+}

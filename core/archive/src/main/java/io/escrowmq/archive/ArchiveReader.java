@@ -1,0 +1,207 @@
+package io.escrowmq.archive;
+
+import io.escrowmq.archive.bucket.ArchiveException;
+import io.escrowmq.archive.catalog.ObjectRow;
+import io.escrowmq.archive.catalog.QueueMark;
+import io.escrowmq.archive.catalog.StoreRow;
+import io.escrowmq.archive.catalog.TopicRow;
+import io.escrowmq.archive.format.BlockEntry;
+import io.escrowmq.archive.format.MessageBlock;
+import io.escrowmq.archive.format.ObjectIndex;
+import io.escrowmq.archive.format.ObjectName;
+import io.escrowmq.archive.format.ObjectReader;
+import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.StorageException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds and caches archived blocks. A binary search over the rows finds the object, and the
+ * object's index finds the block. Adjacent blocks of a queue are fetched as one range. Thread-safe;
+ * blocks.
+ */
+final class ArchiveReader {
+
+  private static final Logger LOG = LoggerFactory.getLogger(ArchiveReader.class);
+  private static final int MAX_CONCURRENT_FETCHES = 16;
+  private static final int RANGE_BYTES = 512 << 10;
+  private static final int INDEX_PART = -1;
+
+  /** The estimated heap size of a message, index entry or queue mark, besides its data. */
+  private static final long ENTRY_BYTES = 96;
+
+  private final ArchiveContext context;
+  private final LruCache<RowKey, ObjectRow> rows;
+  private final CachingFetcher<PartKey, ObjectIndex> indexes;
+  private final CachingFetcher<PartKey, byte[]> ranges;
+  private final LruCache<PartKey, MessageBlock> blocks;
+
+  private record RowKey(String topic, long number) {}
+
+  private record PartKey(String topic, ObjectName object, int position) {}
+
+  private record BlockLocation(ObjectRow row, ObjectIndex index, BlockEntry block) {
+
+    PartKey key(BlockEntry first) {
+      return new PartKey(index.topic(), row.name(), first.position());
+    }
+
+    /** Returns the blocks that are fetched together with this one. */
+    List<BlockEntry> range() {
+      return index.blocks().stream()
+          .filter(it ->
+              it.queue() == block.queue()
+                  && it.position() / RANGE_BYTES == block.position() / RANGE_BYTES)
+          .toList();
+    }
+  }
+
+  ArchiveReader(ArchiveContext context) {
+    this.context = context;
+    long share = context.options().cacheBytes() / 16;
+    Semaphore connections = new Semaphore(MAX_CONCURRENT_FETCHES, true);
+    rows = new LruCache<>(share, it -> ENTRY_BYTES * (4 + it.marks().size()));
+    indexes =
+        new CachingFetcher<>(
+            new LruCache<>(
+                share, it -> ENTRY_BYTES * (4 + it.blocks().size() + it.keyPages().size())),
+            connections);
+    ranges =
+        new CachingFetcher<>(new LruCache<>(9 * share, it -> ENTRY_BYTES + it.length), connections);
+    blocks =
+        new LruCache<>(
+            5 * share, it -> it.entry().plainBytes() + ENTRY_BYTES * it.records().size());
+  }
+
+  /**
+   * Returns the block with an archived offset.
+   *
+   * @param prefetchBelow the following range is fetched in the background if it starts below this
+   *     offset
+   */
+  MessageBlock block(QueueId queue, long offset, long prefetchBelow) {
+    BlockLocation location = locate(queue, offset);
+    return blocks.get(
+        location.key(location.block()),
+        () -> {
+          MessageBlock block = load(location);
+          long next = location.range().getLast().endOffset();
+          if (next < prefetchBelow) {
+            Thread.ofVirtual().name("archive-prefetch").start(() -> prefetch(queue, next));
+          }
+          return block;
+        });
+  }
+
+  /** Returns the first offset from {@code min} on that was stored at or after an archived time. */
+  long offsetAt(QueueId queue, long timeMs, long min) {
+    if (timeMs <= firstObject(queue, mark -> mark.endOffset() > min).firstStoreMs()) {
+      return min;
+    }
+    ObjectRow row =
+        firstObject(queue, mark -> mark.endOffset() > min && mark.lastStoreMs() >= timeMs);
+    BlockEntry block = locate(queue, row, it -> it.lastStoreMs() >= timeMs).block();
+    long first = Math.max(min, block.firstOffset());
+    return timeMs <= block.firstStoreMs()
+        ? first
+        : Math.max(min, block(queue, first, 0).offsetAt(timeMs));
+  }
+
+  /** Searches the cached blocks that this store uploaded; a copy of a store has other positions. */
+  Optional<Message> cachedAt(long position) {
+    StoreRow store = context.catalog().store();
+    return blocks
+        .values(key -> store.owner() && key.object().generation() == store.generation())
+        .stream()
+        .flatMap(block -> block.at(position).stream())
+        .findFirst();
+  }
+
+  private void prefetch(QueueId queue, long offset) {
+    try {
+      fetch(locate(queue, offset));
+    } catch (ArchiveException | StorageException e) {
+      LOG.debug("could not prefetch offset {} of {}; its read will try again", offset, queue, e);
+    }
+  }
+
+  private MessageBlock load(BlockLocation location) {
+    BlockEntry block = location.block();
+    BlockEntry first = location.range().getFirst();
+    byte[] fetched = fetch(location);
+    ObjectReader reader = context.reader(location.index().topic(), location.row());
+    try {
+      return context
+          .monitor()
+          .read(
+              reader.object().name(),
+              block.position(),
+              () -> reader.decode(block, fetched, block.position() - first.position()));
+    } catch (ArchiveException e) {
+      ranges.evict(location.key(first));
+      throw e;
+    }
+  }
+
+  private byte[] fetch(BlockLocation location) {
+    List<BlockEntry> range = location.range();
+    return ranges.get(
+        location.key(range.getFirst()),
+        () -> {
+          ObjectReader reader = context.reader(location.index().topic(), location.row());
+          byte[] fetched =
+              context.monitor().read(reader.object().name(), INDEX_PART, () -> reader.fetch(range));
+          context.monitor().fetchedBytes.add(fetched.length);
+          return fetched;
+        });
+  }
+
+  private BlockLocation locate(QueueId queue, long offset) {
+    return locate(
+        queue,
+        firstObject(queue, mark -> mark.endOffset() > offset),
+        it -> it.firstOffset() <= offset && offset < it.endOffset());
+  }
+
+  private BlockLocation locate(QueueId queue, ObjectRow row, Predicate<BlockEntry> wanted) {
+    ObjectIndex index =
+        indexes.get(
+            new PartKey(queue.topic(), row.name(), INDEX_PART),
+            () -> {
+              ObjectReader reader = context.reader(queue.topic(), row);
+              return context.monitor().read(reader.object().name(), INDEX_PART, reader::index);
+            });
+    return index.blocks().stream()
+        .filter(it -> it.queue() == queue.queue() && wanted.test(it))
+        .findFirst()
+        .map(block -> new BlockLocation(row, index, block))
+        .orElseThrow(() ->
+            StorageException.retriable(
+                "the archived messages of " + queue + " expired during the read", "Try again."));
+  }
+
+  /** Returns the first object whose mark has reached a condition, or else the last object. */
+  private ObjectRow firstObject(QueueId queue, Predicate<QueueMark> reached) {
+    TopicRow topic = context.catalog().topic(queue.topic());
+    long low = topic.liveNumber();
+    long high = topic.nextNumber() - 1;
+    while (low < high) {
+      long middle = (low + high) >>> 1;
+      if (reached.test(row(queue.topic(), middle).mark(queue.queue()))) {
+        high = middle;
+      } else {
+        low = middle + 1;
+      }
+    }
+    return row(queue.topic(), high);
+  }
+
+  private ObjectRow row(String topic, long number) {
+    return rows.get(new RowKey(topic, number), () -> context.catalog().object(topic, number));
+  }
+}

@@ -1,0 +1,153 @@
+package io.escrowmq.archive;
+
+import io.escrowmq.archive.UploadBacklog.PendingQueue;
+import io.escrowmq.archive.bucket.ObjectLock;
+import io.escrowmq.archive.bucket.StoredObject;
+import io.escrowmq.archive.catalog.ObjectRow;
+import io.escrowmq.archive.catalog.QueueMark;
+import io.escrowmq.archive.catalog.StoreRow;
+import io.escrowmq.archive.catalog.TopicRow;
+import io.escrowmq.archive.format.BlockEntry;
+import io.escrowmq.archive.format.Checksums;
+import io.escrowmq.archive.format.MessageBlock;
+import io.escrowmq.archive.format.ObjectBuilder;
+import io.escrowmq.archive.format.ObjectName;
+import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.MessageBatch;
+import io.escrowmq.spi.storage.QueueBounds;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.ReadLimits;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.PriorityQueue;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Uploads a topic's oldest waiting messages as one object, reads the object back, and then writes
+ * its row. A failure before the row leaves an unknown object, and no gap. One upload at a time.
+ */
+final class ArchiveUploader {
+
+  private static final Logger LOG = LoggerFactory.getLogger(ArchiveUploader.class);
+  private static final ReadLimits BLOCK = new ReadLimits(8192, ObjectBuilder.BLOCK_BYTES);
+
+  private final ArchiveContext context;
+
+  /** By queue, the offset below which the engine's retention waits for the upload. */
+  private final Map<QueueId, Long> requestedBelow = new ConcurrentHashMap<>();
+
+  /** By topic, the size that a message had in the last object. */
+  private final Map<String, Double> bytesPerMessage = new HashMap<>();
+
+  ArchiveUploader(ArchiveContext context) {
+    this.context = context;
+  }
+
+  /** Makes a queue due, and returns false if that was already requested. Thread-safe. */
+  boolean request(QueueId queue, long belowOffset) {
+    return !Long.valueOf(belowOffset).equals(requestedBelow.put(queue, belowOffset));
+  }
+
+  boolean isDue(UploadBacklog backlog) {
+    double messageBytes =
+        bytesPerMessage.getOrDefault(
+            backlog.topic(), (double) backlog.queues().getFirst().firstBytes());
+    return context.time().nowMs() - backlog.oldestStoreMs()
+            >= context.options().maxWait().toMillis()
+        || backlog.messages() * messageBytes >= context.options().objectBytes()
+        || backlog.queues().stream()
+            .anyMatch(it -> it.offsets().min() < requestedBelow.getOrDefault(it.queue(), 0L));
+  }
+
+  void upload(UploadBacklog backlog) {
+    String topic = backlog.topic();
+    TopicRow before = context.catalog().topic(topic);
+    ObjectBuilder builder = new ObjectBuilder();
+    List<BlockEntry> blocks = fill(builder, backlog);
+    if (blocks.isEmpty() || before.dropped()) {
+      return;
+    }
+    Map<Integer, QueueMark> marks = new HashMap<>(before.marks());
+    Map<Integer, Long> starts = new HashMap<>();
+    for (BlockEntry block : blocks) {
+      QueueMark last =
+          marks.put(block.queue(), new QueueMark(block.endOffset(), block.lastStoreMs()));
+      if (last == null || last.endOffset() < block.firstOffset()) {
+        // The earlier messages were trimmed, or deleted while the topic was not archived.
+        starts.put(block.queue(), block.firstOffset());
+      } else if (last.endOffset() > block.firstOffset()) {
+        return; // A row whose write had an unknown outcome was loaded after the scan.
+      }
+    }
+    ObjectRow row = store(before, builder, blocks, marks);
+    context.catalog().update(before, before.with(row).startingAt(starts), List.of(row.put(topic)));
+    long messages = blocks.stream().mapToLong(it -> it.endOffset() - it.firstOffset()).sum();
+    bytesPerMessage.put(topic, (double) builder.countedBytes() / messages);
+    context.monitor().uploadedBytes.add(row.sizeBytes());
+    LOG.debug("archived {} messages of topic {} in {} bytes", messages, topic, row.sizeBytes());
+  }
+
+  private ObjectRow store(
+      TopicRow topic,
+      ObjectBuilder builder,
+      List<BlockEntry> blocks,
+      Map<Integer, QueueMark> marks) {
+    StoreRow store = context.catalog().store();
+    ObjectName name =
+        new ObjectName(topic.nextNumber(), store.generation(), (int) context.random().getAsLong());
+    String fullName = name.in(store.archiveId(), topic.topic());
+    byte[] content = builder.build(fullName, topic.topic(), topic.lastSha256());
+    ObjectLock lock = context.policy().lock(topic.topic(), context.time().nowMs());
+    StoredObject stored = context.bucket().putVerified(fullName, content, lock);
+    return new ObjectRow(
+        name,
+        stored.versionId(),
+        content.length,
+        Checksums.sha256(content),
+        blocks.stream().mapToLong(BlockEntry::firstStoreMs).min().orElseThrow(),
+        blocks.stream().mapToLong(BlockEntry::lastStoreMs).max().orElseThrow(),
+        lock.untilMs(),
+        ObjectRow.IN_USE,
+        Map.copyOf(marks));
+  }
+
+  /**
+   * Adds blocks in store time order, because engines delete the oldest data of all queues first.
+   */
+  private List<BlockEntry> fill(ObjectBuilder builder, UploadBacklog backlog) {
+    PriorityQueue<PendingQueue> oldestFirst =
+        new PriorityQueue<>(Comparator.comparingLong(PendingQueue::firstStoreMs));
+    oldestFirst.addAll(backlog.queues());
+    List<BlockEntry> blocks = new ArrayList<>();
+    while (!oldestFirst.isEmpty() && !builder.isFull(context.options().objectBytes())) {
+      PendingQueue next = oldestFirst.remove();
+      long from = next.offsets().min();
+      try (MessageBatch batch =
+          context.engine().log().readRecordBatches(next.queue(), from, BLOCK)) {
+        if (!batch.messages().isEmpty()) {
+          BlockEntry block = builder.add(startingAt(from, batch.messages()));
+          blocks.add(block);
+          QueueBounds rest = new QueueBounds(block.endOffset(), next.offsets().max());
+          if (rest.size() > 0) {
+            oldestFirst.add(
+                new PendingQueue(next.queue(), rest, block.lastStoreMs(), next.firstBytes()));
+          }
+        }
+      }
+    }
+    return blocks;
+  }
+
+  /** A record batch that begins before the offset is stored as its remaining single messages. */
+  private static List<Message> startingAt(long offset, List<Message> records) {
+    Message first = records.getFirst();
+    return first.queueOffset() == offset
+        ? records
+        : MessageBlock.unpack(first).stream().filter(it -> it.queueOffset() >= offset).toList();
+  }
+}

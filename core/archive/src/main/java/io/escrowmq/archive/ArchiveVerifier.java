@@ -1,0 +1,111 @@
+package io.escrowmq.archive;
+
+import io.escrowmq.archive.bucket.ArchiveException;
+import io.escrowmq.archive.bucket.StoredObject;
+import io.escrowmq.archive.catalog.ObjectRow;
+import io.escrowmq.archive.catalog.StoreRow;
+import io.escrowmq.archive.catalog.TopicRow;
+import io.escrowmq.archive.format.ObjectIndex;
+import io.escrowmq.archive.format.ObjectName;
+import io.escrowmq.archive.format.ObjectReader;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Compares a topic's objects with their rows, one page in each call. Blocks. */
+record ArchiveVerifier(ArchiveContext context, TopicRow topic) {
+
+  private static final int MAX_PAGE_OBJECTS = 64;
+  private static final long MAX_PAGE_BYTES = 32 << 20;
+  private static final int WHOLE_OBJECT = -2;
+
+  VerificationPage verify(long fromNumber, boolean deleteUnknown) {
+    long first = Math.max(fromNumber, topic.firstNumber());
+    long number = first;
+    long bytes = 0;
+    List<String> damaged = new ArrayList<>();
+    while (number < topic.nextNumber()
+        && number - first < MAX_PAGE_OBJECTS
+        && bytes < MAX_PAGE_BYTES) {
+      ObjectRow row = row(number++);
+      bytes += row.sizeBytes();
+      damageOf(row).ifPresent(damaged::add);
+    }
+    if (number < topic.nextNumber()) {
+      return new VerificationPage(number - first, bytes, number, damaged, List.of(), List.of());
+    }
+    List<String> unknown = new ArrayList<>();
+    List<String> deleted = new ArrayList<>();
+    for (StoredObject object : unknownObjects()) {
+      if (deleteUnknown && isAbandonedUpload(object)) {
+        context.bucket().delete(object);
+        deleted.add(object.name());
+      } else {
+        unknown.add(object.name());
+      }
+    }
+    return new VerificationPage(number - first, bytes, null, damaged, unknown, deleted);
+  }
+
+  private Optional<String> damageOf(ObjectRow row) {
+    ObjectReader reader = context.reader(topic.topic(), row);
+    String name = reader.object().name();
+    try {
+      context.monitor().read(name, WHOLE_OBJECT, () -> verifiedIndex(reader, row));
+      context.monitor().clearDamage(name);
+      return Optional.empty();
+    } catch (ArchiveException e) {
+      if (e.reason() != ArchiveException.Reason.DAMAGED) {
+        throw e;
+      }
+      if (row.unusedSinceMs() != ObjectRow.IN_USE) {
+        context.monitor().clearDamage(name);
+      }
+      return Optional.of(e.getMessage());
+    }
+  }
+
+  private ObjectIndex verifiedIndex(ObjectReader reader, ObjectRow row) {
+    if (!reader.sha256().equals(row.sha256())) {
+      throw ArchiveException.damaged(reader.object().name(), "does not match its SHA-256", null);
+    }
+    ObjectIndex index = reader.index();
+    long number = row.name().number();
+    if (number > topic.firstNumber() && !index.previousSha256().equals(row(number - 1).sha256())) {
+      throw ArchiveException.damaged(
+          index.name(), "follows another object than the store lists", null);
+    }
+    return index;
+  }
+
+  private List<StoredObject> unknownObjects() {
+    return context
+        .bucket()
+        .list(ObjectName.folder(context.catalog().store().archiveId(), topic.topic()))
+        .stream()
+        .filter(
+            object -> ObjectName.parse(object.name()).filter(this::isListedOrInFlight).isEmpty())
+        .toList();
+  }
+
+  private boolean isListedOrInFlight(ObjectName name) {
+    if (name.number() >= topic.nextNumber()) {
+      return isOwn(name);
+    }
+    return name.number() >= topic.firstNumber() && row(name.number()).name().equals(name);
+  }
+
+  /** An object of an earlier generation may have the only copy of messages newer than a backup. */
+  private boolean isAbandonedUpload(StoredObject object) {
+    return ObjectName.parse(object.name()).filter(this::isOwn).isPresent();
+  }
+
+  private boolean isOwn(ObjectName name) {
+    StoreRow store = context.catalog().store();
+    return store.owner() && name.generation() == store.generation();
+  }
+
+  private ObjectRow row(long number) {
+    return context.catalog().object(topic.topic(), number);
+  }
+}

@@ -1,0 +1,173 @@
+package io.escrowmq.archive;
+
+import io.escrowmq.archive.ArchiveMonitor.Operation;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.StorageException;
+import io.escrowmq.spi.storage.ToldReaders;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The thread that uploads and expires. A round uploads one object for each due topic, so a large
+ * backlog does not delay other topics. The thread is never interrupted, because an interrupt would
+ * close the engine's files.
+ */
+final class ArchiveWorker {
+
+  private static final Logger LOG = LoggerFactory.getLogger(ArchiveWorker.class);
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
+  private static final Duration EXPIRY_INTERVAL = Duration.ofMinutes(1);
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(1);
+  private static final int MAX_BACKOFF_DOUBLINGS = 5;
+
+  private final ArchiveContext context;
+  private final BacklogScanner scanner;
+  private final ArchiveUploader uploader;
+  private final ArchiveExpiry expiry;
+  private final BucketMarker marker;
+  private final Semaphore wakeUps = new Semaphore(0);
+  private final CountDownLatch stopped = new CountDownLatch(1);
+  private final Thread thread;
+  private long nextExpiryMs = Long.MIN_VALUE;
+  private String lastFailure = "";
+
+  ArchiveWorker(
+      ArchiveContext context, BacklogScanner scanner, ToldReaders readers, String brokerName) {
+    this.context = context;
+    this.scanner = scanner;
+    this.uploader = new ArchiveUploader(context);
+    this.expiry = new ArchiveExpiry(context, readers);
+    this.marker = new BucketMarker(context, brokerName);
+    this.thread = Thread.ofPlatform().daemon().name("archive-" + brokerName).unstarted(this::run);
+  }
+
+  void start() {
+    thread.start();
+  }
+
+  /** Uploads a queue's messages below the offset without waiting for a full object. */
+  void requestUpload(QueueId queue, long belowOffset) {
+    if (uploader.request(queue, belowOffset)) {
+      wakeUps.release();
+    }
+  }
+
+  /** Stops the thread, and closes the bucket to abort the thread's request. */
+  void stop() {
+    stopped.countDown();
+    wakeUps.release();
+    context.bucket().close();
+    try {
+      if (thread.isAlive() && !thread.join(STOP_TIMEOUT)) {
+        LOG.info("an upload was abandoned, and will be repeated after the next start");
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private void run() {
+    int failedRounds = 0;
+    try {
+      while (stopped.getCount() > 0) {
+        wakeUps.drainPermits();
+        boolean uploaded = runLogged();
+        if (!uploaded && context.monitor().isFailing(Operation.UPLOAD)) {
+          // Each failed attempt may leave an unknown object behind.
+          pause(POLL_INTERVAL.toMillis() << Math.min(failedRounds++, MAX_BACKOFF_DOUBLINGS));
+        } else if (!uploaded) {
+          failedRounds = 0;
+          boolean _ = wakeUps.tryAcquire(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+        }
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private boolean runLogged() {
+    try {
+      boolean uploaded = runRound();
+      if (uploaded && context.engine().maintenance().clock().isPresent()) {
+        // Under load the disk could fill before the engine's next periodic run.
+        context.engine().maintenance().retain();
+      }
+      return uploaded;
+    } catch (RuntimeException e) { // top of a thread
+      logOnce(e);
+      return false;
+    }
+  }
+
+  private void logOnce(RuntimeException e) {
+    if (stopped.getCount() > 0 && !e.toString().equals(lastFailure)) {
+      lastFailure = e.toString();
+      LOG.warn("archiving failed and will be retried", e);
+    }
+  }
+
+  /** Runs one round, and returns whether an object was uploaded. */
+  boolean runRound() {
+    ArchiveMonitor monitor = context.monitor();
+    boolean owner = context.catalog().store().owner();
+    context.catalog().mergeTrims();
+    if (context.time().steadyMs() >= nextExpiryMs) {
+      nextExpiryMs = context.time().steadyMs() + EXPIRY_INTERVAL.toMillis();
+      boolean reachable = monitor.attempt(Operation.READ, marker::require);
+      if (owner) {
+        expire(reachable);
+      }
+    }
+    List<UploadBacklog> due =
+        scanner.scan().stream().filter(it -> owner && uploader.isDue(it)).toList();
+    boolean needsCheck = !due.isEmpty() || monitor.isFailing(Operation.READ);
+    if (needsCheck && !monitor.attempt(Operation.READ, marker::require)) {
+      return false;
+    }
+    long before = monitor.uploadedBytes.sum();
+    monitor.attempt(
+        Operation.UPLOAD,
+        () -> due.stream().takeWhile(_ -> stopped.getCount() > 0).forEach(this::upload));
+    return monitor.uploadedBytes.sum() > before;
+  }
+
+  private void expire(boolean reachable) {
+    scanner.scan().forEach(expiry::expireWaiting);
+    context.catalog().topics().forEach(row -> expiry.expireObjects(row.topic()));
+    if (reachable) {
+      context
+          .monitor()
+          .attempt(
+              Operation.DELETE, () -> context.catalog().topics().forEach(expiry::deleteUnused));
+    }
+  }
+
+  private void upload(UploadBacklog backlog) {
+    long startMs = context.time().steadyMs();
+    long before = context.monitor().uploadedBytes.sum();
+    try {
+      uploader.upload(backlog);
+    } catch (StorageException.Corrupt e) {
+      // A damaged local message stops only its own topic, which is then reported as behind.
+      logOnce(e);
+    }
+    long rate = context.options().maxBytesPerSecond();
+    if (rate > 0) {
+      long minimumMs = (context.monitor().uploadedBytes.sum() - before) * 1000 / rate;
+      pause(minimumMs - (context.time().steadyMs() - startMs));
+    }
+  }
+
+  private void pause(long durationMs) {
+    try {
+      boolean _ = stopped.await(durationMs, TimeUnit.MILLISECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

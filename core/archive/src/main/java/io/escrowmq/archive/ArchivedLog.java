@@ -1,0 +1,114 @@
+package io.escrowmq.archive;
+
+import io.escrowmq.archive.bucket.ArchiveException;
+import io.escrowmq.archive.format.MessageBlock;
+import io.escrowmq.spi.storage.AppendListener;
+import io.escrowmq.spi.storage.FileRange;
+import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.MessageBatch;
+import io.escrowmq.spi.storage.MessageLog;
+import io.escrowmq.spi.storage.QueueBounds;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.ReadLimits;
+import io.escrowmq.spi.storage.Registration;
+import io.escrowmq.spi.storage.StorageException;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * Reads from the engine, and from the archive below the engine's minimum offset. A failure of the
+ * bucket is a retriable error and never an empty result, after which a consumer would skip
+ * messages.
+ */
+record ArchivedLog(ArchiveContext context, MessageLog local, ArchiveReader reader)
+    implements MessageLog {
+
+  @Override
+  public MessageBatch read(QueueId queue, long fromOffset, ReadLimits limits) {
+    return extend(local.read(queue, fromOffset, limits), queue, fromOffset, limits, false);
+  }
+
+  @Override
+  public MessageBatch readRecordBatches(QueueId queue, long fromOffset, ReadLimits limits) {
+    return extend(
+        local.readRecordBatches(queue, fromOffset, limits), queue, fromOffset, limits, true);
+  }
+
+  private MessageBatch extend(
+      MessageBatch batch, QueueId queue, long fromOffset, ReadLimits limits, boolean envelopes) {
+    QueueBounds bounds = context.bounds(queue, batch.bounds());
+    if (!batch.messages().isEmpty()
+        || fromOffset < bounds.min()
+        || fromOffset >= context.catalog().range(queue).max()) {
+      return bounds.equals(batch.bounds()) ? batch : new LocalBatch(batch, bounds);
+    }
+    long prefetchBelow = limits.maxMessages() > 1 ? batch.bounds().min() : 0;
+    batch.close();
+    MessageBlock block = retriable(() -> reader.block(queue, fromOffset, prefetchBelow));
+    return MessageBatch.owned(block.read(fromOffset, limits, envelopes), bounds);
+  }
+
+  @Override
+  public QueueBounds bounds(QueueId queue) {
+    return context.bounds(queue);
+  }
+
+  @Override
+  public long offsetAt(QueueId queue, long timeMs) {
+    long offset = local.offsetAt(queue, timeMs);
+    QueueBounds localBounds = local.bounds(queue);
+    long min = context.bounds(queue, localBounds).min();
+    if (offset > localBounds.min()
+        || min == localBounds.min()
+        || timeMs > context.catalog().topic(queue.topic()).mark(queue.queue()).lastStoreMs()) {
+      return offset;
+    }
+    return retriable(() -> reader.offsetAt(queue, timeMs, min));
+  }
+
+  @Override
+  public Optional<Message> at(long position) {
+    return local
+        .at(position)
+        .or(() ->
+            reader.cachedAt(position).filter(it -> it.queueOffset() >= bounds(it.queueId()).min()));
+  }
+
+  @Override
+  public List<QueueId> queues(Optional<QueueId> after, int limit) {
+    return local.queues(after, limit);
+  }
+
+  @Override
+  public Registration onAppend(AppendListener listener) {
+    return local.onAppend(listener);
+  }
+
+  private static <T> T retriable(Supplier<T> read) {
+    try {
+      return read.get();
+    } catch (ArchiveException e) {
+      throw StorageException.retriable(e.getMessage(), e.remedy(), e);
+    }
+  }
+
+  /** The engine's messages, with bounds that include the archive. */
+  private record LocalBatch(MessageBatch batch, QueueBounds bounds) implements MessageBatch {
+
+    @Override
+    public List<Message> messages() {
+      return batch.messages();
+    }
+
+    @Override
+    public Optional<FileRange> fileRange(int index) {
+      return batch.fileRange(index);
+    }
+
+    @Override
+    public void close() {
+      batch.close();
+    }
+  }
+}

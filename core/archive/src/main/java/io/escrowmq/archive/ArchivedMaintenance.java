@@ -1,0 +1,66 @@
+package io.escrowmq.archive;
+
+import io.escrowmq.spi.storage.Maintenance;
+import io.escrowmq.spi.storage.QueueReaders;
+import io.escrowmq.spi.storage.Registration;
+import io.escrowmq.spi.storage.RetentionClock;
+import io.escrowmq.spi.storage.StorageHealth;
+import io.escrowmq.spi.storage.ToldReaders;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/** Adds the archive to an engine's retention, statistics and health. */
+record ArchivedMaintenance(
+    ArchiveContext context, Maintenance engine, ArchiveWorker worker, ToldReaders brokerReaders)
+    implements Maintenance {
+
+  @Override
+  public Registration readBy(QueueReaders readers) {
+    Registration forRetention = engine.readBy(new ArchiveQueueReaders(context, worker, readers));
+    Registration forExpiry = brokerReaders.tell(readers);
+    return () -> {
+      forRetention.close();
+      forExpiry.close();
+    };
+  }
+
+  @Override
+  public Map<String, Long> statistics() {
+    Map<String, Long> statistics = new HashMap<>(engine.statistics());
+    context.monitor().addTo(statistics);
+    return statistics;
+  }
+
+  @Override
+  public StorageHealth health() {
+    StorageHealth local = engine.health();
+    if (local.state() != StorageHealth.State.UP) {
+      return local;
+    }
+    return context.monitor().problems().stream()
+        .findFirst()
+        .map(it -> new StorageHealth(StorageHealth.State.DEGRADED, it.detail(), it.remedy()))
+        .orElse(local);
+  }
+
+  @Override
+  public void retain() {
+    engine.retain();
+  }
+
+  @Override
+  public Optional<RetentionClock> clock() {
+    return engine.clock();
+  }
+
+  @Override
+  public void checkpoint() {
+    engine.checkpoint();
+  }
+
+  @Override
+  public Verification verify() {
+    return engine.verify();
+  }
+}

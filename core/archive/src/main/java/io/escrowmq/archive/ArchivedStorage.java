@@ -1,0 +1,224 @@
+package io.escrowmq.archive;
+
+import io.escrowmq.archive.catalog.ArchiveCatalog;
+import io.escrowmq.archive.catalog.TrimRow;
+import io.escrowmq.codec.ByteWriter;
+import io.escrowmq.spi.storage.ArchiveTier;
+import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.Capability;
+import io.escrowmq.spi.storage.Durability;
+import io.escrowmq.spi.storage.Escrow;
+import io.escrowmq.spi.storage.IntakeScope;
+import io.escrowmq.spi.storage.Maintenance;
+import io.escrowmq.spi.storage.MessageIndex;
+import io.escrowmq.spi.storage.MessageLog;
+import io.escrowmq.spi.storage.Mishap;
+import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.Ownership;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.Snapshots;
+import io.escrowmq.spi.storage.Storage;
+import io.escrowmq.spi.storage.StorageException;
+import io.escrowmq.spi.storage.StoreIntake;
+import io.escrowmq.spi.storage.Tables;
+import io.escrowmq.spi.storage.TimeSource;
+import io.escrowmq.spi.storage.ToldReaders;
+import io.escrowmq.spi.storage.WriteBatch;
+import io.escrowmq.spi.storage.WriteReceipt;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+
+/**
+ * A store whose old messages are in a bucket. Writes, searches by key and snapshots use only the
+ * engine, so a send never waits for the bucket. Thread-safe.
+ */
+public final class ArchivedStorage implements Storage {
+
+  private final Storage engine;
+  private final ArchiveContext context;
+  private final ArchiveWorker worker;
+  private final MessageLog log;
+  private final Maintenance maintenance;
+  private final ArchiveAdmin admin;
+
+  private ArchivedStorage(ArchiveContext context, String brokerName) {
+    this.engine = context.engine();
+    this.context = context;
+    ToldReaders readers = new ToldReaders();
+    BacklogScanner scanner = new BacklogScanner(context);
+    this.worker = new ArchiveWorker(context, scanner, readers, brokerName);
+    this.log = new ArchivedLog(context, engine.log(), new ArchiveReader(context));
+    this.maintenance = new ArchivedMaintenance(context, engine.maintenance(), worker, readers);
+    this.admin = new ArchiveAdmin(context, scanner, readers);
+  }
+
+  /**
+   * Wraps an open store without contacting the bucket. Closing the result closes the engine.
+   *
+   * @param random a thread-safe source of numbers that do not repeat after a restart
+   * @throws StorageException if the engine or the stored archive does not fit the options
+   */
+  public static ArchivedStorage open(
+      Storage engine,
+      ArchiveOptions options,
+      String brokerName,
+      TimeSource time,
+      LongSupplier random) {
+    if (!engine.capabilities().contains(Capability.RETENTION_GUARD)) {
+      throw StorageException.refused(
+          "this storage engine cannot keep messages until they are archived",
+          "Use an engine with the capability RETENTION_GUARD, or remove escrowmq.archive.url.");
+    }
+    ArchiveCatalog catalog = ArchiveCatalog.open(engine, options.topics()::selects, random);
+    ArchivePolicy policy = new ArchivePolicy(options, catalog, engine.log());
+    ArchiveMonitor monitor = new ArchiveMonitor(catalog, time, options.maxWait());
+    return new ArchivedStorage(
+        new ArchiveContext(
+            engine, catalog, options.bucket().get(), options, policy, monitor, time, random),
+        brokerName);
+  }
+
+  /** Starts uploads and expiry. The function returns a topic's current rule, and must be cheap. */
+  public void start(Function<String, TopicRule> rules) {
+    context.policy().setRules(rules);
+    worker.start();
+  }
+
+  /** Runs one round on the caller's thread instead of {@link #start}, for deterministic tests. */
+  boolean runRound(Function<String, TopicRule> rules) {
+    context.policy().setRules(rules);
+    return worker.runRound();
+  }
+
+  public ArchiveAdmin admin() {
+    return admin;
+  }
+
+  /** A batch with trims gets one more mutation, which counts against the limit of mutations. */
+  @Override
+  public CompletionStage<WriteReceipt> write(WriteBatch batch) {
+    for (Mutation mutation : batch.mutations()) {
+      if (mutation instanceof Mutation.Trim) {
+        return writeWithTrims(batch);
+      }
+    }
+    return engine.write(batch);
+  }
+
+  private CompletionStage<WriteReceipt> writeWithTrims(WriteBatch batch) {
+    TrimRow trims;
+    try {
+      trims = trimsOf(batch);
+    } catch (StorageException e) {
+      return CompletableFuture.failedFuture(e);
+    }
+    List<Mutation> mutations = new ArrayList<>(batch.mutations());
+    mutations.add(
+        trims.put(Bytes.wrap(new ByteWriter().int64(context.random().getAsLong()).toArray())));
+    // A derived stage would wrap the engine's exceptions.
+    CompletableFuture<WriteReceipt> result = new CompletableFuture<>();
+    var _ =
+        engine
+            .write(new WriteBatch(mutations, batch.durability(), batch.patient(), batch.large()))
+            .whenComplete((receipt, failure) -> {
+              if (failure != null) {
+                result.completeExceptionally(failure);
+                return;
+              }
+              if (receipt.applied()) {
+                context.catalog().onTrimmed(trims);
+              }
+              result.complete(
+                  new WriteReceipt(
+                      receipt.applied(),
+                      receipt.storeTimeMs(),
+                      receipt.outcomes().subList(0, batch.mutations().size())));
+            });
+    return result;
+  }
+
+  /** Limits each trim to its queue's end, so that the trim does not hide later messages. */
+  private TrimRow trimsOf(WriteBatch batch) {
+    Map<String, Map<Integer, Long>> offsets = new HashMap<>();
+    for (Mutation mutation : batch.mutations()) {
+      if (mutation instanceof Mutation.Trim(QueueId queue, long offset)) {
+        offsets
+            .computeIfAbsent(queue.topic(), _ -> new HashMap<>())
+            .merge(queue.queue(), Math.min(offset, engine.log().bounds(queue).max()), Math::max);
+      }
+    }
+    return new TrimRow(offsets);
+  }
+
+  @Override
+  public MessageLog log() {
+    return log;
+  }
+
+  @Override
+  public Maintenance maintenance() {
+    return maintenance;
+  }
+
+  @Override
+  public ArchiveTier archive() {
+    return context.policy();
+  }
+
+  @Override
+  public Set<Capability> capabilities() {
+    return engine.capabilities();
+  }
+
+  @Override
+  public Set<Mishap> survives(Durability durability) {
+    return engine.survives(durability);
+  }
+
+  @Override
+  public Escrow escrow() {
+    return engine.escrow();
+  }
+
+  @Override
+  public Tables tables() {
+    return engine.tables();
+  }
+
+  @Override
+  public MessageIndex index() {
+    return engine.index();
+  }
+
+  @Override
+  public Ownership ownership() {
+    return engine.ownership();
+  }
+
+  @Override
+  public Optional<StoreIntake> intake(IntakeScope scope) {
+    return engine.intake(scope);
+  }
+
+  @Override
+  public Optional<Snapshots> snapshots() {
+    return engine.snapshots();
+  }
+
+  @Override
+  public void close() {
+    try {
+      worker.stop();
+    } finally {
+      engine.close();
+    }
+  }
+}

@@ -1,0 +1,71 @@
+package io.escrowmq.archive;
+
+import io.escrowmq.archive.UploadBacklog.PendingQueue;
+import io.escrowmq.spi.storage.MessageBatch;
+import io.escrowmq.spi.storage.MessageLog;
+import io.escrowmq.spi.storage.QueueBounds;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.ReadLimits;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** Finds the messages that wait for their upload. Thread-safe; reads only the engine. */
+final class BacklogScanner {
+
+  private static final int QUEUE_PAGE_SIZE = 1000;
+  private static final ReadLimits FIRST_MESSAGE = new ReadLimits(1, 1);
+
+  private final ArchiveContext context;
+
+  /** The previous result, which saves a read for each queue whose first message is unchanged. */
+  private Map<QueueId, PendingQueue> previous = Map.of();
+
+  BacklogScanner(ArchiveContext context) {
+    this.context = context;
+  }
+
+  /** Returns the backlogs, oldest first. */
+  synchronized List<UploadBacklog> scan() {
+    MessageLog log = context.engine().log();
+    Map<QueueId, PendingQueue> found = new HashMap<>();
+    List<QueueId> page = log.queues(Optional.empty(), QUEUE_PAGE_SIZE);
+    while (!page.isEmpty()) {
+      page.forEach(queue -> pending(log, queue).ifPresent(it -> found.put(queue, it)));
+      page = log.queues(Optional.of(page.getLast()), QUEUE_PAGE_SIZE);
+    }
+    previous = found;
+    List<UploadBacklog> backlogs =
+        found.values().stream()
+            .collect(Collectors.groupingBy(it -> it.queue().topic()))
+            .entrySet()
+            .stream()
+            .map(it -> new UploadBacklog(it.getKey(), it.getValue()))
+            .sorted(Comparator.comparingLong(UploadBacklog::oldestStoreMs))
+            .toList();
+    context.monitor().setBacklogs(backlogs);
+    return backlogs;
+  }
+
+  private Optional<PendingQueue> pending(MessageLog log, QueueId queue) {
+    QueueBounds local = log.bounds(queue);
+    QueueBounds offsets =
+        new QueueBounds(Math.max(local.min(), context.catalog().range(queue).max()), local.max());
+    if (offsets.size() <= 0 || !context.policy().isArchived(queue.topic())) {
+      return Optional.empty();
+    }
+    PendingQueue known = previous.get(queue);
+    if (known != null && known.offsets().min() == offsets.min()) {
+      return Optional.of(
+          new PendingQueue(queue, offsets, known.firstStoreMs(), known.firstBytes()));
+    }
+    try (MessageBatch batch = log.read(queue, offsets.min(), FIRST_MESSAGE)) {
+      return batch.messages().stream()
+          .findFirst()
+          .map(first -> new PendingQueue(queue, offsets, first.storeTimeMs(), first.size()));
+    }
+  }
+}

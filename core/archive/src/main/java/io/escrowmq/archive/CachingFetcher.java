@@ -1,0 +1,100 @@
+package io.escrowmq.archive;
+
+import io.escrowmq.archive.bucket.ArchiveException;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/**
+ * Loads values from the bucket on virtual threads. Readers of one key share one fetch. A reader
+ * waits only for the first two seconds of a fetch, which then continues for the next attempt.
+ * Thread-safe.
+ */
+final class CachingFetcher<K, V> {
+
+  private static final long WAIT_TIMEOUT_MS = 2000;
+  private static final int MAX_PENDING_FETCHES = 256;
+
+  private final LruCache<K, V> cache;
+  private final Semaphore connections;
+  private final Map<K, CompletableFuture<V>> pending = new ConcurrentHashMap<>();
+
+  /**
+   * Set from a timeout until the bucket answers again. Readers do not wait meanwhile, because one
+   * thread may serve many queues, such as those of all devices.
+   */
+  private volatile boolean stalled;
+
+  CachingFetcher(LruCache<K, V> cache, Semaphore connections) {
+    this.cache = cache;
+    this.connections = connections;
+  }
+
+  V get(K key, Supplier<V> loader) {
+    return cache.find(key).orElseGet(() -> await(fetch(key, loader)));
+  }
+
+  void evict(K key) {
+    cache.remove(key);
+  }
+
+  private CompletableFuture<V> fetch(K key, Supplier<V> loader) {
+    if (pending.size() >= MAX_PENDING_FETCHES) {
+      throw tooSlow("too many reads wait for the archive's bucket");
+    }
+    CompletableFuture<V> started = new CompletableFuture<>();
+    CompletableFuture<V> running = pending.putIfAbsent(key, started);
+    if (running != null) {
+      return running;
+    }
+    Thread.ofVirtual()
+        .name("archive-fetch")
+        .start(() -> {
+          try {
+            started.complete(load(key, loader));
+          } catch (RuntimeException e) { // top of a thread
+            started.completeExceptionally(e);
+          }
+        });
+    return started.orTimeout(WAIT_TIMEOUT_MS, TimeUnit.MILLISECONDS);
+  }
+
+  private V load(K key, Supplier<V> loader) {
+    connections.acquireUninterruptibly();
+    try {
+      V value = cache.get(key, loader);
+      stalled = false;
+      return value;
+    } catch (ArchiveException e) {
+      if (e.reason() == ArchiveException.Reason.DAMAGED) {
+        stalled = false;
+      }
+      throw e;
+    } finally {
+      connections.release();
+      var _ = pending.remove(key);
+    }
+  }
+
+  private V await(CompletableFuture<V> fetch) {
+    try {
+      if (!stalled || fetch.isDone()) {
+        return fetch.join();
+      }
+    } catch (CompletionException e) {
+      if (e.getCause() instanceof RuntimeException cause) {
+        throw cause;
+      }
+      stalled = true;
+    }
+    throw tooSlow("the archive's bucket has not answered within " + WAIT_TIMEOUT_MS + " ms");
+  }
+
+  private static ArchiveException tooSlow(String message) {
+    return ArchiveException.unavailable(message, "Try again; the download continues.", null);
+  }
+}

@@ -1,0 +1,62 @@
+package io.escrowmq.archive.bucket;
+
+import io.escrowmq.spi.storage.OwnCommand;
+import org.jspecify.annotations.Nullable;
+
+/** A failure of the archive or its bucket, with the action that an operator should take. */
+public final class ArchiveException extends RuntimeException {
+
+  private static final long serialVersionUID = 1L;
+
+  private final Reason reason;
+  private final String remedy;
+
+  /** The category of a failure. */
+  public enum Reason {
+    /** The bucket did not answer, or rejected the request. */
+    UNAVAILABLE,
+    /** An object is missing, or does not match its checksum. */
+    DAMAGED,
+    /** The request is not possible in the archive's state. */
+    REFUSED
+  }
+
+  private ArchiveException(
+      Reason reason, String message, String remedy, @Nullable Throwable cause) {
+    super(message, cause);
+    this.reason = reason;
+    this.remedy = OwnCommand.in(remedy);
+  }
+
+  public static ArchiveException unavailable(
+      String message, String remedy, @Nullable Throwable cause) {
+    return new ArchiveException(Reason.UNAVAILABLE, message, remedy, cause);
+  }
+
+  /** Creates the error for an object; {@code defect} completes the sentence "the object ...". */
+  public static ArchiveException damaged(String name, String defect, @Nullable Throwable cause) {
+    return new ArchiveException(
+        Reason.DAMAGED,
+        "the archive's object " + name + " " + defect,
+        "Put the object back from a replica of the bucket, or reset the consumer group past its"
+            + " messages. './mq archive verify' lists all damaged objects.",
+        cause);
+  }
+
+  public static ArchiveException refused(String message, String remedy) {
+    return new ArchiveException(Reason.REFUSED, message, remedy, null);
+  }
+
+  public Reason reason() {
+    return reason;
+  }
+
+  public String remedy() {
+    return remedy;
+  }
+
+  @Override
+  public String getMessage() {
+    return String.valueOf(super.getMessage());
+  }
+}

@@ -1,0 +1,144 @@
+package io.escrowmq.archive.catalog;
+
+import io.escrowmq.codec.ByteReader;
+import io.escrowmq.codec.ByteWriter;
+import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.TableRow;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * The archived part of a topic. Object numbers are dense.
+ *
+ * @param firstNumber the first object that is still in the bucket
+ * @param liveNumber the first object that may have readable messages
+ * @param sizeBytes the size of all objects in the bucket
+ * @param dropped whether an operator has removed the topic from the archive
+ * @param startOffsets by queue, the first offset that may be read from the archive
+ */
+public record TopicRow(
+    String topic,
+    long firstNumber,
+    long liveNumber,
+    long nextNumber,
+    long sizeBytes,
+    Bytes lastSha256,
+    boolean dropped,
+    Map<Integer, QueueMark> marks,
+    Map<Integer, Long> startOffsets) {
+
+  static final String TABLE = "archive-topics";
+
+  static TopicRow empty(String topic) {
+    return new TopicRow(topic, 0, 0, 0, 0, Bytes.EMPTY, false, Map.of(), Map.of());
+  }
+
+  public QueueMark mark(int queue) {
+    return marks.getOrDefault(queue, QueueMark.NONE);
+  }
+
+  public long startOffset(int queue) {
+    return startOffsets.getOrDefault(queue, 0L);
+  }
+
+  /** Returns the row after an upload. */
+  public TopicRow with(ObjectRow added) {
+    return new TopicRow(
+        topic,
+        firstNumber,
+        liveNumber,
+        nextNumber + 1,
+        sizeBytes + added.sizeBytes(),
+        added.sha256(),
+        dropped,
+        added.marks(),
+        startOffsets);
+  }
+
+  /** Returns the row after the deletion of the first object. */
+  public TopicRow without(ObjectRow first) {
+    return new TopicRow(
+        topic,
+        firstNumber + 1,
+        liveNumber,
+        nextNumber,
+        sizeBytes - first.sizeBytes(),
+        lastSha256,
+        dropped,
+        marks,
+        startOffsets);
+  }
+
+  public TopicRow withLiveNumber(long number) {
+    return new TopicRow(
+        topic,
+        firstNumber,
+        number,
+        nextNumber,
+        sizeBytes,
+        lastSha256,
+        dropped,
+        marks,
+        startOffsets);
+  }
+
+  /** Raises start offsets. A lower offset has no effect. */
+  public TopicRow startingAt(Map<Integer, Long> offsets) {
+    Map<Integer, Long> raised = new HashMap<>(startOffsets);
+    offsets.forEach((queue, offset) -> raised.merge(queue, offset, Math::max));
+    return new TopicRow(
+        topic,
+        firstNumber,
+        liveNumber,
+        nextNumber,
+        sizeBytes,
+        lastSha256,
+        dropped,
+        marks,
+        Map.copyOf(raised));
+  }
+
+  /** Returns a row with no readable message. */
+  public TopicRow emptied(boolean isDropped) {
+    Map<Integer, Long> ends = new HashMap<>(startOffsets);
+    marks.forEach((queue, mark) -> ends.merge(queue, mark.endOffset(), Math::max));
+    return new TopicRow(
+        topic,
+        firstNumber,
+        liveNumber,
+        nextNumber,
+        sizeBytes,
+        lastSha256,
+        isDropped,
+        marks,
+        Map.copyOf(ends));
+  }
+
+  Mutation put() {
+    ByteWriter out = new ByteWriter().number(1).number(firstNumber).number(liveNumber);
+    out.number(nextNumber).number(sizeBytes).bytes(lastSha256.toArray()).bool(dropped);
+    QueueMark.write(marks, out);
+    out.list(
+        new TreeMap<>(startOffsets).entrySet(),
+        (it, to) -> to.number(it.getKey()).number(it.getValue()));
+    return new Mutation.Put(TABLE, Bytes.utf8(topic), Bytes.wrap(out.toArray()));
+  }
+
+  static TopicRow decode(TableRow row) {
+    ByteReader in = ByteReader.ofRow("an archived topic", row.value().toArray()).version(1);
+    return new TopicRow(
+        row.key().asUtf8(),
+        in.number(),
+        in.number(),
+        in.number(),
+        in.number(),
+        Bytes.wrap(in.bytes()),
+        in.bool(),
+        QueueMark.read(in),
+        in.list(it -> Map.entry((int) it.number(), it.number())).stream()
+            .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, Map.Entry::getValue)));
+  }
+}

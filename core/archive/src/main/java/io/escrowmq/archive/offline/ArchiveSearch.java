@@ -1,0 +1,202 @@
+package io.escrowmq.archive.offline;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.escrowmq.archive.bucket.ArchiveException;
+import io.escrowmq.archive.bucket.Bucket;
+import io.escrowmq.archive.bucket.StoredObject;
+import io.escrowmq.archive.format.BlockEntry;
+import io.escrowmq.archive.format.ObjectIndex;
+import io.escrowmq.archive.format.ObjectName;
+import io.escrowmq.archive.format.ObjectReader;
+import io.escrowmq.spi.storage.Message;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Predicate;
+
+/**
+ * Reads a topic's messages from the bucket alone. Each message is reported once and each queue in
+ * offset order, although a repeated upload leaves two objects. Single-use; blocks.
+ */
+public final class ArchiveSearch {
+
+  private static final int MAX_CONCURRENT_OBJECTS = 16;
+  private static final int MAX_MARKER_BYTES = 1024;
+
+  /** The blocks of two full objects. */
+  private static final int MAX_REMEMBERED_BLOCKS = 8192;
+
+  private final Bucket bucket;
+  private final Criteria criteria;
+  private final Listener listener;
+  private final Map<StoreQueue, Deque<BlockEntry>> reported = new HashMap<>();
+
+  /**
+   * The messages to report.
+   *
+   * @param key a key or unique id; empty for all messages
+   * @param fromMs the first store time, inclusive
+   * @param toMs the last store time, exclusive
+   */
+  public record Criteria(String topic, Optional<String> key, long fromMs, long toMs) {
+
+    private boolean matches(Message message) {
+      return message.storeTimeMs() >= fromMs
+          && message.storeTimeMs() < toMs
+          && key.map(it -> message.keys().contains(it) || message.uniqueKey().equals(key))
+              .orElse(true);
+    }
+  }
+
+  /** The store that uploaded a message. */
+  public record Source(String broker, String archiveId, int generation) {}
+
+  /** Receives the results on the caller's thread. */
+  public interface Listener {
+
+    void onMessage(Source source, Message message);
+
+    /** Reports a damaged or missing object, after which the search continues. */
+    void onDamage(String description);
+
+    void onProgress(long doneObjects, long totalObjects);
+  }
+
+  private record StoreQueue(String archiveId, int queue) {}
+
+  private record Candidate(Source source, long number, ObjectReader reader) {}
+
+  public ArchiveSearch(Bucket bucket, Criteria criteria, Listener listener) {
+    this.bucket = bucket;
+    this.criteria = criteria;
+    this.listener = listener;
+  }
+
+  /** Returns the number of the topic's objects. */
+  public int run() {
+    List<Candidate> candidates = new ArrayList<>();
+    originals(ObjectName.STORES).forEach(marker -> candidates.addAll(candidatesOf(marker)));
+    Deque<CompletableFuture<List<BlockEntry>>> ahead = new ArrayDeque<>();
+    for (int done = 0; done < candidates.size(); done++) {
+      while (ahead.size() < Math.min(MAX_CONCURRENT_OBJECTS, candidates.size() - done)) {
+        ObjectReader reader = candidates.get(done + ahead.size()).reader();
+        ahead.add(
+            CompletableFuture.supplyAsync(
+                () -> matchingBlocks(reader), Thread::startVirtualThread));
+      }
+      Candidate candidate = candidates.get(done);
+      reportingDamage(() ->
+          ahead.remove().join().forEach(block -> reportingDamage(() -> report(candidate, block))));
+      listener.onProgress(done + 1L, candidates.size());
+    }
+    return candidates.size();
+  }
+
+  private List<Candidate> candidatesOf(StoredObject marker) {
+    String archiveId = marker.name().substring(ObjectName.STORES.length());
+    String folder = ObjectName.folder(archiveId, criteria.topic());
+    Collection<StoredObject> objects = originals(folder);
+    if (objects.isEmpty()) {
+      return List.of();
+    }
+    String broker = new String(bucket.getAll(marker, MAX_MARKER_BYTES), UTF_8).strip();
+    List<Candidate> candidates = new ArrayList<>();
+    for (StoredObject object : objects) {
+      ObjectName.parse(object.name())
+          .ifPresent(name ->
+              candidates.add(
+                  new Candidate(
+                      new Source(broker, archiveId, name.generation()),
+                      name.number(),
+                      new ObjectReader(bucket, object))));
+    }
+    Map<Source, Long> lastNumbers = new HashMap<>();
+    for (Candidate candidate : candidates) {
+      Long last = lastNumbers.put(candidate.source(), candidate.number());
+      if (last != null && candidate.number() > last + 1) {
+        listener.onDamage(
+            "the objects %s to %s of %s are missing"
+                .formatted(last + 1, candidate.number() - 1, folder));
+      }
+    }
+    return candidates;
+  }
+
+  /** Returns the oldest version of each name, because the archive never overwrites an object. */
+  private Collection<StoredObject> originals(String folder) {
+    Map<String, StoredObject> byName = new TreeMap<>();
+    bucket.list(folder).forEach(object -> byName.put(object.name(), object));
+    return byName.values();
+  }
+
+  private List<BlockEntry> matchingBlocks(ObjectReader reader) {
+    ObjectIndex index = reader.index();
+    Predicate<BlockEntry> inTime =
+        block -> block.lastStoreMs() >= criteria.fromMs() && block.firstStoreMs() < criteria.toMs();
+    if (index.blocks().stream().noneMatch(inTime)) {
+      return List.of();
+    }
+    return criteria
+        .key()
+        .map(key -> reader.blocksWithKey(index, key))
+        .orElse(index.blocks())
+        .stream()
+        .filter(inTime)
+        .toList();
+  }
+
+  private void report(Candidate candidate, BlockEntry block) {
+    Deque<BlockEntry> recent =
+        reported.computeIfAbsent(
+            new StoreQueue(candidate.source().archiveId(), block.queue()), _ -> new ArrayDeque<>());
+    List<BlockEntry> overlapping =
+        recent.stream()
+            .filter(
+                it -> it.firstOffset() < block.endOffset() && block.firstOffset() < it.endOffset())
+            .toList();
+    candidate
+        .reader()
+        .block(block)
+        .messages()
+        .filter(criteria::matches)
+        .filter(message -> overlapping.stream().noneMatch(it -> covers(it, message)))
+        .forEach(message -> listener.onMessage(candidate.source(), message));
+    recent.add(block);
+    if (recent.size() > MAX_REMEMBERED_BLOCKS) {
+      recent.removeFirst();
+    }
+  }
+
+  /** Also compares times, because a store that went back in time assigns offsets again. */
+  private static boolean covers(BlockEntry block, Message message) {
+    return block.firstOffset() <= message.queueOffset()
+        && message.queueOffset() < block.endOffset()
+        && block.firstStoreMs() <= message.storeTimeMs()
+        && message.storeTimeMs() <= block.lastStoreMs();
+  }
+
+  private void reportingDamage(Runnable work) {
+    try {
+      work.run();
+    } catch (ArchiveException | CompletionException e) {
+      RuntimeException failure =
+          e instanceof CompletionException && e.getCause() instanceof RuntimeException cause
+              ? cause
+              : e;
+      if (!(failure instanceof ArchiveException damage)
+          || damage.reason() != ArchiveException.Reason.DAMAGED) {
+        throw failure;
+      }
+      listener.onDamage(damage.getMessage());
+    }
+  }
+}

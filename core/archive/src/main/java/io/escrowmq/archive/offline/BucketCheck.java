@@ -1,0 +1,74 @@
+package io.escrowmq.archive.offline;
+
+import io.escrowmq.archive.bucket.ArchiveException;
+import io.escrowmq.archive.bucket.Bucket;
+import io.escrowmq.archive.bucket.ObjectLock;
+import io.escrowmq.archive.bucket.StoredObject;
+import io.escrowmq.archive.format.Checksums;
+import io.escrowmq.spi.storage.TimeSource;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Random;
+import java.util.function.Consumer;
+
+/** Tries every request that the archive needs, on a small object below {@code checks/}. Blocks. */
+public record BucketCheck(Bucket bucket, ObjectLock.Mode lockMode, TimeSource time) {
+
+  private static final String FOLDER = "checks/";
+  private static final int PROBE_BYTES = 64 << 10;
+
+  /** Longer than the clock skew that S3 tolerates. */
+  private static final Duration LOCK_DURATION = Duration.ofMinutes(20);
+
+  /**
+   * Reports each step that has passed, and throws {@link ArchiveException} at the first failure.
+   */
+  public void run(Consumer<String> passed) {
+    byte[] content = new byte[PROBE_BYTES];
+    new Random(time.nanos()).nextBytes(content);
+    String name = FOLDER + Checksums.sha256(content);
+    StoredObject probe = bucket.putVerified(name, content, ObjectLock.NONE);
+    passed.accept("upload and read back");
+    require(
+        Arrays.equals(bucket.get(probe, 1000, 500), Arrays.copyOfRange(content, 1000, 1500)),
+        "returned the wrong bytes for a range");
+    passed.accept("read a range");
+    require(isListed(name), "does not list a new object");
+    passed.accept("list");
+    bucket.delete(probe);
+    require(!isListed(name), "still lists a deleted object");
+    passed.accept("delete");
+    if (lockMode != ObjectLock.Mode.OFF) {
+      checkLock(name + "-locked", content);
+      passed.accept(
+          "object lock ("
+              + name
+              + "-locked can be deleted in "
+              + LOCK_DURATION.toMinutes()
+              + " minutes)");
+    }
+  }
+
+  private void checkLock(String name, byte[] content) {
+    StoredObject locked =
+        bucket.putVerified(
+            name, content, new ObjectLock(lockMode, time.nowMs() + LOCK_DURATION.toMillis()));
+    try {
+      bucket.delete(locked);
+    } catch (ArchiveException _) {
+      // The refusal is the expected result; the listing shows whether the object is still there.
+    }
+    require(isListed(name), "deleted a locked object");
+  }
+
+  private boolean isListed(String name) {
+    return bucket.list(FOLDER).stream().anyMatch(it -> it.name().equals(name));
+  }
+
+  private static void require(boolean condition, String defect) {
+    if (!condition) {
+      throw ArchiveException.unavailable(
+          "the bucket " + defect, "Do not use this bucket for the archive.", null);
+    }
+  }
+}

@@ -1,0 +1,173 @@
+package io.escrowmq.archive.s3;
+
+import io.escrowmq.archive.bucket.ArchiveException;
+import io.escrowmq.archive.bucket.Bucket;
+import io.escrowmq.archive.bucket.ObjectLock;
+import io.escrowmq.archive.bucket.StoredObject;
+import io.escrowmq.archive.format.Checksums;
+import io.escrowmq.archive.s3.S3Transport.S3Request;
+import io.escrowmq.spi.storage.TimeSource;
+import java.net.http.HttpResponse;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import software.amazon.awssdk.http.SdkHttpMethod;
+
+/**
+ * A bucket behind the S3 API (source: Amazon S3 API Reference). Objects are read and deleted by
+ * version id, because a lock protects only a version and not its name.
+ */
+public final class S3Bucket implements Bucket {
+
+  private static final int MAX_DOCUMENT_BYTES = 4 << 20;
+  private static final int PARTIAL_CONTENT = 206;
+  private static final byte[] NO_BODY = {};
+
+  private final S3Options options;
+  private final S3Transport transport;
+
+  /** Creates the client without contacting the bucket. */
+  public S3Bucket(S3Options options, TimeSource time) {
+    this.options = options;
+    this.transport = new S3Transport(options, time);
+  }
+
+  @Override
+  public StoredObject put(String name, byte[] content, ObjectLock lock) {
+    Map<String, String> headers = new HashMap<>();
+    headers.put("Content-Type", "application/octet-stream");
+    // Object lock requires this header, and some servers ignore the signed SHA-256.
+    headers.put("Content-MD5", Base64.getEncoder().encodeToString(Checksums.md5(content)));
+    boolean locked = lock.mode() != ObjectLock.Mode.OFF;
+    if (locked) {
+      headers.put("x-amz-object-lock-mode", lock.mode().name());
+      headers.put(
+          "x-amz-object-lock-retain-until-date",
+          Instant.ofEpochSecond(Math.ceilDiv(lock.untilMs(), 1000)).toString());
+    }
+    S3Request request =
+        new S3Request(
+            SdkHttpMethod.PUT, options.prefix() + name, Map.of(), headers, MAX_DOCUMENT_BYTES);
+    String version =
+        versionOf(
+            transport.send(request, content).headers().firstValue("x-amz-version-id").orElse(""));
+    StoredObject stored = new StoredObject(name, version, content.length);
+    if (locked && version.isEmpty()) {
+      delete(stored);
+      throw ArchiveException.unavailable(
+          "the bucket keeps no versions, so it did not lock " + name,
+          "Use a bucket that has object lock enabled, or set escrowmq.archive.lock=off.",
+          null);
+    }
+    return stored;
+  }
+
+  private static String versionOf(String id) {
+    return id.equals("null") ? "" : id;
+  }
+
+  @Override
+  public byte[] get(StoredObject object, long position, int length) {
+    Map<String, String> range =
+        Map.of("Range", "bytes=" + position + "-" + (position + length - 1));
+    HttpResponse<byte[]> response = send(SdkHttpMethod.GET, object, range, length);
+    byte[] bytes = response.body();
+    if (bytes.length > length || (position > 0 && response.statusCode() != PARTIAL_CONTENT)) {
+      throw invalidResponse("ignored the byte range of a request");
+    }
+    if (bytes.length < length) {
+      throw ArchiveException.damaged(object.name(), "is truncated", null);
+    }
+    return bytes;
+  }
+
+  @Override
+  public void delete(StoredObject object) {
+    try {
+      send(SdkHttpMethod.DELETE, object, Map.of(), 0);
+    } catch (ArchiveException e) {
+      // Some servers report that the version is already gone.
+      if (e.reason() != ArchiveException.Reason.DAMAGED) {
+        throw e;
+      }
+    }
+  }
+
+  private HttpResponse<byte[]> send(
+      SdkHttpMethod method, StoredObject object, Map<String, String> headers, int expectedBytes) {
+    Map<String, String> query =
+        object.versionId().isEmpty() ? Map.of() : Map.of("versionId", object.versionId());
+    int maxBytes = Math.max(expectedBytes, MAX_DOCUMENT_BYTES);
+    return transport.send(
+        new S3Request(method, options.prefix() + object.name(), query, headers, maxBytes), NO_BODY);
+  }
+
+  @Override
+  public List<StoredObject> list(String folder) {
+    List<StoredObject> objects = new ArrayList<>();
+    Map<String, String> cursor = Map.of();
+    while (true) {
+      S3Document page = listPage(folder, cursor);
+      page.children(options.listsVersions() ? "Version" : "Contents").stream()
+          .filter(entry -> !entry.text("Key").endsWith("/"))
+          .forEach(entry -> objects.add(objectOf(entry, folder)));
+      // A short or empty page is not the end of a listing.
+      if (page.text("IsTruncated").equals("false")) {
+        objects.sort(Comparator.comparing(StoredObject::name));
+        return objects;
+      }
+      Map<String, String> next = cursorAfter(page);
+      if (next.equals(cursor) || next.values().stream().allMatch(String::isEmpty)) {
+        throw invalidResponse("sent a listing that cannot be continued");
+      }
+      cursor = next;
+    }
+  }
+
+  private S3Document listPage(String folder, Map<String, String> cursor) {
+    Map<String, String> query = new TreeMap<>(cursor);
+    query.putAll(options.listsVersions() ? Map.of("versions", "") : Map.of("list-type", "2"));
+    query.put("prefix", options.prefix() + folder);
+    S3Request request = new S3Request(SdkHttpMethod.GET, "", query, Map.of(), MAX_DOCUMENT_BYTES);
+    return S3Document.parse(transport.send(request, NO_BODY).body())
+        .orElseThrow(() -> invalidResponse("sent a listing that is not XML"));
+  }
+
+  private Map<String, String> cursorAfter(S3Document page) {
+    return options.listsVersions()
+        ? Map.of(
+            "key-marker",
+            page.text("NextKeyMarker"),
+            "version-id-marker",
+            page.text("NextVersionIdMarker"))
+        : Map.of("continuation-token", page.text("NextContinuationToken"));
+  }
+
+  private StoredObject objectOf(S3Document entry, String folder) {
+    String key = entry.text("Key");
+    if (!key.startsWith(options.prefix() + folder) || !entry.text("Size").matches("[0-9]{1,18}")) {
+      throw invalidResponse("sent a listing with an invalid entry");
+    }
+    return new StoredObject(
+        key.substring(options.prefix().length()),
+        versionOf(entry.text("VersionId")),
+        Long.parseLong(entry.text("Size")));
+  }
+
+  private ArchiveException invalidResponse(String defect) {
+    return ArchiveException.unavailable(
+        options.bucketUrl() + " " + defect,
+        "Check that escrowmq.archive.url names the S3 port, and check escrowmq.archive.path-style.",
+        null);
+  }
+
+  @Override
+  public void close() {
+    transport.close();
+  }
+}

@@ -1,0 +1,64 @@
+package io.escrowmq.archive.s3;
+
+import io.escrowmq.archive.bucket.ArchiveException;
+import java.net.http.HttpResponse;
+import java.util.Optional;
+import java.util.Set;
+
+/** An error response (source of the codes: Amazon S3 API Reference, "Error responses"). */
+record S3Error(int status, String code, String message) {
+
+  private static final int MAX_TEXT_CHARS = 200;
+  private static final Set<Integer> RETRIABLE_STATUSES = Set.of(408, 429, 500, 502, 503, 504);
+  private static final Set<String> RETRIABLE_CODES =
+      Set.of("RequestTimeout", "OperationAborted", "BadDigest");
+
+  static S3Error of(HttpResponse<byte[]> response) {
+    Optional<S3Document> body = S3Document.parse(response.body());
+    return new S3Error(
+        response.statusCode(),
+        body.map(it -> printable(it.text("Code"))).orElse(""),
+        body.map(it -> printable(it.text("Message"))).orElse(""));
+  }
+
+  private static String printable(String text) {
+    return text.substring(0, Math.min(text.length(), MAX_TEXT_CHARS)).replaceAll("\\p{Cc}", " ");
+  }
+
+  boolean isRetriable() {
+    return RETRIABLE_STATUSES.contains(status) || RETRIABLE_CODES.contains(code);
+  }
+
+  /** The status 404 alone does not mean a missing object: a missing bucket has the same status. */
+  ArchiveException toException(String method, String key) {
+    return switch (code) {
+      case "NoSuchKey", "NoSuchVersion" -> ArchiveException.damaged(key, "is missing", null);
+      case "InvalidRange" -> ArchiveException.damaged(key, "is truncated", null);
+      default ->
+          ArchiveException.unavailable(
+              "the bucket answered %s /%s with %s %s %s"
+                  .formatted(method, key, status, code, message)
+                  .strip(),
+              remedy(),
+              null);
+    };
+  }
+
+  private String remedy() {
+    return switch (code) {
+      case "RequestTimeTooSkewed" -> "Correct the clock of this machine or of the object store.";
+      case "SignatureDoesNotMatch", "InvalidAccessKeyId" ->
+          "Correct escrowmq.archive.access-key or the secret.";
+      case "AccessDenied" ->
+          "Allow the access key to put, get, delete and list objects; a locked object cannot be deleted.";
+      case "NoSuchBucket" -> "Create the bucket, or correct escrowmq.archive.url.";
+      case "PermanentRedirect", "TemporaryRedirect", "AuthorizationHeaderMalformed" ->
+          "Set escrowmq.archive.url and escrowmq.archive.region to the bucket's region.";
+      case "InvalidObjectState" ->
+          "Restore the object from its cold storage class, and remove the bucket's lifecycle rule.";
+      case "NotImplemented", "InvalidRequest" ->
+          "With escrowmq.archive.lock, use a bucket that has object lock enabled.";
+      default -> "Check the object store; './mq archive check' tries every request.";
+    };
+  }
+}

@@ -1,0 +1,24 @@
+package io.escrowmq.archive.s3;
+
+import java.time.Duration;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLContext;
+
+/**
+ * The address and credentials of an S3 bucket.
+ *
+ * @param bucketUrl the bucket's root, without a final slash
+ * @param prefix the start of all keys: empty, or ending with a slash
+ * @param secret called for each request, so that a changed secret needs no restart
+ * @param listsVersions whether listings include versions that were overwritten or deleted by name
+ * @param timeout the limit of one attempt, including the transfer
+ */
+public record S3Options(
+    String bucketUrl,
+    String prefix,
+    String region,
+    String accessKey,
+    Supplier<String> secret,
+    SSLContext tls,
+    boolean listsVersions,
+    Duration timeout) {}

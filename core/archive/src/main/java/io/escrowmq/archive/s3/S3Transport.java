@@ -1,0 +1,156 @@
+package io.escrowmq.archive.s3;
+
+import io.escrowmq.archive.bucket.ArchiveException;
+import io.escrowmq.spi.storage.TimeSource;
+import java.io.ByteArrayInputStream;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
+import software.amazon.awssdk.http.ContentStreamProvider;
+import software.amazon.awssdk.http.SdkHttpMethod;
+import software.amazon.awssdk.http.SdkHttpRequest;
+import software.amazon.awssdk.http.auth.aws.signer.AwsV4FamilyHttpSigner;
+import software.amazon.awssdk.http.auth.aws.signer.AwsV4HttpSigner;
+import software.amazon.awssdk.http.auth.spi.signer.HttpSigner;
+import software.amazon.awssdk.identity.spi.AwsCredentialsIdentity;
+
+/** Signs, sends and retries S3 requests. Redirects are not followed. Thread-safe. */
+final class S3Transport implements AutoCloseable {
+
+  private static final int MAX_ATTEMPTS = 3;
+  private static final Duration FIRST_BACKOFF = Duration.ofMillis(100);
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
+
+  /** The headers that the JDK's client sets itself. */
+  private static final Set<String> CLIENT_HEADERS = Set.of("host", "content-length");
+
+  private final S3Options options;
+  private final TimeSource time;
+  private final HttpClient client;
+  private final AwsV4HttpSigner signer = AwsV4HttpSigner.create();
+
+  /** A request. An empty key addresses the bucket. */
+  record S3Request(
+      SdkHttpMethod method,
+      String key,
+      Map<String, String> query,
+      Map<String, String> headers,
+      long maxResponseBytes) {}
+
+  S3Transport(S3Options options, TimeSource time) {
+    this.options = options;
+    this.time = time;
+    this.client =
+        HttpClient.newBuilder()
+            .version(HttpClient.Version.HTTP_1_1)
+            .connectTimeout(CONNECT_TIMEOUT)
+            .sslContext(options.tls())
+            .build();
+  }
+
+  /** Returns a successful response, or throws {@link ArchiveException}. */
+  HttpResponse<byte[]> send(S3Request request, byte[] body) {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        HttpResponse<byte[]> response = exchange(request, body);
+        if (response.statusCode() / 100 == 2) {
+          return response;
+        }
+        S3Error error = S3Error.of(response);
+        if (!error.isRetriable() || attempt == MAX_ATTEMPTS) {
+          throw error.toException(request.method().name(), request.key());
+        }
+      } catch (ExecutionException e) {
+        if (attempt == MAX_ATTEMPTS) {
+          throw unreachable(String.valueOf(e.getCause()), e);
+        }
+      }
+      LockSupport.parkNanos(FIRST_BACKOFF.toNanos() << (attempt - 1));
+    }
+  }
+
+  private HttpResponse<byte[]> exchange(S3Request request, byte[] body) throws ExecutionException {
+    CompletableFuture<HttpResponse<byte[]>> response =
+        client.sendAsync(
+            signed(request, body),
+            HttpResponse.BodyHandlers.limiting(
+                HttpResponse.BodyHandlers.ofByteArray(), request.maxResponseBytes()));
+    try {
+      // The client's own timeout ends with the response headers, and would miss a stalled body.
+      return response.get(options.timeout().toMillis(), TimeUnit.MILLISECONDS);
+    } catch (TimeoutException e) {
+      throw unreachable("no response within " + options.timeout().toMillis() + " ms", e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw unreachable("the request was interrupted", e);
+    } finally {
+      response.cancel(true);
+    }
+  }
+
+  private HttpRequest signed(S3Request request, byte[] body) {
+    SdkHttpRequest.Builder unsigned =
+        SdkHttpRequest.builder()
+            .method(request.method())
+            .uri(URI.create(options.bucketUrl() + "/" + request.key()));
+    request.query().forEach(unsigned::putRawQueryParameter);
+    request.headers().forEach(unsigned::putHeader);
+    SdkHttpRequest signed =
+        signer
+            .sign(it ->
+                it.identity(
+                        AwsCredentialsIdentity.create(options.accessKey(), options.secret().get()))
+                    .request(unsigned.build())
+                    .payload(ContentStreamProvider.fromByteArrayUnsafe(body))
+                    .putProperty(AwsV4FamilyHttpSigner.SERVICE_SIGNING_NAME, "s3")
+                    .putProperty(AwsV4HttpSigner.REGION_NAME, options.region())
+                    .putProperty(AwsV4FamilyHttpSigner.DOUBLE_URL_ENCODE, false)
+                    .putProperty(AwsV4FamilyHttpSigner.NORMALIZE_PATH, false)
+                    .putProperty(
+                        HttpSigner.SIGNING_CLOCK,
+                        Clock.fixed(Instant.ofEpochMilli(time.nowMs()), ZoneOffset.UTC)))
+            .request();
+    HttpRequest.Builder http =
+        HttpRequest.newBuilder(signed.getUri()).method(request.method().name(), publisherOf(body));
+    signed.forEachHeader((name, values) -> {
+      if (!CLIENT_HEADERS.contains(name.toLowerCase(Locale.ROOT))) {
+        values.forEach(value -> http.header(name, value));
+      }
+    });
+    return http.build();
+  }
+
+  /** Streams the body, because the JDK's publisher for arrays copies the whole array first. */
+  private static HttpRequest.BodyPublisher publisherOf(byte[] body) {
+    return body.length == 0
+        ? HttpRequest.BodyPublishers.noBody()
+        : HttpRequest.BodyPublishers.fromPublisher(
+            HttpRequest.BodyPublishers.ofInputStream(() -> new ByteArrayInputStream(body)),
+            body.length);
+  }
+
+  private ArchiveException unreachable(String why, Exception cause) {
+    return ArchiveException.unavailable(
+        "the bucket " + options.bucketUrl() + " cannot be reached: " + why,
+        "Check the object store, the network, escrowmq.archive.url and escrowmq.archive.tls-authority.",
+        cause);
+  }
+
+  @Override
+  public void close() {
+    client.shutdownNow();
+  }
+}

@@ -1,0 +1,219 @@
+package io.escrowmq.archive;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.sun.net.httpserver.Headers;
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import io.escrowmq.archive.bucket.ArchiveException;
+import io.escrowmq.archive.bucket.Bucket;
+import io.escrowmq.archive.bucket.ObjectLock;
+import io.escrowmq.archive.bucket.StoredObject;
+import io.escrowmq.archive.s3.S3Address;
+import io.escrowmq.archive.s3.S3Bucket;
+import io.escrowmq.archive.s3.S3Options;
+import io.escrowmq.spi.storage.testkit.ManualTimeSource;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
+import javax.net.ssl.SSLContext;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The behaviour that Amazon's API reference describes, played by a scripted server. */
+final class S3BucketTest {
+
+  private static final StoredObject OBJECT = new StoredObject("a/b", "", 9);
+
+  private final Queue<Reply> replies = new ConcurrentLinkedQueue<>();
+  private final List<String> requests = new CopyOnWriteArrayList<>();
+  private final List<Bucket> opened = new ArrayList<>();
+  private volatile Headers headers = new Headers();
+  private volatile String versionId = "null";
+  private HttpServer server;
+
+  /** The status 0 starts a body that never ends. */
+  private record Reply(int status, String body) {}
+
+  @BeforeEach
+  void start() throws IOException {
+    server =
+        HttpServer.create(
+            new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0, "/", this::answer);
+    server.start();
+  }
+
+  @AfterEach
+  void stop() {
+    opened.forEach(Bucket::close);
+    server.stop(0);
+  }
+
+  @Test
+  void aListingContinuesAfterAnEmptyPage() throws Exception {
+    reply(
+        200,
+        "<R><IsTruncated>true</IsTruncated><NextContinuationToken>1+/=&amp;</NextContinuationToken></R>");
+    reply(
+        200,
+        "<R xmlns='urn:s3'><IsTruncated>false</IsTruncated><Contents><Key>p/a/b</Key><Size>9</Size></Contents></R>");
+    assertThat(bucket(false).list("a/")).containsExactly(OBJECT);
+    assertThat(requests.getLast())
+        .contains("continuation-token=1%2B%2F%3D%26", "list-type=2", "prefix=p%2Fa%2F");
+  }
+
+  @Test
+  void aListingOfVersionsContinuesWithBothMarkers() throws Exception {
+    reply(
+        200,
+        "<R><IsTruncated>true</IsTruncated><NextKeyMarker>k</NextKeyMarker><NextVersionIdMarker>v</NextVersionIdMarker>"
+            + "<DeleteMarker><Key>p/a/b</Key></DeleteMarker></R>");
+    reply(
+        200,
+        "<R><IsTruncated>false</IsTruncated><Version><Key>p/a/b</Key>"
+            + "<VersionId>1</VersionId><Size>9</Size></Version></R>");
+    assertThat(bucket(true).list("a/")).containsExactly(new StoredObject("a/b", "1", 9));
+    assertThat(requests.getLast()).contains("key-marker=k", "version-id-marker=v");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "<R><IsTrunc",
+        "<html/>",
+        "<R><IsTruncated>true</IsTruncated></R>",
+        "<!DOCTYPE R><R><IsTruncated>false</IsTruncated></R>"
+      })
+  void anInvalidListingIsNotAnEmptyOne(String body) {
+    reply(200, body);
+    assertThatThrownBy(() -> bucket(false).list("a/")).hasMessageContaining("sent a listing that");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"500,InternalError", "503,SlowDown", "400,RequestTimeout", "409,OperationAborted"})
+  void transientErrorsAreRetried(int status, String code) throws Exception {
+    reply(status, "<Error><Code>" + code + "</Code></Error>");
+    reply(206, "abc");
+    assertThat(bucket(false).get(OBJECT, 2, 3)).asString(UTF_8).isEqualTo("abc");
+    assertThat(headers.getFirst("Range")).isEqualTo("bytes=2-4");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "403,RequestTimeTooSkewed,UNAVAILABLE,clock",
+    "301,PermanentRedirect,UNAVAILABLE,region",
+    "404,NoSuchBucket,UNAVAILABLE,Create the bucket",
+    "403,InvalidObjectState,UNAVAILABLE,lifecycle",
+    "404,NoSuchKey,DAMAGED,Put the object back",
+    "416,InvalidRange,DAMAGED,Put the object back"
+  })
+  void permanentErrorsNameTheirRemedy(
+      int status, String code, ArchiveException.Reason reason, String remedy) {
+    reply(status, "<Error><Code>" + code + "</Code></Error>");
+    assertThatThrownBy(() -> bucket(false).get(OBJECT, 0, 1))
+        .isInstanceOfSatisfying(
+            ArchiveException.class,
+            e -> {
+              assertThat(e.reason()).isEqualTo(reason);
+              assertThat(e.remedy()).contains(remedy);
+            });
+    assertThat(requests).hasSize(1);
+  }
+
+  @Test
+  void anIgnoredRangeAndAStalledBodyAreErrors() {
+    reply(200, "123456789");
+    assertThatThrownBy(() -> bucket(false).get(OBJECT, 2, 3))
+        .hasMessageContaining("ignored the byte range");
+    reply(0, "");
+    assertThatThrownBy(() -> bucket(false, Duration.ofMillis(200)).get(OBJECT, 2, 3))
+        .hasMessageContaining("no response within");
+  }
+
+  @Test
+  void aLockedObjectHasAChecksumAndIsAddressedByItsVersion() throws Exception {
+    IntStream.range(0, 4).forEach(_ -> reply(200, ""));
+    Bucket bucket = bucket(true);
+    ObjectLock lock =
+        new ObjectLock(
+            ObjectLock.Mode.COMPLIANCE, Instant.parse("2034-01-01T00:00:00.5Z").toEpochMilli());
+    assertThatThrownBy(() -> bucket.put("a/b", new byte[1], lock))
+        .hasMessageContaining("did not lock");
+
+    versionId = "v+1";
+    StoredObject stored = bucket.put("a/b", "abc".getBytes(UTF_8), lock);
+    assertThat(headers.getFirst("Content-MD5")).isEqualTo("kAFQmDzST7DWlj99KOF/cg==");
+    assertThat(headers.getFirst("x-amz-object-lock-mode")).isEqualTo("COMPLIANCE");
+    assertThat(headers.getFirst("x-amz-object-lock-retain-until-date"))
+        .isEqualTo("2034-01-01T00:00:01Z");
+    bucket.delete(stored);
+    assertThat(requests.getLast()).isEqualTo("DELETE /bucket/p/a/b?versionId=v%2B1");
+  }
+
+  /** Parses addresses only; no request is sent. */
+  @ParameterizedTest
+  @CsvSource({
+    "https://s3.example:9000/b/p/q/,https://s3.example:9000/b,p/q/",
+    "https://s3.eu-west-1.amazonaws.com/b,https://s3.eu-west-1.amazonaws.com/b,''",
+    "https://b.s3.eu-west-1.amazonaws.com/p,https://b.s3.eu-west-1.amazonaws.com,p/"
+  })
+  void theBucketIsInThePathOrInTheHost(String url, String bucketUrl, String prefix) {
+    S3Address address = S3Address.parse(url).orElseThrow();
+    assertThat(address.bucketUrl(!address.isVirtualHosted())).isEqualTo(bucketUrl);
+    assertThat(address.prefix(!address.isVirtualHosted())).isEqualTo(prefix);
+  }
+
+  private void reply(int status, String body) {
+    replies.add(new Reply(status, body));
+  }
+
+  private void answer(HttpExchange exchange) throws IOException {
+    exchange.getRequestBody().readAllBytes();
+    requests.add(exchange.getRequestMethod() + " " + exchange.getRequestURI());
+    headers = exchange.getRequestHeaders();
+    Reply reply = replies.remove();
+    exchange.getResponseHeaders().add("x-amz-version-id", versionId);
+    exchange.sendResponseHeaders(Math.max(reply.status(), 200), 0);
+    exchange.getResponseBody().write(reply.body().getBytes(UTF_8));
+    exchange.getResponseBody().flush();
+    if (reply.status() > 0) {
+      exchange.close();
+    }
+  }
+
+  private Bucket bucket(boolean versions) throws NoSuchAlgorithmException {
+    return bucket(versions, Duration.ofMinutes(1));
+  }
+
+  private Bucket bucket(boolean versions, Duration timeout) throws NoSuchAlgorithmException {
+    String url = "http://127.0.0.1:" + server.getAddress().getPort() + "/bucket";
+    opened.add(
+        new S3Bucket(
+            new S3Options(
+                url,
+                "p/",
+                "us-east-1",
+                "test",
+                () -> "secret",
+                SSLContext.getDefault(),
+                versions,
+                timeout),
+            new ManualTimeSource()));
+    return opened.getLast();
+  }
+}

@@ -1,0 +1,155 @@
+package io.escrowmq.archive.s3;
+
+import static org.awaitility.Awaitility.await;
+
+import io.escrowmq.archive.bucket.ArchiveException;
+import io.escrowmq.archive.bucket.Bucket;
+import io.escrowmq.spi.storage.TimeSource;
+import java.io.File;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
+import org.junit.jupiter.api.Assumptions;
+import software.amazon.awssdk.http.SdkHttpMethod;
+
+/** A real S3 server in a child process, on loopback, with one empty bucket. */
+public record S3Server(Process process, int port, boolean locks) implements AutoCloseable {
+
+  public static final String SECRET = "test-secret";
+
+  public static S3Server s3Proxy(Path directory) throws IOException {
+    int port = freePorts(1).getFirst();
+    Path settings =
+        Files.write(
+            directory.resolve("s3proxy.conf"),
+            List.of(
+                "s3proxy.endpoint=http://127.0.0.1:" + port,
+                "s3proxy.authorization=aws-v4",
+                "s3proxy.identity=test",
+                "s3proxy.credential=" + SECRET,
+                "jclouds.provider=transient-nio2",
+                "jclouds.identity=test",
+                "jclouds.credential=test"));
+    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+    return start(
+        directory,
+        port,
+        false,
+        List.of(
+            java,
+            "-XX:TieredStopAtLevel=1",
+            "-XX:+UseSerialGC",
+            "-jar",
+            "target/servers/s3proxy.jar",
+            "--properties",
+            settings.toString()));
+  }
+
+  /** Skips the test if {@code weed} is not on the path. */
+  public static S3Server seaweedFs(Path directory, boolean locks) throws IOException {
+    if (Stream.of(System.getenv("PATH").split(File.pathSeparator, -1))
+        .noneMatch(it -> Files.isExecutable(Path.of(it, "weed")))) {
+      System.out.println("left out: the archive's campaigns (SeaweedFS) needs weed");
+      Assumptions.abort("needs weed");
+    }
+    Path users =
+        Files.writeString(
+            directory.resolve("users.json"),
+            """
+            {"identities": [{"name": "test", "actions": ["Admin", "Read", "Write", "List"],
+              "credentials": [{"accessKey": "test", "secretKey": "%s"}]}]}
+            """
+                .formatted(SECRET));
+    List<String> command =
+        new ArrayList<>(
+            List.of(
+                "weed",
+                "server",
+                "-s3",
+                "-ip=127.0.0.1",
+                "-master.telemetry=false",
+                "-s3.port.iceberg=0",
+                "-volume.max=100",
+                "-s3.config=" + users,
+                "-dir=" + Files.createDirectory(directory.resolve("weed"))));
+    List<Integer> ports = freePorts(8);
+    Iterator<Integer> next = ports.iterator();
+    for (String part : List.of("s3", "master", "volume", "filer")) {
+      command.add("-" + part + ".port=" + next.next());
+      command.add("-" + part + ".port.grpc=" + next.next());
+    }
+    return start(directory, ports.getFirst(), locks, command);
+  }
+
+  private static S3Server start(Path directory, int port, boolean locks, List<String> command)
+      throws IOException {
+    Path log = directory.resolve("s3.log");
+    S3Server server =
+        new S3Server(
+            new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile())
+                .start(),
+            port,
+            locks);
+    Map<String, String> headers =
+        locks ? Map.of("x-amz-bucket-object-lock-enabled", "true") : Map.of();
+    try (S3Transport transport = new S3Transport(server.options(SECRET), TimeSource.system())) {
+      await()
+          .atMost(Duration.ofMinutes(2))
+          .failFast(() -> !server.process.isAlive())
+          .ignoreExceptionsInstanceOf(ArchiveException.class)
+          .untilAsserted(() ->
+              transport.send(
+                  new S3Transport.S3Request(SdkHttpMethod.PUT, "", Map.of(), headers, 1 << 20),
+                  new byte[0]));
+    } catch (RuntimeException e) {
+      server.close();
+      throw new AssertionError(Files.readString(log), e);
+    }
+    return server;
+  }
+
+  private static List<Integer> freePorts(int count) throws IOException {
+    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"))) {
+      List<Integer> ports = count == 1 ? new ArrayList<>() : freePorts(count - 1);
+      ports.add(socket.getLocalPort());
+      return ports;
+    }
+  }
+
+  public Bucket bucket() {
+    return new S3Bucket(options(SECRET), TimeSource.system());
+  }
+
+  public S3Options options(String secret) {
+    try {
+      return new S3Options(
+          "http://127.0.0.1:" + port + "/messages",
+          "production/",
+          "us-east-1",
+          "test",
+          () -> secret,
+          SSLContext.getDefault(),
+          locks,
+          Duration.ofMinutes(2));
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  @Override
+  public void close() {
+    process.destroyForcibly().onExit().join();
+  }
+}

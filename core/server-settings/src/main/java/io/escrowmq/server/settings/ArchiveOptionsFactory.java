@@ -1,0 +1,140 @@
+package io.escrowmq.server.settings;
+
+import io.escrowmq.archive.ArchiveOptions;
+import io.escrowmq.archive.bucket.ArchiveException;
+import io.escrowmq.archive.bucket.Bucket;
+import io.escrowmq.archive.bucket.DirectoryBucket;
+import io.escrowmq.archive.bucket.ObjectLock;
+import io.escrowmq.archive.s3.S3Address;
+import io.escrowmq.archive.s3.S3Bucket;
+import io.escrowmq.archive.s3.S3Options;
+import io.escrowmq.node.NodeStartException;
+import io.escrowmq.spi.storage.TimeSource;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.springframework.util.unit.DataSize;
+
+/** Checks that the archive's settings fit together, and converts them. Contacts no bucket. */
+public final class ArchiveOptionsFactory {
+
+  private static final String PREFIX = ArchiveSettings.PREFIX + ".";
+  private static final Duration DEFAULT_MAX_AGE = Duration.ofDays(90);
+
+  private ArchiveOptionsFactory() {}
+
+  /**
+   * Returns empty if the archive is off.
+   *
+   * @throws NodeStartException if the settings cannot be honoured
+   */
+  public static Optional<ArchiveOptions> from(EscrowSettings settings) {
+    ArchiveSettings archive = settings.archive();
+    if (archive.url().isEmpty()) {
+      require(
+          archive.maxAge() == null && !hasS3Settings(archive),
+          "url",
+          "other settings of the archive are set, but no address",
+          "Set the bucket's address, or remove the other settings.");
+      return Optional.empty();
+    }
+    Duration local = settings.storage().retention().maxAge();
+    Duration maxAge =
+        Objects.requireNonNullElse(
+            archive.maxAge(), Collections.max(List.of(local, DEFAULT_MAX_AGE)));
+    require(
+        maxAge.compareTo(local) >= 0,
+        "max-age",
+        "the archive would keep messages for less time than the local store",
+        "Raise this setting, or lower escrowmq.storage.retention.max-age.");
+    DataSize maxRate = archive.maxRate();
+    return Optional.of(
+        new ArchiveOptions(
+            archive.url(),
+            S3Address.parse(archive.url())
+                .map(address -> s3(archive, address))
+                .orElseGet(() -> directory(archive)),
+            ArchiveSettings.selectorOf(archive.topics()),
+            maxAge,
+            archive.maxWait(),
+            archive.lock(),
+            archive.objectSize().toBytes(),
+            archive.cacheSize().toBytes(),
+            maxRate == null ? 0 : maxRate.toBytes()));
+  }
+
+  private static boolean hasS3Settings(ArchiveSettings archive) {
+    return !archive.accessKey().isEmpty()
+        || archive.secretFile() != null
+        || archive.tlsAuthority() != null
+        || archive.pathStyle() != null
+        || archive.lock() != ObjectLock.Mode.OFF;
+  }
+
+  private static Supplier<Bucket> directory(ArchiveSettings archive) {
+    require(
+        !hasS3Settings(archive),
+        "url",
+        "a directory has no access-key, secret-file, tls-authority, path-style or lock",
+        "Remove these settings, or use an S3 bucket.");
+    Path root = Path.of(archive.url().substring(ArchiveSettings.FILE_SCHEME.length()));
+    return () -> new DirectoryBucket(root);
+  }
+
+  private static Supplier<Bucket> s3(ArchiveSettings archive, S3Address address) {
+    boolean pathStyle = Objects.requireNonNullElse(archive.pathStyle(), !address.isVirtualHosted());
+    require(
+        !pathStyle || !address.segments().isEmpty(),
+        "url",
+        "the address names no bucket",
+        "Append /BUCKET, or set "
+            + PREFIX
+            + "path-style=false if the host name contains the bucket.");
+    require(
+        !archive.accessKey().isEmpty() && archive.secretFile() != null,
+        "access-key",
+        "an S3 bucket needs credentials",
+        "Set both " + PREFIX + "access-key and " + PREFIX + "secret-file.");
+    require(
+        archive.tlsAuthority() == null || address.origin().startsWith("https:"),
+        "tls-authority",
+        "the bucket's address does not use TLS",
+        "Use an https:// address, or remove this setting.");
+    String _ = readSecret(archive);
+    S3Options options =
+        new S3Options(
+            address.bucketUrl(pathStyle),
+            address.prefix(pathStyle),
+            archive.region(),
+            archive.accessKey(),
+            () -> currentSecret(archive),
+            TrustedAuthorities.read(PREFIX, archive.tlsAuthority()),
+            archive.lock() != ObjectLock.Mode.OFF,
+            archive.timeout());
+    return () -> new S3Bucket(options, TimeSource.system());
+  }
+
+  private static String readSecret(ArchiveSettings archive) {
+    return Objects.requireNonNull(
+        SecretFileReader.read(PREFIX + "secret-file", archive.secretFile(), null));
+  }
+
+  private static String currentSecret(ArchiveSettings archive) {
+    try {
+      return readSecret(archive);
+    } catch (NodeStartException e) {
+      throw ArchiveException.unavailable(e.where() + " cannot be read: " + e.why(), e.remedy(), e);
+    }
+  }
+
+  private static void require(boolean satisfied, String setting, String why, String remedy) {
+    if (!satisfied) {
+      throw new NodeStartException(
+          "The archive's settings are invalid", PREFIX + setting, why, remedy, null);
+    }
+  }
+}

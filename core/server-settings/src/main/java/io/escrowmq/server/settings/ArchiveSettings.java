@@ -1,0 +1,88 @@
+package io.escrowmq.server.settings;
+
+import io.escrowmq.archive.TopicSelector;
+import io.escrowmq.archive.bucket.ObjectLock;
+import io.escrowmq.archive.s3.S3Address;
+import io.escrowmq.broker.topics.TopicAttributes;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.util.unit.DataSize;
+
+/** The settings of the archive in object storage, which is off without an address. */
+public record ArchiveSettings(
+    @DefaultValue("") String url,
+    @DefaultValue("") String accessKey,
+    @Nullable Path secretFile,
+    @DefaultValue("us-east-1") String region,
+    @Nullable Boolean pathStyle,
+    @Nullable Path tlsAuthority,
+    @Nullable Duration maxAge,
+    @DefaultValue("*,!RMQ_SYS_TRACE_TOPIC") String topics,
+    @DefaultValue("off") ObjectLock.Mode lock,
+    @DefaultValue("1h") Duration maxWait,
+    @DefaultValue("32MB") DataSize objectSize,
+    @Nullable DataSize maxRate,
+    @DefaultValue("64MB") DataSize cacheSize,
+    @DefaultValue("1m") Duration timeout) {
+
+  /** The prefix of these settings, without the dot. */
+  public static final String PREFIX = EscrowSettings.PREFIX + ".archive";
+
+  static final String FILE_SCHEME = "file:";
+
+  private static final long KB = 1024;
+  private static final long MB = KB * KB;
+
+  public ArchiveSettings {
+    RangeValidator.of(PREFIX + ".")
+        .require(
+            "url",
+            isValid(url),
+            " must be file:DIRECTORY or https://HOST[:PORT]/BUCKET[/PREFIX], without a user or a query,"
+                + " and with only letters, digits and . _ - in the bucket and the prefix")
+        .require("region", region.matches("[\\w-]+"), " must be a name such as eu-central-1")
+        .require("access-key", accessKey.matches("\\p{Graph}*"), " must be ASCII without spaces")
+        .require(
+            "topics",
+            selectorOf(topics).isValid(),
+            " must be topic names with commas between them, of which at least one is not excluded."
+                + " A name may end with *, and a leading ! excludes")
+        .require(
+            "max-age",
+            maxAge == null || isBetween(maxAge.toSeconds(), 1, TopicAttributes.FOREVER.toSeconds()),
+            " must be 1s to 36500d")
+        .require(
+            "max-wait",
+            isBetween(maxWait.toSeconds(), 1, Duration.ofDays(7).toSeconds()),
+            " must be 1s to 7d")
+        .require(
+            "timeout",
+            isBetween(timeout.toSeconds(), 1, Duration.ofHours(1).toSeconds()),
+            " must be 1s to 1h")
+        .require(
+            "object-size",
+            isBetween(objectSize.toBytes(), 64 * KB, 128 * MB),
+            " must be 64KB to 128MB")
+        .require(
+            "max-rate", maxRate == null || maxRate.toBytes() >= 64 * KB, " must be at least 64KB")
+        .require("cache-size", cacheSize.toBytes() >= 4 * MB, " must be at least 4MB")
+        .check();
+  }
+
+  private static boolean isValid(String url) {
+    return url.isEmpty()
+        || url.matches(FILE_SCHEME + "(?!//[^/]|~)\\P{Cc}+")
+        || S3Address.parse(url).isPresent();
+  }
+
+  private static boolean isBetween(long value, long min, long max) {
+    return value >= min && value <= max;
+  }
+
+  static TopicSelector selectorOf(String topics) {
+    return new TopicSelector(Stream.of(topics.split(",", -1)).map(String::strip).toList());
+  }
+}

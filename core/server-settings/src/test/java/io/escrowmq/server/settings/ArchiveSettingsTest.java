@@ -1,0 +1,54 @@
+package io.escrowmq.server.settings;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.escrowmq.archive.ArchiveOptions;
+import io.escrowmq.node.NodeStartException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Settings are only validated here; no bucket is contacted. */
+final class ArchiveSettingsTest {
+
+  @Test
+  void anAddressIsEnough() {
+    assertThat(options("lock=off")).isEmpty();
+    ArchiveOptions options = options("url=file:archive;lock=false").orElseThrow();
+    assertThat(options.maxAge()).isEqualTo(Duration.ofDays(90));
+    assertThat(options.topics().selects("%DLQ%billing")).isTrue();
+    assertThat(options.topics().selects("RMQ_SYS_TRACE_TOPIC")).isFalse();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "max-age=90d,no address",
+    "url=s3://bucket,must be file:DIRECTORY",
+    "url=https://key:secret@s3.example/b,without a user",
+    "url=https://s3.example/b/../c,must be file:DIRECTORY",
+    "url=file://host/archive,must be file:DIRECTORY",
+    "url=https://s3.example,names no bucket",
+    "url=https://s3.example/b,needs credentials",
+    "url=file:a;lock=compliance,a directory has no",
+    "url=file:a;max-age=1d,less time than the local store",
+    "url=file:a;topics=!orders,at least one",
+    "url=file:a;topics=*-audit,may end with"
+  })
+  void settingsThatCannotBeHonouredAreRefused(String settings, String cause) {
+    assertThatThrownBy(() -> options(settings))
+        .isInstanceOfSatisfying(NodeStartException.class, e -> assertThat(e.why()).contains(cause));
+  }
+
+  private static Optional<ArchiveOptions> options(String settings) {
+    return ArchiveOptionsFactory.from(
+        CommandSettingsBinder.bind(
+            Stream.of(settings.split(";", -1))
+                .map(it -> it.split("=", 2))
+                .collect(Collectors.toMap(it -> "escrowmq.archive." + it[0], it -> it[1]))));
+  }
+}

@@ -1,0 +1,30 @@
+package io.escrowmq.server.overview;
+
+import io.escrowmq.archive.bucket.ArchiveException;
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.storage.StorageException;
+import java.util.Objects;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * Keeps monitoring available while archived messages cannot be read. The archive has its own
+ * findings and metrics for that condition. Stateless.
+ */
+public final class ArchiveFallback {
+
+  private ArchiveFallback() {}
+
+  /** Returns the query's result, or the fallback if the archive made the query fail. */
+  public static <T> T orElse(Supplier<T> query, T fallback) {
+    try {
+      return query.get();
+    } catch (BrokerException | StorageException e) {
+      if (Stream.<Throwable>iterate(e, Objects::nonNull, Throwable::getCause)
+          .anyMatch(ArchiveException.class::isInstance)) {
+        return fallback;
+      }
+      throw e;
+    }
+  }
+}

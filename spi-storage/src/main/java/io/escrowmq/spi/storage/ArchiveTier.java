@@ -1,0 +1,41 @@
+package io.escrowmq.spi.storage;
+
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * Describes the messages that a store keeps in object storage, beyond its engine's retention.
+ * {@link MessageLog} includes these messages. Engines do not implement this interface. Thread-safe.
+ */
+public interface ArchiveTier {
+
+  /** The tier of a store without an archive. */
+  ArchiveTier NONE =
+      new ArchiveTier() {
+        @Override
+        public Optional<Duration> defaultMaxAge(String topic) {
+          return Optional.empty();
+        }
+
+        @Override
+        public long localStartOffset(QueueId queue) {
+          return 0;
+        }
+      };
+
+  /**
+   * Returns the retention that replaces the store's for a topic that is not compacted; empty if the
+   * archive excludes the topic. Never blocks.
+   */
+  Optional<Duration> defaultMaxAge(String topic);
+
+  /** Returns the offset from which reads of a queue need no object storage. */
+  long localStartOffset(QueueId queue);
+
+  /**
+   * Returns the policy of a topic without a retention of its own: the archive's, or the store's.
+   */
+  default RetentionPolicy defaultPolicy(String topic, RetentionPolicy store) {
+    return defaultMaxAge(topic).map(age -> new RetentionPolicy(age, Long.MAX_VALUE)).orElse(store);
+  }
+}

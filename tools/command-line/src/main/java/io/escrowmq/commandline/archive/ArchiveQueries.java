@@ -1,0 +1,30 @@
+package io.escrowmq.commandline.archive;
+
+import io.escrowmq.commandline.rest.AdminApiClient;
+import io.escrowmq.commandline.rest.PagedQueries;
+import java.util.Map;
+import tools.jackson.databind.JsonNode;
+
+/** Reads the lists of the archive's REST routes, from all brokers. */
+record ArchiveQueries(AdminApiClient api) {
+
+  static final String PATH = "/api/v1/archive";
+
+  private static final int MAX_PAGE = 500;
+
+  JsonNode archives() {
+    return all(PATH, "archives");
+  }
+
+  JsonNode topics() {
+    return all(PATH + "/topics", "topics");
+  }
+
+  static String topicPath(String topic) {
+    return PATH + "/topics/" + AdminApiClient.encode(topic);
+  }
+
+  private JsonNode all(String path, String list) {
+    return PagedQueries.fetchAll(api, path, Map.of(), list, Integer.MAX_VALUE, MAX_PAGE).path(list);
+  }
+}

@@ -1,0 +1,132 @@
+package io.escrowmq.commandline.archive;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.escrowmq.archive.offline.ArchiveSearch;
+import io.escrowmq.codec.CompressionFormat;
+import io.escrowmq.commandline.common.CliException;
+import io.escrowmq.commandline.common.ExitCode;
+import io.escrowmq.commandline.text.ProgressBar;
+import io.escrowmq.commandline.text.TerminalText;
+import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.MessageFormat;
+import io.escrowmq.spi.storage.MessageProperties;
+import io.escrowmq.spi.storage.TimeSource;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.Optional;
+import tools.jackson.core.json.JsonWriteFeature;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
+
+/** Prints archived messages as JSON lines, and the progress on standard error. Not thread-safe. */
+final class ExportPrinter implements ArchiveSearch.Listener {
+
+  /** ASCII only, so that the charset of the process cannot change an exported message. */
+  private static final JsonMapper JSON =
+      JsonMapper.builder().enable(JsonWriteFeature.ESCAPE_NON_ASCII).build();
+
+  private final PrintWriter out;
+  private final PrintWriter err;
+  private final ProgressBar progress;
+  private long messages;
+  private boolean incomplete;
+
+  ExportPrinter(PrintWriter out, PrintWriter err) {
+    this.out = out;
+    this.err = err;
+    this.progress = new ProgressBar(err, TimeSource.system(), TerminalText.isTerminal(), "objects");
+  }
+
+  @Override
+  public void onMessage(ArchiveSearch.Source source, Message message) {
+    ObjectNode line =
+        JSON.createObjectNode()
+            .put("topic", message.topic())
+            .put("broker", source.broker())
+            .put(
+                "source",
+                source.archiveId() + "-" + HexFormat.of().toHexDigits(source.generation()))
+            .put("queue", message.queue())
+            .put("offset", message.queueOffset())
+            .put("storedAt", Instant.ofEpochMilli(message.storeTimeMs()).toString())
+            .put("bornAt", Instant.ofEpochMilli(message.bornTimeMs()).toString());
+    message.uniqueKey().ifPresent(id -> line.put("uniqueId", id));
+    message.tags().ifPresent(tag -> line.put("tag", tag));
+    line.putPOJO("keys", message.keys());
+    line.putPOJO("properties", MessageProperties.parse(message.propertiesText()));
+    putBody(line, message);
+    if (TerminalText.isTerminal()) {
+      progress.endIfShown();
+    }
+    out.print(JSON.writeValueAsString(line) + "\n");
+    messages++;
+  }
+
+  private static void putBody(ObjectNode line, Message message) {
+    ByteBuffer body = message.body();
+    if ((message.systemFlag() & MessageFormat.FLAG_COMPRESSED) != 0) {
+      Optional<ByteBuffer> plain = decompress(message.body());
+      if (plain.isEmpty()) {
+        line.put(
+            "packed",
+            CompressionFormat.isZlib(body) ? "zlib" : CompressionFormat.unsupportedFormat(body));
+      }
+      body = plain.orElse(body);
+    }
+    try {
+      line.put("body", UTF_8.newDecoder().decode(body.duplicate()).toString());
+    } catch (CharacterCodingException _) {
+      line.put("bodyBase64", UTF_8.decode(Base64.getEncoder().encode(body)).toString());
+    }
+  }
+
+  /** Returns empty for another format, an invalid stream or an oversized body. */
+  private static Optional<ByteBuffer> decompress(ByteBuffer body) {
+    try {
+      return Optional.of(
+              ByteBuffer.wrap(
+                  CompressionFormat.ZLIB.prefix(body, CompressionFormat.MAX_BODY_BYTES + 1)))
+          .filter(plain -> plain.remaining() <= CompressionFormat.MAX_BODY_BYTES);
+    } catch (IOException _) {
+      return Optional.empty();
+    }
+  }
+
+  @Override
+  public void onDamage(String description) {
+    progress.endIfShown();
+    err.println(TerminalText.escape(description));
+    incomplete = true;
+  }
+
+  @Override
+  public void onProgress(long doneObjects, long totalObjects) {
+    if (out.checkError()) {
+      throw new CliException(
+          ExitCode.FAILED,
+          "the output cannot be written",
+          "Check the free space, or the program that reads the output.");
+    }
+    progress.set(doneObjects, totalObjects);
+    progress.refresh();
+  }
+
+  /** Returns the number of printed messages. Throws if objects were missing or damaged. */
+  long finish() {
+    progress.endIfShown();
+    err.println("messages: " + messages);
+    if (incomplete) {
+      throw new CliException(
+          ExitCode.INCOMPLETE,
+          "the output lacks the messages of the objects named above",
+          "Put these objects back from a replica of the bucket.");
+    }
+    return messages;
+  }
+}

@@ -1,0 +1,80 @@
+package io.escrowmq.commandline.archive;
+
+import io.escrowmq.archive.ArchiveOptions;
+import io.escrowmq.archive.bucket.Bucket;
+import io.escrowmq.archive.offline.ArchiveSearch;
+import io.escrowmq.commandline.common.CliException;
+import io.escrowmq.commandline.common.ExitCode;
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.messages.EpochTimes;
+import java.util.Optional;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+import picocli.CommandLine.TypeConversionException;
+
+/** The options that select archived messages. */
+final class SearchOptions {
+
+  @Spec(Spec.Target.MIXEE)
+  private CommandSpec command;
+
+  @Mixin private final BucketOptions bucket = new BucketOptions();
+
+  @Parameters(paramLabel = "TOPIC", description = "The topic, which may have been deleted")
+  private String topic = "";
+
+  @Option(
+      names = "--from",
+      paramLabel = "TIME",
+      converter = TimeConverter.class,
+      description =
+          "The first store time: 2027-03-01 (midnight in UTC) or 2027-03-01T08:00:00+01:00")
+  private long fromMs;
+
+  @Option(
+      names = "--to",
+      paramLabel = "TIME",
+      converter = TimeConverter.class,
+      description = "The store time before which the search ends")
+  private long toMs = Long.MAX_VALUE;
+
+  static final class TimeConverter implements ITypeConverter<Long> {
+    @Override
+    public Long convert(String text) {
+      try {
+        return EpochTimes.parseMs(
+            "TIME", text.matches("\\d{4}-\\d\\d-\\d\\d") ? text + "T00:00:00Z" : text);
+      } catch (BrokerException e) {
+        throw new TypeConversionException(e.getMessage() + ". " + e.remedy());
+      }
+    }
+  }
+
+  /** Prints the selected messages, and returns the exit code. */
+  int print(Optional<String> key) {
+    if (fromMs >= toMs) {
+      throw new ParameterException(
+          command.commandLine(), "--from must be before --to, which is exclusive");
+    }
+    ArchiveOptions archive = bucket.read();
+    ExportPrinter printer =
+        new ExportPrinter(command.commandLine().getOut(), command.commandLine().getErr());
+    try (Bucket opened = archive.bucket().get()) {
+      if (new ArchiveSearch(opened, new ArchiveSearch.Criteria(topic, key, fromMs, toMs), printer)
+              .run()
+          == 0) {
+        throw new CliException(
+            ExitCode.NOT_FOUND,
+            archive.url() + " has no objects of topic " + topic,
+            "Check the name and the address; './mq archive status' shows the messages that are not uploaded yet.");
+      }
+    }
+    long messages = printer.finish();
+    return messages == 0 && key.isPresent() ? ExitCode.NOT_FOUND : ExitCode.OK;
+  }
+}
