@@ -7,11 +7,15 @@ import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.RetentionReport;
 import io.escrowmq.spi.protocol.messages.PropertyNames;
+import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Capability;
 import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.WriteBatch;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -179,6 +183,28 @@ final class TopicBlocksTest {
         .isThrownBy(() -> send("a", "x"))
         .withMessageContaining("no ordering key");
     assertThat(fixture.send(both).queueOffset()).isZero();
+  }
+
+  @Test
+  void aDamagedBlockStopsOnlyTheCleanupOfItsOwnTopic() {
+    configure(COMPACTED + " reserve.time=240");
+    send("a", "a1");
+    pass(LAG);
+    Bytes key =
+        fixture
+            .storage
+            .tables()
+            .scan("block-data", Bytes.EMPTY, Optional.empty(), 1)
+            .getFirst()
+            .key();
+    BrokerFixture.get(fixture.storage.write(WriteBatch.of(new Mutation.Delete("block-data", key))));
+    fixture.restart();
+    send("a", "a2");
+    fixture.broker.topics().createOrUpdate(TopicRetentionTest.config("u", 1, "reserve.time=1"));
+    fixture.send(Requests.to("u").queue(0));
+    pass(Duration.ofHours(2));
+    assertThat(fixture.messages("u", 0)).isEmpty();
+    assertThat(fixture.broker.statistics()).containsEntry("topic-cleanup-failures", 2L);
   }
 
   @Test

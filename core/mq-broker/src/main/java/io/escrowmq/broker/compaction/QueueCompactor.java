@@ -52,6 +52,15 @@ public record QueueCompactor(BlockStorage storage, RetentionClock clock, long ma
     return OptionalLong.of(round.removeObsolete(clock));
   }
 
+  /** Returns the number of offsets that have not been compacted yet. */
+  public long dirtyOffsets(QueueId queue, CompactionPolicy policy) {
+    return storage
+        .log()
+        .bounds(queue)
+        .sizeFrom(
+            CompactionProgress.load(storage.tables(), queue, policy.keySource()).cleanOffset());
+  }
+
   private boolean isDue(QueueId queue, QueueBounds dirty, CompactionPolicy policy) {
     BlockQueue blocks = storage.blocksOf(queue).orElse(null);
     return blocks == null

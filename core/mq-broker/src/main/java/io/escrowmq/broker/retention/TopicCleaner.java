@@ -16,6 +16,8 @@ import io.escrowmq.spi.storage.Registration;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.TimeSource;
 import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +25,6 @@ import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
@@ -52,7 +53,8 @@ public final class TopicCleaner {
   /** The queues in the order of their next rounds, which continues from one pass to the next. */
   private final SequencedSet<QueueId> waiting = new LinkedHashSet<>();
 
-  private final Set<QueueId> failing = ConcurrentHashMap.newKeySet();
+  private final Set<String> failedInPass = new HashSet<>();
+  private volatile Set<String> failedInLastPass = Set.of();
   private final LongAdder removedMessages = new LongAdder();
   private volatile boolean closed;
 
@@ -82,11 +84,22 @@ public final class TopicCleaner {
     if (storage.capabilities().contains(Capability.RETENTION_GUARD)) {
       compactQueues();
     }
-    retention.run();
+    retention.run(this::runIsolated);
+    runIsolated("deleting trimmed blocks", () -> storage.deleteTrimmed(() -> closed));
+    failedInLastPass = Set.copyOf(failedInPass);
+    failedInPass.clear();
+  }
+
+  /** One damaged queue must not stop the compaction and retention of the others. */
+  private void runIsolated(String description, Runnable task) {
     try {
-      storage.deleteTrimmed(() -> closed);
+      task.run();
     } catch (CancellationException e) {
-      LOG.debug("the next broker deletes the remaining trimmed blocks", e);
+      LOG.debug("{} was cancelled", description, e);
+    } catch (StorageException | BrokerException e) {
+      if (failedInPass.add(description) && !failedInLastPass.contains(description)) {
+        BrokerExceptions.logRetry(LOG, description, e);
+      }
     }
   }
 
@@ -96,11 +109,16 @@ public final class TopicCleaner {
             .filter(topic -> TopicAttributes.compaction(topic).isPresent())
             .map(TopicConfig::name)
             .collect(Collectors.toSet());
-    failing.removeIf(queue -> !topics.contains(queue.topic()));
+
     if (topics.isEmpty()) {
       return;
     }
-    TopicRetention.queuesOf(storage.log(), topics::contains).values().forEach(waiting::addAll);
+    // The largest backlog goes first, so that frequent restarts cannot starve a queue.
+    TopicRetention.queuesOf(storage.log(), topics::contains).values().stream()
+        .flatMap(List::stream)
+        .map(queue -> Map.entry(queue, backlogOf(queue)))
+        .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder()))
+        .forEach(entry -> waiting.add(entry.getKey()));
     long startNanos = time.nanos();
     long startMs = retention.clock().storedBefore(Duration.ZERO);
     while (!closed
@@ -111,25 +129,25 @@ public final class TopicCleaner {
     }
   }
 
+  private long backlogOf(QueueId queue) {
+    return policyOf(queue.topic())
+        .compaction()
+        .map(policy -> compactor.dirtyOffsets(queue, policy))
+        .orElse(0L);
+  }
+
   private void compact(QueueId queue, CompactionPolicy policy, long passStartMs) {
     BooleanSupplier cancelled =
         () -> closed || !policyOf(queue.topic()).compaction().equals(Optional.of(policy));
-    try {
-      compactor
-          .compact(queue, policy, passStartMs, cancelled)
-          .ifPresent(removed -> {
-            removedMessages.add(removed);
-            waiting.add(queue);
-          });
-      failing.remove(queue);
-    } catch (CancellationException e) {
-      LOG.debug("the compaction of queue {} was cancelled", queue, e);
-    } catch (StorageException | BrokerException e) {
-      // One damaged queue must not stop the compaction and retention of the others.
-      if (failing.add(queue)) {
-        BrokerExceptions.logRetry(LOG, "compacting queue " + queue, e);
-      }
-    }
+    runIsolated(
+        "compacting queue " + queue,
+        () ->
+            compactor
+                .compact(queue, policy, passStartMs, cancelled)
+                .ifPresent(removed -> {
+                  removedMessages.add(removed);
+                  waiting.add(queue);
+                }));
   }
 
   private boolean needsBlocks(String topic) {
@@ -149,7 +167,7 @@ public final class TopicCleaner {
     statistics.put("block-messages", queues.stream().mapToLong(BlockQueue::messages).sum());
     statistics.put("block-bytes", queues.stream().mapToLong(BlockQueue::bytes).sum());
     statistics.put("compaction-removed-messages-total", removedMessages.sum());
-    statistics.put("compaction-failing-queues", (long) failing.size());
+    statistics.put("topic-cleanup-failures", (long) failedInLastPass.size());
     retention.sizes().addTo(statistics);
   }
 }

@@ -13,7 +13,6 @@ import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.QueueReaders;
 import io.escrowmq.spi.storage.RetentionClock;
 import io.escrowmq.spi.storage.RetentionPolicy;
-import io.escrowmq.spi.storage.StorageException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -22,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 
 /**
@@ -38,8 +38,12 @@ public record TopicRetention(
 
   private static final int QUEUE_PAGE_SIZE = 1000;
 
-  /** Runs one retention pass. */
-  public void run() {
+  /**
+   * Runs one retention pass.
+   *
+   * @param runner runs the work for one topic, given its description, and handles a failure
+   */
+  void run(BiConsumer<String, Runnable> runner) {
     Set<String> custom = new HashSet<>();
     for (TopicConfig topic : topics.list()) {
       if (CleanupPolicy.of(topic).isCustom()) {
@@ -61,7 +65,8 @@ public record TopicRetention(
     Set<String> measured = new HashSet<>();
     queues.forEach((topic, ofTopic) -> {
       CleanupPolicy policy = topics.cleanupPolicyOf(topic);
-      enforce(topic, ofTopic, policy);
+      runner.accept(
+          "applying the retention of topic " + topic, () -> enforce(topic, ofTopic, policy));
       if (policy.maxBytes().isPresent()) {
         measured.add(topic);
       }
@@ -94,18 +99,11 @@ public record TopicRetention(
   }
 
   private void enforce(String topic, List<QueueId> queues, CleanupPolicy policy) {
-    try {
-      policy
-          .effectiveMaxAge(storage.archive().defaultPolicy(topic, store))
-          .ifPresent(age -> expire(topic, queues, age, policy));
-      if (policy.maxBytes().isPresent()) {
-        limitSize(topic, queues, policy);
-      }
-    } catch (StorageException.Unavailable e) {
-      // An outage of the bucket, which the archive reports, must not stop the rest of the pass.
-      if (storage.archive().defaultMaxAge(topic).isEmpty()) {
-        throw e;
-      }
+    policy
+        .effectiveMaxAge(storage.archive().defaultPolicy(topic, store))
+        .ifPresent(age -> expire(topic, queues, age, policy));
+    if (policy.maxBytes().isPresent()) {
+      limitSize(topic, queues, policy);
     }
   }
 
