@@ -82,10 +82,13 @@ final class RandomQuery {
                   .formatted(input, oneOf("", "LEFT"), oneOf("", " AND l.n <= r.n")),
               distinct);
       case 6 -> view(over(input, "ROWS BETWEEN " + oneOf("1", "3", "UNBOUNDED")), true);
+      // Flink turns a NULL from LAG into -1 if LAG has a default, so that argument is never NULL.
       case 7 ->
           view(
               "SELECT k, %s OVER (PARTITION BY k ORDER BY ts) AS n, d, ts FROM %s"
-                  .formatted(oneOf("LAG(n)", "LAG(n, 2)", "LAG(n, 3, CAST(7 AS BIGINT))"), input),
+                  .formatted(
+                      oneOf("LAG(n)", "LAG(n, 2)", "LAG(COALESCE(n, 0), 3, CAST(7 AS BIGINT))"),
+                      input),
               true);
       default -> view(ranked("k, n, d, ts", input.name(), "k, n", "ts", "= 1"), true);
     };
