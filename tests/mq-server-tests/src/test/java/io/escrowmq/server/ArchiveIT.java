@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.escrowmq.commandline.Cli;
+import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.OffsetServices;
 import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
@@ -15,13 +16,16 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The archive as an operator uses it: a backlog, an outage, a lost machine, and a drop. */
+@Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class ArchiveIT {
 
   private static final int MESSAGES = 600;
@@ -60,9 +64,8 @@ final class ArchiveIT {
       monitoringSurvivesAnOutage(server);
       await()
           .atMost(TIMEOUT)
-          .untilAsserted(() ->
-              assertThat(mq(server, "message tail payments --last 500 --exit-at-end"))
-                  .contains("body-100-", "body-599-"));
+          .ignoreExceptionsInstanceOf(BrokerException.class)
+          .untilAsserted(() -> assertAllReadable(server));
       assertThat(mq(server, "archive drop payments --yes")).startsWith("0");
       assertThat(server.node().broker().offsets().bounds(QUEUE).min()).isPositive();
       assertThat(server.get("/api/v1/audit").body()).contains("archive.take", "archive.drop");
@@ -107,6 +110,13 @@ final class ArchiveIT {
         .atMost(TIMEOUT)
         .pollInterval(Duration.ofMillis(500))
         .untilAsserted(() -> assertThat(mq(server, "archive status")).containsPattern(pattern));
+  }
+
+  private static void assertAllReadable(RunningServer server) {
+    for (int offset = 0; offset < MESSAGES; offset++) {
+      assertThat(server.node().broker().offsets().look(QUEUE, offset, 1).getFirst().keys())
+          .containsExactly("t-" + offset);
+    }
   }
 
   private void fill(RunningServer server) throws Exception {
