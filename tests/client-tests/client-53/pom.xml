@@ -126,6 +126,7 @@
             <exclude>**/RequestReplyIT.java</exclude>
             <!-- These tests cover server behaviour rather than the client, and start their own servers. The other client versions run them. -->
             <exclude>**/BrokerNamesIT.java</exclude>
+            <exclude>**/Compacted*IT.java</exclude>
             <exclude>**/CrashIT.java</exclude>
             <exclude>**/PropertyFilterIT.java</exclude>
             <exclude>**/RebalanceIT.java</exclude>

@@ -24,7 +24,7 @@
     <xlint.extra>,-deprecation</xlint.extra>
     <!-- These tests do not depend on the engine, so they run on the other engines only in campaigns, which saves minutes: admin tools, permissions,
          rebalancing, filters, response codes and coordination between clients. compatibility-tests opens the data that they store on every engine. -->
-    <test.not-everywhere>%regex[.*(BroadcastOffsets|BrokerNames|DashboardCalls|MqAdmin(Access|Commands|Drain|Inventory|Monitor|Names)?|NewClient|PropertyFilter|Protocol|Rebalance|RequestCallback|RequestReply|ResentLetter|ResumedChecks|Security|Trace)IT.*]</test.not-everywhere>
+    <test.not-everywhere>%regex[.*(BroadcastOffsets|BrokerNames|Compacted(Pop|Topic)|DashboardCalls|MqAdmin(Access|Commands|Drain|Inventory|Monitor|Names)?|NewClient|PropertyFilter|Protocol|Rebalance|RequestCallback|RequestReply|ResentLetter|ResumedChecks|Security|Trace)IT.*]</test.not-everywhere>
     <!-- Only the tests of transactions, delays and retries run on this engine. The cluster campaign of crash-tests kills servers on it. -->
     <test.not-on-postgresql>%regex[.*clienttests.(BrokerFeatures|Crash|Pop|PopCrash|PullConsumer|PushConsumer|Query|Rights|Send|SeveralMessagesCrash|StartingPoint)IT.*]</test.not-on-postgresql>
     <!-- Two runs happen only in campaigns. RocksDB is tested in every build by the contract kit and by crash-tests with the official clients. H2 is for

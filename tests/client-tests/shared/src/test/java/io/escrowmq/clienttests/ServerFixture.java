@@ -38,6 +38,7 @@ final class ServerFixture implements BeforeAllCallback, AfterAllCallback {
   private final List<String> ownSettings;
   private ServerProcess process;
   private Path data;
+  private boolean controlled;
   private String nameServer;
 
   private ServerFixture(boolean shared, List<String> ownSettings) {
@@ -52,6 +53,13 @@ final class ServerFixture implements BeforeAllCallback, AfterAllCallback {
   /** With these settings besides those that all have. */
   static ServerFixture own(String... settings) {
     return new ServerFixture(false, List.of(settings));
+  }
+
+  /** A server of the test class whose clock can be advanced. */
+  static ServerFixture controlled() {
+    ServerFixture fixture = own();
+    fixture.controlled = true;
+    return fixture;
   }
 
   @Override
@@ -72,7 +80,11 @@ final class ServerFixture implements BeforeAllCallback, AfterAllCallback {
                   ServerProcess.class);
     } else {
       data = ServerProcess.newFolder(context.getRequiredTestClass().getSimpleName());
-      process = start(data, ownSettings);
+      process =
+          controlled
+              ? ServerProcess.startControlled(
+                  ServerProcess.jar(), data, settings(data, ownSettings))
+              : start(data, ownSettings);
     }
     nameServer = process.nameServer();
   }
@@ -169,7 +181,7 @@ final class ServerFixture implements BeforeAllCallback, AfterAllCallback {
     return owned().logTail();
   }
 
-  private ServerProcess owned() {
+  ServerProcess owned() {
     if (shared) {
       throw new IllegalStateException(
           "Other tests use this server; a test that kills takes ServerFixture.own().");

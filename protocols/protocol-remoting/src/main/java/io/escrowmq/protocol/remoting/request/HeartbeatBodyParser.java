@@ -37,7 +37,10 @@ final class HeartbeatBodyParser {
         switch (data.textOr("consumeFromWhere", "")) {
           case "CONSUME_FROM_FIRST_OFFSET", "CONSUME_FROM_MIN_OFFSET" -> ConsumeFrom.FIRST_OFFSET;
           case "CONSUME_FROM_TIMESTAMP" -> ConsumeFrom.TIMESTAMP;
-          default -> ConsumeFrom.LAST_OFFSET;
+          // The official pull consumers report the last offset whatever their setting is, and
+          // choose
+          // their start themselves. The broker must not store the end offset for them.
+          default -> active ? ConsumeFrom.FIRST_OFFSET : ConsumeFrom.LAST_OFFSET;
         },
         data.objects("subscriptionDataSet").stream()
             .map(HeartbeatBodyParser::subscription)
