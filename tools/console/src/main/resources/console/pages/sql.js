@@ -1,7 +1,7 @@
 // @ts-check
 import {path, request} from '../app/api.js';
 import {t} from '../app/i18n.js';
-import {html, useEffect, useRef, useState} from '../app/preact.js';
+import {html, useLayoutEffect, useRef, useState} from '../app/preact.js';
 import {go, href, route} from '../app/router.js';
 import {store, useStore} from '../app/store.js';
 import {useApi} from '../app/use-api.js';
@@ -58,7 +58,7 @@ function ScriptEditor({saved}) {
       start(script, false);
     }
   };
-  useEffect(() => {
+  useLayoutEffect(() => {
     if (area.current && trial?.error) {
       selectPlace(area.current, trial.error.message);
     }

@@ -111,6 +111,14 @@ groups:
         annotations:
           summary: "starts and answers of sagas wait to be read on {{ $labels.instance }}"
           runbook: docs/operating/alerts.md#escrowmqsagasstalled
+      - alert: EscrowMQJobUnhealthy
+        expr: max without (instance) (escrowmq_job_unhealthy) > 0
+        for: 5m
+        labels:
+          severity: page
+        annotations:
+          summary: "SQL job {{ $labels.name }} does not run, or cannot deliver"
+          runbook: docs/operating/alerts.md#escrowmqjobunhealthy
       - alert: EscrowMQStreamParked
         expr: sum without (instance, broker) (escrowmq_stream_parked_tasks) > 0
         for: 5m

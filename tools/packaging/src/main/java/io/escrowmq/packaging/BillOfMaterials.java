@@ -42,7 +42,13 @@ final class BillOfMaterials {
 
       `jdbi3-core` contains the ANTLR 4 runtime under the licence in `BSD-3-Clause.txt`.
       Copyright (c) 2012-2017 The ANTLR Project. All rights reserved.
+
+      `re2j` derives from the Go library, whose licence is the one in `BSD-3-Clause.txt`.
+      Copyright (c) 2009 The Go Authors. All rights reserved.
       """;
+
+  /** Other names of the three-clause BSD licence, which CycloneDX does not recognize. */
+  private static final Set<String> BSD_3_CLAUSE_NAMES = Set.of("Go License");
 
   private final ObjectNode list;
   private final Map<String, String> licenceTexts = new TreeMap<>();
@@ -117,6 +123,7 @@ final class BillOfMaterials {
         known = true;
         licenceTexts.put(names.getLast(), new String(bytes, StandardCharsets.UTF_8));
       }
+      known |= BSD_3_CLAUSE_NAMES.contains(names.getLast());
       if (licence instanceof ObjectNode object) {
         object.remove("text");
       }

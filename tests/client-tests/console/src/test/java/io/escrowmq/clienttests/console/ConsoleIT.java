@@ -231,6 +231,8 @@ final class ConsoleIT {
     browser.open("sql");
     browser.write("script", "SELECT nothing FROM orders");
     browser.click("Try");
+    // The first request starts the planner.
+    await().atMost(Duration.ofMinutes(3)).until(() -> browser.shows(By.className("problem")));
     browser.sees("line 1, column 8");
     browser.press("note"); // replaces the marked word
     browser.click("Try");
