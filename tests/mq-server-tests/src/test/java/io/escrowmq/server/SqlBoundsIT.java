@@ -81,8 +81,10 @@ final class SqlBoundsIT {
   }
 
   @Test
-  void deeplyNestedExpressionsAreRejectedAndThePlannerRecovers() {
+  void deeplyNestedExpressionsAreRejectedAndThePlannerRecovers() throws Exception {
     server.send("numbers", "{'n':5}");
+    // Unlike the command line, this request has no timeout for the planner's start.
+    assertThat(server.get("/api/v1/topics/numbers/columns")).contains("CREATE TABLE");
     assertThat(
             server.mq(
                 ADMIN,
