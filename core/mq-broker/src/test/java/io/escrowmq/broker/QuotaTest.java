@@ -92,6 +92,18 @@ final class QuotaTest {
   }
 
   @Test
+  void noSendOvertakesARefusedOne() {
+    quotas().put(ORDERS, new QuotaLimits(Map.of(QuotaKind.MESSAGES_IN, 20L)));
+    List<String> bodies = IntStream.range(0, 300).mapToObj(Integer::toString).toList();
+    for (String body : bodies) {
+      var _ = fixture.broker.sending().send(Requests.to("orders").queue(0).body(body).build());
+      fixture.pass(Duration.ofMillis(1));
+    }
+    List<String> stored = fixture.bodies("orders", 0);
+    assertThat(stored).hasSizeBetween(40, 50).isEqualTo(bodies.subList(0, stored.size()));
+  }
+
+  @Test
   void sendersThatWaitAreSlowedToTheQuotaWithoutErrors() {
     limit(ORDERS, QuotaKind.MESSAGES_IN, 100);
     assertThat(rate(8, () -> send("ann", "orders").thenApply(_ -> 1)))

@@ -208,6 +208,20 @@ final class TopicBlocksTest {
   }
 
   @Test
+  void aCompactedTopicKeepsItsQueues() {
+    fixture.broker.topics().createOrUpdate(TopicRetentionTest.config("t", 4, COMPACTED));
+    for (int queues : List.of(2, 6)) {
+      assertThatExceptionOfType(BrokerException.class)
+          .isThrownBy(() ->
+              fixture
+                  .broker
+                  .topics()
+                  .createOrUpdate(TopicRetentionTest.config("t", queues, COMPACTED)))
+          .withMessageContaining("must keep its 4 queues");
+    }
+  }
+
+  @Test
   void theBrokerChoosesOneQueueForAKey() {
     fixture.broker.topics().createOrUpdate(TopicRetentionTest.config("t", 8, COMPACTED));
     assertThat(

@@ -78,7 +78,9 @@ record DataLossInspection(BrokerServices broker, BrokerInspection inspection) {
         Code.UNREAD_DELETED,
         new FindingSubject(it.messages(), group.isEmpty() ? it.topic() : group, it.sinceMs()),
         group.isEmpty()
-            ? what + " were deleted by retention before any consumer group had read them"
+            ? what
+                + (it.messages() == 1 ? " was" : " were")
+                + " deleted by retention before any consumer group had read them"
             : group + " lost " + what + ": deleted by retention before the group had read them",
         group.isEmpty() ? DetailsLink.topic(it.topic()) : DetailsLink.group(group));
   }

@@ -2,9 +2,9 @@ package io.escrowmq.server.rest;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.escrowmq.broker.settings.TopicNames;
+import io.escrowmq.broker.topics.TopicAttributes;
 import io.escrowmq.server.overview.TopicBacklog;
 import io.escrowmq.server.overview.TopicConsumerGroups;
-import io.escrowmq.server.retention.RetentionChange;
 import io.escrowmq.server.retention.RetentionLoss;
 import io.escrowmq.server.retention.RetentionView;
 import io.escrowmq.server.retention.TopicRetentionAdmin;
@@ -134,18 +134,6 @@ final class TopicController {
       List<TopicReader> readers,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long sizeBytes) {}
 
-  /** The requested settings of a topic. An absent setting keeps its value or gets the default. */
-  record TopicWish(
-      @Nullable String name,
-      @Nullable Integer queues,
-      @Nullable Integer readQueues,
-      @Nullable Integer writeQueues,
-      @Nullable Boolean readable,
-      @Nullable Boolean writable,
-      @Nullable Boolean ordered,
-      @Nullable Map<String, String> attributes,
-      @Nullable RetentionChange retention) {}
-
   /**
    * The filter for topics.
    *
@@ -174,7 +162,7 @@ final class TopicController {
   @GetMapping
   @AnsweredBy(AnsweredBy.RouteTarget.THIS_SERVER_FOR_ALL)
   Topics list(TopicQuery query) {
-    boolean system = orDefault(query.system(), query.limit() == null);
+    boolean system = Objects.requireNonNullElse(query.system(), query.limit() == null);
     List<TopicConfig> all =
         brokerResolver.current().topics().list().stream()
             .filter(topic -> system || !isSystem(topic.name()))
@@ -277,7 +265,7 @@ final class TopicController {
           "Topic " + name + " already exists",
           "Change it with PUT /api/v1/topics/" + name + ".");
     }
-    TopicConfig created = merged(TopicConfig.of(name, defaultQueues), request);
+    TopicConfig created = request.applyTo(TopicConfig.of(name, defaultQueues));
     brokerResolver.current().topics().createOrUpdate(created);
     return ResponseEntity.created(URI.create("/api/v1/topics/" + name)).body(view(created));
   }
@@ -348,7 +336,8 @@ final class TopicController {
   ResponseEntity<TopicAnswer> put(
       @PathVariable String name, ChangeOptions options, @RequestBody TopicWish request) {
     Optional<TopicConfig> before = find(name);
-    TopicConfig requested = merged(before.orElse(TopicConfig.of(name, defaultQueues)), request);
+    TopicConfig requested = request.applyTo(before.orElse(TopicConfig.of(name, defaultQueues)));
+    TopicAttributes.check(requested, before.orElse(null));
     int unread = before.isPresent() ? queuesWithUnread(before.get(), requested.readQueues()) : 0;
     String note = null;
     if (unread > requested.readQueues()) {
@@ -396,7 +385,13 @@ final class TopicController {
 
   private TopicLoss lossOfChange(
       Optional<TopicConfig> before, TopicConfig after, @Nullable String note) {
-    TopicLoss hidden = loss(before.orElse(after), after.readQueues(), note);
+    TopicLoss hidden =
+        loss(
+            before.orElse(after),
+            after.readQueues(),
+            note != null
+                ? note
+                : before.flatMap(it -> retention.conversionWarning(it, after)).orElse(null));
     return before
         .flatMap(it -> retention.preview(report(), it, after))
         .map(hidden::plus)
@@ -410,9 +405,12 @@ final class TopicController {
   /** Returns the loss that results from removing the given queue and all higher queues. */
   private TopicLoss loss(TopicConfig topic, int fromQueue, @Nullable String note) {
     TopicBacklog topicBacklog = TopicBacklog.of(brokerResolver.current(), topic.name());
+    long messages = messages(topic, fromQueue);
+    // The backlog counts offsets, which in a compacted topic exceed the messages.
+    long unread = IntStream.range(fromQueue, queues(topic)).mapToLong(topicBacklog::inQueue).sum();
     return new TopicLoss(
-        messages(topic, fromQueue),
-        IntStream.range(fromQueue, queues(topic)).mapToLong(topicBacklog::inQueue).sum(),
+        messages,
+        TopicAttributes.compaction(topic).isPresent() ? Math.min(unread, messages) : unread,
         brokerResolver.current().operations().groups().consuming(topic.name()),
         note,
         null);
@@ -461,29 +459,6 @@ final class TopicController {
     }
     brokerResolver.current().topics().delete(name);
     return ResponseEntity.noContent().build();
-  }
-
-  private static TopicConfig merged(TopicConfig before, TopicWish request) {
-    boolean readable = orDefault(request.readable(), before.readable());
-    boolean writable = orDefault(request.writable(), before.writable());
-    int permission =
-        (before.permission() & TopicConfig.INHERIT)
-            | (readable ? TopicConfig.READ : 0)
-            | (writable ? TopicConfig.WRITE : 0);
-    Map<String, String> attributes = orDefault(request.attributes(), before.attributes());
-    RetentionChange change = request.retention();
-    return new TopicConfig(
-        before.name(),
-        orDefault(request.readQueues(), orDefault(request.queues(), before.readQueues())),
-        orDefault(request.writeQueues(), orDefault(request.queues(), before.writeQueues())),
-        permission,
-        before.systemFlag(),
-        orDefault(request.ordered(), before.ordered()),
-        change == null ? attributes : change.applyTo(attributes));
-  }
-
-  private static <T> T orDefault(@Nullable T requested, T otherwise) {
-    return requested == null ? otherwise : requested;
   }
 
   private TopicConfig existing(String name) {

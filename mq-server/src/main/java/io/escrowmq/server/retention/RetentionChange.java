@@ -100,6 +100,10 @@ public record RetentionChange(
   }
 
   private static Optional<String> hours(String text) {
+    if (text.equals("-1")) {
+      throw new IllegalArgumentException(
+          "Use forever for no limit, or default for the store's retention");
+    }
     Duration age = text.equals("forever") ? TopicAttributes.FOREVER : DurationParser.parse(text);
     if (age.toHours() < 1
         || !age.equals(Duration.ofHours(age.toHours()))
@@ -112,7 +116,7 @@ public record RetentionChange(
   }
 
   private static Optional<String> bytes(String text) {
-    if (text.equals("none")) {
+    if (text.equals("none") || text.equals("-1")) {
       return Optional.empty();
     }
     long bytes = SizeParser.parse(text);

@@ -41,6 +41,19 @@ public record TopicRetentionAdmin(RetentionPolicy store, Optional<ArchiveOptions
         .map(preview -> RetentionLoss.of(view(after), needsConfirmation(before, after), preview));
   }
 
+  /** Warns of keys on several queues, if the change starts compaction or gives it another key. */
+  public Optional<String> conversionWarning(TopicConfig before, TopicConfig after) {
+    var key = CleanupPolicy.of(after).keySource();
+    return key.isPresent()
+            && !key.equals(CleanupPolicy.of(before).keySource())
+            && before.readQueues() > 1
+        ? Optional.of(
+            "Each queue is compacted by itself. If producers have spread a key over several queues,"
+                + " each keeps a value that no later message or tombstone removes;"
+                + " copy such a topic into a new compacted topic instead.")
+        : Optional.empty();
+  }
+
   /** Whether the change shortens a limit, or turns compaction on or off. */
   public boolean needsConfirmation(TopicConfig before, TopicConfig after) {
     return CleanupPolicy.of(after)

@@ -524,6 +524,7 @@ final class OperatorApiIT {
             "New retention: forever, compacted",
             "Deletes 2 messages, 1 of them unread",
             "not read by kept-reader: 1",
+            "Each queue is compacted by itself",
             "Oldest remaining message: 20");
     assertThat(CliRun.of("topic", "update", "kept", "--retention=30d", data).err())
         .contains("kept was not changed", "--yes");

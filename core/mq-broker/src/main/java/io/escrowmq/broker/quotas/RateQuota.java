@@ -42,6 +42,7 @@ final class RateQuota {
   private final TokenBucket bytes;
   private long usedNanos;
   private int openReads;
+  private long refusingUntilMs = Long.MIN_VALUE;
 
   /** The mean size of the last counted messages; until then, a pop gets one message. */
   private long messageBytes = Long.MAX_VALUE;
@@ -57,6 +58,7 @@ final class RateQuota {
   synchronized void setLimits(QuotaLimits limits) {
     messages.setLimit(limits.of(messages.kind));
     bytes.setLimit(limits.of(bytes.kind));
+    refusingUntilMs = Long.MIN_VALUE;
   }
 
   /** Returns the milliseconds until the debt is repaid, and counts a delay if there is a debt. */
@@ -77,6 +79,19 @@ final class RateQuota {
   /** Whether the debt is too large for a further request. */
   boolean isExhausted() {
     return debtMs() > MAX_DELAY_MS;
+  }
+
+  /**
+   * Whether to refuse a send. The sends behind a refused one are refused too, until its client has
+   * the refusal; otherwise they would overtake it. The debt outlasts that time, so no quota is
+   * lost.
+   */
+  synchronized boolean refusesSend() {
+    long nowMs = time.steadyMs();
+    if (nowMs >= refusingUntilMs && isExhausted()) {
+      refusingUntilMs = nowMs + REFUSAL_DELAY_MS;
+    }
+    return nowMs < refusingUntilMs;
   }
 
   /** Counts a request, and returns the milliseconds by which to delay it. */

@@ -32,7 +32,7 @@ final class RequestThrottler implements AutoCloseable {
   /** Starts a send at once, so that sends keep their order, and delays its response. */
   <T> CompletionStage<T> send(
       RateQuota quota, long messages, long bytes, Supplier<CompletionStage<T>> send) {
-    if (quota.isExhausted()) {
+    if (quota.refusesSend()) {
       return refuse(quota);
     }
     long delayMs = quota.charge(messages, bytes);
@@ -48,7 +48,7 @@ final class RequestThrottler implements AutoCloseable {
       long bytes,
       SendRequest request,
       Function<SendRequest, CompletionStage<T>> send) {
-    if (quota.isExhausted()) {
+    if (quota.refusesSend()) {
       return refuse(quota);
     }
     long delayMs = quota.charge(1, bytes);

@@ -43,6 +43,20 @@ public final class CompactionKeys {
     };
   }
 
+  /** Rejects a change that would move a compacted topic's keys to other queues, or hide keys. */
+  static void requireSameQueues(TopicConfig before, TopicConfig after) {
+    if (TopicAttributes.compactionKey(before).isPresent()
+        && TopicAttributes.compactionKey(after).isPresent()
+        && (after.writeQueues() != before.writeQueues()
+            || after.readQueues() < before.readQueues())) {
+      throw new BrokerException(
+          ErrorCode.INVALID_PARAMETER,
+          "the compacted topic %s must keep its %s queues: a key that changes its queue keeps its old value"
+              .formatted(before.name(), before.writeQueues()),
+          "Create a topic with the new number of queues, and copy the messages into it.");
+    }
+  }
+
   private static BrokerException refusal(TopicConfig topic, String fault, String remedy) {
     return new BrokerException(
         ErrorCode.MESSAGE_ILLEGAL,

@@ -80,6 +80,9 @@ public final class TopicAttributes {
    * an earlier release has stored does not prevent other changes.
    */
   public static void check(TopicConfig topic, @Nullable TopicConfig before) {
+    if (before != null) {
+      CompactionKeys.requireSameQueues(before, topic);
+    }
     List<Problem> known = before == null ? List.of() : problems(before);
     for (Problem problem : problems(topic)) {
       if (!known.contains(problem)) {

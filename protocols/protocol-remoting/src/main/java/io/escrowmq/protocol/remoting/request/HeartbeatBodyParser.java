@@ -38,8 +38,7 @@ final class HeartbeatBodyParser {
           case "CONSUME_FROM_FIRST_OFFSET", "CONSUME_FROM_MIN_OFFSET" -> ConsumeFrom.FIRST_OFFSET;
           case "CONSUME_FROM_TIMESTAMP" -> ConsumeFrom.TIMESTAMP;
           // The official pull consumers report the last offset whatever their setting is, and
-          // choose
-          // their start themselves. The broker must not store the end offset for them.
+          // choose their start themselves. The broker must not store the end offset for them.
           default -> active ? ConsumeFrom.FIRST_OFFSET : ConsumeFrom.LAST_OFFSET;
         },
         data.objects("subscriptionDataSet").stream()

@@ -1,0 +1,41 @@
+package io.escrowmq.server.rest;
+
+import static java.util.Objects.requireNonNullElse;
+
+import io.escrowmq.server.retention.RetentionChange;
+import io.escrowmq.spi.protocol.TopicConfig;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** The requested settings of a topic. An absent setting keeps its value or gets the default. */
+record TopicWish(
+    @Nullable String name,
+    @Nullable Integer queues,
+    @Nullable Integer readQueues,
+    @Nullable Integer writeQueues,
+    @Nullable Boolean readable,
+    @Nullable Boolean writable,
+    @Nullable Boolean ordered,
+    @Nullable Map<String, String> attributes,
+    @Nullable RetentionChange retention) {
+
+  /** Returns the configuration with the requested settings. */
+  TopicConfig applyTo(TopicConfig before) {
+    boolean readable = requireNonNullElse(readable(), before.readable());
+    boolean writable = requireNonNullElse(writable(), before.writable());
+    int permission =
+        (before.permission() & TopicConfig.INHERIT)
+            | (readable ? TopicConfig.READ : 0)
+            | (writable ? TopicConfig.WRITE : 0);
+    Map<String, String> attributes = requireNonNullElse(attributes(), before.attributes());
+    RetentionChange change = retention();
+    return new TopicConfig(
+        before.name(),
+        requireNonNullElse(readQueues(), requireNonNullElse(queues(), before.readQueues())),
+        requireNonNullElse(writeQueues(), requireNonNullElse(queues(), before.writeQueues())),
+        permission,
+        before.systemFlag(),
+        requireNonNullElse(ordered(), before.ordered()),
+        change == null ? attributes : change.applyTo(attributes));
+  }
+}
