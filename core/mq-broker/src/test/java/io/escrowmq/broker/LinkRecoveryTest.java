@@ -232,6 +232,31 @@ final class LinkRecoveryTest {
     assertThat(shop.bodies(SALES)).containsExactly("waiting");
   }
 
+  @Test
+  void aTombstoneOutlivesItsRetentionUntilTheLinkHasCopiedIt() {
+    Map<String, String> compacted =
+        Map.of("cleanup.policy", "COMPACTION", "delete.retention.ms", "60000");
+    shop.broker
+        .topics()
+        .createOrUpdate(
+            new TopicConfig(
+                SALES, 2, 2, TopicConfig.READ | TopicConfig.WRITE, 0, false, compacted));
+    shop.broker.linkEngine().configure("shop", "", Map.of("centre", List.of(SALES)), List.of());
+    shop.send(Requests.to(SALES).property("KEYS", "a").body("value"));
+    sendAndCopy();
+    shop.send(
+        Requests.to(SALES).property("KEYS", "a").property("TOMBSTONE", "true").body("deletion"));
+    shop.send(Requests.to(SALES).property("KEYS", "b").body("other"));
+    shop.scheduler.advance(Duration.ofMinutes(70));
+    sendAndCopy();
+    assertCentreHas("value", "deletion", "other");
+
+    shop.scheduler.advance(Duration.ofMinutes(70));
+    assertThat(shop.broker.offsets().look(FIRST_QUEUE, 0, 10))
+        .extracting(it -> it.queueOffset())
+        .containsExactly(2L);
+  }
+
   private void passOneDay() {
     shop.time.advance(Duration.ofDays(1));
     shop.storage.maintenance().retain();

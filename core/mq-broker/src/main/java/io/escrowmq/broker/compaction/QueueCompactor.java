@@ -34,6 +34,16 @@ public record QueueCompactor(BlockStorage storage, RetentionClock clock, long ma
    */
   public OptionalLong compact(
       QueueId queue, CompactionPolicy policy, long passStartMs, BooleanSupplier cancelled) {
+    return compactBelow(queue, Long.MAX_VALUE, policy, passStartMs, cancelled);
+  }
+
+  /** Like {@link #compact}, but leaves the messages from {@code endOffset} on for a later round. */
+  public OptionalLong compactBelow(
+      QueueId queue,
+      long endOffset,
+      CompactionPolicy policy,
+      long passStartMs,
+      BooleanSupplier cancelled) {
     CompactionProgress stored =
         CompactionProgress.load(storage.tables(), queue, policy.keySource());
     CompactionProgress progress =
@@ -42,7 +52,7 @@ public record QueueCompactor(BlockStorage storage, RetentionClock clock, long ma
     long from = Math.max(bounds.min(), progress.cleanOffset());
     long beforeMs = Math.min(passStartMs, clock.storedBefore(policy.minLag()));
     long to = from < bounds.max() ? storage.log().offsetAt(queue, beforeMs) : from;
-    QueueBounds dirty = new QueueBounds(from, Math.max(from, to));
+    QueueBounds dirty = new QueueBounds(from, Math.max(from, Math.min(to, endOffset)));
     boolean dirtyDue = dirty.size() > 0 && isDue(queue, dirty, policy);
     if (!dirtyDue && progress.equals(stored)) {
       return OptionalLong.empty();

@@ -143,11 +143,17 @@ public final class TopicCleaner {
         "compacting queue " + queue,
         () ->
             compactor
-                .compact(queue, policy, passStartMs, cancelled)
+                .compactBelow(queue, firstKeptOffset(queue), policy, passStartMs, cancelled)
                 .ifPresent(removed -> {
                   removedMessages.add(removed);
                   waiting.add(queue);
                 }));
+  }
+
+  /** If a tombstone expired before a link copied it, the receiver would keep the key for good. */
+  private long firstKeptOffset(QueueId queue) {
+    long end = storage.log().bounds(queue).max();
+    return retention.readers().keptFrom(Map.of(queue, end)).getOrDefault(queue, Long.MAX_VALUE);
   }
 
   private boolean needsBlocks(String topic) {
