@@ -31,20 +31,18 @@ record ArchiveQueueReaders(ArchiveContext context, ArchiveWorker worker, QueueRe
 
   @Override
   public Map<QueueId, Long> keptFrom(Map<QueueId, Long> expiringBelow) {
-    Map<QueueId, Long> kept = new HashMap<>();
-    Map<QueueId, Long> others = new HashMap<>();
+    Map<QueueId, Long> others = new HashMap<>(expiringBelow);
+    others.keySet().removeIf(queue -> context.policy().isArchived(queue.topic()));
+    Map<QueueId, Long> kept = new HashMap<>(others.isEmpty() ? Map.of() : broker.keptFrom(others));
     expiringBelow.forEach((queue, end) -> {
+      // The broker can take minutes, during which a topic's compaction may be turned off.
+      boolean archived = !others.containsKey(queue) || context.policy().isArchived(queue.topic());
       long uploaded = context.catalog().range(queue).max();
-      if (!context.policy().isArchived(queue.topic())) {
-        others.put(queue, end);
-      } else if (uploaded < end) {
-        kept.put(queue, uploaded);
+      if (archived && uploaded < end) {
+        kept.merge(queue, uploaded, Math::min);
         worker.requestUpload(queue, end);
       }
     });
-    if (!others.isEmpty()) {
-      broker.keptFrom(others).forEach((queue, offset) -> kept.merge(queue, offset, Math::min));
-    }
     return kept;
   }
 

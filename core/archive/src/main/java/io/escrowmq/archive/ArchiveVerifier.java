@@ -5,18 +5,29 @@ import io.escrowmq.archive.bucket.StoredObject;
 import io.escrowmq.archive.catalog.ObjectRow;
 import io.escrowmq.archive.catalog.StoreRow;
 import io.escrowmq.archive.catalog.TopicRow;
+import io.escrowmq.archive.format.MessageBlock;
+import io.escrowmq.archive.format.MessageIdentity;
 import io.escrowmq.archive.format.ObjectIndex;
 import io.escrowmq.archive.format.ObjectName;
 import io.escrowmq.archive.format.ObjectReader;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 
 /** Compares a topic's objects with their rows, one page in each call. Blocks. */
 record ArchiveVerifier(ArchiveContext context, TopicRow topic) {
 
   private static final int MAX_PAGE_OBJECTS = 64;
   private static final long MAX_PAGE_BYTES = 32 << 20;
+
+  /** The number of listed objects that are searched for the messages of an unknown object. */
+  private static final int MAX_COMPARED_OBJECTS = 16;
+
   private static final int WHOLE_OBJECT = -2;
 
   VerificationPage verify(long fromNumber, boolean deleteUnknown) {
@@ -95,9 +106,42 @@ record ArchiveVerifier(ArchiveContext context, TopicRow topic) {
     return name.number() >= topic.firstNumber() && row(name.number()).name().equals(name);
   }
 
-  /** An object of an earlier generation may have the only copy of messages newer than a backup. */
+  /**
+   * An object of an earlier generation may have the only copy of messages newer than a backup. So
+   * may an object of this generation, if the database has gone back in time.
+   */
   private boolean isAbandonedUpload(StoredObject object) {
-    return ObjectName.parse(object.name()).filter(this::isOwn).isPresent();
+    return ObjectName.parse(object.name())
+        .filter(name -> isOwn(name) && isRedundant(object, name.number()))
+        .isPresent();
+  }
+
+  /** Whether every message of an unknown object can be read from the listed objects. */
+  private boolean isRedundant(StoredObject object, long number) {
+    ObjectReader unknown = new ObjectReader(context.bucket(), object);
+    try {
+      Map<ObjectReader, ObjectIndex> listed =
+          LongStream.range(Math.max(number, topic.firstNumber()), topic.nextNumber())
+              .limit(MAX_COMPARED_OBJECTS)
+              .mapToObj(it -> context.reader(topic.topic(), row(it)))
+              .collect(Collectors.toMap(it -> it, ObjectReader::index));
+      return unknown.index().blocks().stream().allMatch(it -> isCopied(unknown.block(it), listed));
+    } catch (ArchiveException e) {
+      if (e.reason() != ArchiveException.Reason.DAMAGED) {
+        throw e;
+      }
+      return false;
+    }
+  }
+
+  private static boolean isCopied(MessageBlock block, Map<ObjectReader, ObjectIndex> listed) {
+    Set<MessageIdentity> copies = new HashSet<>();
+    listed.forEach((reader, index) ->
+        index.blocks().stream()
+            .filter(block.entry()::overlaps)
+            .flatMap(it -> reader.block(it).messages())
+            .forEach(message -> copies.add(MessageIdentity.of(message))));
+    return block.messages().map(MessageIdentity::of).allMatch(copies::contains);
   }
 
   private boolean isOwn(ObjectName name) {

@@ -45,6 +45,7 @@ final class ArchiveFixture implements AutoCloseable, QueueReaders {
   final Map<QueueId, QueueBounds> reportedLost = new HashMap<>();
   final Map<QueueId, Long> kept = new HashMap<>();
   ObjectLock.Mode lock = ObjectLock.Mode.OFF;
+  Runnable duringKeptFrom = () -> {};
   long localBytes = Long.MAX_VALUE;
   InMemoryStorage engine = InMemoryStorage.open(settings(), context());
   ArchivedStorage storage;
@@ -160,6 +161,7 @@ final class ArchiveFixture implements AutoCloseable, QueueReaders {
 
   @Override
   public Map<QueueId, Long> keptFrom(Map<QueueId, Long> expiringBelow) {
+    duringKeptFrom.run();
     return kept;
   }
 

@@ -160,4 +160,43 @@ final class ArchiveLifecycleTest {
     assertThat(archive.engine.log().bounds(ORDERS).size()).isZero();
     assertThat(archive.readAll(ORDERS)).isEqualTo(sent.subList(1, 3));
   }
+
+  @Test
+  void aTopicThatBecomesArchivedDuringARetentionRunKeepsItsMessages() {
+    archive.rules.put("orders", new TopicRule(Optional.empty(), true));
+    archive.duringKeptFrom = archive.rules::clear;
+    List<Message> sent = archive.archive(ORDERS, 3);
+    assertThat(archive.readAll(ORDERS)).isEqualTo(sent);
+  }
+
+  @Test
+  void theExportHasTheMessagesThatARewindHasLost() {
+    List<Message> lost = rewindAndReuseOffsets();
+    assertThat(SearchResult.export(archive.bucket).messages()).hasSize(7).containsAll(lost);
+  }
+
+  @Test
+  void anUnknownObjectWithTheOnlyCopyOfAMessageIsNotDeleted() {
+    List<Message> lost = rewindAndReuseOffsets();
+    VerificationPage page = archive.storage.admin().verify("orders", 0, true);
+    assertThat(page.deleted()).as("the object whose message was uploaded again").hasSize(1);
+    assertThat(page.unknown()).hasSize(1);
+    assertThat(SearchResult.export(archive.bucket).messages()).hasSize(7).containsAll(lost);
+  }
+
+  /** Returns the lost messages, whose offsets and times lie within one block of the new history. */
+  private List<Message> rewindAndReuseOffsets() {
+    archive.append(ORDERS, 1);
+    InMemoryStorage earlier =
+        InMemoryStorage.open(StorageSettings.defaults(Path.of("unused")), archive.context());
+    new StoreCopy(archive.engine, earlier, (_, _, _) -> {}).run("the original");
+    archive.pass(MAX_WAIT);
+    List<Message> lost = archive.archive(ORDERS, 2);
+    archive.close();
+    archive.engine = earlier;
+    archive.restart("*");
+    archive.archive(ORDERS, 3);
+    archive.archive(ORDERS, 1);
+    return lost;
+  }
 }

@@ -43,6 +43,11 @@ public record BlockEntry(
     return position + storedBytes;
   }
 
+  /** Whether both blocks have an offset of the same queue in common. */
+  public boolean overlaps(BlockEntry other) {
+    return queue == other.queue && firstOffset < other.endOffset && other.firstOffset < endOffset;
+  }
+
   void write(ByteWriter out) {
     out.number(queue)
         .number(firstOffset)

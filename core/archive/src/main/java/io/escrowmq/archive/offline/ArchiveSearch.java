@@ -6,6 +6,7 @@ import io.escrowmq.archive.bucket.ArchiveException;
 import io.escrowmq.archive.bucket.Bucket;
 import io.escrowmq.archive.bucket.StoredObject;
 import io.escrowmq.archive.format.BlockEntry;
+import io.escrowmq.archive.format.MessageIdentity;
 import io.escrowmq.archive.format.ObjectIndex;
 import io.escrowmq.archive.format.ObjectName;
 import io.escrowmq.archive.format.ObjectReader;
@@ -18,10 +19,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * Reads a topic's messages from the bucket alone. Each message is reported once and each queue in
@@ -38,7 +41,7 @@ public final class ArchiveSearch {
   private final Bucket bucket;
   private final Criteria criteria;
   private final Listener listener;
-  private final Map<StoreQueue, Deque<BlockEntry>> reported = new HashMap<>();
+  private final Map<StoreQueue, Deque<ReportedBlock>> reported = new HashMap<>();
 
   /**
    * The messages to report.
@@ -72,6 +75,8 @@ public final class ArchiveSearch {
   }
 
   private record StoreQueue(String archiveId, int queue) {}
+
+  private record ReportedBlock(ObjectReader reader, BlockEntry entry) {}
 
   private record Candidate(Source source, long number, ObjectReader reader) {}
 
@@ -155,33 +160,30 @@ public final class ArchiveSearch {
   }
 
   private void report(Candidate candidate, BlockEntry block) {
-    Deque<BlockEntry> recent =
+    Deque<ReportedBlock> recent =
         reported.computeIfAbsent(
             new StoreQueue(candidate.source().archiveId(), block.queue()), _ -> new ArrayDeque<>());
-    List<BlockEntry> overlapping =
+    Set<MessageIdentity> duplicates =
         recent.stream()
-            .filter(
-                it -> it.firstOffset() < block.endOffset() && block.firstOffset() < it.endOffset())
+            .filter(it -> it.entry().overlaps(block))
+            .flatMap(it -> it.reader().block(it.entry()).messages())
+            .map(MessageIdentity::of)
+            .collect(Collectors.toSet());
+    List<Message> unreported =
+        candidate
+            .reader()
+            .block(block)
+            .messages()
+            .filter(criteria::matches)
+            .filter(message -> !duplicates.contains(MessageIdentity.of(message)))
             .toList();
-    candidate
-        .reader()
-        .block(block)
-        .messages()
-        .filter(criteria::matches)
-        .filter(message -> overlapping.stream().noneMatch(it -> covers(it, message)))
-        .forEach(message -> listener.onMessage(candidate.source(), message));
-    recent.add(block);
+    unreported.forEach(message -> listener.onMessage(candidate.source(), message));
+    if (!unreported.isEmpty()) {
+      recent.add(new ReportedBlock(candidate.reader(), block));
+    }
     if (recent.size() > MAX_REMEMBERED_BLOCKS) {
       recent.removeFirst();
     }
-  }
-
-  /** Also compares times, because a store that went back in time assigns offsets again. */
-  private static boolean covers(BlockEntry block, Message message) {
-    return block.firstOffset() <= message.queueOffset()
-        && message.queueOffset() < block.endOffset()
-        && block.firstStoreMs() <= message.storeTimeMs()
-        && message.storeTimeMs() <= block.lastStoreMs();
   }
 
   private void reportingDamage(Runnable work) {

@@ -39,7 +39,8 @@ record ExpiringMessageMover(
     expiringBelow.forEach((queue, end) -> {
       if (outlivesStore.test(queue.topic())) {
         kept.put(queue, move(queue, end));
-      } else {
+      } else if (storage.archive().defaultMaxAge(queue.topic()).isEmpty()) {
+        // The blocks of an archived topic expire only by the topic's limits, in TopicRetention.
         expireBlocks(queue, Math.min(end, kept.getOrDefault(queue, end)));
       }
     });
