@@ -9,13 +9,17 @@ import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.escrowmq.sql.row.Row;
 import io.escrowmq.sql.row.RowFormat;
 import io.escrowmq.streams.StreamMessage;
+import java.io.IOException;
 import java.math.BigDecimal;
 import java.nio.charset.Charset;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 import org.apache.calcite.avatica.util.ByteString;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -135,6 +139,27 @@ class TablesTest {
                 .withProperty("m", "2")
                 .withOrderingKey("7%2Fset/2"));
     assertThat(run.read("o")).containsExactly("{'state':'open','ts':'2027-01-01T00:00:00Z'}");
+  }
+
+  @Test
+  void aPrimaryKeyIsTheOrderingKeyAndNeedsAValue() {
+    ScriptRun run =
+        ScriptRun.of(
+            "SET 'on-error' = 'dead-letter'; CREATE TABLE t (k STRING); CREATE TABLE o (k STRING PRIMARY KEY); INSERT INTO o SELECT k FROM t");
+    run.send("t", "input", "{'k':'a/b'}").send("t", "input", "{'k':''}").send("t", "{}");
+    assertThat(run.messages("o")).extracting(StreamMessage::orderingKey).containsExactly("a/b");
+    assertThat(run.streams().deadLetters()).hasSize(2).allMatch(it -> it.contains("PRIMARY KEY"));
+  }
+
+  @Test
+  void theScriptsOfTheReferenceCompile() throws IOException {
+    assertThat(
+            Pattern.compile("(?s)```sql(.*?)```")
+                .matcher(Files.readString(Path.of("../../docs/sql-reference.md")))
+                .results())
+        .isNotEmpty()
+        .allSatisfy(
+            it -> assertThat(Sql.compile("job", it.group(1), List.of()).warnings()).isEmpty());
   }
 
   @Test

@@ -85,7 +85,10 @@ final class AggregateTranslator implements OperatorTranslator {
 
     private Keyed<Row, Row> keyBy(String store, Stream<Row> events) {
       List<Integer> prefix = IntStream.range(0, key.size()).boxed().toList();
-      return events.keyBy(store + "-key", event -> event.select(prefix), RowFormat.INSTANCE);
+      return events.keyBy(
+          context.state().stepName(store, "key"),
+          event -> event.select(prefix),
+          RowFormat.INSTANCE);
     }
 
     private String signature() {

@@ -60,7 +60,8 @@ final class PatternTranslator implements OperatorTranslator {
         input
             .rows()
             .map(row -> row.select(kept), RowFormat.INSTANCE)
-            .keyBy(store + "-key", row -> row.select(key), RowFormat.INSTANCE)
+            .keyBy(
+                context.state().stepName(store, "key"), row -> row.select(key), RowFormat.INSTANCE)
             .inOrder(Duration.ofMillis(input.graceMs()), tieOrder(clause, kept, input))
             .late(context.lateTopic(), context.lateFormat(store, input.select(kept)))
             .process(

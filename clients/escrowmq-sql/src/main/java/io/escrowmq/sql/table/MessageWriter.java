@@ -52,6 +52,10 @@ public final class MessageWriter {
               List.of(),
               Map.of(),
               body(row));
+      if (message.orderingKey().isEmpty() && !table.primaryKey().isEmpty()) {
+        throw new IllegalArgumentException(
+            "the PRIMARY KEY is the empty string, which cannot be an ordering key");
+      }
       for (int index : metadataColumns) {
         Object value = row.get(index);
         message =
