@@ -1129,6 +1129,12 @@
       </modules>
     </profile>
     <profile>
+      <id>flink</id>
+      <modules>
+        <module>benchmarks/flink</module>
+      </modules>
+    </profile>
+    <profile>
       <id>seata</id>
       <modules>
         <module>benchmarks/seata/server</module>
