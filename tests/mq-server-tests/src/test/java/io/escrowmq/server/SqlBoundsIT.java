@@ -81,17 +81,17 @@ final class SqlBoundsIT {
   }
 
   @Test
-  void deeplyNestedExpressionsAreRejectedAndThePlannerRecovers() throws Exception {
+  void nestedExpressionsRunUpToTheLimitAndAreRefusedBeyondIt() throws Exception {
     server.send("numbers", "{'n':5}");
     // Unlike the command line, this request has no timeout for the planner's start.
     assertThat(server.get("/api/v1/topics/numbers/columns")).contains("CREATE TABLE");
-    assertThat(
-            server.mq(
-                ADMIN,
-                "sql try -e",
-                "SELECT " + "NULLIF(".repeat(28) + "n" + ", 1)".repeat(28) + " AS m FROM numbers"))
-        .startsWith("2 ");
+    assertThat(server.admin("sql try -e", nestedNullIf(28))).contains("m\n5\n");
+    assertThat(server.mq(ADMIN, "sql try -e", nestedNullIf(33))).startsWith("2 ").contains("32");
     assertThat(server.admin("sql try -e", "SELECT n + 1 AS m FROM numbers")).contains("m\n6\n");
+  }
+
+  private static String nestedNullIf(int depth) {
+    return "SELECT " + "NULLIF(".repeat(depth) + "n" + ", 1)".repeat(depth) + " AS m FROM numbers";
   }
 
   @ParameterizedTest
