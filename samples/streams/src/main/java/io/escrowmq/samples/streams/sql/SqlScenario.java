@@ -29,8 +29,8 @@ import tools.jackson.databind.json.JsonMapper;
  */
 final class SqlScenario implements AutoCloseable {
   private static final List<String> JOBS = List.of("fraud", "books");
-  private static final int RESULTS_BETWEEN_FAULTS = 10;
-  private static final long STEP_INTERVAL_MS = 100;
+  private static final int RESULTS_BETWEEN_FAULTS = 4;
+  private static final long STEP_INTERVAL_MS = 250;
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
   private static final JsonMapper JSON = new JsonMapper();
 
@@ -123,10 +123,27 @@ final class SqlScenario implements AutoCloseable {
     }
     return !List.of(
             complete,
+            hasMessages("alerts", traffic.alerts().size()),
+            hasMessages("unpaid", traffic.unpaid().size()),
+            hasMessages("revenue", traffic.revenue().size()),
             compare("alerts at the web hook", traffic.alerts(), destinations.alerts()),
             compare("unpaid orders in the database", traffic.unpaid(), destinations.unpaid()),
             compare("daily totals in the database", traffic.revenue(), destinations.revenue()))
         .contains(false);
+  }
+
+  /** The destinations drop repeated ids and keys, so they would hide some duplicates in a topic. */
+  private boolean hasMessages(String topic, int expected) {
+    long actual =
+        JSON.readTree(servers.get(0).get("/api/v1/topics/" + topic)).path("messages").asLong(-1);
+    out.printf(
+        Locale.ROOT,
+        "%6d messages in the topic %s, %d in the recount: %s%n",
+        actual,
+        topic,
+        expected,
+        actual == expected ? "equal" : "DIFFERENT");
+    return actual == expected;
   }
 
   private boolean hasNoLag() {

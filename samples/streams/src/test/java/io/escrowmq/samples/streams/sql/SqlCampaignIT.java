@@ -12,11 +12,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -29,9 +32,36 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class SqlCampaignIT {
   private static final int KILLS = Integer.getInteger("escrowmq.rounds", 70);
 
+  private static String classCacheOption;
+
   private final long seed = Long.getLong("escrowmq.seed", System.nanoTime());
   private final Path folder = ServerProcess.newFolder("sql-campaign").toAbsolutePath();
   private final List<ServerProcess> servers = new ArrayList<>();
+
+  /** Records a class cache (JEP 483), because the campaign starts hundreds of workers. */
+  @BeforeAll
+  static void recordWorkerClasses(@TempDir Path caches) throws Exception {
+    classCacheOption = "-XX:AOTCacheOutput=" + caches.resolve("%p.aot");
+    SqlCampaignIT training = new SqlCampaignIT();
+    try (DemoDestinations destinations = new DemoDestinations(training.folder);
+        SqlScenario scenario = training.start(List.of(List.of()), destinations)) {
+      assertThat(scenario.finish()).as("results without faults").isTrue();
+      ServerProcess server = training.servers.get(0);
+      ProcessHandle worker = SqlScenario.workerOf(server).orElseThrow();
+      worker
+          .parent()
+          .orElseThrow()
+          .children()
+          .filter(it -> !it.equals(worker))
+          .forEach(ProcessHandle::destroyForcibly);
+      // A server that stops gracefully would not give its worker the time to write the cache.
+      server.kill();
+      await().atMost(Duration.ofMinutes(5)).until(() -> worker.info().command().isEmpty());
+      classCacheOption = "-XX:AOTCache=" + caches.resolve("pid" + worker.pid() + ".aot");
+    } finally {
+      training.stopServers();
+    }
+  }
 
   @AfterEach
   void stopServers() {
@@ -40,13 +70,14 @@ final class SqlCampaignIT {
 
   @Test
   void resultsAreExactOnTheCommitlog() throws Exception {
-    assertExact(List.of(List.of()));
+    assertExact("commitlog", List.of(List.of()));
   }
 
   @Test
   void resultsAreExactOnPostgres() throws Exception {
     try (DevPostgres postgres = DevPostgres.start()) {
       assertExact(
+          "PostgreSQL",
           List.of(
               List.of(
                   "--escrowmq.storage.type=jdbc",
@@ -56,7 +87,7 @@ final class SqlCampaignIT {
 
   @Test
   void resultsAreExactOnThreeReplicatingServers() throws Exception {
-    assertExact(MemberSettings.of(3));
+    assertExact("raft", MemberSettings.of(3));
   }
 
   /** Shows that the comparison detects duplicates, and that the inbox prevents them. */
@@ -80,7 +111,7 @@ final class SqlCampaignIT {
     }
   }
 
-  private void assertExact(List<List<String>> members) throws Exception {
+  private void assertExact(String engine, List<List<String>> members) throws Exception {
     Random random = new Random(seed);
     try (DemoDestinations destinations = new DemoDestinations(folder);
         SqlScenario scenario = start(members, destinations)) {
@@ -101,6 +132,7 @@ final class SqlCampaignIT {
         scenario.inject(
             random.nextBoolean() ? Fault.KILL_WORKER : Fault.KILL_SERVER,
             working.get(random.nextInt(working.size())));
+        System.out.printf("%s: %d of %d kills%n", engine, kill + 1, KILLS);
       }
       assertThat(scenario.finish()).as("seed %d", seed).isTrue();
     }
@@ -109,22 +141,22 @@ final class SqlCampaignIT {
   private SqlScenario start(List<List<String>> members, DemoDestinations destinations)
       throws Exception {
     System.out.println("seed " + seed);
+    List<CompletableFuture<ServerProcess>> starting = new ArrayList<>();
     for (List<String> member : members) {
       List<String> settings = new ArrayList<>(member);
       settings.addAll(
           List.of(
               destinations.setting(),
               "--escrowmq.jobs.plan-timeout=2m",
-              "--escrowmq.jobs.java-options=-XX:TieredStopAtLevel=1"));
-      servers.add(
-          ServerProcess.launch(
-              Path.of(System.getProperty("java.home"), "bin", "java"),
-              ServerProcess.jar(),
-              folder.resolve("server-" + servers.size()),
-              List.of("-Xmx512m", "-XX:TieredStopAtLevel=1"),
-              settings));
+              "--escrowmq.jobs.java-options=-XX:TieredStopAtLevel=1 " + classCacheOption));
+      Path data = folder.resolve("server-" + starting.size());
+      // Replicating servers wait for each other.
+      starting.add(
+          CompletableFuture.supplyAsync(
+              () -> ServerProcess.startQuickly(ServerProcess.jar(), data, settings),
+              task -> new Thread(task).start()));
     }
-    servers.forEach(ServerProcess::awaitReady);
+    starting.forEach(server -> servers.add(server.join()));
     SqlScenario scenario = new SqlScenario(servers, destinations, seed, System.out);
     scenario.start();
     return scenario;
