@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.escrowmq.sql.operator.TranslationContext;
 import io.escrowmq.sql.row.JavaValues;
 import io.escrowmq.sql.row.Row;
-import io.escrowmq.sql.script.Position;
+import io.escrowmq.sql.script.ScriptPosition;
 import io.escrowmq.sql.script.TableDefinition;
 import io.escrowmq.sql.script.TagFilter;
 import io.escrowmq.sql.table.BodyCodec;
@@ -59,7 +59,7 @@ public final class CompiledScript {
     for (SqlOutput output : outputs) {
       if (output.options().containsKey("deliver-to")) {
         throw new SqlScriptException(
-            new Position(output.line(), output.column()),
+            new ScriptPosition(output.line(), output.column()),
             "'deliver-to' works only in a job on the server; in an application, write a listener for the topic "
                 + output.topic(),
             null);
@@ -71,7 +71,7 @@ public final class CompiledScript {
   void requireNoInstanceSettings() {
     if (onError() != OnPoison.STOP || translation.settings().idleAfter().isPresent()) {
       throw new SqlScriptException(
-          Position.START,
+          ScriptPosition.START,
           "a Topology cannot carry 'on-error' or 'idle-after'; call Sql.compile, and pass the Streams.Builder to configure",
           null);
     }

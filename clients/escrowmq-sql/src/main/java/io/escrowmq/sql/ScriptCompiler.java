@@ -13,8 +13,8 @@ import io.escrowmq.sql.row.ValueKind;
 import io.escrowmq.sql.script.ColumnDefinition;
 import io.escrowmq.sql.script.InvalidScriptException;
 import io.escrowmq.sql.script.ParsedScript;
-import io.escrowmq.sql.script.Position;
 import io.escrowmq.sql.script.QueryParser;
+import io.escrowmq.sql.script.ScriptPosition;
 import io.escrowmq.sql.script.ScriptStatement;
 import io.escrowmq.sql.script.TableDefinition;
 import io.escrowmq.sql.script.TypeParser;
@@ -68,7 +68,7 @@ final class ScriptCompiler {
     try {
       RelDataType type = TypeParser.parse(text);
       if (ValueKind.of(type).isNested()) {
-        throw Position.UNKNOWN.refuse("only scalar types are supported");
+        throw ScriptPosition.UNKNOWN.refuse("only scalar types are supported");
       }
       return type;
     } catch (InvalidScriptException e) {
@@ -96,7 +96,8 @@ final class ScriptCompiler {
         .filter(TableDefinition::isDelivered)
         .forEach(it -> outputs.putIfAbsent(it.name(), output(it, false, false)));
     if (outputs.isEmpty()) {
-      throw Position.START.refuse("the script has no result; add INSERT INTO a_topic SELECT ...");
+      throw ScriptPosition.START.refuse(
+          "the script has no result; add INSERT INTO a_topic SELECT ...");
     }
     for (TableDefinition input : context.sources().tables()) {
       if (context.outputTopics().contains(input.topic())) {
@@ -167,7 +168,7 @@ final class ScriptCompiler {
 
   private TableDefinition impliedTable(
       ScriptStatement.Insert insert, PlannedQuery query, boolean isBareSelect) {
-    Position position = insert.position();
+    ScriptPosition position = insert.position();
     for (String declared : tables.keySet()) {
       if (declared.equalsIgnoreCase(insert.table())) {
         throw position.refuse(

@@ -1,7 +1,7 @@
 package io.escrowmq.sql;
 
 import io.escrowmq.sql.script.InvalidScriptException;
-import io.escrowmq.sql.script.Position;
+import io.escrowmq.sql.script.ScriptPosition;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -16,7 +16,7 @@ public final class SqlScriptException extends IllegalArgumentException {
   private final int column;
   private final String reason;
 
-  SqlScriptException(Position position, String reason, @Nullable Throwable cause) {
+  SqlScriptException(ScriptPosition position, String reason, @Nullable Throwable cause) {
     super(position + ": " + reason, cause);
     this.line = position.line();
     this.column = position.column();
@@ -27,11 +27,13 @@ public final class SqlScriptException extends IllegalArgumentException {
     try {
       return compilation.get();
     } catch (InvalidScriptException e) {
-      throw new SqlScriptException(e.position().or(Position.START), e.reason(), e.getCause());
+      throw new SqlScriptException(e.position().or(ScriptPosition.START), e.reason(), e.getCause());
     } catch (StackOverflowError e) {
       // Chains of joins, unions or views need no parentheses, so the parser's limit misses them.
       throw new SqlScriptException(
-          Position.START, "the script is nested too deeply; split it into several jobs", null);
+          ScriptPosition.START,
+          "the script is nested too deeply; split it into several jobs",
+          null);
     }
   }
 

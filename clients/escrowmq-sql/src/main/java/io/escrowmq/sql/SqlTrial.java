@@ -4,8 +4,8 @@ import io.escrowmq.sql.plan.TableReferences;
 import io.escrowmq.sql.row.Row;
 import io.escrowmq.sql.row.RowFormat;
 import io.escrowmq.sql.script.ParsedScript;
-import io.escrowmq.sql.script.Position;
 import io.escrowmq.sql.script.ScriptParser;
+import io.escrowmq.sql.script.ScriptPosition;
 import io.escrowmq.sql.script.ScriptSettings;
 import io.escrowmq.sql.script.ScriptStatement;
 import io.escrowmq.sql.script.TableDefinition;
@@ -68,7 +68,7 @@ public final class SqlTrial {
         script
             .topology()
             .orElseThrow(() ->
-                Position.START.refuse(
+                ScriptPosition.START.refuse(
                     "the script only delivers a topic, so it has no results to show; try a SELECT on the table"));
     this.script = script;
     this.streams =

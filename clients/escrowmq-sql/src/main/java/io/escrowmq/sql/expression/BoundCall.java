@@ -8,7 +8,7 @@ import io.escrowmq.sql.row.ScalarText;
 import io.escrowmq.sql.row.SqlTypes;
 import io.escrowmq.sql.row.ValueKind;
 import io.escrowmq.sql.script.InvalidScriptException;
-import io.escrowmq.sql.script.Position;
+import io.escrowmq.sql.script.ScriptPosition;
 import io.escrowmq.sql.script.ScriptSettings;
 import java.time.ZoneId;
 import java.util.List;
@@ -86,7 +86,7 @@ final class BoundCall {
 
   /** Returns an operand converted to a type without loss. */
   Expression operandAs(int index, RelDataType type) {
-    return Conversions.assign(operand(index), type(index), type);
+    return TypeConverter.assign(operand(index), type(index), type);
   }
 
   List<Expression> operandsAs(RelDataType type) {
@@ -106,7 +106,7 @@ final class BoundCall {
 
   ZoneId zone() {
     return settings.requireZone(
-        Position.of(call), "this " + (name().length() > 2 ? name() : "operation"));
+        ScriptPosition.of(call), "this " + (name().length() > 2 ? name() : "operation"));
   }
 
   ScalarText scalarText() {
@@ -114,7 +114,7 @@ final class BoundCall {
   }
 
   InvalidScriptException refuse(String reason) {
-    return Position.of(call).refuse(reason);
+    return ScriptPosition.of(call).refuse(reason);
   }
 
   InvalidScriptException refuseTypes() {

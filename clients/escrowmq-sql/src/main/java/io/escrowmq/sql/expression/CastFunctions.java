@@ -56,7 +56,7 @@ final class CastFunctions {
     } else if (to.isNumber()) {
       return toNumber(call);
     } else if (to == call.kind(0)) {
-      Expression assigned = Conversions.assign(row -> row.get(0), call.type(0), target);
+      Expression assigned = TypeConverter.assign(row -> row.get(0), call.type(0), target);
       return value -> assigned.evaluate(Row.of(value));
     }
     return betweenTimes(call);

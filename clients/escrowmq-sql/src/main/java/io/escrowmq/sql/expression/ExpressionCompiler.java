@@ -9,7 +9,7 @@ import io.escrowmq.sql.row.SqlValues;
 import io.escrowmq.sql.row.Timestamps;
 import io.escrowmq.sql.row.ValueKind;
 import io.escrowmq.sql.script.InvalidScriptException;
-import io.escrowmq.sql.script.Position;
+import io.escrowmq.sql.script.ScriptPosition;
 import io.escrowmq.sql.script.ScriptSettings;
 import java.math.BigDecimal;
 import java.time.DateTimeException;
@@ -76,12 +76,12 @@ public final class ExpressionCompiler {
     } else if (node instanceof RexCall call) {
       return compileCall(call);
     }
-    throw Position.UNKNOWN.refuse(
+    throw ScriptPosition.UNKNOWN.refuse(
         "parameters and references to an outer query are not supported; use constants or a join");
   }
 
   private Expression compileCall(RexCall call) {
-    Position position = Position.of(call);
+    ScriptPosition position = ScriptPosition.of(call);
     try {
       return located(
           functions
@@ -124,9 +124,9 @@ public final class ExpressionCompiler {
           case TIMESTAMP ->
               Timestamps.parse(
                   String.valueOf(literal.getValueAs(TimestampString.class)),
-                  settings.requireZone(Position.UNKNOWN, "a TIMESTAMP literal"));
+                  settings.requireZone(ScriptPosition.UNKNOWN, "a TIMESTAMP literal"));
           default ->
-              throw Position.UNKNOWN.refuse(
+              throw ScriptPosition.UNKNOWN.refuse(
                   "the type "
                       + SqlTypes.name(literal.getType())
                       + " is not supported; use TIMESTAMP(3) or STRING");

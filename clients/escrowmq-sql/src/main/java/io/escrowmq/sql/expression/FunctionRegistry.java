@@ -1,7 +1,7 @@
 package io.escrowmq.sql.expression;
 
 import io.escrowmq.sql.script.InvalidScriptException;
-import io.escrowmq.sql.script.Position;
+import io.escrowmq.sql.script.ScriptPosition;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -130,7 +130,7 @@ public final class FunctionRegistry implements SqlOperatorTable {
     return Set.copyOf(implementations.keySet());
   }
 
-  Function<BoundCall, Expression> implementation(String name, Position position) {
+  Function<BoundCall, Expression> implementation(String name, ScriptPosition position) {
     Function<BoundCall, Expression> implementation = implementations.get(name);
     if (implementation == null) {
       throw refuseUnknown(name, position);
@@ -138,7 +138,7 @@ public final class FunctionRegistry implements SqlOperatorTable {
     return implementation;
   }
 
-  public static InvalidScriptException refuseUnknown(String name, Position position) {
+  public static InvalidScriptException refuseUnknown(String name, ScriptPosition position) {
     if (NONDETERMINISTIC.contains(name)) {
       return position.refuse(
           name

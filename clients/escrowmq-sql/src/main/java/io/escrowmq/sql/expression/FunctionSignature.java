@@ -4,7 +4,7 @@ import static java.util.stream.Collectors.joining;
 
 import io.escrowmq.sql.row.SqlTypes;
 import io.escrowmq.sql.row.ValueKind;
-import io.escrowmq.sql.script.Position;
+import io.escrowmq.sql.script.ScriptPosition;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.apache.calcite.rel.type.RelDataType;
@@ -26,10 +26,10 @@ record FunctionSignature(String name, List<String> parameters) {
   SqlReturnTypeInference checking(SqlReturnTypeInference result) {
     return binding -> {
       List<RelDataType> types = binding.collectOperandTypes();
-      Position position =
+      ScriptPosition position =
           binding instanceof SqlCallBinding parsed
-              ? Position.of(parsed.getCall())
-              : Position.UNKNOWN;
+              ? ScriptPosition.of(parsed.getCall())
+              : ScriptPosition.UNKNOWN;
       boolean accepted = accepts(types);
       RelDataType type = accepted ? result.inferReturnType(binding) : null;
       if (type == null) {

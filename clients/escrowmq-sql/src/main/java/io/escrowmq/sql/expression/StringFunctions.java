@@ -52,8 +52,8 @@ final class StringFunctions {
         "RPAD",
         "STRING, INTEGER, STRING",
         it -> slice(it.text(0), 0, it.integer(1)) + padding(it));
-    define(functions, "MD5", "STRING", it -> Digests.hex("MD5", it.text(0)));
-    define(functions, "SHA256", "STRING", it -> Digests.hex("SHA-256", it.text(0)));
+    define(functions, "MD5", "STRING", it -> StringHasher.hex("MD5", it.text(0)));
+    define(functions, "SHA256", "STRING", it -> StringHasher.hex("SHA-256", it.text(0)));
     registerSubstrings(functions);
   }
 

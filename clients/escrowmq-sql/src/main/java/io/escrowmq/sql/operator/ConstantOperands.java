@@ -4,7 +4,7 @@ import io.escrowmq.sql.expression.ExpressionCompiler;
 import io.escrowmq.sql.row.Row;
 import io.escrowmq.sql.row.RowException;
 import io.escrowmq.sql.row.ValueKind;
-import io.escrowmq.sql.script.Position;
+import io.escrowmq.sql.script.ScriptPosition;
 import java.util.OptionalLong;
 import org.apache.calcite.plan.RelOptUtil;
 import org.apache.calcite.rex.RexNode;
@@ -36,7 +36,8 @@ final class ConstantOperands {
           ? OptionalLong.of(value)
           : OptionalLong.empty();
     } catch (RowException e) {
-      throw Position.of(expression).refuse("this constant cannot be computed: " + e.getMessage());
+      throw ScriptPosition.of(expression)
+          .refuse("this constant cannot be computed: " + e.getMessage());
     }
   }
 }

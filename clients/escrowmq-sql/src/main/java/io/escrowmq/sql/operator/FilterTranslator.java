@@ -1,7 +1,7 @@
 package io.escrowmq.sql.operator;
 
 import io.escrowmq.sql.expression.Expression;
-import io.escrowmq.sql.script.Position;
+import io.escrowmq.sql.script.ScriptPosition;
 import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
 import org.apache.calcite.plan.RelOptUtil;
@@ -27,7 +27,7 @@ final class FilterTranslator implements OperatorTranslator {
   }
 
   static Relation apply(Relation input, RexNode condition, TranslationContext context) {
-    input.requireValues(RelOptUtil.InputFinder.bits(condition), Position.of(condition));
+    input.requireValues(RelOptUtil.InputFinder.bits(condition), ScriptPosition.of(condition));
     Expression test = context.expressions().compile(condition);
     LongAdder filtered = context.filtered();
     return input.with(

@@ -4,7 +4,7 @@ import io.escrowmq.sql.expression.Expression;
 import io.escrowmq.sql.row.Row;
 import io.escrowmq.sql.row.SqlValues;
 import io.escrowmq.sql.row.ValueKind;
-import io.escrowmq.sql.script.Position;
+import io.escrowmq.sql.script.ScriptPosition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -95,7 +95,7 @@ record JoinCondition(List<RexNode> conjuncts, int leftWidth) {
 
   /** Compiles the condition for rows with the columns of both sides. */
   Predicate<Row> compile(Relation joined, TranslationContext context) {
-    joined.requireValues(RelOptUtil.InputFinder.bits(conjuncts, null), Position.UNKNOWN);
+    joined.requireValues(RelOptUtil.InputFinder.bits(conjuncts, null), ScriptPosition.UNKNOWN);
     List<Expression> tests = conjuncts.stream().map(context.expressions()::compile).toList();
     return row -> {
       for (Expression test : tests) {

@@ -1,8 +1,8 @@
 package io.escrowmq.sql.operator;
 
 import io.escrowmq.sql.expression.AggregateFunction;
-import io.escrowmq.sql.expression.Conversions;
 import io.escrowmq.sql.expression.Expression;
+import io.escrowmq.sql.expression.TypeConverter;
 import io.escrowmq.sql.operator.RelationColumn.Role;
 import io.escrowmq.sql.over.ExpiringState;
 import io.escrowmq.sql.over.FrameAggregates;
@@ -13,7 +13,7 @@ import io.escrowmq.sql.row.Row;
 import io.escrowmq.sql.row.RowFormat;
 import io.escrowmq.sql.row.SortedRows;
 import io.escrowmq.sql.row.ValueKind;
-import io.escrowmq.sql.script.Position;
+import io.escrowmq.sql.script.ScriptPosition;
 import io.escrowmq.sql.script.ScriptSettings;
 import io.escrowmq.streams.Keyed;
 import io.escrowmq.streams.Processor;
@@ -104,7 +104,7 @@ record OverAggregateBuilder(OverPartitions input, List<RexOver> calls, Translati
     if (!window.getUpperBound().isCurrentRow()
         || start.isFollowing()
         || window.getExclude() != RexWindowExclusion.EXCLUDE_NO_OTHER) {
-      throw Position.UNKNOWN.refuse(
+      throw ScriptPosition.UNKNOWN.refuse(
           "a frame must end with the current row; write BETWEEN ... PRECEDING AND CURRENT ROW, without EXCLUDE");
     }
     if (start.isUnbounded()) {
@@ -137,7 +137,7 @@ record OverAggregateBuilder(OverPartitions input, List<RexOver> calls, Translati
     return ConstantOperands.valueOf(offset, kind, context.expressions()).stream()
         .filter(it -> it >= 0 && it <= max)
         .findFirst()
-        .orElseThrow(() -> Position.UNKNOWN.refuse(refusal));
+        .orElseThrow(() -> ScriptPosition.UNKNOWN.refuse(refusal));
   }
 
   private Processor<Row, Row, Row, Row> processor(String store) {
@@ -156,7 +156,7 @@ record OverAggregateBuilder(OverPartitions input, List<RexOver> calls, Translati
       return new RowsFrameProcessor(aggregates, preceding(), input.expiring(store));
     }
     if (input.isByArrival() || input.window().orderKeys.size() > 1) {
-      throw Position.UNKNOWN.refuse(
+      throw ScriptPosition.UNKNOWN.refuse(
           "RANGE, which is the default frame, needs the WATERMARK column as its only order; remove the other columns, or write ROWS BETWEEN ... PRECEDING AND CURRENT ROW");
     }
     return new RangeFrameProcessor(
@@ -185,7 +185,7 @@ record OverAggregateBuilder(OverPartitions input, List<RexOver> calls, Translati
     Expression fallback =
         operands.size() < 3
             ? row -> null
-            : Conversions.assign(
+            : TypeConverter.assign(
                 input.stored().compile(operands.get(2), context),
                 operands.get(2).getType(),
                 call.getType());

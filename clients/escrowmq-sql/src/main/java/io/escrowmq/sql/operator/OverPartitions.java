@@ -8,7 +8,7 @@ import io.escrowmq.sql.row.Row;
 import io.escrowmq.sql.row.RowFormat;
 import io.escrowmq.sql.row.SqlValues;
 import io.escrowmq.sql.row.ValueKind;
-import io.escrowmq.sql.script.Position;
+import io.escrowmq.sql.script.ScriptPosition;
 import io.escrowmq.streams.Keyed;
 import java.time.Duration;
 import java.util.Comparator;
@@ -65,11 +65,11 @@ record OverPartitions(StoredColumns stored, RexWindow window, TranslationContext
   /** Gives the rows the time of the first ORDER BY column, and refuses any other order. */
   OverPartitions inTimeOrder() {
     if (!isOrderedByTime(RelFieldCollation.Direction.ASCENDING)) {
-      throw Position.UNKNOWN.refuse(
+      throw ScriptPosition.UNKNOWN.refuse(
           "OVER needs ORDER BY the WATERMARK column, ascending; for a ranking in another order, write SELECT * FROM (SELECT *, ROW_NUMBER() OVER (...) AS place FROM t) WHERE place <= 10");
     }
     return !isByArrival() && window.orderKeys.get(0).left instanceof RexInputRef time
-        ? with(relation().atEventTime(time.getIndex(), Position.UNKNOWN, "OVER"))
+        ? with(relation().atEventTime(time.getIndex(), ScriptPosition.UNKNOWN, "OVER"))
         : this;
   }
 

@@ -9,7 +9,7 @@ import io.escrowmq.sql.row.Row;
 import io.escrowmq.sql.row.RowFormat;
 import io.escrowmq.sql.row.SqlValues;
 import io.escrowmq.sql.row.ValueKind;
-import io.escrowmq.sql.script.Position;
+import io.escrowmq.sql.script.ScriptPosition;
 import io.escrowmq.streams.Stream;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -114,7 +114,7 @@ final class PatternTranslator implements OperatorTranslator {
     Comparator<Row> order = Comparator.comparingInt(row -> 0);
     for (RelFieldCollation column : clause.order()) {
       if (ValueKind.of(input.columns().get(column.getFieldIndex()).type()).isNested()) {
-        throw Position.UNKNOWN.refuse(
+        throw ScriptPosition.UNKNOWN.refuse(
             "ARRAY, MAP and ROW values have no order; order by a scalar column");
       }
       int index = kept.indexOf(column.getFieldIndex());

@@ -4,7 +4,7 @@ import io.escrowmq.sql.expression.Expression;
 import io.escrowmq.sql.expression.ExpressionCompiler;
 import io.escrowmq.sql.row.Row;
 import io.escrowmq.sql.row.RowFormat;
-import io.escrowmq.sql.script.Position;
+import io.escrowmq.sql.script.ScriptPosition;
 import io.escrowmq.streams.Stream;
 import java.util.ArrayList;
 import java.util.List;
@@ -71,7 +71,7 @@ final class ProjectTranslator implements OperatorTranslator {
     if (expression instanceof RexInputRef column) {
       return input.columns().get(column.getIndex()).role();
     }
-    input.requireValues(RelOptUtil.InputFinder.bits(expression), Position.of(expression));
+    input.requireValues(RelOptUtil.InputFinder.bits(expression), ScriptPosition.of(expression));
     return ExpressionCompiler.isProcessingTime(expression)
         ? RelationColumn.Role.PROCESSING_TIME
         : RelationColumn.Role.VALUE;

@@ -7,7 +7,7 @@ import io.escrowmq.sql.operator.RelationColumn.Role;
 import io.escrowmq.sql.plan.WindowSpec;
 import io.escrowmq.sql.row.Row;
 import io.escrowmq.sql.row.SqlTypes;
-import io.escrowmq.sql.script.Position;
+import io.escrowmq.sql.script.ScriptPosition;
 import io.escrowmq.streams.Stream;
 import java.time.Duration;
 import java.time.Instant;
@@ -97,7 +97,7 @@ record Relation(
    * Returns the rows with a column as their event time, or refuses the script. The other time of a
    * joined pair becomes a plain value.
    */
-  Relation atEventTime(int column, Position position, String operation) {
+  Relation atEventTime(int column, ScriptPosition position, String operation) {
     requireEventTime(column, position, operation);
     if (columns.get(column).role() == Role.EVENT_TIME) {
       return this;
@@ -108,7 +108,7 @@ record Relation(
         rows.withEventTime(row -> Instant.ofEpochMilli(row.getLong(column))), changed, graceMs);
   }
 
-  private void requireEventTime(int column, Position position, String operation) {
+  private void requireEventTime(int column, ScriptPosition position, String operation) {
     if (!columns.get(column).isEventTime()) {
       throw position.refuse(
           operation
@@ -119,7 +119,7 @@ record Relation(
   }
 
   /** Refuses the script if it reads the value of PROCTIME(). */
-  void requireValues(Iterable<Integer> indexes, Position position) {
+  void requireValues(Iterable<Integer> indexes, ScriptPosition position) {
     for (int index : indexes) {
       if (columns.get(index).role() == RelationColumn.Role.PROCESSING_TIME) {
         throw position.refuse(

@@ -30,7 +30,7 @@ record RelationColumn(String name, RelDataType type, String origin, Role role) {
   }
 
   RelationColumn {
-    origin = Signatures.shorten(origin);
+    origin = SignatureFormatter.shorten(origin);
   }
 
   static RelationColumn of(RelDataTypeField field, String origin) {

@@ -2,7 +2,7 @@ package io.escrowmq.sql.operator;
 
 import io.escrowmq.sql.row.Row;
 import io.escrowmq.sql.row.RowFormat;
-import io.escrowmq.sql.script.Position;
+import io.escrowmq.sql.script.ScriptPosition;
 import io.escrowmq.sql.table.MessageReader;
 import io.escrowmq.streams.InputMessage;
 import io.escrowmq.streams.Stream;
@@ -36,7 +36,7 @@ final class SharedTopic {
   Stream<Row> add(MessageReader reader, int timeColumn) {
     if (members.stream().anyMatch(it -> (it.timeColumn() < 0) != (timeColumn < 0))) {
       // The send times of one table would otherwise close the windows of the other.
-      throw Position.UNKNOWN.refuse(
+      throw ScriptPosition.UNKNOWN.refuse(
           "tables of one topic share their watermark; give all of them a WATERMARK, or none");
     }
     int index = members.size();

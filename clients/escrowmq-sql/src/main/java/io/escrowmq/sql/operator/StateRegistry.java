@@ -2,7 +2,7 @@ package io.escrowmq.sql.operator;
 
 import static java.util.Objects.requireNonNull;
 
-import io.escrowmq.sql.expression.Digests;
+import io.escrowmq.sql.expression.StringHasher;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -27,9 +27,9 @@ public final class StateRegistry {
    */
   String add(String owner, String kind, String signature) {
     String base = owner.replaceAll("[^A-Za-z0-9_-]", "_") + "-" + kind;
-    String name = Signatures.shorten(base, MAX_NAME_LENGTH);
+    String name = SignatureFormatter.shorten(base, MAX_NAME_LENGTH);
     for (int i = 2; signatures.containsKey(name); i++) {
-      name = Signatures.shorten(base + "-" + i, MAX_NAME_LENGTH);
+      name = SignatureFormatter.shorten(base + "-" + i, MAX_NAME_LENGTH);
     }
     signatures.put(name, signature);
     return name;
@@ -41,9 +41,9 @@ public final class StateRegistry {
    * other columns.
    */
   String stepName(String store, String role) {
-    return Signatures.shorten(store + "-" + role, MAX_NAME_LENGTH)
+    return SignatureFormatter.shorten(store + "-" + role, MAX_NAME_LENGTH)
         + "-"
-        + Digests.hex("SHA-256", requireNonNull(signatures.get(store)))
+        + StringHasher.hex("SHA-256", requireNonNull(signatures.get(store)))
             .substring(0, STEP_DIGEST_LENGTH);
   }
 

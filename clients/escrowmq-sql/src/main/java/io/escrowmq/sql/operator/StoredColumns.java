@@ -3,7 +3,7 @@ package io.escrowmq.sql.operator;
 import io.escrowmq.sql.expression.Expression;
 import io.escrowmq.sql.row.Row;
 import io.escrowmq.sql.row.RowFormat;
-import io.escrowmq.sql.script.Position;
+import io.escrowmq.sql.script.ScriptPosition;
 import io.escrowmq.streams.Format;
 import io.escrowmq.streams.Stream;
 import java.util.Comparator;
@@ -61,7 +61,7 @@ record StoredColumns(Relation relation, List<Integer> indexes) {
 
   /** Compiles an expression over the relation for stored rows. */
   Expression compile(RexNode expression, TranslationContext context) {
-    relation.requireValues(RelOptUtil.InputFinder.bits(expression), Position.of(expression));
+    relation.requireValues(RelOptUtil.InputFinder.bits(expression), ScriptPosition.of(expression));
     return context
         .expressions()
         .compile(

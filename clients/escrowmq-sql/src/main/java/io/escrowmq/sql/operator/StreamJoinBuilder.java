@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.escrowmq.sql.operator.RelationColumn.Role;
 import io.escrowmq.sql.plan.WindowSpec;
-import io.escrowmq.sql.script.Position;
+import io.escrowmq.sql.script.ScriptPosition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -60,8 +60,8 @@ record StreamJoinBuilder(
           join,
           "no pair of rows can meet the time bounds of this join; put the earlier bound first");
     }
-    Relation first = left.atEventTime(bounds.leftColumn(), Position.UNKNOWN, "a join");
-    Relation second = right.atEventTime(bounds.rightColumn(), Position.UNKNOWN, "a join");
+    Relation first = left.atEventTime(bounds.leftColumn(), ScriptPosition.UNKNOWN, "a join");
+    Relation second = right.atEventTime(bounds.rightColumn(), ScriptPosition.UNKNOWN, "a join");
     // The join holds its watermark back by the time for which it stores rows, so neither time of a
     // pair is late.
     return Relation.of(

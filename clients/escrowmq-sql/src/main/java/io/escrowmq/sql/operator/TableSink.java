@@ -2,15 +2,15 @@ package io.escrowmq.sql.operator;
 
 import static java.util.stream.Collectors.joining;
 
-import io.escrowmq.sql.expression.Conversions;
 import io.escrowmq.sql.expression.Expression;
 import io.escrowmq.sql.expression.ExpressionCompiler;
+import io.escrowmq.sql.expression.TypeConverter;
 import io.escrowmq.sql.plan.PlannedQuery;
 import io.escrowmq.sql.row.JsonValueWriter;
 import io.escrowmq.sql.row.Row;
 import io.escrowmq.sql.row.RowFormat;
 import io.escrowmq.sql.script.ColumnDefinition;
-import io.escrowmq.sql.script.Position;
+import io.escrowmq.sql.script.ScriptPosition;
 import io.escrowmq.sql.script.TableDefinition;
 import io.escrowmq.sql.table.MessageWriter;
 import io.escrowmq.sql.table.RequiredColumns;
@@ -27,7 +27,7 @@ import org.apache.calcite.util.ImmutableBitSet;
 public final class TableSink {
   private final TranslationContext context;
   private final TableDefinition table;
-  private final Position position;
+  private final ScriptPosition position;
   private final Relation result;
 
   /** For each column of the query, its column in the table. */
@@ -37,7 +37,10 @@ public final class TableSink {
 
   /** Translates a query whose column names are those of the table. */
   public TableSink(
-      TranslationContext context, TableDefinition table, PlannedQuery query, Position position) {
+      TranslationContext context,
+      TableDefinition table,
+      PlannedQuery query,
+      ScriptPosition position) {
     this.context = context;
     this.table = table;
     this.position = position;
@@ -81,7 +84,7 @@ public final class TableSink {
     }
     try {
       return ExpressionCompiler.located(
-          Conversions.assign(
+          TypeConverter.assign(
               row -> row.get(source), result.columns().get(source).type(), column.type()),
           "line " + position.line() + ", " + place);
     } catch (IllegalArgumentException e) {

@@ -84,7 +84,7 @@ public final class TableSources {
             new RelationColumn(
                 column.name(),
                 column.type(),
-                Signatures.of(computed.expression(), columns, expressions),
+                SignatureFormatter.of(computed.expression(), columns, expressions),
                 ExpressionCompiler.isProcessingTime(computed.expression())
                     ? RelationColumn.Role.PROCESSING_TIME
                     : column.role()));

@@ -10,7 +10,7 @@ import io.escrowmq.sql.row.RowFormat;
 import io.escrowmq.sql.row.SqlTypes;
 import io.escrowmq.sql.row.SqlValues;
 import io.escrowmq.sql.row.ValueKind;
-import io.escrowmq.sql.script.Position;
+import io.escrowmq.sql.script.ScriptPosition;
 import io.escrowmq.sql.script.TableDefinition;
 import io.escrowmq.streams.Format;
 import io.escrowmq.streams.Stream;
@@ -50,14 +50,15 @@ record TemporalJoinBuilder(
           "FOR SYSTEM_TIME AS OF takes no expression; use the WATERMARK column of the left side, or PROCTIME()");
     }
     if (table.timeColumn() < 0) {
-      throw Position.UNKNOWN.refuse(
+      throw ScriptPosition.UNKNOWN.refuse(
           "the versions of "
               + table.name()
               + " have no time; add a WATERMARK to the table, or use AS OF PROCTIME() for its newest rows");
     }
     return versioned(
         StoredColumns.of(
-            left.atEventTime(column.getIndex(), Position.UNKNOWN, "FOR SYSTEM_TIME AS OF"), kept),
+            left.atEventTime(column.getIndex(), ScriptPosition.UNKNOWN, "FOR SYSTEM_TIME AS OF"),
+            kept),
         column.getIndex(),
         needed);
   }
@@ -171,7 +172,7 @@ record TemporalJoinBuilder(
         .filter(it -> it.right() instanceof RexInputRef column && column.getIndex() == keyColumn)
         .findFirst()
         .orElseThrow(() ->
-            Position.UNKNOWN.refuse(
+            ScriptPosition.UNKNOWN.refuse(
                 "the join must name the whole PRIMARY KEY of %s; add an equality with the unchanged column %s to ON"
                     .formatted(table.name(), table.columnNames().get(keyColumn))));
   }

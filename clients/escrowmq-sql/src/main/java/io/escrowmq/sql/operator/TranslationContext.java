@@ -12,7 +12,7 @@ import io.escrowmq.sql.row.ScalarText;
 import io.escrowmq.sql.row.SqlTypes;
 import io.escrowmq.sql.script.InvalidScriptException;
 import io.escrowmq.sql.script.ParsedScript;
-import io.escrowmq.sql.script.Position;
+import io.escrowmq.sql.script.ScriptPosition;
 import io.escrowmq.sql.script.ScriptSettings;
 import io.escrowmq.sql.script.TableDefinition;
 import io.escrowmq.streams.Format;
@@ -136,7 +136,7 @@ public final class TranslationContext {
   Relation appendOnly(RelNode input, ImmutableBitSet needed, String operation) {
     Relation relation = translate(input, needed);
     if (relation.updateKey() != null) {
-      throw Position.UNKNOWN.refuse(
+      throw ScriptPosition.UNKNOWN.refuse(
           operation
               + " cannot follow a result whose rows are updated, such as a GROUP BY without a window; group by window_start and window_end of a window, or use OVER for a running total");
     }
@@ -154,7 +154,7 @@ public final class TranslationContext {
   }
 
   String origin(RexNode expression, List<RelationColumn> columns) {
-    return Signatures.of(expression, columns, expressions);
+    return SignatureFormatter.of(expression, columns, expressions);
   }
 
   /** Registers a store, and returns its name. Any stored expression may depend on the time zone. */
@@ -201,7 +201,7 @@ public final class TranslationContext {
         });
   }
 
-  Position position(RelNode node) {
+  ScriptPosition position(RelNode node) {
     return planner.position(node);
   }
 
@@ -210,6 +210,6 @@ public final class TranslationContext {
   }
 
   InvalidScriptException refuse(RexNode node, String reason) {
-    return Position.of(node).refuse(reason);
+    return ScriptPosition.of(node).refuse(reason);
   }
 }

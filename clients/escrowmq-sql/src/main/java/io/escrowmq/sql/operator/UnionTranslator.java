@@ -1,6 +1,6 @@
 package io.escrowmq.sql.operator;
 
-import io.escrowmq.sql.expression.Conversions;
+import io.escrowmq.sql.expression.TypeConverter;
 import io.escrowmq.sql.row.RowFormat;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +32,8 @@ final class UnionTranslator implements OperatorTranslator {
               input
                   .rows()
                   .map(
-                      Conversions.row(branch.getRowType(), union.getRowType()), RowFormat.INSTANCE),
+                      TypeConverter.row(branch.getRowType(), union.getRowType()),
+                      RowFormat.INSTANCE),
               input.columns()));
     }
     return inputs.stream().reduce((left, right) -> merge(left, right, union.getRowType()));

@@ -1,6 +1,6 @@
 package io.escrowmq.sql.pattern;
 
-import io.escrowmq.sql.script.Position;
+import io.escrowmq.sql.script.ScriptPosition;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.calcite.sql.SqlCall;
@@ -17,14 +17,14 @@ public final class PatternCompiler {
 
   private final List<PatternProgram.Instruction> instructions = new ArrayList<>();
   private final List<String> variables = new ArrayList<>();
-  private final Position position;
+  private final ScriptPosition position;
 
-  private PatternCompiler(Position position) {
+  private PatternCompiler(ScriptPosition position) {
     this.position = position;
   }
 
   public static PatternProgram compile(SqlNode pattern) {
-    PatternCompiler compiler = new PatternCompiler(Position.of(pattern));
+    PatternCompiler compiler = new PatternCompiler(ScriptPosition.of(pattern));
     String text = compiler.emit(pattern);
     if (canBeEmpty(pattern)) {
       throw compiler.position.refuse(
@@ -49,7 +49,7 @@ public final class PatternCompiler {
       case PATTERN_ALTER -> alternation(call);
       case PATTERN_QUANTIFIER -> repetition(call);
       default ->
-          throw Position.of(call)
+          throw ScriptPosition.of(call)
               .refuse(
                   "PERMUTE and exclusions are not supported; list the alternatives, as in (A B | B A)");
     };
@@ -94,12 +94,12 @@ public final class PatternCompiler {
 
   private static void checkRepetition(SqlCall call, int min, int max) {
     if (max >= 0 && max < Math.max(1, min)) {
-      throw Position.of(call)
+      throw ScriptPosition.of(call)
           .refuse(
               "the upper bound of a repetition must be at least 1, and not below the lower bound");
     }
     if (max != 1 && canBeEmpty(call.operand(0))) {
-      throw Position.of(call)
+      throw ScriptPosition.of(call)
           .refuse("the repeated part can be empty; make one of its variables mandatory");
     }
   }
@@ -108,7 +108,8 @@ public final class PatternCompiler {
   private static int bound(SqlCall call, int operand) {
     String bound = call.<SqlNumericLiteral>operand(operand).toValue();
     if (!bound.matches("-?\\d{1,9}")) {
-      throw Position.of(call).refuse("the bound of a repetition must be a small whole number");
+      throw ScriptPosition.of(call)
+          .refuse("the bound of a repetition must be a small whole number");
     }
     return Integer.parseInt(bound);
   }

@@ -3,7 +3,7 @@ package io.escrowmq.sql.plan;
 import static java.util.Objects.requireNonNull;
 
 import io.escrowmq.sql.row.SqlTypes;
-import io.escrowmq.sql.script.Position;
+import io.escrowmq.sql.script.ScriptPosition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -96,7 +96,7 @@ final class CallConverter implements SqlRexConvertletTable {
   private static RexNode between(SqlRexContext context, SqlCall call) {
     SqlBetweenOperator operator = (SqlBetweenOperator) call.getOperator();
     if (operator.flag == SqlBetweenOperator.Flag.SYMMETRIC) {
-      throw Position.of(call)
+      throw ScriptPosition.of(call)
           .refuse("BETWEEN SYMMETRIC is not supported; use LEAST and GREATEST for the bounds");
     }
     RexBuilder builder = context.getRexBuilder();

@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.escrowmq.sql.expression.FunctionRegistry;
 import io.escrowmq.sql.row.SqlTypes;
-import io.escrowmq.sql.script.Position;
+import io.escrowmq.sql.script.ScriptPosition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -44,7 +44,7 @@ final class ExpressionRewriter extends SqlShuttle {
     depth++;
     calls++;
     if (depth > MAX_DEPTH || calls > MAX_CALLS) {
-      throw Position.of(call)
+      throw ScriptPosition.of(call)
           .refuse(
               "the expression is too large or too deep; use IN for a list of values, or compute parts in a view");
     }
@@ -62,7 +62,7 @@ final class ExpressionRewriter extends SqlShuttle {
 
   @Override
   public SqlNode visit(SqlDynamicParam parameter) {
-    throw Position.of(parameter)
+    throw ScriptPosition.of(parameter)
         .refuse("a script has no parameters; write the value in place of the ?");
   }
 
@@ -96,7 +96,7 @@ final class ExpressionRewriter extends SqlShuttle {
           default -> false;
         };
     if (!supported) {
-      throw Position.of(type)
+      throw ScriptPosition.of(type)
           .refuse(
               "this type is not supported; use STRING, BOOLEAN, INT, BIGINT, DECIMAL(p,s) with up to 38 digits, DOUBLE, TIMESTAMP(3), DATE or BYTES");
     }
@@ -104,7 +104,7 @@ final class ExpressionRewriter extends SqlShuttle {
   }
 
   private void check(SqlCall call) {
-    Position position = Position.of(call);
+    ScriptPosition position = ScriptPosition.of(call);
     String name = call.getOperator().getName().toUpperCase(Locale.ROOT);
     if (call.isA(SqlKind.QUERY)) {
       throw position.refuse("a subquery in an expression is not supported; use a join");

@@ -7,7 +7,7 @@ import io.escrowmq.sql.pattern.PatternDefinition;
 import io.escrowmq.sql.pattern.PatternProgram;
 import io.escrowmq.sql.row.SqlTypes;
 import io.escrowmq.sql.script.IntervalLiterals;
-import io.escrowmq.sql.script.Position;
+import io.escrowmq.sql.script.ScriptPosition;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -30,14 +30,14 @@ import org.apache.calcite.sql.type.SqlTypeUtil;
 final class PatternPlanner {
   private final SqlMatchRecognize clause;
   private final PlannedQuery input;
-  private final Position position;
+  private final ScriptPosition position;
   private final PatternProgram program;
   private final PatternTermExtractor terms;
 
   PatternPlanner(QueryPlanner planner, SqlMatchRecognize clause, PlannedQuery input) {
     this.clause = clause;
     this.input = input;
-    this.position = Position.of(clause);
+    this.position = ScriptPosition.of(clause);
     this.program = PatternCompiler.compile(clause.getPattern());
     this.terms = new PatternTermExtractor(planner, input.root().getRowType(), program.variables());
   }
@@ -54,7 +54,7 @@ final class PatternPlanner {
     for (SqlNode measure : clause.getMeasureList()) {
       String name = ((SqlCall) measure).operand(1).toString();
       if (type.nameExists(name)) {
-        throw Position.of(measure)
+        throw ScriptPosition.of(measure)
             .refuse(
                 "the result already has a column "
                     + name
@@ -122,7 +122,7 @@ final class PatternPlanner {
     for (SqlNode definition : clause.getPatternDefList()) {
       if (defined.put(variable(((SqlCall) definition).operand(1)), SqlUtil.stripAs(definition))
           != null) {
-        throw Position.of(definition)
+        throw ScriptPosition.of(definition)
             .refuse("the variable is defined twice; combine the conditions with AND");
       }
     }
@@ -132,7 +132,7 @@ final class PatternPlanner {
           defined.getOrDefault(i, SqlLiteral.createBoolean(true, clause.getParserPosition()));
       conditions.add(terms.plan(condition, i));
       if (!SqlTypeUtil.isBoolean(conditions.get(i).getType())) {
-        throw Position.of(condition).refuse("DEFINE needs a condition, such as A.amount > 0");
+        throw ScriptPosition.of(condition).refuse("DEFINE needs a condition, such as A.amount > 0");
       }
     }
     return conditions;
@@ -141,7 +141,7 @@ final class PatternPlanner {
   private int variable(SqlNode name) {
     int index = program.variables().indexOf(name.toString());
     if (index < 0) {
-      throw Position.of(name)
+      throw ScriptPosition.of(name)
           .refuse(
               "the pattern has no variable "
                   + name
@@ -163,7 +163,7 @@ final class PatternPlanner {
     int variable = variable(((SqlCall) after).operand(0));
     boolean toFirst = after.getKind() == SqlKind.SKIP_TO_FIRST;
     if (!program.requiresAfterFirstRow(variable) || (toFirst && program.canStartWith(variable))) {
-      throw Position.of(after)
+      throw ScriptPosition.of(after)
           .refuse(
               "the row to skip to could be missing, or be the first row of the match; name a later variable that every match has, or use SKIP TO NEXT ROW");
     }

@@ -6,7 +6,7 @@ import io.escrowmq.sql.expression.AggregateOperators;
 import io.escrowmq.sql.pattern.PatternTerm;
 import io.escrowmq.sql.row.SqlTypes;
 import io.escrowmq.sql.row.ValueKind;
-import io.escrowmq.sql.script.Position;
+import io.escrowmq.sql.script.ScriptPosition;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -92,7 +92,7 @@ final class PatternTermExtractor extends SqlShuttle {
                   SqlTypes.TIMESTAMP),
               inMeasures(call));
       case "NEXT" ->
-          throw Position.of(call)
+          throw ScriptPosition.of(call)
               .refuse(
                   "NEXT is not supported; add a variable for the next row, and use PREV in its condition");
       default -> super.visit(call);
@@ -101,7 +101,7 @@ final class PatternTermExtractor extends SqlShuttle {
 
   private SqlCall inMeasures(SqlCall call) {
     if (defined != MEASURES) {
-      throw Position.of(call)
+      throw ScriptPosition.of(call)
           .refuse(call.getOperator().getName() + " needs the complete match; use it in MEASURES");
     }
     return call;
@@ -118,7 +118,7 @@ final class PatternTermExtractor extends SqlShuttle {
 
   private SqlNode aggregate(SqlCall call, PatternTerm.Kind kind) {
     if (call.operandCount() != 1 || call.getFunctionQuantifier() != null) {
-      throw Position.of(call)
+      throw ScriptPosition.of(call)
           .refuse("an aggregate in a pattern takes one argument, without DISTINCT");
     }
     return term(kind, call.operand(0), 0, 0);
@@ -130,7 +130,8 @@ final class PatternTermExtractor extends SqlShuttle {
             ? number.toValue()
             : "";
     if (!offset.matches("\\d{1,3}") || Integer.parseInt(offset) > MAX_OFFSET) {
-      throw Position.of(call).refuse("the offset must be a whole number from 0 to " + MAX_OFFSET);
+      throw ScriptPosition.of(call)
+          .refuse("the offset must be a whole number from 0 to " + MAX_OFFSET);
     }
     return Integer.parseInt(offset);
   }
@@ -139,7 +140,7 @@ final class PatternTermExtractor extends SqlShuttle {
     VariableRemover remover = new VariableRemover(kind == PatternTerm.Kind.COUNT);
     RexNode argument = planner.expression(requireNonNull(operand.accept(remover)), inputType);
     if (remover.found.size() > 1) {
-      throw Position.of(operand)
+      throw ScriptPosition.of(operand)
           .refuse(
               "the argument refers to several variables; apply the function to each variable separately");
     }
@@ -168,7 +169,7 @@ final class PatternTermExtractor extends SqlShuttle {
           default -> true;
         };
     if (!accepted) {
-      throw Position.of(operand)
+      throw ScriptPosition.of(operand)
           .refuse(
               kind
                   + " cannot be applied to "
@@ -216,7 +217,7 @@ final class PatternTermExtractor extends SqlShuttle {
         return SqlLiteral.createBoolean(true, name.getParserPosition());
       }
       if (!inputType.getFieldNames().contains(column.names.get(0))) {
-        throw Position.of(name)
+        throw ScriptPosition.of(name)
             .refuse(
                 name
                     + " is unknown; the variables are "

@@ -2,7 +2,7 @@ package io.escrowmq.sql.plan;
 
 import io.escrowmq.sql.row.SqlTypes;
 import io.escrowmq.sql.row.ValueKind;
-import io.escrowmq.sql.script.Position;
+import io.escrowmq.sql.script.ScriptPosition;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -29,7 +29,7 @@ public record PlannedQuery(RelNode root, List<String> names) {
   }
 
   /** Renames the columns, unless the list is empty, and checks that the names are distinct. */
-  public PlannedQuery named(List<String> columns, Position position) {
+  public PlannedQuery named(List<String> columns, ScriptPosition position) {
     if (!columns.isEmpty() && columns.size() != names.size()) {
       throw position.refuse(
           "the query has "
@@ -56,7 +56,7 @@ public record PlannedQuery(RelNode root, List<String> names) {
             ? names.indexOf(name.getSimple())
             : -1;
     if (index < 0) {
-      throw Position.of(node)
+      throw ScriptPosition.of(node)
           .refuse(
               "expected one of the columns "
                   + String.join(", ", names)

@@ -4,7 +4,7 @@ import io.escrowmq.sql.expression.FunctionRegistry;
 import io.escrowmq.sql.row.SqlTypes;
 import io.escrowmq.sql.row.ValueKind;
 import io.escrowmq.sql.script.ColumnDefinition;
-import io.escrowmq.sql.script.Position;
+import io.escrowmq.sql.script.ScriptPosition;
 import io.escrowmq.sql.script.ScriptSettings;
 import io.escrowmq.sql.script.ScriptStatement;
 import io.escrowmq.sql.script.TableDefinition;
@@ -34,7 +34,7 @@ public final class QueryPlanner {
   private final ScriptSettings settings;
   private final CalciteSchema schema = CalciteSchema.createRootSchema(false, false);
   private final Map<String, List<String>> declaredColumns = new LinkedHashMap<>();
-  private final Map<Integer, Position> positions = new HashMap<>();
+  private final Map<Integer, ScriptPosition> positions = new HashMap<>();
   private final RelOptCluster cluster = RelConverter.newCluster();
   private final CalciteCatalogReader catalog = QueryValidator.catalog(schema);
   private int hiddenTables;
@@ -110,7 +110,7 @@ public final class QueryPlanner {
 
   void requireDeclared(SqlIdentifier name) {
     if (!name.isSimple() || !declaredColumns.containsKey(name.getSimple())) {
-      throw Position.of(name)
+      throw ScriptPosition.of(name)
           .refuse(
               "the table "
                   + name
@@ -127,8 +127,8 @@ public final class QueryPlanner {
   }
 
   /** Returns the place of the clause that a node comes from. */
-  public Position position(RelNode node) {
-    return positions.getOrDefault(node.getId(), Position.UNKNOWN);
+  public ScriptPosition position(RelNode node) {
+    return positions.getOrDefault(node.getId(), ScriptPosition.UNKNOWN);
   }
 
   /** Plans a scalar expression over the columns of a row type. */
@@ -143,7 +143,7 @@ public final class QueryPlanner {
         && !project.containsOver()) {
       return project.getProjects().get(0);
     }
-    throw Position.of(position)
+    throw ScriptPosition.of(position)
         .refuse("an aggregate or OVER is not allowed here; compute it in a view");
   }
 
@@ -173,7 +173,7 @@ public final class QueryPlanner {
           new RelConverter(validator, catalog, cluster, positions).convert(validated),
           validator.getValidatedNodeType(validated).getFieldNames());
     } catch (RuntimeException | AssertionError e) {
-      throw ValidationErrors.explain(e, declaredColumns).orAt(Position.of(query));
+      throw ValidationErrors.explain(e, declaredColumns).orAt(ScriptPosition.of(query));
     }
   }
 }

@@ -1,6 +1,6 @@
 package io.escrowmq.sql.plan;
 
-import io.escrowmq.sql.script.Position;
+import io.escrowmq.sql.script.ScriptPosition;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,7 +39,7 @@ final class QueryRewriter {
   }
 
   SqlNode query(SqlNode node) {
-    Position position = Position.of(node);
+    ScriptPosition position = ScriptPosition.of(node);
     return switch (node.getKind()) {
       case SELECT -> select((SqlSelect) node);
       case WITH -> new QueryRewriter(planner, withQueries).with((SqlWith) node);
@@ -59,7 +59,8 @@ final class QueryRewriter {
     for (SqlNode node : with.withList) {
       SqlWithItem item = (SqlWithItem) node;
       if (item.recursive.booleanValue()) {
-        throw Position.of(item).refuse("recursive queries are not supported; remove RECURSIVE");
+        throw ScriptPosition.of(item)
+            .refuse("recursive queries are not supported; remove RECURSIVE");
       }
       List<String> columns =
           item.columnList == null ? List.of() : SqlIdentifier.simpleNames(item.columnList);
@@ -67,14 +68,14 @@ final class QueryRewriter {
           item.name.getSimple(),
           QueryPlanner.view(
               item.name.getSimple(),
-              planner.convert(query(item.query)).named(columns, Position.of(item))));
+              planner.convert(query(item.query)).named(columns, ScriptPosition.of(item))));
     }
     return query(with.body);
   }
 
   private SqlNode union(SqlCall union) {
     if (!((SqlSetOperator) union.getOperator()).isAll()) {
-      throw Position.of(union)
+      throw ScriptPosition.of(union)
           .refuse("UNION would have to keep every row to remove duplicates; use UNION ALL");
     }
     return union
@@ -86,10 +87,10 @@ final class QueryRewriter {
   private SqlNode select(SqlSelect select) {
     SqlNode from = select.getFrom();
     if (from == null) {
-      throw Position.of(select).refuse("a query must read a table; add FROM");
+      throw ScriptPosition.of(select).refuse("a query must read a table; add FROM");
     }
     if (select.isKeywordPresent(SqlSelectKeyword.STREAM)) {
-      throw Position.of(select).refuse("every query reads a stream; remove STREAM");
+      throw ScriptPosition.of(select).refuse("every query reads a stream; remove STREAM");
     }
     select.setFrom(from(from));
     select.setSelectList((SqlNodeList) expressions.rewrite(select.getSelectList()));
@@ -159,12 +160,12 @@ final class QueryRewriter {
   private SqlNode join(SqlJoin join) {
     if (join.getJoinType().generatesNullsOnLeft()
         && SqlUtil.stripAs(join.getRight()) instanceof SqlSnapshot) {
-      throw Position.of(join)
+      throw ScriptPosition.of(join)
           .refuse(
               "a " + join.getJoinType() + " join cannot look up a table; use JOIN or LEFT JOIN");
     }
     if (join instanceof SqlAsofJoin) {
-      throw Position.of(join)
+      throw ScriptPosition.of(join)
           .refuse("ASOF JOIN is not supported; use JOIN ... FOR SYSTEM_TIME AS OF");
     }
     return new SqlJoin(

@@ -1,7 +1,7 @@
 package io.escrowmq.sql.plan;
 
 import io.escrowmq.sql.row.SqlTypes;
-import io.escrowmq.sql.script.Position;
+import io.escrowmq.sql.script.ScriptPosition;
 import java.util.List;
 import java.util.Map;
 import org.apache.calcite.plan.RelOptCluster;
@@ -38,13 +38,13 @@ final class RelConverter extends SqlToRelConverter {
                   .withPruneInputOfAggregate(false)
                   .withAggregateUnique(true));
 
-  private final Map<Integer, Position> positions;
+  private final Map<Integer, ScriptPosition> positions;
 
   RelConverter(
       SqlValidator validator,
       CalciteCatalogReader catalog,
       RelOptCluster cluster,
-      Map<Integer, Position> positions) {
+      Map<Integer, ScriptPosition> positions) {
     super(null, validator, catalog, cluster, new CallConverter(), LITERAL_CONVERSION);
     this.positions = positions;
   }
@@ -82,7 +82,7 @@ final class RelConverter extends SqlToRelConverter {
   }
 
   private void locate(RelNode node, SqlNode clause) {
-    if (positions.putIfAbsent(node.getId(), Position.of(clause)) == null) {
+    if (positions.putIfAbsent(node.getId(), ScriptPosition.of(clause)) == null) {
       node.getInputs().forEach(it -> locate(it, clause));
     }
   }

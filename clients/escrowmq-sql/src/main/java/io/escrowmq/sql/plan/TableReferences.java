@@ -1,7 +1,7 @@
 package io.escrowmq.sql.plan;
 
 import io.escrowmq.sql.script.ParsedScript;
-import io.escrowmq.sql.script.Position;
+import io.escrowmq.sql.script.ScriptPosition;
 import io.escrowmq.sql.script.ScriptStatement;
 import java.util.Collections;
 import java.util.HashSet;
@@ -20,14 +20,14 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds the tables that a script reads, without validating it. */
 public final class TableReferences {
-  private final Map<String, Position> found = new LinkedHashMap<>();
+  private final Map<String, ScriptPosition> found = new LinkedHashMap<>();
   private final Set<String> views = new HashSet<>();
   private final Set<SqlNode> visited = Collections.newSetFromMap(new IdentityHashMap<>());
 
   private TableReferences() {}
 
   /** Returns the name and first use of each table that is read, whether it is declared or not. */
-  public static Map<String, Position> of(ParsedScript script) {
+  public static Map<String, ScriptPosition> of(ParsedScript script) {
     TableReferences references = new TableReferences();
     for (ScriptStatement statement : script.statements()) {
       if (statement instanceof ScriptStatement.CreateView view) {
@@ -44,7 +44,7 @@ public final class TableReferences {
 
   private void visit(@Nullable SqlNode node, boolean isTable) {
     if (node instanceof SqlIdentifier name && isTable && !views.contains(name.toString())) {
-      found.putIfAbsent(name.toString(), Position.of(name));
+      found.putIfAbsent(name.toString(), ScriptPosition.of(name));
     } else if (node instanceof SqlCall call && visited.add(call)) {
       visitCall(call, isTable);
     }

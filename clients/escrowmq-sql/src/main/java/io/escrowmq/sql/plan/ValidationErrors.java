@@ -3,7 +3,7 @@ package io.escrowmq.sql.plan;
 import static java.util.stream.Collectors.joining;
 
 import io.escrowmq.sql.script.InvalidScriptException;
-import io.escrowmq.sql.script.Position;
+import io.escrowmq.sql.script.ScriptPosition;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -34,13 +34,13 @@ final class ValidationErrors {
         return own;
       } else if (cause instanceof CalciteContextException located && located.getCause() != null) {
         String message = summary(located.getCause());
-        return new Position(located.getPosLine(), located.getPosColumn())
+        return new ScriptPosition(located.getPosLine(), located.getPosColumn())
             .refuse(message + remedy(message, columns));
       }
     }
     // Calcite reports some unsupported queries with assertions and other internal exceptions.
     InvalidScriptException unsupported =
-        Position.UNKNOWN.refuse(
+        ScriptPosition.UNKNOWN.refuse(
             "this query cannot be planned ("
                 + summary(failure)
                 + "); docs/sql-reference.md lists the supported forms");

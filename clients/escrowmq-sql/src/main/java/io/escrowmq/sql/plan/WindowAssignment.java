@@ -1,7 +1,7 @@
 package io.escrowmq.sql.plan;
 
 import io.escrowmq.sql.row.SqlTypes;
-import io.escrowmq.sql.script.Position;
+import io.escrowmq.sql.script.ScriptPosition;
 import java.util.List;
 import org.apache.calcite.plan.RelTraitSet;
 import org.apache.calcite.rel.RelNode;
@@ -18,7 +18,7 @@ public final class WindowAssignment extends SingleRel {
 
   /** The arguments. Only sessions have a partition key. */
   public record Call(
-      WindowSpec spec, int timeColumn, List<Integer> partitionKey, Position position) {}
+      WindowSpec spec, int timeColumn, List<Integer> partitionKey, ScriptPosition position) {}
 
   WindowAssignment(RelNode input, Call call, boolean deferred) {
     super(input.getCluster(), input.getCluster().traitSet(), input);

@@ -3,7 +3,7 @@ package io.escrowmq.sql.plan;
 import io.escrowmq.sql.row.Timestamps;
 import io.escrowmq.sql.script.IntervalLiterals;
 import io.escrowmq.sql.script.InvalidScriptException;
-import io.escrowmq.sql.script.Position;
+import io.escrowmq.sql.script.ScriptPosition;
 import io.escrowmq.sql.script.ScriptSettings;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -34,13 +34,13 @@ final class WindowCallPlanner {
 
   private final SqlCall call;
   private final ScriptSettings settings;
-  private final Position position;
+  private final ScriptPosition position;
   private final String name;
 
   WindowCallPlanner(SqlCall call, ScriptSettings settings) {
     this.call = call;
     this.settings = settings;
-    this.position = Position.of(call);
+    this.position = ScriptPosition.of(call);
     this.name = call.getOperator().getName().toUpperCase(Locale.ROOT);
   }
 
@@ -72,7 +72,7 @@ final class WindowCallPlanner {
             spec(arguments),
             input.column(time),
             partitionKey.stream().map(input::column).toList(),
-            Position.of(time)),
+            ScriptPosition.of(time)),
         false);
   }
 

@@ -6,7 +6,7 @@ import org.apache.calcite.sql.SqlNode;
 
 /** A declared column of a table. */
 public record ColumnDefinition(
-    String name, Position position, RelDataType type, boolean notNull, Source source) {
+    String name, ScriptPosition position, RelDataType type, boolean notNull, Source source) {
   /** The origin of the column's values. */
   public sealed interface Source {}
 

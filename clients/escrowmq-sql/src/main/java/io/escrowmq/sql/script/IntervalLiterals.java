@@ -16,7 +16,7 @@ public final class IntervalLiterals {
   public static long millis(SqlNode node, long minMs) {
     if (!(node instanceof SqlIntervalLiteral literal)
         || !SqlTypeName.DAY_INTERVAL_TYPES.contains(literal.getTypeName())) {
-      throw Position.of(node)
+      throw ScriptPosition.of(node)
           .refuse(
               "expected a constant interval in SECOND, MINUTE, HOUR or DAY, such as INTERVAL '5' MINUTE");
     }
@@ -24,7 +24,8 @@ public final class IntervalLiterals {
         literal.getValueAs(SqlIntervalLiteral.IntervalValue.class);
     long millis = value.getSign() * unsignedMillis(value, node);
     if (millis < minMs || millis > MAX_MS) {
-      throw Position.of(node).refuse("the interval must be from " + minMs + " ms to ten years");
+      throw ScriptPosition.of(node)
+          .refuse("the interval must be from " + minMs + " ms to ten years");
     }
     return millis;
   }
@@ -47,7 +48,7 @@ public final class IntervalLiterals {
               .plusMillis(parts[5])
               .toMillis();
     } catch (CalciteContextException e) {
-      throw Position.of(node)
+      throw ScriptPosition.of(node)
           .refuse(
               "the interval is malformed; write it like INTERVAL '5' MINUTE or INTERVAL '0.5' SECOND");
     }

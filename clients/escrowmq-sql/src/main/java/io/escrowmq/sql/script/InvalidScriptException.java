@@ -6,14 +6,14 @@ package io.escrowmq.sql.script;
 public final class InvalidScriptException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  private final Position position;
+  private final ScriptPosition position;
 
-  InvalidScriptException(Position position, String reason) {
+  InvalidScriptException(ScriptPosition position, String reason) {
     super(reason);
     this.position = position;
   }
 
-  public Position position() {
+  public ScriptPosition position() {
     return position;
   }
 
@@ -22,7 +22,7 @@ public final class InvalidScriptException extends RuntimeException {
   }
 
   /** Returns this error, or a copy at the given place if this error has no place. */
-  public InvalidScriptException orAt(Position fallback) {
+  public InvalidScriptException orAt(ScriptPosition fallback) {
     if (position.line() > 0) {
       return this;
     }

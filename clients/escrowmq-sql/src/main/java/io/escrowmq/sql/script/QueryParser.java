@@ -93,7 +93,7 @@ public final class QueryParser {
           .position()
           .refuse("the query is malformed or nested too deeply; split it into views");
     }
-    Position position = Position.of(error.getPos()).or(tokens.get(0).position());
+    ScriptPosition position = ScriptPosition.of(error.getPos()).or(tokens.get(0).position());
     String message = String.valueOf(error.getMessage()).lines().findFirst().orElse("");
     if (message.contains("<EOF>")) {
       return position.refuse("the statement ends too early" + expectedTokens(error));

@@ -99,7 +99,7 @@ final class ScriptLexer {
     }
   }
 
-  private Position position() {
-    return new Position(line, offset - lineStart + 1);
+  private ScriptPosition position() {
+    return new ScriptPosition(line, offset - lineStart + 1);
   }
 }

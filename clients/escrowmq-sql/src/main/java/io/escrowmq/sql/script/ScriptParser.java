@@ -27,7 +27,8 @@ public final class ScriptParser {
 
   public static ParsedScript parse(String script) {
     if (script.length() > MAX_SCRIPT_BYTES || script.getBytes(UTF_8).length > MAX_SCRIPT_BYTES) {
-      throw Position.START.refuse("the script is larger than 64 KiB; split it into several jobs");
+      throw ScriptPosition.START.refuse(
+          "the script is larger than 64 KiB; split it into several jobs");
     }
     return new ScriptParser(script).script();
   }
@@ -59,7 +60,7 @@ public final class ScriptParser {
   }
 
   private void statement() {
-    Position position = in.position();
+    ScriptPosition position = in.position();
     if (in.accept("SET")) {
       String key = in.string().toLowerCase(Locale.ROOT);
       in.expect("=");
@@ -78,7 +79,7 @@ public final class ScriptParser {
     }
   }
 
-  private ScriptStatement create(Position position) {
+  private ScriptStatement create(ScriptPosition position) {
     in.accept("TEMPORARY");
     boolean isTable = in.accept("TABLE");
     if (in.at("FUNCTION")) {

@@ -35,7 +35,7 @@ public final class ScriptSettings {
   }
 
   /** Returns the time zone, and refuses the script if it sets none. */
-  public ZoneId requireZone(Position position, String operation) {
+  public ZoneId requireZone(ScriptPosition position, String operation) {
     if (zone == null) {
       throw position.refuse(operation + " depends on the time zone; " + Timestamps.ZONE_REMEDY);
     }
@@ -54,7 +54,7 @@ public final class ScriptSettings {
     return Optional.ofNullable(forgetAfter);
   }
 
-  void set(String key, String value, Position position) {
+  void set(String key, String value, ScriptPosition position) {
     if (!keys.add(key)) {
       throw position.refuse(
           "'" + key + "' is set twice, but a setting applies to the whole script; remove one");
@@ -78,7 +78,7 @@ public final class ScriptSettings {
     }
   }
 
-  private static ZoneId parseZone(String value, Position position) {
+  private static ZoneId parseZone(String value, ScriptPosition position) {
     try {
       return ZoneId.of(value);
     } catch (DateTimeException e) {
@@ -89,7 +89,7 @@ public final class ScriptSettings {
     }
   }
 
-  private static Duration parseDuration(String value, Position position) {
+  private static Duration parseDuration(String value, ScriptPosition position) {
     Matcher parts = DURATION.matcher(value.strip());
     Duration duration =
         parts.matches()

@@ -9,16 +9,16 @@ public sealed interface ScriptStatement
         ScriptStatement.CreateView,
         ScriptStatement.Insert,
         ScriptStatement.Select {
-  Position position();
+  ScriptPosition position();
 
   /** A view. {@code columns} is empty if the statement lists none. */
-  record CreateView(String name, Position position, List<String> columns, SqlNode query)
+  record CreateView(String name, ScriptPosition position, List<String> columns, SqlNode query)
       implements ScriptStatement {}
 
   /** An INSERT. {@code columns} is empty if the statement lists none. */
-  record Insert(String table, Position position, List<String> columns, SqlNode query)
+  record Insert(String table, ScriptPosition position, List<String> columns, SqlNode query)
       implements ScriptStatement {}
 
   /** A query without INSERT, which only a trial run accepts. */
-  record Select(Position position, SqlNode query) implements ScriptStatement {}
+  record Select(ScriptPosition position, SqlNode query) implements ScriptStatement {}
 }

@@ -5,7 +5,7 @@ package io.escrowmq.sql.script;
  *
  * @param text the source text, including any quotes
  */
-record ScriptToken(Kind kind, String text, Position position) {
+record ScriptToken(Kind kind, String text, ScriptPosition position) {
   enum Kind {
     WORD,
     QUOTED_NAME,

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record TableDefinition(
     String name,
-    Position position,
+    ScriptPosition position,
     List<ColumnDefinition> columns,
     List<Integer> primaryKey,
     int timeColumn,

@@ -17,7 +17,7 @@ final class TableOptions {
     Map<String, String> options = new LinkedHashMap<>();
     in.expect("(");
     do {
-      Position position = in.position();
+      ScriptPosition position = in.position();
       String key = in.string().toLowerCase(Locale.ROOT);
       in.expect("=");
       if (options.put(key, checkedValue(key, in.string(), position)) != null) {
@@ -28,7 +28,7 @@ final class TableOptions {
     return Collections.unmodifiableMap(options);
   }
 
-  private static String checkedValue(String key, String value, Position position) {
+  private static String checkedValue(String key, String value, ScriptPosition position) {
     if (value.isBlank()) {
       throw position.refuse("the option '" + key + "' is empty; give it a value or remove it");
     }
@@ -55,7 +55,7 @@ final class TableOptions {
     };
   }
 
-  static String oneOf(String key, String value, Position position, String... allowed) {
+  static String oneOf(String key, String value, ScriptPosition position, String... allowed) {
     return Arrays.stream(allowed)
         .filter(value::equalsIgnoreCase)
         .findFirst()
@@ -69,7 +69,7 @@ final class TableOptions {
                     + SqlValues.quote(value)));
   }
 
-  static String checkTopic(String topic, Position position) {
+  static String checkTopic(String topic, ScriptPosition position) {
     if (!topic.matches("[A-Za-z0-9_|%-]{1,127}")) {
       throw position.refuse(
           SqlValues.quote(topic)

@@ -24,15 +24,15 @@ final class TableParser {
   private ColumnList watermark = ColumnList.NONE;
   private long graceMs;
 
-  private record ColumnList(Position position, List<String> names) {
-    static final ColumnList NONE = new ColumnList(Position.UNKNOWN, List.of());
+  private record ColumnList(ScriptPosition position, List<String> names) {
+    static final ColumnList NONE = new ColumnList(ScriptPosition.UNKNOWN, List.of());
   }
 
   TableParser(TokenCursor in) {
     this.in = in;
   }
 
-  TableDefinition parse(String name, Position position) {
+  TableDefinition parse(String name, ScriptPosition position) {
     if (in.at("AS")) {
       throw in.position()
           .refuse(
@@ -78,7 +78,7 @@ final class TableParser {
   }
 
   private void element() {
-    Position position = in.position();
+    ScriptPosition position = in.position();
     if (in.accept("WATERMARK", "FOR")) {
       watermark(position);
     } else if (in.accept("CONSTRAINT")) {
@@ -94,7 +94,7 @@ final class TableParser {
     }
   }
 
-  private ColumnDefinition column(String name, Position position) {
+  private ColumnDefinition column(String name, ScriptPosition position) {
     if (in.accept("AS")) {
       return new ColumnDefinition(
           name,
@@ -113,7 +113,8 @@ final class TableParser {
     return new ColumnDefinition(name, position, type, notNull, source);
   }
 
-  private ColumnDefinition.Metadata metadata(String column, RelDataType type, Position position) {
+  private ColumnDefinition.Metadata metadata(
+      String column, RelDataType type, ScriptPosition position) {
     String key = in.accept("FROM") ? in.string() : column;
     String declared = SqlTypes.name(type);
     String scalar = ValueKind.of(type).isNested() ? "STRING" : declared;
@@ -140,7 +141,7 @@ final class TableParser {
         key, in.accept("VIRTUAL") || READ_ONLY_METADATA.contains(key));
   }
 
-  private static void checkProperty(String name, Position position) {
+  private static void checkProperty(String name, ScriptPosition position) {
     try {
       StreamMessage.of("").withProperty(name, "");
     } catch (IllegalArgumentException e) {
@@ -148,7 +149,7 @@ final class TableParser {
     }
   }
 
-  private void primaryKey(Position position, List<String> names) {
+  private void primaryKey(ScriptPosition position, List<String> names) {
     if (!primaryKey.names().isEmpty()) {
       throw position.refuse(
           "a table has one PRIMARY KEY; for several columns, write PRIMARY KEY (a, b) NOT ENFORCED");
@@ -157,7 +158,7 @@ final class TableParser {
     primaryKey = new ColumnList(position, names);
   }
 
-  private void watermark(Position position) {
+  private void watermark(ScriptPosition position) {
     if (!watermark.names().isEmpty()) {
       throw position.refuse("a table has one WATERMARK; remove one");
     }

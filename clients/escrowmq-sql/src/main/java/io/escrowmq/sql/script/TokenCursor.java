@@ -22,7 +22,7 @@ final class TokenCursor {
     return tokens.get(Math.min(index + ahead, tokens.size() - 1));
   }
 
-  Position position() {
+  ScriptPosition position() {
     return peek(0).position();
   }
 
@@ -71,7 +71,7 @@ final class TokenCursor {
   }
 
   String newName(Collection<String> taken) {
-    Position position = position();
+    ScriptPosition position = position();
     String name = name();
     if (taken.contains(name)) {
       throw position.refuse("the name " + name + " occurs twice; rename or remove one");

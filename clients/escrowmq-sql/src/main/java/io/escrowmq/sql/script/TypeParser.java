@@ -21,7 +21,7 @@ public final class TypeParser {
   }
 
   static RelDataType parse(TokenCursor in, int depth) {
-    Position position = in.position();
+    ScriptPosition position = in.position();
     if (depth > TokenCursor.MAX_NESTING) {
       throw position.refuse(
           "the type is nested more than "

@@ -33,7 +33,7 @@ public final class Principal {
   private final EntryList defaults;
   private final Set<Role> roles;
   private final Origin origin;
-  private final @Nullable Delegation delegation;
+  private final @Nullable DelegatedPermissions delegation;
 
   private enum Origin {
     STORE,
@@ -56,7 +56,7 @@ public final class Principal {
       EntryList custom,
       EntryList defaults,
       Origin origin,
-      @Nullable Delegation delegation) {
+      @Nullable DelegatedPermissions delegation) {
     this.delegation = delegation;
     this.origin = origin;
     this.user = user;
@@ -149,7 +149,7 @@ public final class Principal {
             User.Status.ENABLED);
     EntryList none = EntryList.of(List.of());
     return new Principal(
-        program, none, none, origin, new Delegation(login, this, Set.copyOf(scope)));
+        program, none, none, origin, new DelegatedPermissions(login, this, Set.copyOf(scope)));
   }
 
   /**

@@ -7,8 +7,8 @@ import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
 /** Hashes strings, for SQL functions and for shortened names and signatures. */
-public final class Digests {
-  private Digests() {}
+public final class StringHasher {
+  private StringHasher() {}
 
   public static String hex(String algorithm, String text) {
     try {

@@ -2,8 +2,8 @@ package io.escrowmq.sql.operator;
 
 import static java.util.stream.Collectors.joining;
 
-import io.escrowmq.sql.expression.Digests;
 import io.escrowmq.sql.expression.ExpressionCompiler;
+import io.escrowmq.sql.expression.StringHasher;
 import io.escrowmq.sql.row.Row;
 import io.escrowmq.sql.row.SqlTypes;
 import java.util.List;
@@ -18,11 +18,11 @@ import org.apache.calcite.sql.SqlKind;
  * Writes expressions for state signatures. The text is stored with a job's state, so it must not
  * change.
  */
-final class Signatures {
+final class SignatureFormatter {
   private static final int MAX_ORIGIN_LENGTH = 200;
   private static final int DIGEST_LENGTH = 16;
 
-  private Signatures() {}
+  private SignatureFormatter() {}
 
   static String of(RexNode node, List<RelationColumn> columns, ExpressionCompiler expressions) {
     if (node instanceof RexInputRef column) {
@@ -59,6 +59,6 @@ final class Signatures {
     int end = maxLength - DIGEST_LENGTH - 1;
     return text.substring(0, Character.isLowSurrogate(text.charAt(end)) ? end - 1 : end)
         + "-"
-        + Digests.hex("SHA-256", text).substring(0, DIGEST_LENGTH);
+        + StringHasher.hex("SHA-256", text).substring(0, DIGEST_LENGTH);
   }
 }

@@ -6,23 +6,23 @@ import org.apache.calcite.sql.SqlNode;
 import org.apache.calcite.sql.parser.SqlParserPos;
 
 /** A place in a script. Lines and columns count from 1; line 0 means that the place is unknown. */
-public record Position(int line, int column) {
-  public static final Position UNKNOWN = new Position(0, 0);
-  public static final Position START = new Position(1, 1);
+public record ScriptPosition(int line, int column) {
+  public static final ScriptPosition UNKNOWN = new ScriptPosition(0, 0);
+  public static final ScriptPosition START = new ScriptPosition(1, 1);
 
-  public static Position of(SqlParserPos position) {
-    return new Position(position.getLineNum(), position.getColumnNum());
+  public static ScriptPosition of(SqlParserPos position) {
+    return new ScriptPosition(position.getLineNum(), position.getColumnNum());
   }
 
-  public static Position of(SqlNode node) {
+  public static ScriptPosition of(SqlNode node) {
     return of(node.getParserPosition());
   }
 
-  public static Position of(RexNode node) {
+  public static ScriptPosition of(RexNode node) {
     return node instanceof RexCall call ? of(call.getParserPosition()) : UNKNOWN;
   }
 
-  public Position or(Position fallback) {
+  public ScriptPosition or(ScriptPosition fallback) {
     return line > 0 ? this : fallback;
   }
 

@@ -6,7 +6,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /** Some of a user's permissions, for a program that acts for the user under another login. */
-record Delegation(String login, Principal owner, Set<Need> scope) {
+record DelegatedPermissions(String login, Principal owner, Set<Need> scope) {
 
   Optional<String> refusal(Need need, InetAddress from) {
     Set<Action> delegated =

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  * The implicit conversions of INSERT, UNION ALL, CASE and function arguments, which never round a
  * decimal.
  */
-public final class Conversions {
-  private Conversions() {}
+public final class TypeConverter {
+  private TypeConverter() {}
 
   /** Throws {@link IllegalArgumentException} if the conversion needs a CAST. */
   public static Expression assign(Expression value, RelDataType from, RelDataType to) {
