@@ -8,7 +8,7 @@ public enum OnPoison {
   STOP,
   /**
    * Turns the event into a dead letter of the application's consumer group, which can be resent. A
-   * timer is not a message, so a failing timer parks its task.
+   * timer is not a message, so a failing timer parks its task; see {@link Stream#isolateFailures}.
    */
   DEAD_LETTER,
   /** Skips the event and counts it as failed. */

@@ -23,6 +23,18 @@ public sealed interface Stream<V> permits StreamNode {
    */
   Stream<V> withEventTime(Function<V, Instant> time);
 
+  /**
+   * Applies {@link OnPoison#SKIP} and {@link OnPoison#DEAD_LETTER} to each value of this stream,
+   * instead of to the event or timer that produced the value. If a step up to the next {@link
+   * #keyBy} fails, the state and the other results of that event or timer are kept. This step must
+   * come after a {@code keyBy}.
+   *
+   * @param name identifies this step in its dead letters, which resume here when they are resent;
+   *     follows the rules of {@link #keyBy}
+   * @param deadLetters the format of the dead letters' bodies
+   */
+  Stream<V> isolateFailures(String name, Format<V> deadLetters);
+
   Stream<V> filter(Predicate<V> test);
 
   /**

@@ -91,6 +91,21 @@ final class StreamNode<V> implements Stream<V>, CompiledTopology.Sink<V> {
   }
 
   @Override
+  public Stream<V> isolateFailures(String name, Format<V> deadLetters) {
+    if (!eventTimeSource.timestampSteps().isEmpty()) {
+      throw new IllegalArgumentException(
+          "isolateFailures() must be called after keyBy(): before that step, the input message is the dead letter");
+    }
+    StreamNode<V> isolated = then("isolate failures " + name, format);
+    graph.addResendTarget(
+        name,
+        (body, context) -> isolated.accept(StandardFormats.decoded(deadLetters, body), context));
+    Function<V, byte[]> encoder = deadLetters::encode;
+    next.add((value, input, context) -> context.isolate(name, value, encoder, isolated));
+    return isolated;
+  }
+
+  @Override
   public Stream<V> filter(Predicate<V> test) {
     StreamNode<V> passed = then("filter", format);
     next.add((value, input, processingContext) -> {

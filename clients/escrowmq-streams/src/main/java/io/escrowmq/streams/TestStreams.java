@@ -298,6 +298,12 @@ public final class TestStreams implements Streams {
     return broker.deadLetters().stream().map(Commit.Letter::cause).toList();
   }
 
+  /** Resends all dead letters, as an operator does, and removes them from {@link #deadLetters}. */
+  public void resendDeadLetters() {
+    broker.resendDeadLetters();
+    runUntilIdle();
+  }
+
   @Override
   public <K, V> Optional<V> get(Table<K, V> table, K key) {
     return query(table).get(key);

@@ -53,6 +53,7 @@ final class TopologyGraph implements Topology {
   private final Map<String, TopologyNode> firstTimestampSteps = new HashMap<>();
 
   private final Set<String> fromOldest = new LinkedHashSet<>();
+  private final Map<String, CompiledTopology.Sink<byte[]>> resendTargets = new HashMap<>();
   private String versionLine = "";
   private volatile boolean started;
 
@@ -285,6 +286,15 @@ final class TopologyGraph implements Topology {
     rules.add(new Plan.Step(checkedName("a step or a store", name), stateSignature, repartitions));
   }
 
+  void addResendTarget(String name, CompiledTopology.Sink<byte[]> sink) {
+    if (resendTargets.putIfAbsent(
+            checkedName("a step", name) + CompiledTopology.RESULT_ROUTE_SUFFIX, sink)
+        != null) {
+      throw new IllegalArgumentException(
+          "topology %s has two steps with the name %s".formatted(application, name));
+    }
+  }
+
   StoredStepRules rules() {
     return rules;
   }
@@ -429,6 +439,7 @@ final class TopologyGraph implements Topology {
         application,
         plan,
         reading,
+        resendTargets,
         all,
         watermarks,
         ordered,

@@ -59,14 +59,7 @@ final class StoredStateTest {
     lab.broker(0).append("t", 0, "a", 0, TEXT.encode("v"));
     lab.settle();
 
-    ReadState all =
-        new ReadState(
-            "stored", "", List.of(), List.of(new ReadState.Range(new byte[0], new byte[0], 100)));
-    assertThat(
-            lab.broker(0).state(all).toCompletableFuture().join().pages().get(0).rows().stream()
-                .map(it ->
-                    shown(it.key()) + (it.value().length == 0 ? "" : " -> " + shown(it.value())))
-                .collect(Collectors.joining("\n")))
+    assertThat(storedRows(lab))
         .isEqualTo(
             """
             [00]avg=a -> [0000000000000001]@[00000000000000]
@@ -106,14 +99,7 @@ final class StoredStateTest {
     lab.broker(0).append("t", 0, "a", 0, TEXT.encode("a"));
     lab.nowMs++;
     lab.settle();
-    ReadState all =
-        new ReadState(
-            "stored", "", List.of(), List.of(new ReadState.Range(new byte[0], new byte[0], 100)));
-    assertThat(
-            lab.broker(0).state(all).toCompletableFuture().join().pages().get(0).rows().stream()
-                .map(it ->
-                    shown(it.key()) + (it.value().length == 0 ? "" : " -> " + shown(it.value())))
-                .collect(Collectors.joining("\n")))
+    assertThat(storedRows(lab))
         .isEqualTo(
             """
             [00]expiry-table-t:[0001]a[008000000005265c008000000000000000]
@@ -169,6 +155,49 @@ final class StoredStateTest {
             left-join-k--o: left join within PT1S, grace PT10S and PT10S, of k and o
             pro: processor by k\
             """);
+  }
+
+  @Test
+  void rowsAndSignaturesOfOrderedProcessorsAndMergedSessions() {
+    Topology topology = Topology.of("stored");
+    Keyed<String, String> keyed = topology.stream("in", TEXT).keyBy("k", it -> it, TEXT);
+    Duration second = Duration.ofSeconds(1);
+    keyed.inOrder(second).process("ord", TEXT, (key, value, context) -> context.emit(value), TEXT);
+    keyed
+        .window(Windows.session(second))
+        .aggregate("ses", "", String::concat, String::concat, TEXT);
+    keyed.process(
+        "sor", TEXT, (key, value, context) -> context.sortedState(TEXT).put(-2, "v"), TEXT);
+    topology.stateSignature("sor", "own text");
+    Lab lab = new Lab(1, "in");
+    lab.start(topology, OnPoison.STOP);
+    lab.broker(0).append("in", 0, "", 256, TEXT.encode("a"));
+    lab.broker(0).append("in", 0, "", 256, TEXT.encode("a"));
+    lab.settle();
+    assertThat(storedRows(lab).lines())
+        .containsExactly(
+            "[00]ord:[0001]a[0280000000000001008000000000000000] -> a",
+            "[00]ord:[0001]a[0280000000000001008000000000000001] -> a",
+            "[00]ord@[80000000000004e9]a",
+            "[00]ses:[0001]a[0080000000000001008000000000000100] -> aa",
+            "[00]ses@[8000000000002bf9]a",
+            "[00]sor:[0001]a[037ffffffffffffffe8000000000000000] -> v");
+    assertThat(((TopologyGraph) topology).rules().steps())
+        .extracting(it -> it.name() + ": " + it.meaning())
+        .containsExactly(
+            "k: keys",
+            "ord: processor by k in event-time order, grace PT1S",
+            "ses: merging aggregate by k in sessions with gaps of PT1S, grace PT10S",
+            "sor: processor by k; own text");
+  }
+
+  private static String storedRows(Lab lab) {
+    ReadState all =
+        new ReadState(
+            "stored", "", List.of(), List.of(new ReadState.Range(new byte[0], new byte[0], 100)));
+    return lab.broker(0).state(all).toCompletableFuture().join().pages().get(0).rows().stream()
+        .map(it -> shown(it.key()) + (it.value().length == 0 ? "" : " -> " + shown(it.value())))
+        .collect(Collectors.joining("\n"));
   }
 
   /** Letters and signs as they are, other bytes in hexadecimal, between brackets. */

@@ -150,6 +150,35 @@ public final class MemoryBroker implements StreamRequests {
     return deadLetters;
   }
 
+  /** Moves the dead letters to the application's retry topic. */
+  public void resendDeadLetters() {
+    String retryTopic = "%RETRY%" + application.orElseThrow().name();
+    for (Commit.Letter letter : deadLetters) {
+      createTopic(retryTopic, 1);
+      append(retryTopic, 0, resent(letter));
+    }
+    deadLetters.clear();
+  }
+
+  private ReadEvents.Event resent(Commit.Letter letter) {
+    if (!letter.route().isEmpty()) {
+      return new ReadEvents.Event(clock.millis(), 0, 0, "", letter.route(), letter.body());
+    }
+    TaskName source = letter.source();
+    ReadEvents.Event failed =
+        queue(source.topic(), source.number()).events.get((int) letter.offset());
+    String route = failed.route().isEmpty() ? source.topic() : failed.route();
+    return new ReadEvents.Event(
+        failed.bornMs(),
+        0,
+        failed.systemFlag(),
+        failed.key(),
+        route,
+        failed.body(),
+        0,
+        failed.properties());
+  }
+
   public Collection<TaskRow> tasks() {
     return tasks.values();
   }

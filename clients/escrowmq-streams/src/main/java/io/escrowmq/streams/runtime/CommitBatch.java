@@ -158,6 +158,34 @@ final class CommitBatch {
     return failure;
   }
 
+  InstanceSettings.PoisonPolicy poisonPolicy() {
+    return runnerContext.settings().poisonPolicy();
+  }
+
+  /**
+   * Runs the stateless steps for one result of the current event, with up to three attempts. A
+   * failed attempt leaves no outputs behind.
+   *
+   * @return null on success
+   */
+  @Nullable Throwable attemptResult(Runnable steps) {
+    OutputBuffer.Savepoint savepoint = outputBuffer.savepoint();
+    int repartitioned = currentEventOutputs.size();
+    Throwable failure = null;
+    for (int tries = 0; tries < MAX_ATTEMPTS; tries++) {
+      try {
+        steps.run();
+        checkEvent();
+        return null;
+      } catch (Exception | AssertionError | StackOverflowError | LinkageError e) {
+        outputBuffer.rollBackTo(savepoint);
+        currentEventOutputs.subList(repartitioned, currentEventOutputs.size()).clear();
+        failure = e;
+      }
+    }
+    return failure;
+  }
+
   private int eventChanges() {
     return state.eventRows() + outputBuffer.eventCount() + currentEventOutputs.size();
   }

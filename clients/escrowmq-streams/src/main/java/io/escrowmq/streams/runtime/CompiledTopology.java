@@ -13,6 +13,7 @@ import java.util.function.Function;
  * The executable form of a topology. It is stateless, so instances and threads can share it.
  *
  * @param sources the sources by topic
+ * @param resendTargets the receivers of resent results, by the first part of their route
  * @param steps the steps, each after all steps that send to it
  * @param watermarks the names of all watermarks that a task keeps; the first is the source
  *     watermark
@@ -26,11 +27,17 @@ public record CompiledTopology(
     String application,
     Plan plan,
     Map<String, Source> sources,
+    Map<String, Sink<byte[]>> resendTargets,
     List<Step> steps,
     List<String> watermarks,
     boolean ordered,
     boolean commutative,
     Function<Open.StoredSteps, CompiledTopology> adapt) {
+
+  /**
+   * Follows the step's name in the route of a failed result. No repartition step has such a name.
+   */
+  public static final String RESULT_ROUTE_SUFFIX = "/result";
 
   /** Receives values, and records their effects in the current processing context. */
   @FunctionalInterface

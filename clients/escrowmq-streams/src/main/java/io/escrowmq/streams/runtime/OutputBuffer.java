@@ -19,14 +19,29 @@ final class OutputBuffer {
   /** Leaves room for the ordering key and for the properties that the broker adds. */
   private static final int MAX_PROPERTY_BYTES = 30_000;
 
+  /** An allowance for the properties that the broker gives the dead letter of a result. */
+  private static final int RESULT_LETTER_OVERHEAD_BYTES = 8 << 10;
+
   private final int maxBodyBytes;
   private final boolean acceptsProperties;
   private final List<Entry> kept = new ArrayList<>();
   private final Map<OutputRow, Entry> outputRow = new HashMap<>();
   private final List<Entry> currentEventEntries = new ArrayList<>();
   private final List<Commit.Letter> deadLetters = new ArrayList<>();
+  private final List<FailedResult> currentEventFailures = new ArrayList<>();
+  private final List<CommitBatch.Failure> unreportedFailures = new ArrayList<>();
   private long bytes;
   private long eventBytes;
+
+  /** A result that failed although its event continued. A skipped result has no dead letter. */
+  record FailedResult(CommitBatch.Failure failure, Commit.@Nullable Letter letter) {
+    private int sizeBytes() {
+      return letter == null ? 0 : letter.body().length + RESULT_LETTER_OVERHEAD_BYTES;
+    }
+  }
+
+  /** A point within the current event. */
+  record Savepoint(int entries, int failures, long bytes) {}
 
   /** Identifies a table row in an output topic. */
   record OutputRow(String topic, StateStore table, StateKey stateKey, Object window) {}
@@ -104,12 +119,16 @@ final class OutputBuffer {
     add(entry);
   }
 
-  private void add(Entry entry) {
-    if (entry.body.length > maxBodyBytes) {
+  private void checkSize(byte[] body) {
+    if (body.length > maxBodyBytes) {
       throw new IllegalArgumentException(
           "a message would have %s bytes, and the broker accepts at most %s"
-              .formatted(entry.body.length, maxBodyBytes));
+              .formatted(body.length, maxBodyBytes));
     }
+  }
+
+  private void add(Entry entry) {
+    checkSize(entry.body);
     currentEventEntries.add(entry);
     eventBytes += entry.sizeBytes();
   }
@@ -121,6 +140,34 @@ final class OutputBuffer {
   void add(Commit.Letter letter, int sizeBytes) {
     deadLetters.add(letter);
     bytes += sizeBytes;
+  }
+
+  void add(FailedResult result) {
+    if (result.letter() != null) {
+      checkSize(result.letter().body());
+    }
+    currentEventFailures.add(result);
+    eventBytes += result.sizeBytes();
+  }
+
+  /** Removes and returns the failures of the results of successful events. */
+  List<CommitBatch.Failure> drainFailures() {
+    if (unreportedFailures.isEmpty()) {
+      return List.of();
+    }
+    List<CommitBatch.Failure> failures = List.copyOf(unreportedFailures);
+    unreportedFailures.clear();
+    return failures;
+  }
+
+  Savepoint savepoint() {
+    return new Savepoint(currentEventEntries.size(), currentEventFailures.size(), eventBytes);
+  }
+
+  void rollBackTo(Savepoint savepoint) {
+    currentEventEntries.subList(savepoint.entries(), currentEventEntries.size()).clear();
+    currentEventFailures.subList(savepoint.failures(), currentEventFailures.size()).clear();
+    eventBytes = savepoint.bytes();
   }
 
   int count() {
@@ -137,7 +184,7 @@ final class OutputBuffer {
   }
 
   int eventCount() {
-    return currentEventEntries.size();
+    return currentEventEntries.size() + currentEventFailures.size();
   }
 
   long eventBytes() {
@@ -155,6 +202,13 @@ final class OutputBuffer {
         bytes += entry.body.length - earlier.body.length;
         earlier.body = entry.body;
         earlier.timeMs = entry.timeMs;
+      }
+    }
+    for (int i = 0; i < currentEventFailures.size(); i++) {
+      FailedResult result = currentEventFailures.get(i);
+      unreportedFailures.add(result.failure());
+      if (result.letter() != null) {
+        add(result.letter(), result.sizeBytes());
       }
     }
     undoEvent();
@@ -181,6 +235,7 @@ final class OutputBuffer {
 
   void undoEvent() {
     currentEventEntries.clear();
+    currentEventFailures.clear();
     eventBytes = 0;
   }
 

@@ -144,6 +144,7 @@ record PartitionEventProcessor(
     } else if (failure != null) {
       poisonPillHandler.park(task, event.origin().toString(), failure);
     }
+    poisonPillHandler.countFailedResults(commitBatch, task, event.origin());
     commitBatch.changed(task);
     return taken;
   }

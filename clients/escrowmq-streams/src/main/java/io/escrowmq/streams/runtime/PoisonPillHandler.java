@@ -60,6 +60,19 @@ final class PoisonPillHandler {
               CommitBatch.MAX_EVENT_BYTES,
               bodyBytes + kept.get().body().length + DEAD_LETTER_OVERHEAD_BYTES));
     }
+    count(task, origin, failure);
+    return true;
+  }
+
+  /** Counts the results that the last event or timer has skipped or dead-lettered. */
+  void countFailedResults(
+      CommitBatch commitBatch, ActiveTask task, RepartitionedEvent.Origin origin) {
+    for (CommitBatch.Failure failure : commitBatch.outputBuffer.drainFailures()) {
+      count(task, origin.toString(), failure);
+    }
+  }
+
+  private void count(ActiveTask task, String origin, CommitBatch.Failure failure) {
     task.current.failed++;
     if (loggedSteps.add(failure.step())) {
       log.warn(
@@ -70,7 +83,6 @@ final class PoisonPillHandler {
           origin,
           failure.cause());
     }
-    return true;
   }
 
   void park(ActiveTask task, String origin, CommitBatch.Failure failure) {
@@ -89,7 +101,7 @@ final class PoisonPillHandler {
   }
 
   /** Describes the failure in one line, with its cause and the place where it was thrown. */
-  private static String describe(Throwable failure) {
+  static String describe(Throwable failure) {
     StringBuilder text = new StringBuilder(failure.toString());
     if (failure.getCause() != null) {
       text.append("; caused by ").append(failure.getCause());

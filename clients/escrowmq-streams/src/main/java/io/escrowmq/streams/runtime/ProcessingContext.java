@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.escrowmq.stream.coordinator.Commit;
 import io.escrowmq.stream.coordinator.ReadEvents;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,7 +57,7 @@ public final class ProcessingContext {
     this.step = step;
   }
 
-  ProcessingContext withKey(StateKey eventKey, WatermarkTimeline watermarks) {
+  ProcessingContext withKey(StateKey eventKey, @Nullable WatermarkTimeline watermarks) {
     timeline = watermarks;
     key = eventKey;
     return this;
@@ -85,6 +86,37 @@ public final class ProcessingContext {
     timeMs = otherMs;
     next.accept(value, this);
     timeMs = before;
+  }
+
+  /**
+   * Forwards a result to stateless steps. If they fail and the policy allows it, only that result
+   * is skipped or becomes a dead letter.
+   */
+  public <V> void isolate(
+      String name, V value, Function<V, byte[]> encoder, CompiledTopology.Sink<V> next) {
+    InstanceSettings.PoisonPolicy policy = commitBatch.poisonPolicy();
+    // A resent result is a message, which becomes a dead letter again.
+    if (policy == InstanceSettings.PoisonPolicy.PARK || message != null) {
+      next.accept(value, this);
+      return;
+    }
+    long resultMs = timeMs;
+    Throwable cause = commitBatch.attemptResult(() -> at(resultMs, value, next));
+    timeMs = resultMs;
+    if (cause != null) {
+      Commit.Letter letter =
+          policy == InstanceSettings.PoisonPolicy.SKIP
+              ? null
+              : new Commit.Letter(
+                  origin.task(),
+                  origin.number(),
+                  RepartitionedEvent.route(
+                      name + CompiledTopology.RESULT_ROUTE_SUFFIX, timeMs, key()),
+                  encoder.apply(value),
+                  PoisonPillHandler.describe(cause));
+      commitBatch.outputBuffer.add(
+          new OutputBuffer.FailedResult(new CommitBatch.Failure(name, cause), letter));
+    }
   }
 
   /** Lets the current event time advance the watermark of the source queue. */

@@ -96,10 +96,14 @@ record SourceEventProcessor(
       throw new IllegalArgumentException(
           "a resent message belongs to '" + route + "', which this topology does not read");
     }
-    processingContext.repartition(
-        repartitionRouter.step(parts[0]).name(),
-        new StateKey(Base64.getUrlDecoder().decode(parts[2])),
-        Long.parseLong(parts[1]),
-        body);
+    long timeMs = Long.parseLong(parts[1]);
+    StateKey key = new StateKey(Base64.getUrlDecoder().decode(parts[2]));
+    CompiledTopology.Sink<byte[]> target =
+        runnerContext.compiledTopology().resendTargets().get(parts[0]);
+    if (target != null) {
+      processingContext.withKey(key, null).at(timeMs, body, target);
+    } else {
+      processingContext.repartition(repartitionRouter.step(parts[0]).name(), key, timeMs, body);
+    }
   }
 }

@@ -168,6 +168,7 @@ record TimerProcessor(
     if (failure != null) {
       poisonPillHandler.park(task, origin.toString(), failure);
     }
+    poisonPillHandler.countFailedResults(commitBatch, task, origin);
     commitBatch.changed(task);
   }
 

@@ -23,6 +23,7 @@ final class WatermarkTimelineTest {
         "time",
         new Plan(List.of("in"), List.of(), List.of(), "", ""),
         Map.of(),
+        Map.of(),
         List.of(step),
         List.of(TaskRow.SOURCE, "step"),
         true,

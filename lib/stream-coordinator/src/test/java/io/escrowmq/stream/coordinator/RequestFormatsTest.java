@@ -6,6 +6,7 @@ import io.escrowmq.codec.ByteReader;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** Format 2 only appends fields, so libraries and servers of format 1 stay compatible. */
@@ -75,5 +76,20 @@ final class RequestFormatsTest {
     assertThat(events.get(0).properties()).isEmpty();
     assertThat(events.get(1).properties()).isEqualTo("p");
     assertThat(events.get(1).sequence()).isEqualTo(3);
+  }
+
+  @Test
+  void theFlagThatDeletesRemovedStoresIsSentOnlyIfItIsSet() {
+    Layout layout = new Layout("1", List.of("b"), 32, true);
+    Plan plan = new Plan(List.of("i"), List.of(), List.of(), "t", "d");
+    String withoutFlag = "0261" + "02" + "02310202624002" + "020269000002740264" + "0202690e";
+    Map.of(false, withoutFlag, true, withoutFlag + "02")
+        .forEach((deletes, bytes) -> {
+          Open request =
+              new Open(
+                  "a", Optional.of(new Open.Definition(layout, plan, Map.of("i", 7L), deletes)));
+          assertThat(HexFormat.of().formatHex(request.bytes())).isEqualTo(bytes);
+          assertThat(Open.read(hex(bytes))).isEqualTo(request);
+        });
   }
 }

@@ -71,4 +71,26 @@ final class StoredRowsTest {
     assertThatThrownBy(() -> TaskRow.of(new byte[] {4}))
         .hasMessageContaining("the format version is 2, but this release supports 1");
   }
+
+  @Test
+  void anApplicationWithAStoreThatIsBeingDeleted() {
+    String mark = "1e" + "286265696e672064656c6574656429";
+    String stored =
+        "02"
+            + "0261"
+            + "02310202624002"
+            + "020269"
+            + "0000"
+            + "02740264"
+            + "020272"
+            + mark
+            + "00"
+            + "0000";
+    ApplicationRow row = ApplicationRow.of(HexFormat.of().parseHex(stored));
+    assertThat(row.retired()).containsExactly(StoreDeletion.marked(new Plan.Step("r", "c", false)));
+    assertThat(StoreDeletion.prefixes(row, 3))
+        .map(HexFormat.of()::formatHex)
+        .containsExactly("03723d", "03723a", "037240");
+    assertThat(HexFormat.of().formatHex(row.bytes())).isEqualTo(stored);
+  }
 }
