@@ -1135,6 +1135,12 @@
       </modules>
     </profile>
     <profile>
+      <id>flink</id>
+      <modules>
+        <module>benchmarks/flink</module>
+      </modules>
+    </profile>
+    <profile>
       <id>seata</id>
       <modules>
         <module>benchmarks/seata/server</module>

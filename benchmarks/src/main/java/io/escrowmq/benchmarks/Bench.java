@@ -40,6 +40,7 @@ public final class Bench {
         saga     three-step sagas on PostgreSQL, compared with Seata, whose server listens on all addresses during the run;
                  then a restart with many open sagas (--turns 0 measures only the restart)
         streams  the streams library, then Kafka Streams, exactly once: events per second, latency, and the time to the first result after a kill
+        sql      the same SQL queries here and on Flink with Kafka, exactly once: events per second, and the latency of a filter
         soak     the jdbc engine for --minutes N while a session stays idle in a transaction, figures per minute
         growth   how time, CPU and memory of the server scale with the number of topics, groups and messages; exits with 1 if a cost grows too fast
         start    server start to first accepted message, fresh and after SIGKILL with a filled log
@@ -85,6 +86,12 @@ public final class Bench {
         --keep yes           keeps data and logs, as after a failed run
         --app-flags 'A B'    additional JVM flags of the EscrowMQ application; --server-flags: of the EscrowMQ server
         --set 'K=V K=V'      settings of the EscrowMQ server; --kafka-set: of Kafka Streams; --kafka-broker-set: of its broker
+
+      sql has the options of streams, with these differences:
+        --what PARTS         backlog, latency (always of the filter)
+        --topology NAMES     filter, window, join, pattern
+        --side NAMES         escrowmq, flink
+        --flink-set 'K=V'    settings of Flink, instead of --kafka-set
       """;
 
   private Bench() {}
@@ -147,7 +154,8 @@ public final class Bench {
     all.put("spring", () -> new SpringBenchmark(setup).run());
     all.put("saga", () -> new SagaBenchmark(setup).run());
     all.put("speed", () -> speed(setup));
-    all.put("streams", () -> streams(setup));
+    all.put("streams", () -> streams(setup, false));
+    all.put("sql", () -> streams(setup, true));
     all.put("client", () -> new ClientBenchmark(setup).run());
     all.put("cluster", () -> new ClusterBenchmark(setup).run());
     all.put("transactions", () -> new TransactionBenchmark(setup).run());
@@ -183,8 +191,8 @@ public final class Bench {
     configured(() -> new SpeedBenchmark(setup)).run();
   }
 
-  private static void streams(BenchmarkSetup setup) throws Exception {
-    configured(() -> new StreamsBenchmark(setup)).run();
+  private static void streams(BenchmarkSetup setup, boolean sql) throws Exception {
+    configured(() -> new StreamsBenchmark(setup, sql)).run();
   }
 
   /** Creates a benchmark, or exits if its constructor rejects an option. */

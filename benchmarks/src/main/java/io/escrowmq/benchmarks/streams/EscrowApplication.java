@@ -24,6 +24,8 @@ public final class EscrowApplication {
     Topology topology = Topology.of(job.name());
     Stream<Payment> payments = topology.stream(job.input(), Format.of(Payment::json, parser));
     switch (job.shape()) {
+      case FILTER, WINDOW, JOIN, PATTERN ->
+          throw new IllegalArgumentException(job.shape() + " is an SQL query");
       case STATELESS ->
           payments
               .filter(Payment::costsFee)

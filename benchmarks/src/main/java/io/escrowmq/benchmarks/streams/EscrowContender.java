@@ -85,12 +85,17 @@ final class EscrowContender implements Contender {
   }
 
   @Override
+  public String address() {
+    return server.nameServer();
+  }
+
+  @Override
   public List<String> application() {
     List<String> arguments = flags("app-flags");
     arguments.addAll(
         List.of(
             "-cp",
-            Conditions.classPath(program, LIBRARIES),
+            Conditions.classPath(program, program == EscrowSqlApplication.class ? "" : LIBRARIES),
             program.getName(),
             server.nameServer()));
     return arguments;
@@ -150,7 +155,7 @@ final class EscrowContender implements Contender {
   }
 
   private void reportResult(Job.Shape shape, Received message, Results results) {
-    if (shape == Job.Shape.STATELESS) {
+    if (!shape.counts()) {
       results.fee(message.body());
       return;
     }

@@ -41,7 +41,7 @@ final class ResultVerifier implements Results {
     this.shape = shape;
     int cells =
         switch (shape) {
-          case STATELESS -> maxEvents;
+          case STATELESS, FILTER, WINDOW, JOIN, PATTERN -> maxEvents;
           case COUNT -> paymentGenerator.cards();
           case WINDOWED ->
               Math.multiplyExact(
@@ -50,11 +50,15 @@ final class ResultVerifier implements Results {
         };
     this.expected = new int[cells];
     this.seen = new int[cells];
-    this.feeHashes = new int[shape == Job.Shape.STATELESS ? cells : 0];
+    this.feeHashes = new int[shape.counts() ? 0 : cells];
   }
 
   /** Registers that the given number of events, starting with the first, are in the input. */
   synchronized ResultVerifier expectFirst(int events) {
+    if (shape.isSql()) {
+      SqlExpectedResults.forEach(shape, paymentGenerator, events, this::addFee);
+      return this;
+    }
     for (int number = 0; number < events; number++) {
       add(paymentGenerator.get(number));
     }
@@ -79,15 +83,18 @@ final class ResultVerifier implements Results {
    * result.
    */
   private int add(Payment payment) {
-    int cell;
-    if (shape != Job.Shape.STATELESS) {
-      cell = cellOf(payment.card(), payment.atMs());
-    } else if (payment.costsFee()) {
-      cell = (int) payment.id();
-      feeHashes[cell] = Arrays.hashCode(payment.fee().json());
-    } else {
-      return -1;
+    if (shape.counts()) {
+      return addTo(cellOf(payment.card(), payment.atMs()));
     }
+    return payment.costsFee() ? addFee(payment.fee()) : -1;
+  }
+
+  private int addFee(Payment.Fee fee) {
+    feeHashes[(int) fee.id()] = Arrays.hashCode(fee.json());
+    return addTo((int) fee.id());
+  }
+
+  private int addTo(int cell) {
     expected[cell]++;
     missing++;
     return cell;

@@ -28,6 +28,7 @@ import java.util.stream.Stream;
  */
 public final class StreamsBenchmark {
   private final BenchmarkSetup setup;
+  private final boolean sql;
   private final List<String> sides;
   private final List<String> durabilities;
   private final List<String> parts;
@@ -39,17 +40,26 @@ public final class StreamsBenchmark {
   /**
    * Parses the options.
    *
+   * @param sql whether to compare SQL with Flink, instead of the library with Kafka Streams
    * @throws IllegalArgumentException if an option is invalid
    */
-  public StreamsBenchmark(BenchmarkSetup setup) {
+  public StreamsBenchmark(BenchmarkSetup setup, boolean sql) {
+    this.sql = sql;
     this.setup = setup;
-    this.sides =
-        setup.options().containsKey("side")
-            ? chosen("side", "escrowmq", "kafka", "loop")
-            : List.of("escrowmq", "kafka");
+    if (sql) {
+      this.sides = chosen("side", "escrowmq", "flink");
+      this.parts = chosen("what", "backlog", "latency");
+      this.topologies = chosen("topology", "filter", "window", "join", "pattern");
+    } else {
+      this.sides =
+          setup.options().containsKey("side")
+              ? chosen("side", "escrowmq", "kafka", "loop")
+              : List.of("escrowmq", "kafka");
+
+      this.parts = chosen("what", "backlog", "latency", "kill");
+      this.topologies = chosen("topology", "stateless", "count", "windowed");
+    }
     this.durabilities = chosen("durability", "durable", "written");
-    this.parts = chosen("what", "backlog", "latency", "kill");
-    this.topologies = chosen("topology", "stateless", "count", "windowed");
     if (sides.contains("loop")
         && !(parts.equals(List.of("backlog")) && topologies.equals(List.of("stateless")))) {
       throw new IllegalArgumentException("--side loop needs --what backlog --topology stateless");
@@ -91,8 +101,11 @@ public final class StreamsBenchmark {
       providers.add(
           switch (side) {
             case "kafka" -> KafkaModule.load(Contender.Provider.class);
+            case "flink" -> new FlinkContender.Starter(KafkaModule.load(Contender.Provider.class));
             case "loop" -> new EscrowContender.Starter("a bare loop", BareLoop.class);
-            default -> new EscrowContender.Starter("EscrowMQ", EscrowApplication.class);
+            default ->
+                new EscrowContender.Starter(
+                    "EscrowMQ", sql ? EscrowSqlApplication.class : EscrowApplication.class);
           });
     }
     describe();
@@ -112,7 +125,7 @@ public final class StreamsBenchmark {
     setup.print(
         """
         applications have the same flags; topics have %d queues; inputs are keyed by %s
-        events: JSON of about %d bytes, %d keys; backlog: %d; latency and kill: %d a second; kill: %d keys
+        events: JSON of about %d bytes, %d keys; backlog: %d; otherwise %d a second%s
         windows: %d s, with %d events; warm-up %d s, measured at least %d s
         """,
         queues(),
@@ -121,7 +134,7 @@ public final class StreamsBenchmark {
         sizes.paymentGenerator().cards(),
         sizes.events(),
         sizes.rate(),
-        sizes.stateKeys(),
+        parts.contains("kill") ? "; kill: " + sizes.stateKeys() + " keys" : "",
         Job.WINDOW.toSeconds(),
         Job.WINDOW.toMillis() * PaymentGenerator.EVENTS_PER_MS,
         sizes.warming().toSeconds(),
@@ -199,6 +212,10 @@ public final class StreamsBenchmark {
   }
 
   private List<String> pacedTopologies() {
+    if (sql) {
+      // The results of the other queries wait for the watermark.
+      return List.of("filter");
+    }
     return setup.options().containsKey("topology") ? topologies : List.of("count");
   }
 

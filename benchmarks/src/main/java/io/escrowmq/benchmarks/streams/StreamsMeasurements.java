@@ -93,6 +93,10 @@ final class StreamsMeasurements {
   Backlog backlog(Job.Shape shape) throws Exception {
     if (!hasBacklog) {
       fill(BACKLOG, sizes.paymentGenerator(), sizes.events());
+      if (shape.isSql()) {
+        side.sendAll(
+            BACKLOG, SqlExpectedResults.closingEvents(sizes.paymentGenerator(), sizes.events()));
+      }
       hasBacklog = true;
     }
     ApplicationProcess application = launch();

@@ -58,6 +58,8 @@ public final class KafkaApplication {
     StreamsBuilder builder = new StreamsBuilder();
     KStream<String, Payment> payments = builder.stream(job.input(), consumed);
     switch (job.shape()) {
+      case FILTER, WINDOW, JOIN, PATTERN ->
+          throw new IllegalArgumentException(job.shape() + " is an SQL query");
       case STATELESS ->
           payments
               .filter((_, payment) -> payment.costsFee())

@@ -72,6 +72,11 @@ final class KafkaContender implements Contender {
   }
 
   @Override
+  public String address() {
+    return broker.address();
+  }
+
+  @Override
   public List<String> application() {
     List<String> arguments = new ArrayList<>(conditions.flags());
     arguments.addAll(List.of("-cp", Conditions.classPath(KafkaApplication.class, LIBRARIES)));

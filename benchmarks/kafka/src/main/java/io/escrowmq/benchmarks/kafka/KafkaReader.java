@@ -49,7 +49,7 @@ final class KafkaReader implements AutoCloseable {
       Job.Shape shape, ConsumerRecord<byte[], byte[]> result, Results results) {
     byte[] key = result.key();
     switch (shape) {
-      case STATELESS -> results.fee(result.value());
+      case STATELESS, FILTER, WINDOW, JOIN, PATTERN -> results.fee(result.value());
       case COUNT -> results.count(new String(key, UTF_8), Results.NO_WINDOW, last(result.value()));
       case WINDOWED ->
           results.count(

@@ -25,13 +25,30 @@ public final class Application {
     AutoCloseable start(Job job, Function<byte[], Payment> parser) throws Exception;
   }
 
+  /** Starts a job that parses its events itself, and must run the callback for each. */
+  @FunctionalInterface
+  public interface ScriptStarter {
+    AutoCloseable start(Job job, Runnable onEvent) throws Exception;
+  }
+
   /** Runs the main loop and then exits the process. Never returns. */
-  @SuppressWarnings("CatchAndPrintStackTrace") // Standard error is the log of this process.
   public static void serve(Starter starter) {
+    serveScripts((job, onEvent) ->
+        starter.start(
+            job,
+            json -> {
+              onEvent.run();
+              return Payment.parse(json);
+            }));
+  }
+
+  /** Like {@link #serve}, for SQL jobs. */
+  @SuppressWarnings("CatchAndPrintStackTrace") // Standard error is the log of this process.
+  public static void serveScripts(ScriptStarter starter) {
     int status = 1;
     try (BufferedReader orders = new BufferedReader(new InputStreamReader(System.in, UTF_8))) {
       for (String line = orders.readLine(); line != null; line = orders.readLine()) {
-        try (AutoCloseable _ = starter.start(Job.parse(line), parser())) {
+        try (AutoCloseable _ = starter.start(Job.parse(line), beginReporter())) {
           String _ = orders.readLine();
         }
         System.out.println(STOPPED);
@@ -44,13 +61,12 @@ public final class Application {
     }
   }
 
-  private static Function<byte[], Payment> parser() {
+  private static Runnable beginReporter() {
     AtomicBoolean begun = new AtomicBoolean();
-    return json -> {
+    return () -> {
       if (!begun.get() && !begun.getAndSet(true)) {
         System.out.println(BEGUN);
       }
-      return Payment.parse(json);
     };
   }
 }

@@ -27,6 +27,9 @@ public interface Contender extends AutoCloseable {
 
   ProcessHandle server();
 
+  /** Returns the address to which clients connect. */
+  String address();
+
   /** Returns the {@code java} arguments for a process that runs {@link Application#serve}. */
   List<String> application();
 

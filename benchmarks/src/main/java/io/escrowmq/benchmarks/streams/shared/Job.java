@@ -16,7 +16,24 @@ public record Job(String name, String input, Shape shape, Part part, boolean rek
   public enum Shape {
     STATELESS,
     COUNT,
-    WINDOWED
+    WINDOWED,
+    FILTER,
+    WINDOW,
+    JOIN,
+    PATTERN;
+
+    /** Returns whether the job is one of the {@link SqlQueries}. */
+    public boolean isSql() {
+      return compareTo(FILTER) >= 0;
+    }
+
+    /**
+     * Returns whether the results are counts; otherwise they have the form of a {@link
+     * Payment.Fee}.
+     */
+    public boolean counts() {
+      return this == COUNT || this == WINDOWED;
+    }
   }
 
   /** The measurement that the job belongs to. A side may use different settings for each. */

@@ -1,0 +1,16 @@
+package io.escrowmq.benchmarks.streams.shared;
+
+import java.util.List;
+
+/** The settings that differ from Flink's defaults and affect its speed, as {@code key=value}. */
+public final class FlinkSettings {
+  private FlinkSettings() {}
+
+  /** Results become visible at a checkpoint, so the interval trades throughput against latency. */
+  public static List<String> of(Job.Part part) {
+    return List.of(
+        "parallelism.default=" + Runtime.getRuntime().availableProcessors(),
+        "pipeline.object-reuse=true",
+        "execution.checkpointing.interval=" + (part == Job.Part.BACKLOG ? "500ms" : "50ms"));
+  }
+}
