@@ -114,6 +114,22 @@ final class TopicsTest {
   }
 
   @Test
+  void deletesTheMessagesOfQueuesThatTheTopicNoLongerHas() {
+    fixture.topic("orders", 4);
+    fixture
+        .broker
+        .sending()
+        .send(Requests.to("orders").queue(3).body("old").build())
+        .toCompletableFuture()
+        .join();
+    fixture.topic("orders", 1);
+    fixture.broker.topics().delete("orders");
+    fixture.topic("orders", 4);
+    assertThat(fixture.broker.offsets().bounds(new QueueId("orders", 3)))
+        .isEqualTo(new QueueBounds(1, 1));
+  }
+
+  @Test
   void keepsATopicIfTheStoreCannotBeReadDuringItsDeletion() {
     TopicConfig topic = fixture.topic("orders", 1);
     fixture.storage.failLogWith(new IllegalStateException("the store is away"));

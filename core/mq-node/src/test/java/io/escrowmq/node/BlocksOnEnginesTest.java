@@ -73,7 +73,8 @@ final class BlocksOnEnginesTest {
     for (int round = 0; round < rounds; round++) {
       sendEvery(storage, 7 + round % 50);
       time.advance(Duration.ofMillis(10));
-      assertThat(compactor.compact(QUEUE, POLICY, time.nowMs(), () -> false)).isPresent();
+      assertThat(compactor.compactBelow(QUEUE, Long.MAX_VALUE, POLICY, time.nowMs(), () -> false))
+          .isPresent();
     }
   }
 

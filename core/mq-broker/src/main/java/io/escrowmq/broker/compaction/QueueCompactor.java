@@ -28,16 +28,11 @@ public record QueueCompactor(BlockStorage storage, RetentionClock clock, long ma
   /**
    * Runs a round if one is due.
    *
+   * @param endOffset messages from this offset on are left for a later round
    * @param passStartMs messages with this store time or a later one are left for the next pass
    * @return the number of removed messages; empty if no round was due
    * @throws java.util.concurrent.CancellationException if the round was cancelled
    */
-  public OptionalLong compact(
-      QueueId queue, CompactionPolicy policy, long passStartMs, BooleanSupplier cancelled) {
-    return compactBelow(queue, Long.MAX_VALUE, policy, passStartMs, cancelled);
-  }
-
-  /** Like {@link #compact}, but leaves the messages from {@code endOffset} on for a later round. */
   public OptionalLong compactBelow(
       QueueId queue,
       long endOffset,

@@ -2,6 +2,7 @@ package io.escrowmq.broker.retention;
 
 import io.escrowmq.broker.topics.CleanupPolicy;
 import io.escrowmq.broker.topics.CompactionPolicy;
+import io.escrowmq.broker.topics.StoredQueues;
 import io.escrowmq.spi.protocol.RetentionReport.CompactionSample;
 import io.escrowmq.spi.protocol.RetentionReport.Preview;
 import io.escrowmq.spi.storage.Message;
@@ -48,8 +49,7 @@ final class RetentionPreviewer {
   RetentionPreviewer(MessageLog log, String topic, CleanupPolicy earlier) {
     this.log = log;
     this.estimated = earlier.compaction().isPresent();
-    for (QueueId queue :
-        TopicRetention.queuesOf(log, topic::equals).getOrDefault(topic, List.of())) {
+    for (QueueId queue : StoredQueues.of(log, topic)) {
       QueueBounds ofQueue = log.bounds(queue);
       bounds.put(queue, ofQueue);
       newMinOffsets.put(queue, ofQueue.min());

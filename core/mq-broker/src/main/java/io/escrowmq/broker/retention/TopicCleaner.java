@@ -6,9 +6,7 @@ import io.escrowmq.broker.compaction.QueueCompactor;
 import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.broker.topics.CleanupPolicy;
 import io.escrowmq.broker.topics.CompactionPolicy;
-import io.escrowmq.broker.topics.TopicAttributes;
 import io.escrowmq.spi.protocol.BrokerException;
-import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.storage.Capability;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.QueueReaders;
@@ -27,7 +25,6 @@ import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -81,10 +78,11 @@ public final class TopicCleaner {
 
   /** Runs one pass. Waits for the store. */
   public void run() {
+    Map<String, List<QueueId>> queues = retention.customQueues();
     if (storage.capabilities().contains(Capability.RETENTION_GUARD)) {
-      compactQueues();
+      compactQueues(queues);
     }
-    retention.run(this::runIsolated);
+    retention.run(queues, this::runIsolated);
     runIsolated("deleting trimmed blocks", () -> storage.deleteTrimmed(() -> closed));
     failedInLastPass = Set.copyOf(failedInPass);
     failedInPass.clear();
@@ -103,19 +101,11 @@ public final class TopicCleaner {
     }
   }
 
-  private void compactQueues() {
-    Set<String> topics =
-        retention.topics().list().stream()
-            .filter(topic -> TopicAttributes.compaction(topic).isPresent())
-            .map(TopicConfig::name)
-            .collect(Collectors.toSet());
-
-    if (topics.isEmpty()) {
-      return;
-    }
+  private void compactQueues(Map<String, List<QueueId>> queues) {
     // The largest backlog goes first, so that frequent restarts cannot starve a queue.
-    TopicRetention.queuesOf(storage.log(), topics::contains).values().stream()
-        .flatMap(List::stream)
+    queues.entrySet().stream()
+        .filter(topic -> policyOf(topic.getKey()).compaction().isPresent())
+        .flatMap(topic -> topic.getValue().stream())
         .map(queue -> Map.entry(queue, backlogOf(queue)))
         .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder()))
         .forEach(entry -> waiting.add(entry.getKey()));

@@ -4,6 +4,7 @@ import io.escrowmq.broker.blocks.BlockQueue;
 import io.escrowmq.broker.blocks.BlockStorage;
 import io.escrowmq.broker.runtime.ChunkedWrite;
 import io.escrowmq.broker.topics.CleanupPolicy;
+import io.escrowmq.broker.topics.StoredQueues;
 import io.escrowmq.broker.topics.TopicManager;
 import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.storage.MessageLog;
@@ -19,10 +20,9 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
-import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * Enforces the limits on age and size of topics that have their own. Also applies the store's
@@ -36,29 +36,30 @@ public record TopicRetention(
     RetentionPolicy store,
     TopicSizes sizes) {
 
-  private static final int QUEUE_PAGE_SIZE = 1000;
+  /** Lists the queues of the topics that have their own policy. */
+  Map<String, List<QueueId>> customQueues() {
+    return StoredQueues.byTopic(
+        storage.log(),
+        topics.list().stream()
+            .filter(topic -> CleanupPolicy.of(topic).isCustom())
+            .map(TopicConfig::name)
+            .collect(Collectors.toSet()));
+  }
 
   /**
    * Runs one retention pass.
    *
+   * @param custom the result of {@link #customQueues}
    * @param runner runs the work for one topic, given its description, and handles a failure
    */
-  void run(BiConsumer<String, Runnable> runner) {
-    Set<String> custom = new HashSet<>();
-    for (TopicConfig topic : topics.list()) {
-      if (CleanupPolicy.of(topic).isCustom()) {
-        custom.add(topic.name());
-      }
-    }
+  void run(Map<String, List<QueueId>> custom, BiConsumer<String, Runnable> runner) {
     if (!custom.isEmpty()) {
       topics.requireRetentionGuard();
     }
-    Map<String, List<QueueId>> queues =
-        custom.isEmpty() ? new HashMap<>() : queuesOf(storage.log(), custom::contains);
-    custom.forEach(topic -> queues.putIfAbsent(topic, List.of()));
+    Map<String, List<QueueId>> queues = new HashMap<>(custom);
     for (BlockQueue blocks : storage.queuesWithBlocks()) {
       QueueId queue = blocks.id();
-      if (!custom.contains(queue.topic())) {
+      if (!custom.containsKey(queue.topic())) {
         queues.computeIfAbsent(queue.topic(), _ -> new ArrayList<>()).add(queue);
       }
     }
@@ -72,24 +73,6 @@ public record TopicRetention(
       }
     });
     sizes.retainOnly(measured);
-  }
-
-  /**
-   * Lists the queues that ever had a message, by topic. A topic whose number of queues was reduced
-   * has messages beyond its configured queues.
-   */
-  static Map<String, List<QueueId>> queuesOf(MessageLog log, Predicate<String> topics) {
-    Map<String, List<QueueId>> found = new HashMap<>();
-    List<QueueId> page = log.queues(Optional.empty(), QUEUE_PAGE_SIZE);
-    while (!page.isEmpty()) {
-      for (QueueId queue : page) {
-        if (topics.test(queue.topic())) {
-          found.computeIfAbsent(queue.topic(), _ -> new ArrayList<>()).add(queue);
-        }
-      }
-      page = log.queues(Optional.of(page.getLast()), QUEUE_PAGE_SIZE);
-    }
-    return found;
   }
 
   /** Returns the first offset of the queue whose message was stored at or after the time. */

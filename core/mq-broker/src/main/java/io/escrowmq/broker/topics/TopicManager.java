@@ -256,8 +256,7 @@ public final class TopicManager implements TopicServices {
     String topic = known.name();
     List<Mutation> changes = new ArrayList<>();
     long messages = 0;
-    for (int queue = 0; queue < Math.max(known.readQueues(), known.writeQueues()); queue++) {
-      QueueId id = new QueueId(topic, queue);
+    for (QueueId id : StoredQueues.of(storage.log(), topic)) {
       QueueBounds bounds = storage.log().bounds(id);
       messages += bounds.size();
       changes.add(new Mutation.Trim(id, bounds.max()));

@@ -327,7 +327,9 @@ final class BlockModelTest {
   private void compactAll() {
     QueueCompactor compactor = new QueueCompactor(storage, clock, 10_000);
     for (int rounds = 0;
-        compactor.compact(QUEUE, POLICY, time.nowMs(), () -> false).isPresent();
+        compactor
+            .compactBelow(QUEUE, Long.MAX_VALUE, POLICY, time.nowMs(), () -> false)
+            .isPresent();
         rounds++) {
       assertThat(rounds).isLessThan(100);
     }
