@@ -8,6 +8,7 @@ import io.escrowmq.sql.row.RowFormat;
 import io.escrowmq.streams.Table;
 import io.escrowmq.streams.TestStreams;
 import io.escrowmq.streams.Topology;
+import io.escrowmq.streams.internal.ChangelogSelector;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
@@ -93,6 +94,10 @@ class PatternsTest {
                 "o-pattern",
                 "keys [t.k STRING]; pattern (A){1,} B; within PT10S; skip PAST_LAST_ROW *; conditions [true, >(CURRENT(*: t.v), 5)]; values [CURRENT(*: t.v), AVG(A: t.v)]; grace PT5S; columns [t.ts TIMESTAMP(3), t.v INT, t.k STRING]"));
     Topology topology = script.applicationTopology();
+    assertThatThrownBy(
+            () -> topology.processorState("o-pattern", RowFormat.INSTANCE, RowFormat.INSTANCE))
+        .hasMessageContaining("cannot be queried");
+    ((ChangelogSelector) topology).changelogStores().clear();
     TestStreams streams = TestStreams.of(topology, Instant.EPOCH, script::configure);
     Table<Row, Row> state =
         topology.processorState("o-pattern", RowFormat.INSTANCE, RowFormat.INSTANCE);

@@ -273,12 +273,12 @@ final class ProcessorStep<K, V, S, R> {
 
     @Override
     public OptionalLong floor(long position) {
-      return position(key.get().state().group(SORTED_STATE).floorKey(slot(position)));
+      return position(key.get().state().floor(slot(position)));
     }
 
     @Override
     public OptionalLong ceiling(long position) {
-      return position(key.get().state().group(SORTED_STATE).ceilingKey(slot(position)));
+      return position(key.get().state().ceiling(slot(position)));
     }
   }
 }

@@ -7,6 +7,7 @@ import io.escrowmq.stream.coordinator.Open;
 import io.escrowmq.stream.coordinator.Plan;
 import io.escrowmq.stream.coordinator.TaskRow;
 import io.escrowmq.streams.internal.ArrivalOrder;
+import io.escrowmq.streams.internal.ChangelogSelector;
 import io.escrowmq.streams.internal.EventTimeSource;
 import io.escrowmq.streams.internal.StoredStepRules;
 import io.escrowmq.streams.internal.TableMessages;
@@ -32,7 +33,7 @@ import java.util.regex.Pattern;
 import java.util.zip.CRC32;
 
 /** A topology under construction. */
-final class TopologyGraph implements Topology {
+final class TopologyGraph implements Topology, ChangelogSelector {
   private static final Pattern TOPIC = Pattern.compile("[A-Za-z0-9_|%-]{1,127}");
 
   private final String application;
@@ -187,6 +188,12 @@ final class TopologyGraph implements Topology {
       throw new IllegalArgumentException(
           "topology %s has no processor with the store %s".formatted(application, store));
     }
+    if (changelogStores().contains(store)) {
+      throw new IllegalArgumentException(
+          "store "
+              + store
+              + " belongs to an SQL statement and cannot be queried; read the statement's output topic");
+    }
     return new TableNode<>(
         this,
         new TopologyNode(0, "state of " + store, List.of()),
@@ -246,6 +253,11 @@ final class TopologyGraph implements Topology {
           "topology %s does not read topic %s; call stream() first".formatted(application, topic));
     }
     fromOldest.add(topic);
+  }
+
+  @Override
+  public Set<String> changelogStores() {
+    return rules.changelogStores();
   }
 
   private void requireNotStarted() {
@@ -395,6 +407,7 @@ final class TopologyGraph implements Topology {
     }
     rules.requireSignaturesHaveStores();
     started = true;
+    enableChangelogs();
     firstTimestampSteps.forEach(timestampSteps::putIfAbsent);
     Map<String, CompiledTopology.Source> reading = new HashMap<>();
     sources.forEach((topic, it) ->
@@ -445,6 +458,14 @@ final class TopologyGraph implements Topology {
         ordered,
         commutative,
         stored -> adapt(stored, poison));
+  }
+
+  private void enableChangelogs() {
+    for (Object step : steps) {
+      if (step instanceof CompiledTopology.TimerStep it && changelogStores().contains(it.name())) {
+        it.store().enableChangelog();
+      }
+    }
   }
 
   /** Returns the steps that have timers, and all steps whose watermarks they wait for. */

@@ -89,6 +89,10 @@ final class RandomTopologyTest {
       sends.add(message);
     }
     RandomTopology drawn = new RandomTopology(random, inputs, rows);
+    if (seed % 4 < 2) {
+      TopologyGraph graph = (TopologyGraph) drawn.topology;
+      graph.rules().steps().forEach(step -> graph.changelogStores().add(step.name()));
+    }
     lab.start(drawn.topology, OnPoison.STOP);
     sendLive(sends, lab, drawn, weather, random);
     lab.settle(weather);

@@ -169,10 +169,19 @@ final class StoredStateTest {
     keyed.process(
         "sor", TEXT, (key, value, context) -> context.sortedState(TEXT).put(-2, "v"), TEXT);
     topology.stateSignature("sor", "own text");
+    ((TopologyGraph) topology).changelogStores().add("ord");
     Lab lab = new Lab(1, "in");
     lab.start(topology, OnPoison.STOP);
     lab.broker(0).append("in", 0, "", 256, TEXT.encode("a"));
     lab.broker(0).append("in", 0, "", 256, TEXT.encode("a"));
+    lab.settle();
+    assertThat(storedRows(lab).lines().filter(it -> it.startsWith("[00]ord")))
+        .as("the changelog")
+        .containsExactly(
+            "[00]ord[230000000000000000] -> [0202]a[5002000000000000010000000000000000000001]a[02000000000000010000000000000000010001]a");
+    lab.killAll();
+    lab.memoryBytes = 0;
+    lab.start(topology, OnPoison.STOP);
     lab.settle();
     assertThat(storedRows(lab).lines())
         .containsExactly(

@@ -17,6 +17,7 @@ import io.escrowmq.sql.script.ScriptSettings;
 import io.escrowmq.sql.script.TableDefinition;
 import io.escrowmq.streams.Format;
 import io.escrowmq.streams.Topology;
+import io.escrowmq.streams.internal.ChangelogSelector;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -162,6 +163,7 @@ public final class TranslationContext {
     String complete = signature + (settings.zone() == null ? "" : "; zone " + settings.zone());
     String name = state.add(owner, kind, complete);
     topology.stateSignature(name, complete);
+    ((ChangelogSelector) topology).changelogStores().add(name);
     return name;
   }
 

@@ -6,7 +6,6 @@ import io.escrowmq.streams.runtime.KeyState;
 import io.escrowmq.streams.runtime.ProcessingContext;
 import io.escrowmq.streams.runtime.StateSlot;
 import io.escrowmq.streams.runtime.StateStore;
-import java.util.NavigableMap;
 import org.jspecify.annotations.Nullable;
 
 /** The slots that a store has for the current key. */
@@ -22,9 +21,10 @@ public record KeySlots(StateStore store, KeyState state, ProcessingContext proce
   /** Stores the current event in a group, after the other events of the same millisecond. */
   public StateSlot append(int group, byte[] value) {
     long timeMs = processingContext.timeMs();
-    NavigableMap<StateSlot, byte[]> same =
-        state.between(StateSlot.before(group, timeMs), StateSlot.after(group, timeMs));
-    StateSlot slot = new StateSlot(group, timeMs, same.isEmpty() ? 0 : same.lastKey().second() + 1);
+    StateSlot last = state.floor(StateSlot.after(group, timeMs));
+    StateSlot slot =
+        new StateSlot(
+            group, timeMs, last == null || last.first() != timeMs ? 0 : last.second() + 1);
     put(slot, value);
     return slot;
   }

@@ -42,7 +42,9 @@ public record ReorderBuffer(long graceMs, @Nullable Comparator<byte[]> ties) {
   /** Returns the slot of the next event or timer. */
   public StateSlot next(KeyState state) {
     StateSlot first = nextByArrival(state);
-    if (ties == null || first.group() == TIMERS) {
+    if (ties == null
+        || first.group() == TIMERS
+        || first.equals(state.floor(StateSlot.after(EVENTS, first.first())))) {
       return first;
     }
     return Collections.min(

@@ -35,6 +35,8 @@ public final class StoredStepRules {
   private final Set<String> unnamedJoins = new HashSet<>();
   private final Map<String, String> signatures = new LinkedHashMap<>();
 
+  private final Set<String> changelogStores = new HashSet<>();
+
   public StoredStepRules(String application) {
     this.application = application;
   }
@@ -71,6 +73,11 @@ public final class StoredStepRules {
                 .formatted(application, store));
       }
     }
+  }
+
+  /** See {@link ChangelogSelector}. */
+  public Set<String> changelogStores() {
+    return changelogStores;
   }
 
   public List<Plan.Step> steps() {

@@ -4,11 +4,9 @@ import io.escrowmq.stream.coordinator.ReadEvents;
 import io.escrowmq.stream.coordinator.TaskRow;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
-import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 final class ArrivalQueue {
   private final String step;
   private final List<Lane> lanes = new ArrayList<>();
-  private final PriorityQueue<Entry> waiting =
-      new PriorityQueue<>(Comparator.comparing(it -> it.place));
+  private final PresortedQueue<Entry> waiting =
+      new PresortedQueue<>((one, other) -> one.place.compareTo(other.place));
   private Place last = Place.FIRST;
   private long inMemoryCount;
 

@@ -253,13 +253,36 @@ final class CommitBatch {
             (double) inMemoryEvents / MAX_IN_MEMORY_EVENTS));
   }
 
+  private CommitRows stateRows(Collection<ActiveTask> tasks) {
+    List<StorePartition> logged = new ArrayList<>();
+    int taskChanges = 0;
+    for (ActiveTask task : tasks) {
+      for (StorePartition part : task.stores.values()) {
+        if (part.store.hasChangelog()) {
+          logged.add(part);
+        }
+      }
+      taskChanges +=
+          task.current.changed || task.name().isPartition() ? Commit.CHANGES_PER_TASK : 0;
+    }
+    CommitRows rows =
+        new CommitRows(
+            number,
+            (long) runnerContext.limits().mostChanges() - taskChanges - outputBuffer.count(),
+            StreamLimits.COMMIT_BYTES - outputBuffer.bytes());
+    state.writeTo(rows);
+    logged.forEach(part -> part.changelog.flush(rows));
+    logged.forEach(part -> part.changelog.truncate(rows));
+    return rows;
+  }
+
   /** Ends the batch and returns its commit, or empty if nothing changed. */
   Optional<Commit> seal(Collection<ActiveTask> tasks) {
-    Map<ActiveTask, List<Commit.Change>> changes = state.byTask();
+    CommitRows rows = stateRows(tasks);
     List<Commit.Task> changed = new ArrayList<>();
     for (ActiveTask task : tasks) {
-      if (task.current.changed) {
-        changed.add(new Commit.Task(task.nextRow(), changes.getOrDefault(task, List.of())));
+      if (task.current.changed || rows.includes(task)) {
+        changed.add(new Commit.Task(task.nextRow(), rows.of(task)));
       }
     }
 

@@ -2,9 +2,7 @@ package io.escrowmq.streams.runtime;
 
 import static java.util.Objects.requireNonNull;
 
-import java.util.Map;
 import java.util.NavigableMap;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,11 +26,24 @@ public final class KeyState {
   /** True if the key has been used since the last eviction pass. */
   boolean used;
 
+  /** True while the key is queued for {@link StorePartition#dropEmptied}. */
+  boolean awaitsDrop;
+
   /** The due time of the key's timer. */
   long dueMs = StateStore.NEVER;
 
-  private final @Nullable NavigableMap<StateSlot, byte[]> slots;
-  private byte @Nullable [] only;
+  /** The changelog segment with the key's latest record, or null if the key is stored in rows. */
+  StateChangelog.@Nullable Segment segment;
+
+  private final boolean hasSlots;
+
+  /** The only value in a store without slots; otherwise the {@link PackedSlots} of a small key. */
+  private byte @Nullable [] bytes;
+
+  /** The slots of a large key. */
+  private @Nullable NavigableMap<StateSlot, byte[]> slots;
+
+  private int packedLength;
   private int sizeBytes;
 
   /** Prevents the compiler from eliminating reads whose only purpose is to warm the CPU cache. */
@@ -41,7 +52,8 @@ public final class KeyState {
 
   KeyState(StateStore store, StateKey key) {
     this.key = key;
-    this.slots = store.hasSlots() ? new TreeMap<>() : null;
+    this.hasSlots = store.hasSlots();
+    this.bytes = hasSlots ? PackedSlots.EMPTY : null;
     this.sizeBytes = KEY_OVERHEAD_BYTES + key.bytes().length;
   }
 
@@ -50,36 +62,64 @@ public final class KeyState {
   }
 
   public byte @Nullable [] get(StateSlot slot) {
-    return slots == null ? only : slots.get(slot);
+    if (!hasSlots) {
+      return bytes;
+    }
+    return slots == null ? PackedSlots.get(packed(), slot) : slots.get(slot);
   }
 
   /**
-   * Returns a view of the slots in a range, including both bounds. The view must not be modified.
+   * Returns the slots in a range, including both bounds. The map is read-only, and valid until the
+   * key changes.
    */
   public NavigableMap<StateSlot, byte[]> between(StateSlot from, StateSlot to) {
-    return requireNonNull(slots).subMap(from, true, to, true);
+    return slots == null
+        ? PackedSlots.between(packed(), from, to)
+        : slots.subMap(from, true, to, true);
   }
 
-  /** Returns a view of the slots of a group. The view must not be modified. */
+  /** Returns the slots of a group, like {@link #between}. */
   public NavigableMap<StateSlot, byte[]> group(int group) {
     return between(StateSlot.before(group, Long.MIN_VALUE), StateSlot.after(group, Long.MAX_VALUE));
   }
 
   /** Returns the first slot of a group, or null if the group is empty. */
   public @Nullable StateSlot first(int group) {
-    StateSlot next = requireNonNull(slots).ceilingKey(StateSlot.before(group, Long.MIN_VALUE));
-    return next != null && next.group() == group ? next : null;
+    return ceiling(StateSlot.before(group, Long.MIN_VALUE));
+  }
+
+  /** Returns the first slot of the same group at or after the given slot, or null. */
+  public @Nullable StateSlot ceiling(StateSlot slot) {
+    StateSlot found = slots == null ? PackedSlots.ceiling(packed(), slot) : slots.ceilingKey(slot);
+    return found != null && found.group() == slot.group() ? found : null;
+  }
+
+  /** Returns the last slot of the same group at or before the given slot, or null. */
+  public @Nullable StateSlot floor(StateSlot slot) {
+    StateSlot found = slots == null ? PackedSlots.floor(packed(), slot) : slots.floorKey(slot);
+    return found != null && found.group() == slot.group() ? found : null;
+  }
+
+  boolean isEmpty() {
+    return packedLength == 0;
+  }
+
+  boolean isPackable() {
+    return packedLength <= PackedSlots.MAX_BYTES;
+  }
+
+  int packedLength() {
+    return packedLength;
+  }
+
+  /** Returns the {@link PackedSlots} of a packable key. */
+  byte[] packed() {
+    return slots == null ? requireNonNull(bytes) : PackedSlots.pack(slots, packedLength);
   }
 
   /** Prefetches the data that the next event will read into the CPU cache. */
   void prefetchValue() {
-    Map.Entry<StateSlot, byte[]> last = slots == null ? null : slots.lastEntry();
-    if (last != null) {
-      prefetchSink =
-          last.getKey().group() + last.getValue().length + requireNonNull(slots).firstKey().group();
-    } else if (only != null) {
-      prefetchSink = only.length;
-    }
+    prefetchSink = bytes == null || bytes.length == 0 ? 0 : bytes[bytes.length - 1];
   }
 
   /** Prefetches the current batch's change record for this key. */
@@ -94,17 +134,36 @@ public final class KeyState {
 
   /** Sets a slot and returns its previous value. */
   byte @Nullable [] set(StateSlot slot, byte @Nullable [] value) {
-    byte[] before = only;
+    byte[] before;
     if (slots == null) {
-      only = value;
+      before = get(slot);
     } else {
       before = value == null ? slots.remove(slot) : slots.put(slot, value);
     }
     sizeBytes += sizeOf(value) - sizeOf(before);
+    packedLength += PackedSlots.entryBytes(value) - PackedSlots.entryBytes(before);
+    if (!hasSlots) {
+      bytes = value;
+    } else if (slots == null) {
+      setPacked(slot, value);
+    } else if (packedLength <= PackedSlots.MAX_BYTES / 2) {
+      bytes = packed();
+      slots = null;
+    }
     return before;
   }
 
+  private void setPacked(StateSlot slot, byte @Nullable [] value) {
+    if (value == null || isPackable()) {
+      bytes = PackedSlots.with(packed(), slot, value);
+    } else {
+      slots = PackedSlots.unpack(packed());
+      slots.put(slot, value);
+      bytes = null;
+    }
+  }
+
   private int sizeOf(byte @Nullable [] value) {
-    return value == null ? 0 : value.length + (slots == null ? 0 : VALUE_OVERHEAD_BYTES);
+    return value == null ? 0 : value.length + (hasSlots ? VALUE_OVERHEAD_BYTES : 0);
   }
 }

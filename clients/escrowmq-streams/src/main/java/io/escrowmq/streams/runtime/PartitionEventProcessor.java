@@ -22,7 +22,7 @@ record PartitionEventProcessor(
     List<ActiveTask> partitions) {
 
   /** The number of events whose state is prefetched into the CPU cache together. */
-  private static final int PREFETCH_EVENTS = 128;
+  static final int PREFETCH_EVENTS = 128;
 
   private record PartitionEvent(
       ActiveTask task, @Nullable InputQueue inputQueue, RepartitionedEvent event) {}
@@ -83,6 +83,10 @@ record PartitionEventProcessor(
     for (int i = 0; i < states.length; i++) {
       states[i] = events.get(i).task().storePartition(store).find(events.get(i).event().key());
     }
+    prefetch(states);
+  }
+
+  static void prefetch(@Nullable KeyState[] states) {
     for (KeyState state : states) {
       if (state != null) {
         state.prefetchValue();

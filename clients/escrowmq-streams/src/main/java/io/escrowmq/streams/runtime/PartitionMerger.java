@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Feeds the events and timers of an ordered topology to the partitions' steps in arrival order. An
@@ -243,7 +244,11 @@ final class PartitionMerger {
       timers.request(it.task(), graph.timersOf(it.step()), key);
     }
     processor.load();
-    for (ReadyEvent it : ready) {
+    for (int i = 0; i < ready.size(); i++) {
+      if (i % PartitionEventProcessor.PREFETCH_EVENTS == 0) {
+        prefetch(ready, i);
+      }
+      ReadyEvent it = ready.get(i);
       ArrivalQueue queue = it.task().arrivals.get(it.step());
       RepartitionedEvent event = it.entry().event;
       List<StepGraph.Timers> own = graph.timersOf(it.step());
@@ -262,6 +267,21 @@ final class PartitionMerger {
         queue.putBack(it.entry());
       }
     }
+  }
+
+  /** Prefetches the first store of the next events into the CPU cache. */
+  private void prefetch(List<ReadyEvent> ready, int from) {
+    @Nullable KeyState[] states =
+        new KeyState[Math.min(PartitionEventProcessor.PREFETCH_EVENTS, ready.size() - from)];
+    for (int i = 0; i < states.length; i++) {
+      ReadyEvent next = ready.get(from + i);
+      List<StateStore> stores = graph.steps.get(next.step()).stores();
+      states[i] =
+          stores.isEmpty()
+              ? null
+              : next.task().storePartition(stores.get(0)).find(next.entry().event.key());
+    }
+    PartitionEventProcessor.prefetch(states);
   }
 
   private long[] fetchedFrontiers(ActiveTask task) {

@@ -1,8 +1,10 @@
 package io.escrowmq.streams.runtime;
 
+import io.escrowmq.stream.coordinator.Layout;
 import io.escrowmq.stream.coordinator.ReadState;
 import io.escrowmq.stream.coordinator.Take;
 import io.escrowmq.streams.runtime.resources.ResourceShare;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -66,7 +68,32 @@ final class StateCache {
         next++;
       }
     }
+    all.stream()
+        .map(KeyToLoad::part)
+        .filter(StorePartition::needsScan)
+        .findFirst()
+        .ifPresent(this::scan);
     return bytes;
+  }
+
+  private void scan(StorePartition part) {
+    ReadState.Page page =
+        stored(Stream.of(part)).pages(List.of(rangeOf(part.store.prefix(part.partition())))).get(0);
+    part.onScanned(page, limitBytes / Layout.PARTITIONS / StateChangelog.HEAP_FACTOR);
+  }
+
+  private static ReadState.Range rangeOf(byte[] prefix) {
+    return new ReadState.Range(prefix, new byte[0], ReadState.MAX_ROWS);
+  }
+
+  private void restoreChangelogs(List<StorePartition> parts) {
+    StoredState stored = stored(parts.stream());
+    List<ReadState.Range> ranges =
+        parts.stream().map(it -> rangeOf(it.store.segmentPrefix(it.partition()))).toList();
+    List<ReadState.Page> pages = stored.pages(ranges);
+    for (int i = 0; i < parts.size(); i++) {
+      parts.get(i).changelog.restore(stored.allRows(ranges.get(i), pages.get(i)));
+    }
   }
 
   private StoredState stored(Stream<StorePartition> parts) {
@@ -80,10 +107,11 @@ final class StateCache {
   }
 
   /**
-   * Loads the next timers of the given stores. Must be called only while nothing is uncommitted.
-   * Blocks.
+   * Loads the next timers of the given stores, and at the first call also their changelogs. Must be
+   * called only while nothing is uncommitted. Blocks.
    */
   void loadTimers(List<StorePartition> parts) {
+    restoreChangelogs(parts.stream().filter(it -> it.changelog.needsRestore()).toList());
     List<ReadState.Page> pages =
         stored(parts.stream())
             .pages(
@@ -92,18 +120,27 @@ final class StateCache {
                     .toList());
     for (int i = 0; i < parts.size(); i++) {
       parts.get(i).timerCache.add(parts.get(i).store, pages.get(i));
+      parts.get(i).changelog.offerTimers();
     }
   }
 
   /** Evicts keys if the limit is exceeded. Called between two batches. */
   void shrink(List<ActiveTask> partitions, long committedBatch) {
     long usedBytes = 0;
+    List<StateChangelog> changelogs = new ArrayList<>();
     for (ActiveTask task : partitions) {
       for (StorePartition part : task.stores.values()) {
+        part.dropEmptied(committedBatch);
         usedBytes += part.sizeBytes();
+        if (part.store.hasChangelog()) {
+          changelogs.add(part.changelog);
+        }
       }
     }
     limitBytes = resources.stateLimitBytes(usedBytes);
+    // The keys of changelogs cannot be evicted, so they get half of the memory.
+    changelogs.forEach(
+        it -> it.limitTo(limitBytes / 2 / StateChangelog.HEAP_FACTOR / changelogs.size()));
     if (usedBytes > limitBytes) {
       double kept = 0.9 * (double) limitBytes / (double) usedBytes;
       for (ActiveTask task : partitions) {

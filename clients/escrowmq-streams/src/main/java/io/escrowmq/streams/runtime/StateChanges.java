@@ -1,13 +1,12 @@
 package io.escrowmq.streams.runtime;
 
-import io.escrowmq.stream.coordinator.Commit;
 import io.escrowmq.stream.coordinator.StreamLimits;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,7 +17,8 @@ final class StateChanges {
   /** The maximum heap size of all slots of one key. */
   private static final int MAX_KEY_STATE_BYTES = 16 << 20;
 
-  private static final byte[] EMPTY = {};
+  /** The slots, timer and tombstone of a key that has outgrown its changelog. */
+  private static final int MOVED_KEY_ROWS = PackedSlots.MAX_SLOTS + 2;
 
   private final long batchNumber;
 
@@ -34,12 +34,16 @@ final class StateChanges {
     private final StorePartition part;
     private final KeyState state;
     private final long dueMs;
-    private final Map<StateSlot, Optional<byte[]>> values = new HashMap<>(2);
+    private final boolean wasEmpty;
 
-    /**
-     * A slot known to be among the values. Most events change the same slot as the previous event.
-     */
-    private @Nullable StateSlot last;
+    /** The first changed slot and its value before the batch. Most keys have no other. */
+    private @Nullable StateSlot first;
+
+    private byte @Nullable [] firstValue;
+    private @Nullable Map<StateSlot, Optional<byte[]>> otherValues;
+
+    /** True if the batch has reserved the rows that replace the key's changelog record. */
+    private boolean rowsReserved;
 
     /** The key's last table row that the batch has sent to a topic. */
     OutputBuffer.@Nullable Entry sent;
@@ -48,11 +52,65 @@ final class StateChanges {
       this.part = part;
       this.state = state;
       this.dueMs = state.dueMs;
+      this.wasEmpty = state.isEmpty();
+    }
+
+    /** Saves the value before the batch. Returns false if the batch has changed the slot before. */
+    private boolean save(StateSlot slot, byte @Nullable [] before) {
+      if (first == null) {
+        first = slot;
+        firstValue = before;
+        return true;
+      }
+      if (slot.equals(first)) {
+        return false;
+      }
+      if (otherValues == null) {
+        otherValues = new HashMap<>(4);
+      }
+      return otherValues.putIfAbsent(slot, Optional.ofNullable(before)) == null;
+    }
+
+    /** Reverts the last successful {@link #save}. */
+    private void forget(StateSlot slot) {
+      if (otherValues == null || otherValues.remove(slot) == null) {
+        first = null;
+      }
+    }
+
+    private boolean needsRowsReserved() {
+      return state.segment != null && !state.isPackable() && !rowsReserved;
+    }
+
+    private void forEachSaved(BiConsumer<StateSlot, Optional<byte[]>> action) {
+      if (first != null) {
+        action.accept(first, Optional.ofNullable(firstValue));
+      }
+      if (otherValues != null) {
+        otherValues.forEach(action);
+      }
+    }
+
+    private void write(CommitRows rows) {
+      boolean logged = state.segment != null;
+      if (!state.isEmpty()
+          && state.isPackable()
+          && (logged || (wasEmpty && part.changelog.acceptsKeys()))) {
+        part.changelog.put(state, rows);
+      } else if (logged) {
+        part.changelog.remove(state, rows);
+      } else {
+        forEachSaved((slot, before) -> rows.updateSlot(part, state, slot, before.orElse(null)));
+        rows.updateTimer(part, state, dueMs);
+      }
+      if (state.isEmpty()) {
+        part.onEmptied(state);
+      }
     }
 
     /** See {@link KeyState#prefetchChanges}. */
     int prefetch() {
-      return (last == null ? 0 : last.group()) + (sent == null ? 0 : sent.prefetch());
+      return (first == null ? 0 : first.group()) + (sent == null ? 0 : sent.prefetch());
     }
   }
 
@@ -94,22 +152,33 @@ final class StateChanges {
       inOrder.add(key);
       state.changedIn = batchNumber;
     }
-    boolean first = false;
-    if (!slot.equals(key.last)) {
-      first = !key.values.containsKey(slot);
-      key.last = slot;
+    if (key.first == null && part.store.hasChangelog()) {
+      reserve(0, rowBytes(key, null) + Math.min(state.packedLength(), PackedSlots.MAX_BYTES));
     }
+    byte[] before = change(key, slot, value);
+    boolean first = key.save(slot, before);
     if (first) {
-      key.values.put(slot, Optional.ofNullable(state.get(slot)));
-      count(key, state.get(slot), 1);
+      count(key, before, 1);
     }
-    undoLog.add(new Undo(key, slot, change(key, slot, value), first));
+    undoLog.add(new Undo(key, slot, before, first));
+    if (key.needsRowsReserved()) {
+      key.rowsReserved = true;
+      reserve(MOVED_KEY_ROWS, MOVED_KEY_ROWS * rowBytes(key, null));
+    }
     eventRows++;
     eventBytes += rowBytes(key, value);
     if (value != null && state.sizeBytes() > MAX_KEY_STATE_BYTES) {
       throw new IllegalStateException(
           "one key in " + part.store.name() + " would take more than 16 MiB");
     }
+  }
+
+  /** Counts capacity that a changelog may need in addition to that of the changed slots. */
+  private void reserve(int moreRows, int moreBytes) {
+    rows += moreRows;
+    eventRows += moreRows;
+    bytes += moreBytes;
+    eventBytes += moreBytes;
   }
 
   private byte @Nullable [] change(ChangedKey key, StateSlot slot, byte @Nullable [] value) {
@@ -156,8 +225,7 @@ final class StateChanges {
       Undo undo = undoLog.get(i);
       change(undo.key(), undo.slot(), undo.before());
       if (undo.first()) {
-        undo.key().values.remove(undo.slot());
-        undo.key().last = null;
+        undo.key().forget(undo.slot());
         count(undo.key(), undo.before(), -1);
       }
     }
@@ -167,48 +235,17 @@ final class StateChanges {
   void undoBatch() {
     for (ChangedKey key : inOrder) {
       key.state.changedKey = null;
-      key.values.forEach((slot, before) -> key.part.set(key.state, slot, before.orElse(null)));
+      key.forEachSaved((slot, before) -> key.part.set(key.state, slot, before.orElse(null)));
     }
   }
 
-  /** Ends the batch and returns the row changes for its commit. */
-  Map<ActiveTask, List<Commit.Change>> byTask() {
-    Map<ActiveTask, List<Commit.Change>> all = new HashMap<>();
+  /** Ends the batch, and adds its changes to a commit. */
+  void writeTo(CommitRows commitRows) {
     for (ChangedKey key : inOrder) {
       key.state.changedKey = null;
-      List<Commit.Change> changes = all.computeIfAbsent(key.part.task, task -> new ArrayList<>());
-      key.values.forEach((slot, before) -> addValue(key, slot, before.orElse(null), changes));
-      if (key.dueMs != key.state.dueMs) {
-        addTimer(key, key.dueMs, true, changes);
-        addTimer(key, key.state.dueMs, false, changes);
+      if (key.first != null) {
+        key.write(commitRows);
       }
-    }
-    // Stores write rows faster in key order.
-    all.values()
-        .forEach(it -> it.sort((one, other) -> Arrays.compareUnsigned(one.key(), other.key())));
-    return all;
-  }
-
-  private static void addValue(
-      ChangedKey key, StateSlot slot, byte @Nullable [] before, List<Commit.Change> to) {
-    byte[] now = key.state.get(slot);
-    if (!Arrays.equals(before, now)) {
-      byte[] row = key.part.store.row(key.part.partition(), key.state.key, slot);
-      to.add(
-          new Commit.Change(
-              row,
-              now == null,
-              now == null ? EMPTY : now,
-              before == null ? Commit.Change.ABSENT : before.length));
-    }
-  }
-
-  private static void addTimer(
-      ChangedKey key, long dueMs, boolean deletes, List<Commit.Change> to) {
-    if (dueMs != StateStore.NEVER) {
-      byte[] row =
-          key.part.store.timerRow(key.part.partition(), new TimerCache.Timer(dueMs, key.state.key));
-      to.add(new Commit.Change(row, deletes, EMPTY, deletes ? 0 : Commit.Change.ABSENT));
     }
   }
 }

@@ -9,6 +9,8 @@ public record StateSlot(int group, long first, long second) implements Comparabl
   /** The slot of a store that has one value per key. */
   public static final StateSlot ONLY = new StateSlot(0, 0, 0);
 
+  static final StateSlot MIN = before(0, Long.MIN_VALUE);
+  static final StateSlot MAX = after(Byte.MAX_VALUE, Long.MAX_VALUE);
   static final int BYTES = 1 + 2 * Long.BYTES;
 
   /** Returns a slot that sorts before all others with this group and first number. */

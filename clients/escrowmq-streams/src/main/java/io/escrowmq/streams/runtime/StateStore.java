@@ -21,10 +21,12 @@ public final class StateStore {
   private static final byte VALUE = '=';
   private static final byte SLOT = ':';
   private static final byte TIMER = '@';
+  private static final byte SEGMENT = '#';
 
   private final String name;
   private final byte[] nameBytes;
   private final @Nullable ToLongFunction<KeyState> due;
+  private volatile boolean hasChangelog;
 
   private StateStore(String name, @Nullable ToLongFunction<KeyState> due) {
     this.name = name;
@@ -45,6 +47,17 @@ public final class StateStore {
    */
   public static StateStore ofSlots(String name, ToLongFunction<KeyState> due) {
     return new StateStore(name, due);
+  }
+
+  /**
+   * Gives this store a {@link StateChangelog}. The store must have timers, and cannot be queried.
+   */
+  public void enableChangelog() {
+    hasChangelog = true;
+  }
+
+  boolean hasChangelog() {
+    return hasChangelog;
   }
 
   public String name() {
@@ -101,6 +114,18 @@ public final class StateStore {
     }
     ByteBuffer in = ByteBuffer.wrap(row, row.length - StateSlot.BYTES, StateSlot.BYTES);
     return new StateSlot(in.get(), sortable(in.getLong()), sortable(in.getLong()));
+  }
+
+  byte[] segmentPrefix(int partition) {
+    return begin(partition, SEGMENT, 0).array();
+  }
+
+  byte[] segmentRow(int partition, long number) {
+    return begin(partition, SEGMENT, Long.BYTES).putLong(number).array();
+  }
+
+  long segmentOf(byte[] row) {
+    return ByteBuffer.wrap(row).getLong(nameBytes.length + 2);
   }
 
   byte[] timerPrefix(int partition) {

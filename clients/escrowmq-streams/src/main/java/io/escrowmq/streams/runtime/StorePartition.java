@@ -1,11 +1,14 @@
 package io.escrowmq.streams.runtime;
 
 import io.escrowmq.stream.coordinator.ReadState;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,9 +16,12 @@ import org.jspecify.annotations.Nullable;
  * cache is always current. Not thread-safe.
  */
 final class StorePartition {
+  private static final int LOADS_BEFORE_FIRST_SCAN = 256;
+
   final StateStore store;
   final ActiveTask task;
   final TimerCache timerCache;
+  final StateChangelog changelog;
 
   /** The time up to which timers may fire, because all earlier events have been processed. */
   long dueUntilMs = ActiveTask.NO_TIME;
@@ -28,11 +34,18 @@ final class StorePartition {
 
   private long sizeBytes;
 
+  /** The keys that batches have left without a value. */
+  private final Deque<KeyState> emptied = new ArrayDeque<>();
+
+  private long loads;
+  private long loadsBeforeScan = LOADS_BEFORE_FIRST_SCAN;
+
   StorePartition(StateStore store, ActiveTask task, boolean empty) {
     this.store = store;
     this.task = task;
     this.complete = empty;
     this.timerCache = new TimerCache(empty || !store.hasSlots());
+    this.changelog = new StateChangelog(this, empty || !store.hasChangelog());
   }
 
   int partition() {
@@ -66,15 +79,68 @@ final class StorePartition {
     if (!complete) {
       throw new IllegalStateException("the state of a key in " + store.name() + " was not loaded");
     }
-    return add(key, List.of());
+    return cache(new KeyState(store, key));
   }
 
   /** Caches a key, given all its rows. */
   KeyState add(StateKey key, List<ReadState.Row> rows) {
     KeyState state = new KeyState(store, key);
     rows.forEach(row -> state.set(store.slotOf(row.key()), row.value()));
-    state.dueMs = store.due(state);
-    keys.put(key, state);
+    loads++;
+    return cache(state);
+  }
+
+  KeyState addSlots(StateKey key, Map<StateSlot, byte[]> slots) {
+    KeyState state = new KeyState(store, key);
+    slots.forEach(state::set);
+    return cache(state);
+  }
+
+  /** Whether so many keys were loaded singly that an attempt to load all keys is worthwhile. */
+  boolean needsScan() {
+    return !complete && loads >= loadsBeforeScan;
+  }
+
+  /**
+   * Caches all keys if the page has all rows and is small enough. New keys then need no request.
+   */
+  void onScanned(ReadState.Page page, long maxBytes) {
+    long bytes = page.rows().stream().mapToLong(it -> it.key().length + it.value().length).sum();
+    if (!page.more() && bytes <= maxBytes) {
+      Map<StateKey, List<ReadState.Row>> byKey =
+          page.rows().stream().collect(Collectors.groupingBy(it -> store.keyOf(it.key())));
+      byKey.keySet().removeIf(keys::containsKey);
+      byKey.forEach(this::add);
+      complete = true;
+    }
+    loadsBeforeScan = 4 * loads;
+  }
+
+  void onEmptied(KeyState state) {
+    if (complete && !state.awaitsDrop) {
+      state.awaitsDrop = true;
+      emptied.add(state);
+    }
+  }
+
+  /**
+   * Forgets the keys whose deletion is committed, so that they do not displace keys with values.
+   */
+  void dropEmptied(long committedBatch) {
+    for (int left = emptied.size(); left > 0; left--) {
+      KeyState state = emptied.remove();
+      state.awaitsDrop = state.isEmpty() && state.changedIn > committedBatch;
+      if (state.awaitsDrop) {
+        emptied.add(state);
+      } else if (state.isEmpty() && keys.remove(state.key, state)) {
+        sizeBytes -= state.sizeBytes();
+      }
+    }
+  }
+
+  private KeyState cache(KeyState state) {
+    state.dueMs = state.isEmpty() ? StateStore.NEVER : store.due(state);
+    keys.put(state.key, state);
     sizeBytes += state.sizeBytes();
     return state;
   }
@@ -106,12 +172,12 @@ final class StorePartition {
     while (sizeBytes > targetBytes && oldest.hasNext()) {
       KeyState state = oldest.next();
       oldest.remove();
-      if (state.used || state.changedIn > committedBatch) {
+      if (state.used || state.segment != null || state.changedIn > committedBatch) {
         state.used = false;
         spared.add(state);
       } else {
         sizeBytes -= state.sizeBytes();
-        complete = false;
+        complete &= state.isEmpty();
       }
     }
     spared.forEach(state -> keys.put(state.key, state));

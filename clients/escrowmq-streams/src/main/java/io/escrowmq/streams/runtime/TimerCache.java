@@ -34,7 +34,9 @@ final class TimerCache {
   }
 
   void move(StateKey key, long fromMs, long toMs) {
-    earliest.remove(new Timer(fromMs, key));
+    if (fromMs != StateStore.NEVER) {
+      earliest.remove(new Timer(fromMs, key));
+    }
     Timer next = new Timer(toMs, key);
     if (toMs != StateStore.NEVER
         && (complete || (horizon != null && next.compareTo(horizon) <= 0))) {

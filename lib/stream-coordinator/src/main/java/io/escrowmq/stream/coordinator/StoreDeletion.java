@@ -17,7 +17,7 @@ public final class StoreDeletion {
   private static final String MARK = "(being deleted)";
 
   /** The characters that may follow a store's name in a key ({@code docs/formats/streams.md}). */
-  private static final List<String> ROW_KINDS = List.of("=", ":", "@");
+  private static final List<String> ROW_KINDS = List.of("=", ":", "@", "#");
 
   private StoreDeletion() {}
 

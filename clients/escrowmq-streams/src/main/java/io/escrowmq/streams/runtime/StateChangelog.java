@@ -1,0 +1,193 @@
+package io.escrowmq.streams.runtime;
+
+import io.escrowmq.codec.ByteReader;
+import io.escrowmq.codec.ByteWriter;
+import io.escrowmq.stream.coordinator.Commit;
+import io.escrowmq.stream.coordinator.ReadState;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Stores the small, short-lived keys of one store partition in a few rows, called segments, instead
+ * of a row for each slot and timer ({@code docs/formats/streams.md}). A key is either in the
+ * changelog or in rows of its own, never in both. Keys in the changelog stay cached. Not
+ * thread-safe.
+ */
+final class StateChangelog {
+  /** The highest limit of a changelog. A new owner of the partition reads the whole changelog. */
+  static final int MAX_BYTES = 256 << 10;
+
+  /** The approximate heap size of cached keys, as a multiple of the size of their records. */
+  static final int HEAP_FACTOR = 8;
+
+  private static final int FORMAT = 1;
+  private static final int MAX_SEGMENTS = 128;
+
+  /** Keeps the rows of a segment's keys within the spare capacity of a commit. */
+  private static final int SEGMENT_BYTES = 6 << 10;
+
+  private final StorePartition part;
+  private final Deque<Segment> segments = new ArrayDeque<>();
+  private @Nullable ByteWriter openRecords;
+  private boolean restored;
+  private long nextNumber;
+  private long sizeBytes;
+  private long limitBytes;
+
+  /** One row of the changelog. */
+  static final class Segment {
+    private final long number;
+    private final List<KeyState> keys = new ArrayList<>();
+    private long writtenIn = -1;
+    private int sizeBytes;
+
+    /** The number of keys whose latest record is in this segment. */
+    private int liveKeys;
+
+    private Segment(long number) {
+      this.number = number;
+    }
+
+    private List<KeyState> live() {
+      return liveKeys == 0 ? List.of() : keys.stream().filter(it -> it.segment == this).toList();
+    }
+  }
+
+  /** Creates the changelog. {@code empty} is true if the broker is known to have no segments. */
+  StateChangelog(StorePartition part, boolean empty) {
+    this.part = part;
+    this.restored = empty;
+  }
+
+  boolean needsRestore() {
+    return !restored;
+  }
+
+  /** Caches the keys of the stored segments. Must precede any other access to the store. */
+  void restore(List<ReadState.Row> rows) {
+    Set<StateKey> seen = new HashSet<>();
+    for (int i = rows.size() - 1; i >= 0; i--) {
+      Segment segment = new Segment(part.store.segmentOf(rows.get(i).key()));
+      segment.sizeBytes = rows.get(i).value().length;
+      sizeBytes += segment.sizeBytes;
+      nextNumber = Math.max(nextNumber, segment.number + 1);
+      segments.addFirst(segment);
+      for (ByteReader in = new ByteReader(rows.get(i).value()).version(FORMAT); in.hasMore(); ) {
+        StateKey key = new StateKey(in.bytes());
+        byte[] slots = in.bytes();
+        if (seen.add(key) && slots.length > 0) {
+          assign(part.addSlots(key, PackedSlots.unpack(slots)), segment);
+        }
+      }
+    }
+    restored = true;
+  }
+
+  /** Offers the timers of all keys to the timer cache, because these timers have no rows. */
+  void offerTimers() {
+    for (Segment segment : segments) {
+      segment.live().forEach(it -> part.timerCache.move(it.key, StateStore.NEVER, it.dueMs));
+    }
+  }
+
+  void limitTo(long bytes) {
+    limitBytes = Math.min(bytes, MAX_BYTES);
+  }
+
+  boolean acceptsKeys() {
+    return sizeBytes < 2 * limitBytes && segments.size() < 2 * MAX_SEGMENTS;
+  }
+
+  /** Whether the oldest segment is obsolete or exceeds a limit. */
+  private boolean needsTruncation() {
+    return !segments.isEmpty()
+        && (segments.element().liveKeys == 0
+            || sizeBytes > limitBytes
+            || segments.size() > MAX_SEGMENTS);
+  }
+
+  /** Appends the current slots of a key. */
+  void put(KeyState state, CommitRows rows) {
+    assign(state, append(state, state.packed(), rows));
+  }
+
+  /** Appends a tombstone, and writes any remaining slots of the key as rows. */
+  void remove(KeyState state, CommitRows rows) {
+    Segment unused = append(state, PackedSlots.EMPTY, rows);
+    assign(state, null);
+    if (!state.isEmpty()) {
+      rows.addAll(part, CommitRows.rowsOf(part, state));
+    }
+  }
+
+  private Segment append(KeyState state, byte[] slots, CommitRows rows) {
+    if (openRecords != null && openRecords.size() >= SEGMENT_BYTES) {
+      flush(rows);
+    }
+    ByteWriter records = openRecords;
+    if (records == null) {
+      records = new ByteWriter(PackedSlots.MAX_BYTES).number(FORMAT);
+      openRecords = records;
+      segments.add(new Segment(nextNumber++));
+    }
+    records.bytes(state.key.bytes()).bytes(slots);
+    return segments.getLast();
+  }
+
+  private static void assign(KeyState state, @Nullable Segment segment) {
+    if (state.segment != null) {
+      state.segment.liveKeys--;
+    }
+    state.segment = segment;
+    if (segment != null) {
+      segment.liveKeys++;
+      segment.keys.add(state);
+    }
+  }
+
+  /** Adds the open segment to the commit. */
+  void flush(CommitRows rows) {
+    if (openRecords != null) {
+      byte[] value = openRecords.toArray();
+      openRecords = null;
+      Segment segment = segments.getLast();
+      segment.sizeBytes = value.length;
+      segment.writtenIn = rows.batchNumber;
+      sizeBytes += value.length;
+      rows.add(part, CommitRows.insertion(rowKey(segment), value));
+    }
+  }
+
+  /**
+   * Deletes segments while the commit has room, and moves their live keys to rows. The oldest goes
+   * first, so a tombstone outlives the records that it hides.
+   */
+  void truncate(CommitRows rows) {
+    // A commit may change a row only once.
+    while (needsTruncation() && segments.element().writtenIn != rows.batchNumber) {
+      Segment oldest = segments.element();
+      List<KeyState> live = oldest.live();
+      List<Commit.Change> changes = new ArrayList<>();
+      changes.add(CommitRows.deletion(rowKey(oldest), oldest.sizeBytes));
+      live.forEach(state -> changes.addAll(CommitRows.rowsOf(part, state)));
+      if (!rows.hasRoomFor(changes)) {
+        return;
+      }
+      rows.addAll(part, changes);
+      for (KeyState state : live) {
+        state.segment = null;
+        state.changedIn = rows.batchNumber;
+      }
+      sizeBytes -= segments.remove().sizeBytes;
+    }
+  }
+
+  private byte[] rowKey(Segment segment) {
+    return part.store.segmentRow(part.partition(), segment.number);
+  }
+}
