@@ -1,5 +1,7 @@
 package io.escrowmq.streams;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -102,4 +104,15 @@ final class EventTimeOrderTest {
     assertThatThrownBy(() -> keyed.inOrder(GRACE).join(keyed, GRACE, String::concat, TEXT))
         .hasMessageContaining("directly before process()");
   }
+
+@ParameterizedTest
+@ValueSource(booleans = {false, true})
+void batchingWithinOneMillisecondDoesNotChangeWhichEventsAreLate(boolean together) {
+ echo(keyed.inOrder(GRACE).late("late"));
+ TestStreams streams = TestStreams.of(topology, Instant.ofEpochSecond(20), it -> it.watermarkPerTopic(true));
+ Runnable sends = () -> { streams.send("in", "a1"); streams.send("in", "a19"); streams.send("in", "a4"); };
+ if (together) { streams.together(sends); } else { sends.run(); }
+ streams.advance(Duration.ofHours(1));
+ assertThat(streams.read("late", TEXT)).containsExactly("a4");
+}
 }

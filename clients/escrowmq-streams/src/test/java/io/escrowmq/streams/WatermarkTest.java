@@ -350,7 +350,7 @@ final class WatermarkTest {
                     it.pages(),
                     it.tasks(),
                     it.frontierMs(),
-                    List.of(writer.get())));
+                    List.of(writer.get()), it.frontierSequence()));
       }
     };
   }

@@ -72,14 +72,14 @@ public final class MemoryBroker implements StreamRequests {
     }
 
     private void tick() {
-      sequence = millis() > storedMs ? 0 : sequence + 1;
+      sequence = nextSequence();
       storedMs = Math.max(storedMs, millis());
     }
 
-    /** Includes the current millisecond, because the clock of a test does not move by itself. */
-    private long frontierMs() {
-      return Math.max(storedMs, millis()) + 1;
-    }
+    private long frontierMs() { return Math.max(storedMs, millis()); }
+
+/** The clock of a test does not move by itself, so the frontier lies within a millisecond. */
+private int nextSequence() { return millis() > storedMs ? 0 : sequence + 1; }
   }
 
   private static final class Queue {
@@ -351,7 +351,7 @@ public final class MemoryBroker implements StreamRequests {
           request.cursors().stream().map(this::page).toList(),
           standings,
           clock.frontierMs(),
-          List.of());
+          List.of(), clock.nextSequence());
     });
   }
 

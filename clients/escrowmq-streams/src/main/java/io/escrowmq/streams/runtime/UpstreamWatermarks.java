@@ -43,7 +43,7 @@ final class UpstreamWatermarks {
             List.of(),
             answer.tasks(),
             answer.frontierMs(),
-            answer.writers());
+            answer.writers(), answer.frontierSequence());
     this.settings = runnerContext.settings();
     this.own = own;
     this.trustedNowMs = settings.trustedMs(answer.nowMs());
@@ -84,7 +84,7 @@ final class UpstreamWatermarks {
 
   /** Returns the stamp before which the response's end offsets include all messages. */
   long brokerFrontier() {
-    return ArrivalPosition.stampOf(answer.frontierMs());
+    return ArrivalPosition.frontierOf(answer);
   }
 
   List<SourceProgress> sources() {

@@ -158,7 +158,7 @@ record StreamEventReader(
         pages,
         tasks,
         frontierMs.orElse(nowMs),
-        writers);
+        writers, 0);
   }
 
   private boolean hasNewInput(ReadEvents request, List<QueueId> queues) {

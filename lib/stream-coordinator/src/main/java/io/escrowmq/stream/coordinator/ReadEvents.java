@@ -256,19 +256,21 @@ public record ReadEvents(
    * @param frontierMs every message with an earlier store time lies before the end offsets of this
    *     response
    * @param writers one entry for each input that another stream application writes
-   */
-  public record Answer(
+ * @param frontierSequence extends the frontier to the messages of {@code frontierMs} with a lower {@link Event#sequence}. Only the in-memory broker sets it, so it is not serialized
+ */ public record Answer(
       long nowMs,
       long servingSinceMs,
       long revision,
       List<Page> pages,
       List<Standing> tasks,
       long frontierMs,
-      List<Writer> writers) {
+      List<Writer> writers, int frontierSequence) {
+
+
     /** Creates a response whose frontier is the clock, and that has no writers. */
     public Answer(
         long nowMs, long servingSinceMs, long revision, List<Page> pages, List<Standing> tasks) {
-      this(nowMs, servingSinceMs, revision, pages, tasks, nowMs, List.of());
+      this(nowMs, servingSinceMs, revision, pages, tasks, nowMs, List.of(), 0);
     }
 
     public byte[] bytes() {
@@ -304,7 +306,7 @@ public record ReadEvents(
       if (in.hasMore()) {
         pages = pages.stream().map(it -> it.readGaps(in)).toList();
       }
-      return new Answer(nowMs, servingSinceMs, revision, pages, tasks, frontierMs, writers);
+      return new Answer(nowMs, servingSinceMs, revision, pages, tasks, frontierMs, writers, 0);
     }
   }
 

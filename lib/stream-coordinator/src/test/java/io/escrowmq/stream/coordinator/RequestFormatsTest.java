@@ -20,7 +20,7 @@ final class RequestFormatsTest {
     assertThat(ReadEvents.read(hex("0261026200020200")))
         .isEqualTo(new ReadEvents("a", "b", 0, 1, true, List.of()));
     assertThat(ReadEvents.Answer.read(hex("0602040000")))
-        .isEqualTo(new ReadEvents.Answer(3, 1, 2, List.of(), List.of(), 3, List.of()));
+        .isEqualTo(new ReadEvents.Answer(3, 1, 2, List.of(), List.of(), 3, List.of(), 0));
     assertThat(Take.Answer.read(hex("020200")))
         .isEqualTo(new Take.Answer(1, true, List.of(), false));
     assertThat(Open.Answer.read(hex("0261000204")).format()).isOne();
@@ -36,7 +36,7 @@ final class RequestFormatsTest {
   void aResponseBeginsWithTheFieldsOfFormatOne() {
     ReadEvents.Answer answer =
         new ReadEvents.Answer(
-            3, 1, 2, List.of(), List.of(), 2, List.of(new ReadEvents.Writer("t", "w", -5)));
+            3, 1, 2, List.of(), List.of(), 2, List.of(new ReadEvents.Writer("t", "w", -5)), 0);
     assertThat(HexFormat.of().formatHex(answer.bytes())).startsWith("0602040000");
     assertThat(ReadEvents.Answer.read(new ByteReader(answer.bytes()))).isEqualTo(answer);
   }
