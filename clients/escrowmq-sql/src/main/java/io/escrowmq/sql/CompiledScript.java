@@ -7,9 +7,7 @@ import io.escrowmq.sql.row.JavaValues;
 import io.escrowmq.sql.row.Row;
 import io.escrowmq.sql.script.ScriptPosition;
 import io.escrowmq.sql.script.TableDefinition;
-import io.escrowmq.sql.script.TagFilter;
 import io.escrowmq.sql.table.BodyCodec;
-import io.escrowmq.sql.table.JsonShape;
 import io.escrowmq.streams.OnPoison;
 import io.escrowmq.streams.Streams;
 import io.escrowmq.streams.Topology;
@@ -133,36 +131,9 @@ public final class CompiledScript {
     return translation.filtered().sum();
   }
 
-  /**
-   * Returns a warning for each input column that none of the messages has, which usually is a
-   * misspelling.
-   */
+  /** Returns warnings about recent input messages, such as a column that none of them has. */
   public List<String> sampleWarnings(List<SqlMessage> recent) {
-    List<String> found = new ArrayList<>();
-    for (TableDefinition table : translation.sources().tables()) {
-      TagFilter tags = TagFilter.of(table.options().getOrDefault("tags", "#"));
-      JsonShape shape =
-          JsonShape.ofObjects(
-              recent.stream()
-                  .filter(it -> it.topic().equals(table.topic()) && tags.matches(it.tag()))
-                  .map(SqlMessage::body)
-                  .toList());
-      if (!table.isRaw() && shape.count() > 0 && !shape.isTruncated()) {
-        table.columns().stream()
-            .filter(it -> it.isInBody() && !shape.members().containsKey(it.name()))
-            .forEach(it ->
-                found.add(
-                    "line "
-                        + it.position().line()
-                        + ": no recent message of "
-                        + table.topic()
-                        + " has the member "
-                        + it.name()
-                        + "; the messages have "
-                        + String.join(", ", shape.members().keySet())));
-      }
-    }
-    return found;
+    return new SampleChecker(translation, recent).warnings();
   }
 
   /**

@@ -38,6 +38,7 @@ final class ScriptCompiler {
   private final TranslationContext context;
   private final Map<String, TableDefinition> tables = new LinkedHashMap<>();
   private final Map<String, SqlOutput> outputs = new LinkedHashMap<>();
+  private final List<String> warnings = new ArrayList<>();
 
   ScriptCompiler(
       String job, ParsedScript script, List<SqlFunction> javaFunctions, boolean isTrial) {
@@ -109,7 +110,10 @@ final class ScriptCompiler {
                     + "; write to another topic, and use CREATE VIEW for intermediate results");
       }
     }
-    return new CompiledScript(topology, context, tables, List.copyOf(outputs.values()), warnings());
+    context.finish();
+    warnOfUnusedParts();
+    return new CompiledScript(
+        topology, context, tables, List.copyOf(outputs.values()), List.copyOf(warnings));
   }
 
   private void translate(ScriptStatement statement) {
@@ -153,6 +157,7 @@ final class ScriptCompiler {
         insert.columns().isEmpty()
             ? table.rowType(ColumnDefinition::isWritable).getFieldNames()
             : insert.columns();
+    checkColumnOrder(insert, query.names(), columns);
     TableSink sink =
         new TableSink(context, table, query.named(columns, insert.position()), insert.position());
     if (isTrial) {
@@ -219,15 +224,58 @@ final class ScriptCompiler {
         table.position().column());
   }
 
-  private List<String> warnings() {
-    return tables.values().stream()
-        .filter(it -> !outputs.containsKey(it.name()) && !context.sources().tables().contains(it))
-        .map(it ->
-            "line "
-                + it.position().line()
-                + ": the table "
-                + it.name()
-                + " is neither read nor written")
-        .toList();
+  /** An INSERT assigns by position, so a name at another position usually is a mistake. */
+  private void checkColumnOrder(
+      ScriptStatement.Insert insert, List<String> selected, List<String> targets) {
+    for (int i = 0; selected.size() == targets.size() && i < selected.size(); i++) {
+      int namesake = targets.indexOf(selected.get(i));
+      if (namesake >= 0 && !selected.get(namesake).equals(selected.get(i))) {
+        String reason =
+            "columns are assigned by position, so %s goes into the column %s of %s; reorder the columns, or write AS %s"
+                .formatted(selected.get(i), targets.get(i), insert.table(), targets.get(i));
+        if (insert.columns().isEmpty()
+            && script.tables().stream().noneMatch(it -> it.name().equals(insert.table()))) {
+          throw insert.position().refuse(reason);
+        }
+        warn(insert.position(), reason);
+      }
+    }
+  }
+
+  /**
+   * These parts are not refused, because the writer and the readers of a topic often share one
+   * declaration.
+   */
+  private void warnOfUnusedParts() {
+    for (TableDefinition table : tables.values()) {
+      SqlOutput output = outputs.get(table.name());
+      if (output != null && output.written()) {
+        table.columns().stream()
+            .filter(it -> it.source() instanceof ColumnDefinition.Computed)
+            .forEach(it ->
+                warn(
+                    it.position(),
+                    "the computed column "
+                        + it.name()
+                        + " is not written; to write it, give it a type and compute it in the query"));
+      } else if (output == null && !context.sources().tables().contains(table)) {
+        warn(table.position(), "the table " + table.name() + " is neither read nor written");
+      } else if (table.options().containsKey("ordering-key")) {
+        warn(
+            table.position(),
+            "'ordering-key' has no effect, because the script does not write "
+                + table.name()
+                + "; the producer must set the ordering key");
+      }
+    }
+    if (script.settings().forgetAfter().isPresent() && !context.state().expiresKeys()) {
+      warn(
+          script.settings().position("forget-after"),
+          "'forget-after' has no effect on this script; it applies to GROUP BY, DISTINCT, OVER and rankings that have no time bound");
+    }
+  }
+
+  private void warn(ScriptPosition position, String text) {
+    warnings.add("line " + position.line() + ": " + text);
   }
 }

@@ -48,6 +48,11 @@ class ExpressionsTest {
           ROUND(d, 1) + TRUNCATE(d) + ROUND(155, -1) => 180.9
           FLOOR(-d) + CEILING(d) + ABS(-i) + SIGN(d) => 8
           POWER(2, 3) + SQRT(4) => 10.0
+          SUBSTRING(s, -3) || SUBSTRING(s, 0, 2) || SUBSTRING(s, -7) => 😀/ca/
+          TRY_CAST(d AS VARCHAR(4)) => NULL
+          TIMESTAMPDIFF(MILLISECOND, ts, ts + INTERVAL '30' DAY) => 2592000000
+          TO_TIMESTAMP('2026-10-25 02:30 +01:00 Europe/Berlin', 'yyyy-MM-dd HH:mm XXX VV') => 2026-10-25T01:30:00Z
+          TO_TIMESTAMP('20260131120000123', 'yyyyMMddHHmmssSSS') => 2026-01-31T11:00:00.123Z
           z <> 0 AND i / z > 1 => false
           n > 1 OR i != 7 => NULL
           i IN (6.5, 7.4) => false

@@ -40,6 +40,15 @@ final class OverAndRankingTest {
   }
 
   @Test
+  void lagHasTheCommonTypeOfItsValueAndItsDefault() {
+    assertThat(
+            TimedQueryRun.of("SELECT LAG(n, 1, 0.5) OVER (ORDER BY ts) AS p FROM a")
+                .send("a", "x 3 1", "x null 2", "x 4 3")
+                .finalResults())
+        .containsExactly("0.5", "3.0", "null");
+  }
+
+  @Test
   void oneSelectMayHaveSeveralPartitionings() {
     TimedQueryRun run =
         TimedQueryRun.of(
@@ -50,12 +59,12 @@ final class OverAndRankingTest {
   }
 
   @Test
-  void aFailingRowBecomesADeadLetter() {
+  void aRowWhoseResultFailsCountsForLaterRows() {
     TimedQueryRun run =
         TimedQueryRun.of(
             "SET 'on-error' = 'dead-letter';",
             "SELECT COUNT(*) OVER (ORDER BY ts ROWS UNBOUNDED PRECEDING) / n AS r FROM a");
-    assertThat(run.send("a", "x 1 1", "x 0 2", "x 1 3").finalResults()).containsExactly("1", "2");
+    assertThat(run.send("a", "x 1 1", "x 0 2", "x 1 3").finalResults()).containsExactly("1", "3");
     assertThat(run.streams().deadLetters()).hasSize(1);
   }
 

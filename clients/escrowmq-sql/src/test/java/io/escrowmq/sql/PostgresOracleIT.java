@@ -39,7 +39,7 @@ class PostgresOracleIT {
           "d",
               "$d + $d;$d - $i;CAST($d * d2 AS DECIMAL(18,4));d1 * d2;$d % $d;- $d;ABS($d);ROUND($d, 1);ROUND($d, -1);{TRUNCATE~TRUNC}($d, 1);FLOOR($d);CEIL($d);CAST($d AS DECIMAL(6,1));CAST($i AS DECIMAL(12,2));{~ROUND}(CAST($d AS DECIMAL(12,2)){~::numeric(80,40)} / CAST($d AS DECIMAL(9,4)){~, 12})",
           "s",
-              "$s || $s;TRIM($s);TRIM(LEADING 'a' FROM $s);REPLACE($s, $s, $s);REVERSE($s);SUBSTRING($s FROM CAST($i % 5 AS INT) FOR CAST($i % 7 AS INT));LEFT($s, 2);RIGHT($s, 2);LPAD($s, 5, $s);RPAD($s, 3, $s);CAST($i AS VARCHAR);CAST(CAST($d AS DECIMAL(14,3)) AS VARCHAR);CAST($s AS VARCHAR(2));CONCAT_WS('-', $s, $s);MD5($s)",
+              "$s || $s;TRIM($s);TRIM(LEADING 'a' FROM $s);REPLACE($s, $s, $s);REVERSE($s);SUBSTRING($s FROM CAST(ABS($i % 5) + 1 AS INT) FOR CAST($i % 7 AS INT));LEFT($s, 2);RIGHT($s, 2);LPAD($s, 5, $s);RPAD($s, 3, $s);CAST($i AS VARCHAR);CAST(CAST($d AS DECIMAL(14,3)) AS VARCHAR);CAST($s AS VARCHAR(2));CONCAT_WS('-', $s, $s);MD5($s)",
           "b",
               "$b AND $b;$b OR $b;NOT $b;$i < $d;$d >= $d;$i = $i;$s < $s;$s <> $s;$t <= $t;$d IS NULL;$b IS NOT TRUE;$i IS DISTINCT FROM $d;$i BETWEEN i1 AND d1;$i IN (i1, i2, d3);$s NOT IN (s1, s2);$s LIKE $s",
           "t",

@@ -48,6 +48,19 @@ class ScriptErrorsTest {
           SELECT CAST(v AS DECIMAL(38,37)) * v AS p FROM t => 8 => ROUND a factor
           SELECT k FROM t WHERE k IN (SELECT k FROM t) => 29 => use a join
           SELECT k FROM t ORDER BY k => 26 => ROW_NUMBER
+          SELECT SUM(v) OVER (w ROWS 1 PRECEDING) AS s FROM t WINDOW w AS (ORDER BY ts) => 20 => cannot extend
+          SELECT SUM(v) FILTER (WHERE v > 0) OVER (ORDER BY ts) AS s FROM t => 8 => CASE WHEN
+          SELECT ts + INTERVAL '0.0005' SECOND AS s FROM t => 13 => three decimal places
+          SELECT DATE_FORMAT(ts, 'YYYY-MM-dd') AS s FROM t => 8 => week-based year
+          SELECT DATE_FORMAT(ts, 'yyyy-MM-DD') AS s FROM t => 8 => day of the year
+          SELECT DATE_FORMAT(ts, '%H:%m') AS s FROM t => 8 => yyyy-MM-dd HH:mm:ss
+          SELECT TO_TIMESTAMP(k, 'yyyy-MM-dd hh:mm') AS s FROM t; SET 'table.local-time-zone' = 'UTC' => 8 => hh without AM
+          SELECT k FROM t emit changes => 22 => remove EMIT CHANGES
+          SELECT k FROM t WINDOW TUMBLING (SIZE 1 MINUTE) => 33 => FROM TUMBLE(
+          SELECT window_start, COUNT(*) AS n FROM TUMBLE(TABLE t, DESCRIPTOR(ts), INTERVAL '1' HOUR) GROUP BY window_start => 1 => never close
+          WITH cents AS (SELECT v FROM t) SELECT k FROM t JOIN cents FOR SYSTEM_TIME AS OF t.ts USING (v) => 54 => cannot read a WITH query
+          SELECT k FROM t RIGHT JOIN UNNEST(ARRAY[v]) AS u (e) ON TRUE => 23 => CROSS JOIN
+          SELECT * FROM t MATCH_RECOGNIZE (ORDER BY ts MEASURES MATCH_ROWTIME(due) AS m AFTER MATCH SKIP TO NEXT ROW PATTERN (A) WITHIN INTERVAL '1' HOUR DEFINE A AS v > 0) => 55 => takes no argument
           SELECT k FROM t GROUP BY k, TUMBLE(ts, INTERVAL '1' HOUR) => 29 => FROM TABLE(TUMBLE
           SELECT k FROM t GROUP BY k HAVING COUNT(*) > 1 => 1 => rows are updated
           SELECT k FROM TUMBLE(TABLE t, DESCRIPTOR(due), INTERVAL '1' HOUR) => 42 => WATERMARK
@@ -69,6 +82,8 @@ class ScriptErrorsTest {
           INSERT INTO o SELECT COUNT(*) AS n FROM t GROUP BY k => 1 => select all columns of GROUP BY
           SELECT k FROM t => 1 => INSERT INTO
           SET 'parallelism' = '2' => 1 => unknown setting
+          CREATE STREAM u (a INT) => 1 => write CREATE TABLE
+          INSERT INTO o SELECT ts, due FROM t; INSERT INTO o SELECT due, ts FROM t => 38 => due goes into the column ts
           SET 'forget-after' = '30' => 1 => not a duration
           CREATE TABLE u (a INT) WITH ('connector' = 'kafka') => 30 => no connectors
           CREATE TABLE u (a INT, b INT) WITH ('format' = 'raw') => 1 => one column

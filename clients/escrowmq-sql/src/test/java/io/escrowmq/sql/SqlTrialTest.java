@@ -38,6 +38,7 @@ class SqlTrialTest {
               `value` DECIMAL(18,2),
               `a``;` STRING,
               -- mixed has values of mixed types; STRING reads them all as text
+              mixed STRING,
               ts TIMESTAMP(3),
               r ROW<`user` ARRAY<BIGINT>>,
               WATERMARK FOR ts AS ts - INTERVAL '5' SECOND

@@ -53,6 +53,11 @@ record TimedQueryRun(TestStreams streams) {
     return this;
   }
 
+  TimedQueryRun upgrade(String query) {
+    streams.upgrade(compile("", query).topology().orElseThrow());
+    return this;
+  }
+
   TimedQueryRun advanceTo(long second) {
     streams.advance(Duration.between(streams.now(), Instant.ofEpochSecond(second)));
     return this;

@@ -1,7 +1,5 @@
 package io.escrowmq.streams;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,6 +7,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A processor after {@code inOrder}. An event is a name and its time in seconds, such as {@code
@@ -105,14 +105,24 @@ final class EventTimeOrderTest {
         .hasMessageContaining("directly before process()");
   }
 
-@ParameterizedTest
-@ValueSource(booleans = {false, true})
-void batchingWithinOneMillisecondDoesNotChangeWhichEventsAreLate(boolean together) {
- echo(keyed.inOrder(GRACE).late("late"));
- TestStreams streams = TestStreams.of(topology, Instant.ofEpochSecond(20), it -> it.watermarkPerTopic(true));
- Runnable sends = () -> { streams.send("in", "a1"); streams.send("in", "a19"); streams.send("in", "a4"); };
- if (together) { streams.together(sends); } else { sends.run(); }
- streams.advance(Duration.ofHours(1));
- assertThat(streams.read("late", TEXT)).containsExactly("a4");
-}
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void batchingWithinOneMillisecondDoesNotChangeWhichEventsAreLate(boolean together) {
+    echo(keyed.inOrder(GRACE).late("late"));
+    TestStreams streams =
+        TestStreams.of(topology, Instant.ofEpochSecond(20), it -> it.watermarkPerTopic(true));
+    Runnable sends =
+        () -> {
+          streams.send("in", "a1");
+          streams.send("in", "a19");
+          streams.send("in", "a4");
+        };
+    if (together) {
+      streams.together(sends);
+    } else {
+      sends.run();
+    }
+    streams.advance(Duration.ofHours(1));
+    assertThat(streams.read("late", TEXT)).containsExactly("a4");
+  }
 }

@@ -350,7 +350,8 @@ final class WatermarkTest {
                     it.pages(),
                     it.tasks(),
                     it.frontierMs(),
-                    List.of(writer.get()), it.frontierSequence()));
+                    List.of(writer.get()),
+                    it.frontierSequence()));
       }
     };
   }

@@ -6,6 +6,7 @@ import io.escrowmq.sql.row.Row;
 import io.escrowmq.sql.row.RowException;
 import io.escrowmq.sql.row.SqlTypes;
 import io.escrowmq.sql.row.SqlValues;
+import io.escrowmq.sql.script.ScriptPosition;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.ArrayList;
@@ -29,15 +30,19 @@ public final class AggregateFunction {
   private final SqlKind kind;
   private final boolean distinct;
   private final RelDataType type;
+  private final ScriptPosition position;
 
-  private AggregateFunction(SqlKind kind, boolean distinct, RelDataType type) {
+  private AggregateFunction(
+      SqlKind kind, boolean distinct, RelDataType type, ScriptPosition position) {
     this.kind = kind;
     this.distinct = distinct;
     this.type = type;
+    this.position = position;
   }
 
   /** Throws {@link IllegalArgumentException} if the aggregate is not supported. */
-  public static AggregateFunction of(SqlKind kind, boolean distinct, RelDataType resultType) {
+  public static AggregateFunction of(
+      SqlKind kind, boolean distinct, RelDataType resultType, ScriptPosition position) {
     if (!SUMMING.contains(kind) && !SELECTING.contains(kind)) {
       throw new IllegalArgumentException(
           "the aggregate "
@@ -47,7 +52,7 @@ public final class AggregateFunction {
     if (distinct && kind == SqlKind.LAST_VALUE) {
       throw new IllegalArgumentException("LAST_VALUE does not support DISTINCT; remove DISTINCT");
     }
-    return new AggregateFunction(kind, distinct && SUMMING.contains(kind), resultType);
+    return new AggregateFunction(kind, distinct && SUMMING.contains(kind), resultType, position);
   }
 
   public boolean usesTime() {
@@ -55,6 +60,12 @@ public final class AggregateFunction {
   }
 
   public @Nullable Object add(@Nullable Object state, @Nullable Object value, long timeMs) {
+    // The row fails instead of the result, which a closing window could not set aside.
+    if (kind == SqlKind.AVG
+        && value instanceof BigDecimal number
+        && number.precision() - number.scale() > type.getPrecision() - type.getScale()) {
+      throw overflow();
+    }
     return value == null ? state : merge(state, distinct ? List.of(value) : single(value, timeMs));
   }
 
@@ -113,12 +124,18 @@ public final class AggregateFunction {
     later.stream().filter(it -> !earlier.contains(it)).forEach(all::add);
     if (all.size() > MAX_DISTINCT_VALUES) {
       throw new RowException(
-          kind
+          position
+              + ": "
+              + kind
               + "(DISTINCT ...) has more than "
               + MAX_DISTINCT_VALUES
               + " values in one group; apply "
               + kind
               + " to a subquery with SELECT DISTINCT");
+    }
+    if (kind != SqlKind.COUNT && all.size() > earlier.size()) {
+      // An overflow must fail the row that causes it.
+      result(all);
     }
     return all;
   }
@@ -154,7 +171,9 @@ public final class AggregateFunction {
 
   private RowException overflow() {
     return new RowException(
-        kind
+        position
+            + ": "
+            + kind
             + " is out of range for "
             + SqlTypes.name(type)
             + "; CAST its argument to a wider type");

@@ -47,9 +47,10 @@ final class CastFunctions {
       return value -> value;
     } else if (to == ValueKind.STRING) {
       Function<Object, String> printer = printer(call);
+      boolean isNumber = call.kind(0).isNumber();
       return value ->
-          target.getPrecision() < 0
-              ? printer.apply(value)
+          target.getPrecision() < 0 || isNumber
+              ? SqlValues.varchar(printer.apply(value), target)
               : StringFunctions.slice(printer.apply(value), 0, target.getPrecision());
     } else if (call.kind(0) == ValueKind.STRING) {
       return parser(call);

@@ -35,6 +35,13 @@ public final class FunctionRegistry implements SqlOperatorTable {
    */
   public static final SqlOperator IN_LIST = operator("IN LIST", "ANY...", ReturnTypes.BOOLEAN);
 
+  /**
+   * TIMESTAMPDIFF with its unit as a string. Calcite's own form is an INT, which holds only 24 days
+   * in milliseconds.
+   */
+  public static final SqlOperator TIMESTAMP_DIFF =
+      operator("TIMESTAMPDIFF", "STRING, TIMESTAMP|DATE, TIMESTAMP|DATE", ReturnTypes.BIGINT);
+
   private static final Set<String> NONDETERMINISTIC =
       Set.of(
           "NOW",
@@ -63,6 +70,7 @@ public final class FunctionRegistry implements SqlOperatorTable {
     CastFunctions.register(this);
     AggregateOperators.ALL.forEach(this::declare);
     declare(IN_LIST);
+    declare(TIMESTAMP_DIFF);
     declare(SqlLibraryOperators.TRY_CAST);
     declare(SqlLibraryOperators.ILIKE);
     declare(SqlLibraryOperators.NOT_ILIKE);
@@ -153,6 +161,9 @@ public final class FunctionRegistry implements SqlOperatorTable {
           case "INTERVAL" ->
               "an interval needs quotes; write INTERVAL '5' MINUTE, or n * INTERVAL '1' MINUTE";
           case "RANK", "DENSE_RANK" -> name + " is not supported; use ROW_NUMBER";
+          case "UNIX_TIMESTAMP", "FROM_UNIXTIME" ->
+              name
+                  + " is not supported; use EXTRACT(EPOCH FROM ts) or TO_TIMESTAMP_LTZ(seconds, 0)";
           case "LEAD" -> "LEAD is not supported; use LAG or MATCH_RECOGNIZE";
           case "JSON_VALUE", "JSON_QUERY", "JSON_OBJECT" ->
               name + " is not supported; declare nested JSON as ROW, ARRAY or MAP";

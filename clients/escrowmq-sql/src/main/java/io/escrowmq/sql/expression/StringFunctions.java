@@ -129,15 +129,19 @@ final class StringFunctions {
             text.offsetByCodePoints(0, (int) start), text.offsetByCodePoints(0, (int) end));
   }
 
+  /** As in Flink, 0 stands for 1, and a negative position counts from the end. */
   private static String substring(BoundCall.Arguments arguments) {
-    long from = Math.subtractExact(arguments.integer(1), 1);
+    long position = arguments.integer(1);
+    long from = position < 0 ? length(arguments.text(0)) + position : Math.max(0, position - 1);
     if (arguments.has(2) && arguments.integer(2) < 0) {
       throw new IllegalArgumentException("the length of a substring is negative");
     }
-    return slice(
-        arguments.text(0),
-        from,
-        arguments.has(2) ? Math.addExact(from, arguments.integer(2)) : Long.MAX_VALUE);
+    return from < 0
+        ? ""
+        : slice(
+            arguments.text(0),
+            from,
+            arguments.has(2) ? Math.addExact(from, arguments.integer(2)) : Long.MAX_VALUE);
   }
 
   private static Expression concat(BoundCall call) {

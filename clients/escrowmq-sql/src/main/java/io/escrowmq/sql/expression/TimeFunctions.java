@@ -6,23 +6,14 @@ import io.escrowmq.sql.row.Timestamps;
 import io.escrowmq.sql.row.ValueKind;
 import java.time.DayOfWeek;
 import java.time.LocalDate;
-import java.time.LocalTime;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
-import java.time.format.DateTimeFormatterBuilder;
-import java.time.format.ResolverStyle;
-import java.time.temporal.ChronoField;
 import java.time.temporal.ChronoUnit;
 import java.time.temporal.IsoFields;
-import java.time.temporal.TemporalAccessor;
-import java.time.temporal.TemporalQueries;
 import java.time.temporal.TemporalUnit;
-import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
-import java.util.Objects;
 import java.util.function.ToLongFunction;
 
 /**
@@ -79,7 +70,7 @@ final class TimeFunctions {
         "TIMESTAMP|DATE, STRING",
         SqlTypes.STRING,
         call -> {
-          DateTimeFormatter format = DateTimeFormatter.ofPattern(call.constant(1), Locale.US);
+          DateTimeFormatter format = TimePatternCompiler.printer(call.constant(1));
           Calendar calendar = Calendar.of(call, 0, true);
           return call.unary((Long value) -> format.format(calendar.time(value)));
         });
@@ -214,21 +205,8 @@ final class TimeFunctions {
     if (call.size() == 1) {
       return call.unary((String text) -> Timestamps.parse(text.strip(), zone));
     }
-    DateTimeFormatter format =
-        new DateTimeFormatterBuilder()
-            .appendPattern(call.constant(1))
-            .parseDefaulting(ChronoField.ERA, 1)
-            .toFormatter(Locale.US)
-            .withResolverStyle(ResolverStyle.STRICT);
-    return call.unary((String text) -> {
-      TemporalAccessor parsed = format.parse(text);
-      boolean hasTime =
-          Arrays.stream(ChronoField.values())
-              .anyMatch(it -> it.isTimeBased() && parsed.isSupported(it));
-      return Timestamps.of(
-          LocalDate.from(parsed).atTime(hasTime ? LocalTime.from(parsed) : LocalTime.MIDNIGHT),
-          Objects.requireNonNullElse(parsed.query(TemporalQueries.zone()), zone));
-    });
+    ToLongFunction<String> parser = TimePatternCompiler.parser(call.constant(1), zone);
+    return call.unary(parser::applyAsLong);
   }
 
   private static Expression fromEpoch(BoundCall call) {

@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.joining;
 
 import io.escrowmq.sql.expression.AggregateFunction;
 import io.escrowmq.sql.row.Row;
+import io.escrowmq.sql.script.ScriptPosition;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.calcite.rel.core.Aggregate;
@@ -38,13 +39,17 @@ final class AggregateCalls {
    * Prepares the calls for events that have the given columns of the input, followed by the event
    * time.
    */
-  AggregateCalls(Aggregate aggregate, Relation input, List<Integer> kept) {
+  AggregateCalls(Aggregate aggregate, Relation input, List<Integer> kept, ScriptPosition query) {
     this.timeIndex = kept.size();
     for (AggregateCall call : aggregate.getAggCallList()) {
       SqlKind kind = call.getAggregation().getKind();
       calls.add(
           new Call(
-              AggregateFunction.of(kind, call.isDistinct(), call.getType()),
+              AggregateFunction.of(
+                  kind,
+                  call.isDistinct(),
+                  call.getType(),
+                  ScriptPosition.of(call.getParserPosition()).or(query)),
               call.getArgList().stream().map(kept::indexOf).toList(),
               kept.indexOf(call.filterArg)));
       String origin =

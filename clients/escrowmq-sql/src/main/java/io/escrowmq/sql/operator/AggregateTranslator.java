@@ -4,6 +4,7 @@ import io.escrowmq.sql.plan.WindowSpec;
 import io.escrowmq.sql.row.Row;
 import io.escrowmq.sql.row.RowFormat;
 import io.escrowmq.sql.row.SqlTypes;
+import io.escrowmq.sql.script.ScriptPosition;
 import io.escrowmq.streams.Keyed;
 import io.escrowmq.streams.Stream;
 import io.escrowmq.streams.Table;
@@ -60,7 +61,7 @@ final class AggregateTranslator implements OperatorTranslator {
               .toList();
       this.kept = new ArrayList<>(key);
       kept.addAll(read.except(aggregate.getGroupSet()).asList());
-      this.calls = new AggregateCalls(aggregate, source, kept);
+      this.calls = new AggregateCalls(aggregate, source, kept, context.position(aggregate));
     }
 
     Relation translate() {
@@ -68,6 +69,10 @@ final class AggregateTranslator implements OperatorTranslator {
       boolean byWindow =
           groupIndex(RelationColumn.Role.WINDOW_START) >= 0
               && groupIndex(RelationColumn.Role.WINDOW_END) >= 0;
+      if (!byWindow && input.select(group).stream().anyMatch(RelationColumn::isOfWindow)) {
+        throw ScriptPosition.UNKNOWN.refuse(
+            "without both of its bounds in GROUP BY, a window would never close; group by window_start and window_end");
+      }
       return window != null && byWindow ? windowed(window) : running();
     }
 
@@ -142,8 +147,9 @@ final class AggregateTranslator implements OperatorTranslator {
                           .select(groupOrder)
                           .concat(calls.results(state)),
                   RowFormat.INSTANCE);
-      return new Relation(
-          rows, columns(it -> roleAfterClosing(it, spec)), 0, spec.asClosed(), null);
+      return ResultIsolator.isolate(
+          store,
+          new Relation(rows, columns(it -> roleAfterClosing(it, spec)), 0, spec.asClosed(), null));
     }
 
     private static RelationColumn.Role roleAfterClosing(RelationColumn.Role role, WindowSpec spec) {
@@ -184,11 +190,7 @@ final class AggregateTranslator implements OperatorTranslator {
     }
 
     private <V> Table<Row, V> expiring(String store, Table<Row, V> table) {
-      Optional<Duration> lifetime = context.settings().forgetAfter();
-      if (lifetime.isEmpty() && !key.isEmpty()) {
-        context.unbounded(store);
-      }
-      return lifetime.map(table::expireAfter).orElse(table);
+      return context.keyLifetime(store, !key.isEmpty()).map(table::expireAfter).orElse(table);
     }
 
     private List<RelationColumn> columns(UnaryOperator<RelationColumn.Role> roles) {

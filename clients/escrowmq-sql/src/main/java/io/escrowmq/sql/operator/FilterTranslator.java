@@ -29,6 +29,7 @@ final class FilterTranslator implements OperatorTranslator {
   static Relation apply(Relation input, RexNode condition, TranslationContext context) {
     input.requireValues(RelOptUtil.InputFinder.bits(condition), ScriptPosition.of(condition));
     Expression test = context.expressions().compile(condition);
+    context.addToLineage(context.origin(condition, input.columns()));
     LongAdder filtered = context.filtered();
     return input.with(
         input

@@ -97,6 +97,7 @@ record JoinCondition(List<RexNode> conjuncts, int leftWidth) {
   Predicate<Row> compile(Relation joined, TranslationContext context) {
     joined.requireValues(RelOptUtil.InputFinder.bits(conjuncts, null), ScriptPosition.UNKNOWN);
     List<Expression> tests = conjuncts.stream().map(context.expressions()::compile).toList();
+    conjuncts.forEach(it -> context.addToLineage(context.origin(it, joined.columns())));
     return row -> {
       for (Expression test : tests) {
         if (!test.isTrue(row)) {

@@ -1,6 +1,7 @@
 package io.escrowmq.sql.operator;
 
 import io.escrowmq.sql.expression.ExpressionCompiler;
+import io.escrowmq.sql.plan.WindowSpec;
 import io.escrowmq.sql.row.Row;
 import io.escrowmq.sql.row.RowFormat;
 import io.escrowmq.streams.Format;
@@ -8,7 +9,6 @@ import io.escrowmq.streams.JoinWindow;
 import io.escrowmq.streams.Keyed;
 import io.escrowmq.streams.Stream;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -43,8 +43,8 @@ final class JoinSteps {
     this.left = left;
     this.right = right;
     this.context = context;
-    List<RelationColumn> columns = new ArrayList<>(left.relation().columns());
-    columns.addAll(right.relation().columns());
+    List<RelationColumn> columns =
+        RelationColumn.joined(left.relation().columns(), right.relation().columns());
     Predicate<Row> test =
         condition.compile(left.relation().with(left.relation().rows(), columns), context);
     this.matches = (one, other) -> test.test(left.unpack(one).concat(right.unpack(other)));
@@ -64,7 +64,7 @@ final class JoinSteps {
     }
   }
 
-  Stream<Row> withinBounds(TimeBounds bounds) {
+  Relation withinBounds(TimeBounds bounds, List<RelationColumn> columns) {
     JoinWindow window =
         new JoinWindow(Duration.ofMillis(bounds.fromMs()), Duration.ofMillis(bounds.toMs()));
     String store =
@@ -78,23 +78,30 @@ final class JoinSteps {
     Keyed<Row, Row> first = keyBy(store, "left", left, key(left, JoinCondition.Equality::left));
     Keyed<Row, Row> second =
         keyBy(store, "right", right, key(right, JoinCondition.Equality::right));
-    return switch (type) {
-      case INNER -> first.join(store, second, window, matches, this::joined, RowFormat.INSTANCE);
-      case LEFT -> first.leftJoin(store, second, window, matches, this::joined, RowFormat.INSTANCE);
-      case RIGHT ->
-          second.leftJoin(
-              store,
-              first,
-              new JoinWindow(window.to().negated(), window.from().negated()),
-              (other, one) -> matches.test(one, other),
-              (other, one) -> joined(one, other),
-              RowFormat.INSTANCE);
-      default -> first.outerJoin(store, second, window, matches, this::joined, RowFormat.INSTANCE);
-    };
+    Stream<Row> pairs =
+        switch (type) {
+          case INNER ->
+              first.join(store, second, window, matches, this::joined, RowFormat.INSTANCE);
+          case LEFT ->
+              first.leftJoin(store, second, window, matches, this::joined, RowFormat.INSTANCE);
+          case RIGHT ->
+              second.leftJoin(
+                  store,
+                  first,
+                  new JoinWindow(window.to().negated(), window.from().negated()),
+                  (other, one) -> matches.test(one, other),
+                  (other, one) -> joined(one, other),
+                  RowFormat.INSTANCE);
+          default ->
+              first.outerJoin(store, second, window, matches, this::joined, RowFormat.INSTANCE);
+        };
+    // The join holds its watermark back by the time for which it stores rows, so neither time of a
+    // pair is late.
+    return ResultIsolator.isolate(store, Relation.of(pairs, columns, 0), left, right);
   }
 
   /** The rows of a window must have the same event time on both sides. */
-  Stream<Row> withinWindows() {
+  Relation withinWindows(WindowSpec window, List<RelationColumn> columns) {
     String store = store("window-join", "in the same window");
     Function<Row, Row> leftKey = key(left, JoinCondition.Equality::left);
     Function<Row, Row> rightKey = key(right, JoinCondition.Equality::right);
@@ -107,18 +114,28 @@ final class JoinSteps {
                     ? leftLate.encode(row)
                     : rightLate.encode(it.getRow(1)),
             leftLate::decode);
-    return left.rows()
-        .map(row -> Row.of(row, null), RowFormat.INSTANCE)
-        .merge(right.rows().map(row -> Row.of(null, row), RowFormat.INSTANCE))
-        .keyBy(
-            context.state().stepName(store, "key"),
-            it -> it.get(0) instanceof Row row ? leftKey.apply(row) : rightKey.apply(it.getRow(1)),
-            RowFormat.INSTANCE)
-        .inOrder(Duration.ofMillis(Math.max(left.relation().graceMs(), right.relation().graceMs())))
-        .late(context.lateTopic(), late)
-        .process(
-            store, RowFormat.INSTANCE, new WindowJoinProcessor(type, matches), RowFormat.INSTANCE)
-        .map(pair -> joined((Row) pair.get(0), (Row) pair.get(1)), RowFormat.INSTANCE);
+    Stream<Row> pairs =
+        left.rows()
+            .map(row -> Row.of(row, null), RowFormat.INSTANCE)
+            .merge(right.rows().map(row -> Row.of(null, row), RowFormat.INSTANCE))
+            .keyBy(
+                context.state().stepName(store, "key"),
+                it ->
+                    it.get(0) instanceof Row row
+                        ? leftKey.apply(row)
+                        : rightKey.apply(it.getRow(1)),
+                RowFormat.INSTANCE)
+            .inOrder(
+                Duration.ofMillis(Math.max(left.relation().graceMs(), right.relation().graceMs())))
+            .late(context.lateTopic(), late)
+            .process(
+                store,
+                RowFormat.INSTANCE,
+                new WindowJoinProcessor(type, matches),
+                RowFormat.INSTANCE)
+            .map(pair -> joined((Row) pair.get(0), (Row) pair.get(1)), RowFormat.INSTANCE);
+    return ResultIsolator.isolate(
+        store, new Relation(pairs, columns, 0, window.asClosed(), null), left, right);
   }
 
   private String store(String kind, String timing) {

@@ -71,13 +71,15 @@ record OverAggregateBuilder(OverPartitions input, List<RexOver> calls, Translati
                 it.getType(),
                 origin(it) + " OVER (" + window.replace(';', ',') + ")",
                 Role.VALUE)));
-    return new Relation(
-        rows.process(store, RowFormat.INSTANCE, processor(store), RowFormat.INSTANCE)
-            .map(input.stored()::unpack, RowFormat.INSTANCE),
-        columns,
-        input.isByArrival() ? relation.graceMs() : 0,
-        relation.window(),
-        null);
+    Relation results =
+        new Relation(
+            rows.process(store, RowFormat.INSTANCE, processor(store), RowFormat.INSTANCE)
+                .map(input.stored()::unpack, RowFormat.INSTANCE),
+            columns,
+            input.isByArrival() ? relation.graceMs() : 0,
+            relation.window(),
+            null);
+    return ResultIsolator.isolate(store, results, input.stored());
   }
 
   private String origin(RexOver call) {
@@ -149,7 +151,10 @@ record OverAggregateBuilder(OverPartitions input, List<RexOver> calls, Translati
             calls.stream()
                 .map(it ->
                     AggregateFunction.of(
-                        hasFrame() ? it.getKind() : SqlKind.COUNT, it.isDistinct(), it.getType()))
+                        hasFrame() ? it.getKind() : SqlKind.COUNT,
+                        it.isDistinct(),
+                        it.getType(),
+                        ScriptPosition.of(it)))
                 .toList(),
             calls.stream().map(this::argument).toList());
     if (!isRange()) {
@@ -190,7 +195,10 @@ record OverAggregateBuilder(OverPartitions input, List<RexOver> calls, Translati
                 operands.get(2).getType(),
                 call.getType());
     return new LagProcessor.Call(
-        input.stored().compile(operands.get(0), context),
+        TypeConverter.assign(
+            input.stored().compile(operands.get(0), context),
+            operands.get(0).getType(),
+            call.getType()),
         operands.size() < 2 ? 1 : rowOffset(operands.get(1)),
         fallback);
   }

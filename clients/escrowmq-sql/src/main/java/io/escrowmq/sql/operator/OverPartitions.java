@@ -10,10 +10,8 @@ import io.escrowmq.sql.row.SqlValues;
 import io.escrowmq.sql.row.ValueKind;
 import io.escrowmq.sql.script.ScriptPosition;
 import io.escrowmq.streams.Keyed;
-import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import org.apache.calcite.rel.RelFieldCollation;
@@ -124,10 +122,7 @@ record OverPartitions(StoredColumns stored, RexWindow window, TranslationContext
 
   /** Applies 'forget-after' to a store that would otherwise keep each key for ever. */
   ExpiringState expiring(String store) {
-    Optional<Duration> lifetime = context.settings().forgetAfter();
-    if (lifetime.isEmpty() && !window.partitionKeys.isEmpty()) {
-      context.unbounded(store);
-    }
-    return new ExpiringState(lifetime.orElse(null));
+    return new ExpiringState(
+        context.keyLifetime(store, !window.partitionKeys.isEmpty()).orElse(null));
   }
 }

@@ -78,7 +78,7 @@ final class PatternTranslator implements OperatorTranslator {
     results.addAll(clause.measures());
     return Optional.of(
         ProjectTranslator.apply(
-            Relation.of(matches, columns, 0),
+            ResultIsolator.isolate(store, Relation.of(matches, columns, 0)),
             results,
             match.getRowType().getFieldNames(),
             needed,

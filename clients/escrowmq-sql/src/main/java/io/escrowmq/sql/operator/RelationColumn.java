@@ -1,5 +1,6 @@
 package io.escrowmq.sql.operator;
 
+import java.util.ArrayList;
 import java.util.List;
 import org.apache.calcite.rel.type.RelDataType;
 import org.apache.calcite.rel.type.RelDataTypeField;
@@ -35,6 +36,21 @@ record RelationColumn(String name, RelDataType type, String origin, Role role) {
 
   static RelationColumn of(RelDataTypeField field, String origin) {
     return new RelationColumn(field.getName(), field.getType(), origin, Role.VALUE);
+  }
+
+  /** Returns the columns of a join. In a self-join, the origins of the right side get a prefix. */
+  static List<RelationColumn> joined(List<RelationColumn> left, List<RelationColumn> right) {
+    List<String> taken = left.stream().map(RelationColumn::origin).toList();
+    List<RelationColumn> columns = new ArrayList<>(left);
+    for (RelationColumn column : right) {
+      RelationColumn unique = column;
+      while (taken.contains(unique.origin)) {
+        unique =
+            new RelationColumn(column.name, column.type, "right " + unique.origin, column.role);
+      }
+      columns.add(unique);
+    }
+    return columns;
   }
 
   RelationColumn withRole(Role other) {

@@ -25,6 +25,7 @@ final class ScanTranslator implements OperatorTranslator {
               + table.name()
               + " FOR SYSTEM_TIME AS OF ..., or remove the key to read each message as a new row");
     }
+    context.addToLineage(table.name());
     return Relation.of(
         context.sources().rows(table), context.sources().columns(table), table.graceMs());
   }

@@ -16,8 +16,19 @@ public final class StateRegistry {
 
   private static final int STEP_DIGEST_LENGTH = 7;
 
-  private final Map<String, String> signatures = new LinkedHashMap<>();
+  private final Map<String, Store> stores = new LinkedHashMap<>();
   private final List<String> unbounded = new ArrayList<>();
+
+  private boolean expiresKeys;
+
+  /** {@code lineage} lists the tables, views and conditions that select the store's rows. */
+  private record Store(String baseName, String kind, String signature, String lineage) {
+    boolean differsOnlyInLineage(Store other) {
+      return baseName.equals(other.baseName)
+          && signature.equals(other.signature)
+          && !lineage.equals(other.lineage);
+    }
+  }
 
   StateRegistry() {}
 
@@ -25,13 +36,14 @@ public final class StateRegistry {
    * Names a store after its view or output, so that other statements can change without renaming
    * it.
    */
-  String add(String owner, String kind, String signature) {
+  String add(String owner, String kind, String signature, List<String> lineage) {
     String base = owner.replaceAll("[^A-Za-z0-9_-]", "_") + "-" + kind;
     String name = SignatureFormatter.shorten(base, MAX_NAME_LENGTH);
-    for (int i = 2; signatures.containsKey(name); i++) {
+    for (int i = 2; stores.containsKey(name); i++) {
       name = SignatureFormatter.shorten(base + "-" + i, MAX_NAME_LENGTH);
     }
-    signatures.put(name, signature);
+    stores.put(
+        name, new Store(base, kind, signature, SignatureFormatter.shorten(lineage.toString())));
     return name;
   }
 
@@ -41,17 +53,46 @@ public final class StateRegistry {
    * other columns.
    */
   String stepName(String store, String role) {
-    return SignatureFormatter.shorten(store + "-" + role, MAX_NAME_LENGTH)
+    return withDigest(store + "-" + role, requireNonNull(stores.get(store)).signature());
+  }
+
+  static String withDigest(String name, String signature) {
+    return SignatureFormatter.shorten(name, MAX_NAME_LENGTH)
         + "-"
-        + StringHasher.hex("SHA-256", requireNonNull(signatures.get(store)))
-            .substring(0, STEP_DIGEST_LENGTH);
+        + StringHasher.hex("SHA-256", signature).substring(0, STEP_DIGEST_LENGTH);
+  }
+
+  public boolean hasKind(String... kinds) {
+    return stores.values().stream().map(Store::kind).anyMatch(List.of(kinds)::contains);
   }
 
   void markUnbounded(String store) {
     unbounded.add(store);
   }
 
+  void markExpiring() {
+    expiresKeys = true;
+  }
+
+  /** Returns whether 'forget-after' applies to any store. */
+  public boolean expiresKeys() {
+    return expiresKeys;
+  }
+
+  /**
+   * Returns the signatures, once all statements are translated. Stores that only their number tells
+   * apart also get their lineage; otherwise, removing or moving one would hand its state to
+   * another.
+   */
   public Map<String, String> signatures() {
+    Map<String, String> signatures = new LinkedHashMap<>();
+    stores.forEach((name, store) ->
+        signatures.put(
+            name,
+            store.signature()
+                + (stores.values().stream().anyMatch(store::differsOnlyInLineage)
+                    ? "; rows " + store.lineage()
+                    : "")));
     return Collections.unmodifiableMap(signatures);
   }
 

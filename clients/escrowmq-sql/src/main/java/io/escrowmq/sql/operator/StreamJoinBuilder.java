@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 import io.escrowmq.sql.operator.RelationColumn.Role;
 import io.escrowmq.sql.plan.WindowSpec;
 import io.escrowmq.sql.script.ScriptPosition;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -39,12 +38,7 @@ record StreamJoinBuilder(
     }
     Relation first = left.atWindowEnd(((RexInputRef) ends.left()).getIndex());
     Relation second = right.atWindowEnd(((RexInputRef) ends.right()).getIndex());
-    return new Relation(
-        steps(first, second).withinWindows(),
-        columns(first, second, role -> role),
-        0,
-        window.asClosed(),
-        null);
+    return steps(first, second).withinWindows(window, columns(first, second, role -> role));
   }
 
   private Relation intervalJoin(Relation left, Relation right) {
@@ -62,24 +56,20 @@ record StreamJoinBuilder(
     }
     Relation first = left.atEventTime(bounds.leftColumn(), ScriptPosition.UNKNOWN, "a join");
     Relation second = right.atEventTime(bounds.rightColumn(), ScriptPosition.UNKNOWN, "a join");
-    // The join holds its watermark back by the time for which it stores rows, so neither time of a
-    // pair is late.
-    return Relation.of(
-        steps(first, second).withinBounds(bounds),
-        columns(first, second, role -> role == Role.EVENT_TIME ? Role.JOINED_TIME : Role.VALUE),
-        0);
+    return steps(first, second)
+        .withinBounds(
+            bounds,
+            columns(
+                first, second, role -> role == Role.EVENT_TIME ? Role.JOINED_TIME : Role.VALUE));
   }
 
   private List<RelationColumn> columns(Relation left, Relation right, UnaryOperator<Role> roles) {
-    List<RelationColumn> columns =
-        new ArrayList<>(
-            left.withRoles(join.getJoinType().generatesNullsOnLeft() ? role -> Role.VALUE : roles)
-                .columns());
-    columns.addAll(
+    return RelationColumn.joined(
+        left.withRoles(join.getJoinType().generatesNullsOnLeft() ? role -> Role.VALUE : roles)
+            .columns(),
         right
             .withRoles(join.getJoinType().generatesNullsOnRight() ? role -> Role.VALUE : roles)
             .columns());
-    return columns;
   }
 
   private JoinSteps steps(Relation left, Relation right) {

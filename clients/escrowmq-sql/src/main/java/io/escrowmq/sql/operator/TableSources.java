@@ -59,6 +59,10 @@ public final class TableSources {
     return List.copyOf(read.values());
   }
 
+  public boolean isLookedUp(TableDefinition table) {
+    return lookups.containsKey(table.name());
+  }
+
   List<RelationColumn> columns(TableDefinition table) {
     List<RelationColumn> columns = new ArrayList<>();
     for (ColumnDefinition column : table.columns()) {

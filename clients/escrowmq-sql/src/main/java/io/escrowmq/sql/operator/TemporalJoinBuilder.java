@@ -17,7 +17,6 @@ import io.escrowmq.streams.Stream;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -125,7 +124,7 @@ record TemporalJoinBuilder(
                         left.unpack(it.getRow(0)),
                         it.get(1) instanceof Row version ? right.unpack(version) : null),
                 RowFormat.INSTANCE);
-    return results(left.relation(), pairs, 0);
+    return ResultIsolator.isolate(store, results(left.relation(), pairs, 0), left, right);
   }
 
   private Format<Row> lateFormat(String store, StoredColumns left, StoredColumns right) {
@@ -148,9 +147,12 @@ record TemporalJoinBuilder(
 
   /** Applies the whole condition to pairs of a left row and the table's row or null. */
   private Relation results(Relation left, Stream<Row> pairs, long graceMs) {
-    List<RelationColumn> columns = new ArrayList<>(left.columns());
-    columns.addAll(
-        left.with(pairs, context.sources().columns(table)).withRoles(role -> Role.VALUE).columns());
+    List<RelationColumn> columns =
+        RelationColumn.joined(
+            left.columns(),
+            left.with(pairs, context.sources().columns(table))
+                .withRoles(role -> Role.VALUE)
+                .columns());
     Predicate<Row> matches = condition.compile(left.with(pairs, columns), context);
     Row nulls = Row.nulls(table.columns().size());
     Stream<Row> rows =
@@ -161,7 +163,11 @@ record TemporalJoinBuilder(
               if (joined != null && matches.test(joined)) {
                 return List.of(joined);
               }
-              return outer ? List.of(pair.getRow(0).concat(nulls)) : List.of();
+              if (outer) {
+                return List.of(pair.getRow(0).concat(nulls));
+              }
+              context.filtered().increment();
+              return List.of();
             },
             RowFormat.INSTANCE);
     return new Relation(rows, columns, graceMs, left.window(), null);

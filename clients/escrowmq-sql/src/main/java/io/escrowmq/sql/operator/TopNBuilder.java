@@ -70,7 +70,10 @@ record TopNBuilder(OverPartitions input, TranslationContext context) {
             .map(input.stored()::unpack, RowFormat.INSTANCE);
     List<RelationColumn> columns = new ArrayList<>(relation.columns());
     columns.add(rank);
-    return new Relation(rows, columns, 0, requireNonNull(relation.window()).asClosed(), null);
+    return ResultIsolator.isolate(
+        store,
+        new Relation(rows, columns, 0, requireNonNull(relation.window()).asClosed(), null),
+        input.stored());
   }
 
   private Relation updating(Ranking ranking, String signature, RelationColumn rank) {

@@ -1,6 +1,7 @@
 package io.escrowmq.sql.operator;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 
 import io.escrowmq.sql.expression.ExpressionCompiler;
 import io.escrowmq.sql.expression.FunctionRegistry;
@@ -18,6 +19,8 @@ import io.escrowmq.sql.script.TableDefinition;
 import io.escrowmq.streams.Format;
 import io.escrowmq.streams.Topology;
 import io.escrowmq.streams.internal.ChangelogSelector;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -56,10 +59,14 @@ public final class TranslationContext {
   private final StateRegistry state = new StateRegistry();
   private final Map<CatalogTable.View, Relation> views = new HashMap<>();
   private final Set<String> outputTopics = new LinkedHashSet<>();
+  private final List<String> stores = new ArrayList<>();
   private final LongAdder filtered = new LongAdder();
 
   /** The view or output that is being translated. */
   private String owner = "";
+
+  /** The tables, views and conditions at and below the node that is being translated. */
+  private List<String> lineage = new ArrayList<>();
 
   public TranslationContext(
       Topology topology, QueryPlanner planner, ParsedScript script, FunctionRegistry functions) {
@@ -86,7 +93,10 @@ public final class TranslationContext {
     return settings;
   }
 
-  /** Returns the counter of rows that a WHERE, a HAVING or a tag filter has rejected. */
+  /**
+   * Returns the counter of rows that a WHERE, a HAVING, a tag filter or a join with a table has
+   * rejected.
+   */
   public LongAdder filtered() {
     return filtered;
   }
@@ -107,13 +117,29 @@ public final class TranslationContext {
   Relation translateView(CatalogTable.View view) {
     Relation relation = views.get(view);
     if (relation == null) {
+      List<String> outer = new ArrayList<>(lineage);
       relation = translateQuery(view.name(), view.query());
+      lineage = outer;
       views.put(view, relation);
     }
+    addToLineage(view.name());
     return relation;
   }
 
+  void addToLineage(String sourceOrCondition) {
+    lineage.add(sourceOrCondition);
+  }
+
   Relation translate(RelNode node, ImmutableBitSet needed) {
+    List<String> outer = lineage;
+    lineage = new ArrayList<>();
+    Relation relation = dispatch(node, needed);
+    outer.addAll(lineage);
+    lineage = outer;
+    return relation;
+  }
+
+  private Relation dispatch(RelNode node, ImmutableBitSet needed) {
     try {
       for (OperatorTranslator translator : TRANSLATORS) {
         Optional<Relation> relation = translator.translate(node, needed, this);
@@ -161,19 +187,31 @@ public final class TranslationContext {
   /** Registers a store, and returns its name. Any stored expression may depend on the time zone. */
   String store(String kind, String signature) {
     String complete = signature + (settings.zone() == null ? "" : "; zone " + settings.zone());
-    String name = state.add(owner, kind, complete);
-    topology.stateSignature(name, complete);
+    String name = state.add(owner, kind, complete, lineage);
+    stores.add(name);
     ((ChangelogSelector) topology).changelogStores().add(name);
     return name;
   }
 
-  /** Registers a step that repartitions rows without storing them, and returns the step's name. */
-  String repartition(String kind, String signature) {
-    return state.stepName(state.add(owner, kind, signature), "key");
+  /** Gives the topology the state signatures, after the last statement. */
+  public void finish() {
+    Map<String, String> signatures = state.signatures();
+    stores.forEach(it -> topology.stateSignature(it, requireNonNull(signatures.get(it))));
   }
 
-  void unbounded(String store) {
-    state.markUnbounded(store);
+  /** Registers a step that repartitions rows without storing them, and returns the step's name. */
+  String repartition(String kind, String signature) {
+    return state.stepName(state.add(owner, kind, signature, List.of()), "key");
+  }
+
+  /** Returns 'forget-after' for a store that would otherwise keep each key for ever. */
+  Optional<Duration> keyLifetime(String store, boolean hasKeys) {
+    if (settings.forgetAfter().isPresent()) {
+      state.markExpiring();
+    } else if (hasKeys) {
+      state.markUnbounded(store);
+    }
+    return settings.forgetAfter();
   }
 
   String output(String topic) {

@@ -93,7 +93,9 @@ final class UnnestTranslator implements OperatorTranslator {
           }
         };
     if (node instanceof Filter filter) {
-      Expression test = context.expressions().compile(filter.getCondition().accept(appendLeft));
+      RexNode condition = filter.getCondition().accept(appendLeft);
+      Expression test = context.expressions().compile(condition);
+      context.addToLineage(context.origin(condition, concat(input.columns(), left)));
       return new Expansion(
           row ->
               input.rows().apply(row).stream().filter(it -> test.isTrue(it.concat(row))).toList(),

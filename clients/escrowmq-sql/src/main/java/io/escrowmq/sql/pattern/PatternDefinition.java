@@ -1,5 +1,6 @@
 package io.escrowmq.sql.pattern;
 
+import io.escrowmq.sql.script.ScriptPosition;
 import java.util.List;
 
 /**
@@ -8,7 +9,12 @@ import java.util.List;
  * @param conditionTerms the number of terms, from the first, that DEFINE reads
  */
 public record PatternDefinition(
-    PatternProgram program, List<PatternTerm> terms, int conditionTerms, Skip skip, long withinMs) {
+    PatternProgram program,
+    List<PatternTerm> terms,
+    int conditionTerms,
+    Skip skip,
+    long withinMs,
+    ScriptPosition position) {
   /** The forms of AFTER MATCH SKIP. */
   public enum SkipKind {
     PAST_LAST_ROW,

@@ -38,7 +38,7 @@ public final class PatternMatcher implements Processor<Row, Row, Row, Row> {
   public PatternMatcher(
       PatternDefinition pattern, List<Expression> arguments, List<Expression> conditions) {
     this.pattern = pattern;
-    this.terms = new TermEvaluator(pattern.terms(), arguments);
+    this.terms = new TermEvaluator(pattern.terms(), arguments, pattern.position());
     this.conditions = conditions;
     this.closures =
         IntStream.rangeClosed(0, pattern.program().instructions().size())
@@ -146,10 +146,11 @@ public final class PatternMatcher implements Processor<Row, Row, Row, Row> {
     state.attempts.addAll(undecided);
   }
 
-  private static void checkSize(int partialMatches) {
+  private void checkSize(int partialMatches) {
     if (partialMatches > MAX_PARTIAL_MATCHES) {
       throw new RowException(
-          "MATCH_RECOGNIZE has more than "
+          pattern.position()
+              + ": MATCH_RECOGNIZE has more than "
               + MAX_PARTIAL_MATCHES
               + " partial matches for one key; shorten WITHIN, narrow the first variable's condition, or bound a repetition, as in A{3,10}");
     }

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.escrowmq.sql.expression.AggregateFunction;
 import io.escrowmq.sql.expression.Expression;
 import io.escrowmq.sql.row.Row;
+import io.escrowmq.sql.script.ScriptPosition;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +18,7 @@ final class TermEvaluator {
   private final List<Expression> arguments;
   private final Map<Integer, AggregateFunction> aggregates = new HashMap<>();
 
-  TermEvaluator(List<PatternTerm> terms, List<Expression> arguments) {
+  TermEvaluator(List<PatternTerm> terms, List<Expression> arguments, ScriptPosition position) {
     this.terms = terms;
     this.arguments = arguments;
     for (int i = 0; i < terms.size(); i++) {
@@ -25,7 +26,9 @@ final class TermEvaluator {
       switch (term.kind()) {
         case COUNT, SUM, AVG, MIN, MAX ->
             aggregates.put(
-                i, AggregateFunction.of(SqlKind.valueOf(term.kind().name()), false, term.type()));
+                i,
+                AggregateFunction.of(
+                    SqlKind.valueOf(term.kind().name()), false, term.type(), position));
         case CURRENT, MATCH_TIME, FIRST, LAST -> {}
       }
     }

@@ -62,15 +62,16 @@ final class CallConverter implements SqlRexConvertletTable {
 
   private static RexNode operand(SqlRexContext context, SqlNode node) {
     if (node instanceof SqlIntervalQualifier unit) {
-      return context
-          .getRexBuilder()
-          .makeLiteral(
-              Objects.requireNonNullElse(unit.timeFrameName, unit.timeUnitRange.name())
-                  .toUpperCase(Locale.ROOT));
+      return context.getRexBuilder().makeLiteral(unitName(unit));
     }
     return SqlUtil.isNullLiteral(node, false)
         ? context.getRexBuilder().makeNullLiteral(SqlTypes.of(SqlTypeName.NULL))
         : context.convertExpression(node);
+  }
+
+  static String unitName(SqlIntervalQualifier unit) {
+    return Objects.requireNonNullElse(unit.timeFrameName, unit.timeUnitRange.name())
+        .toUpperCase(Locale.ROOT);
   }
 
   private static List<SqlNode> branches(SqlCase call) {

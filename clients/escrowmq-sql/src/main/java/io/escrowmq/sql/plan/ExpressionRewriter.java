@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.escrowmq.sql.expression.FunctionRegistry;
 import io.escrowmq.sql.row.SqlTypes;
+import io.escrowmq.sql.script.IntervalLiterals;
 import io.escrowmq.sql.script.ScriptPosition;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,15 +14,18 @@ import org.apache.calcite.sql.SqlCall;
 import org.apache.calcite.sql.SqlDataTypeSpec;
 import org.apache.calcite.sql.SqlDynamicParam;
 import org.apache.calcite.sql.SqlFunction;
+import org.apache.calcite.sql.SqlIntervalLiteral;
 import org.apache.calcite.sql.SqlKind;
+import org.apache.calcite.sql.SqlLiteral;
 import org.apache.calcite.sql.SqlNode;
 import org.apache.calcite.sql.SqlNodeList;
+import org.apache.calcite.sql.SqlWindow;
 import org.apache.calcite.sql.fun.SqlStdOperatorTable;
 import org.apache.calcite.sql.util.SqlShuttle;
 
 /**
  * Refuses unsupported and oversized expressions before Calcite validates them, and rewrites IN
- * lists.
+ * lists and TIMESTAMPDIFF.
  */
 final class ExpressionRewriter extends SqlShuttle {
   private static final int MAX_DEPTH = 128;
@@ -55,9 +59,19 @@ final class ExpressionRewriter extends SqlShuttle {
     }
     SqlCall rewritten = (SqlCall) requireNonNull(super.visit(call));
     depth--;
-    return call.getKind() == SqlKind.IN || call.getKind() == SqlKind.NOT_IN
-        ? inList(rewritten)
-        : rewritten;
+    return switch (call.getKind()) {
+      case IN, NOT_IN -> inList(rewritten);
+      case TIMESTAMP_DIFF -> timestampDiff(rewritten);
+      default -> rewritten;
+    };
+  }
+
+  @Override
+  public SqlNode visit(SqlLiteral literal) {
+    if (literal instanceof SqlIntervalLiteral interval) {
+      IntervalLiterals.requireWholeMillis(interval);
+    }
+    return literal;
   }
 
   @Override
@@ -123,6 +137,13 @@ final class ExpressionRewriter extends SqlShuttle {
           DEFAULT,
           RESPECT_NULLS ->
           throw FunctionRegistry.refuseUnknown(name, position);
+      case WINDOW -> {
+        // Calcite can lose the frame of such a window.
+        if (((SqlWindow) call).getRefName() != null) {
+          throw position.refuse(
+              "a window cannot extend another window; write OVER w without parentheses, or repeat its PARTITION BY and ORDER BY");
+        }
+      }
       case CAST -> {
         if (call.operandCount() > 2) {
           throw position.refuse("CAST has no FORMAT; use DATE_FORMAT or TO_TIMESTAMP");
@@ -139,5 +160,13 @@ final class ExpressionRewriter extends SqlShuttle {
     return call.getKind() == SqlKind.IN
         ? in
         : SqlStdOperatorTable.NOT.createCall(call.getParserPosition(), in);
+  }
+
+  private static SqlNode timestampDiff(SqlCall call) {
+    SqlNode unit =
+        SqlLiteral.createCharString(
+            CallConverter.unitName(call.operand(0)), call.getParserPosition());
+    return FunctionRegistry.TIMESTAMP_DIFF.createCall(
+        call.getParserPosition(), unit, call.operand(1), call.operand(2));
   }
 }

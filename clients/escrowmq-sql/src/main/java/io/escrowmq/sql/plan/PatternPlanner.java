@@ -66,7 +66,7 @@ final class PatternPlanner {
     }
     PatternDefinition.Skip skip = skip();
     PatternDefinition pattern =
-        new PatternDefinition(program, terms.terms(), conditionTerms, skip, withinMs);
+        new PatternDefinition(program, terms.terms(), conditionTerms, skip, withinMs, position);
     return new PatternMatch(
         input.root(),
         type.build(),

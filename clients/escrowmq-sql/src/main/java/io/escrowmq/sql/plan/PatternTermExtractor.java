@@ -90,13 +90,27 @@ final class PatternTermExtractor extends SqlShuttle {
                   0,
                   0,
                   SqlTypes.TIMESTAMP),
-              inMeasures(call));
+              withoutArguments(inMeasures(call)));
+      case "FILTER", "OVER" ->
+          throw ScriptPosition.of(call)
+              .refuse(
+                  "an aggregate in a pattern takes no "
+                      + name
+                      + "; write SUM(CASE WHEN condition THEN A.amount END)");
       case "NEXT" ->
           throw ScriptPosition.of(call)
               .refuse(
                   "NEXT is not supported; add a variable for the next row, and use PREV in its condition");
       default -> super.visit(call);
     };
+  }
+
+  private static SqlCall withoutArguments(SqlCall call) {
+    if (call.operandCount() > 0) {
+      throw ScriptPosition.of(call)
+          .refuse(call.getOperator().getName() + " takes no argument; remove the argument");
+    }
+    return call;
   }
 
   private SqlCall inMeasures(SqlCall call) {

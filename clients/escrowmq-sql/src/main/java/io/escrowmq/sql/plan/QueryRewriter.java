@@ -9,6 +9,7 @@ import org.apache.calcite.sql.SqlAsofJoin;
 import org.apache.calcite.sql.SqlCall;
 import org.apache.calcite.sql.SqlIdentifier;
 import org.apache.calcite.sql.SqlJoin;
+import org.apache.calcite.sql.SqlKind;
 import org.apache.calcite.sql.SqlMatchRecognize;
 import org.apache.calcite.sql.SqlNode;
 import org.apache.calcite.sql.SqlNodeList;
@@ -128,8 +129,14 @@ final class QueryRewriter {
       case JOIN -> join((SqlJoin) node);
       case SNAPSHOT -> {
         if (((SqlSnapshot) node).getTableRef() instanceof SqlIdentifier name) {
+          if (withQueries.containsKey(name.toString())) {
+            throw ScriptPosition.of(name)
+                .refuse(
+                    "FOR SYSTEM_TIME AS OF cannot read a WITH query; name a table with a PRIMARY KEY");
+          }
           planner.requireDeclared(name);
         }
+        expressions.rewrite(((SqlSnapshot) node).getPeriod());
         yield node;
       }
       case UNNEST -> expressions.rewrite(node);
@@ -163,6 +170,14 @@ final class QueryRewriter {
       throw ScriptPosition.of(join)
           .refuse(
               "a " + join.getJoinType() + " join cannot look up a table; use JOIN or LEFT JOIN");
+    }
+    if (join.getJoinType().generatesNullsOnLeft()
+        && SqlUtil.stripAs(join.getRight()).getKind() == SqlKind.UNNEST) {
+      throw ScriptPosition.of(join)
+          .refuse(
+              "UNNEST cannot follow a "
+                  + join.getJoinType()
+                  + " join; use CROSS JOIN or LEFT JOIN");
     }
     if (join instanceof SqlAsofJoin) {
       throw ScriptPosition.of(join)

@@ -21,6 +21,15 @@ final class ValidationErrors {
           Map.entry("Cast function cannot", "use CASE, or for times TO_TIMESTAMP_LTZ or EXTRACT"),
           Map.entry(
               "Cannot specify IGNORE NULLS", "aggregates always skip NULL, so remove the clause"),
+          Map.entry("<TIMESTAMP(3)> + <", "add an interval, as in ts + n * INTERVAL '1' SECOND"),
+          Map.entry(
+              "OVER must be applied",
+              "in place of FILTER, write SUM(CASE WHEN condition THEN x END) OVER (...)"),
+          Map.entry("ROW/RANGE not allowed", "remove the frame"),
+          Map.entry("Aggregate expression is illegal", "use HAVING, or aggregate in a view"),
+          Map.entry(
+              "Windowed aggregate expression is illegal", "use QUALIFY, or compute OVER in a view"),
+          Map.entry("Numeric literal", "an exact number has at most 38 digits"),
           Map.entry("Table '", "name the table, window or subquery with AS, and use that name"),
           Map.entry("Cannot apply", "convert a value with CAST"),
           Map.entry("Type mismatch", "convert a value with CAST"),
@@ -67,6 +76,6 @@ final class ValidationErrors {
         .filter(it -> message.contains(it.getKey()))
         .map(it -> "; " + it.getValue())
         .findFirst()
-        .orElse("");
+        .orElse("; docs/sql-reference.md lists the supported forms");
   }
 }

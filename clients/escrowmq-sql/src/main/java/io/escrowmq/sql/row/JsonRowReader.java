@@ -60,7 +60,11 @@ public final class JsonRowReader {
       return row;
     } catch (JacksonException e) {
       throw new IllegalArgumentException(
-          "the body is not valid JSON: " + e.getOriginalMessage(), e);
+          "the body is not valid JSON: "
+              + (body.length > 0 && body[0] == 0
+                  ? "it begins with a zero byte, like the header of a schema registry; send plain JSON"
+                  : e.getOriginalMessage()),
+          e);
     }
   }
 

@@ -20,6 +20,7 @@ public final class IntervalLiterals {
           .refuse(
               "expected a constant interval in SECOND, MINUTE, HOUR or DAY, such as INTERVAL '5' MINUTE");
     }
+    requireWholeMillis(literal);
     SqlIntervalLiteral.IntervalValue value =
         literal.getValueAs(SqlIntervalLiteral.IntervalValue.class);
     long millis = value.getSign() * unsignedMillis(value, node);
@@ -28,6 +29,18 @@ public final class IntervalLiterals {
           .refuse("the interval must be from " + minMs + " ms to ten years");
     }
     return millis;
+  }
+
+  /** Refuses the digits that Calcite would drop. */
+  public static void requireWholeMillis(SqlIntervalLiteral literal) {
+    if (literal
+        .getValueAs(SqlIntervalLiteral.IntervalValue.class)
+        .getIntervalLiteral()
+        .matches("[^.]*\\.\\d{3}0*[1-9].*")) {
+      throw ScriptPosition.of(literal)
+          .refuse(
+              "times have millisecond precision; give the interval at most three decimal places");
+    }
   }
 
   private static long unsignedMillis(SqlIntervalLiteral.IntervalValue value, SqlNode node) {

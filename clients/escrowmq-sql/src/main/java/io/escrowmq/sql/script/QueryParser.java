@@ -4,6 +4,7 @@ import io.escrowmq.sql.row.SqlValues;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -26,8 +27,42 @@ public final class QueryParser {
   /** Reserved words that are more likely misplaced syntax than names. */
   private static final Set<String> CLAUSE_WORDS =
       Set.of(
-          "SELECT", "FROM", "WHERE", "AS", "BY", "ON", "AND", "OR", "NOT", "JOIN", "HAVING", "CASE",
-          "THEN", "WHEN", "ELSE", "DEFINE", "NULL");
+          "SELECT",
+          "DISTINCT",
+          "COLLATE",
+          "FROM",
+          "WHERE",
+          "AS",
+          "BY",
+          "ON",
+          "AND",
+          "OR",
+          "NOT",
+          "JOIN",
+          "HAVING",
+          "CASE",
+          "THEN",
+          "WHEN",
+          "ELSE",
+          "DEFINE",
+          "NULL");
+
+  /** Pairs of tokens from other SQL dialects, with their remedies. */
+  private static final Map<String, String> FOREIGN_SYNTAX =
+      Map.ofEntries(
+          Map.entry(
+              "EMIT CHANGES", "every query emits its results continuously, so remove EMIT CHANGES"),
+          Map.entry("EMIT FINAL", "a window emits only its final result, so remove EMIT FINAL"),
+          Map.entry(
+              "WINDOW TUMBLING", "write FROM TUMBLE(TABLE t, DESCRIPTOR(ts), INTERVAL '1' MINUTE)"),
+          Map.entry("WINDOW HOPPING", "write FROM HOP(TABLE t, DESCRIPTOR(ts), slide, size)"),
+          Map.entry(
+              "WINDOW SESSION", "write FROM SESSION(TABLE t PARTITION BY k, DESCRIPTOR(ts), gap)"),
+          Map.entry(
+              "DISTINCT ON", "write QUALIFY ROW_NUMBER() OVER (PARTITION BY k ORDER BY ts) = 1"),
+          Map.entry("ARRAY <", "in CAST, write the type like BIGINT ARRAY"),
+          Map.entry("= =", "compare with a single ="),
+          Map.entry(": :", "write CAST(x AS type)"));
 
   private QueryParser() {}
 
@@ -107,11 +142,26 @@ public final class QueryParser {
       return position.refuse("a semicolon is missing before " + token.text());
     }
     String remedy =
-        reservedWordNear(tokens, index)
-            .map(it ->
-                "; " + it + " is a reserved word, so as a name it needs backticks: `" + it + "`")
+        foreignSyntaxNear(tokens, index)
+            .or(() ->
+                reservedWordNear(tokens, index)
+                    .map(it ->
+                        "; "
+                            + it
+                            + " is a reserved word, so as a name it needs backticks: `"
+                            + it
+                            + "`"))
             .orElseGet(() -> expectedTokens(error));
     return position.refuse("syntax error near " + SqlValues.quote(token.value()) + remedy);
+  }
+
+  private static Optional<String> foreignSyntaxNear(List<ScriptToken> tokens, int index) {
+    return IntStream.rangeClosed(Math.max(0, index - 2), Math.min(index, tokens.size() - 2))
+        .mapToObj(
+            i -> (tokens.get(i).text() + " " + tokens.get(i + 1).text()).toUpperCase(Locale.ROOT))
+        .filter(FOREIGN_SYNTAX::containsKey)
+        .map(it -> "; " + FOREIGN_SYNTAX.get(it))
+        .findFirst();
   }
 
   /** Calcite's lookahead may report the token before or after the reserved word. */

@@ -86,6 +86,10 @@ public final class ScriptParser {
       throw position.refuse(
           "a script cannot load code; an installed SqlFunction is called by its name, without CREATE FUNCTION");
     }
+    if (!isTable && in.at("STREAM")) {
+      throw position.refuse(
+          "a table without a PRIMARY KEY is a stream; write CREATE TABLE, or INSERT INTO for a query");
+    }
     if (!isTable && !in.accept("VIEW")) {
       throw in.expected("TABLE or VIEW");
     }

@@ -7,10 +7,10 @@ import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +22,7 @@ public final class ScriptSettings {
 
   private static final Pattern DURATION = Pattern.compile("(\\d{1,9}) ?(ms|s|m|min|h|d)");
 
-  private final Set<String> keys = new HashSet<>();
+  private final Map<String, ScriptPosition> positions = new HashMap<>();
   private @Nullable ZoneId zone;
   private OnPoison onError = OnPoison.STOP;
   private @Nullable Duration idleAfter;
@@ -54,8 +54,12 @@ public final class ScriptSettings {
     return Optional.ofNullable(forgetAfter);
   }
 
+  public ScriptPosition position(String key) {
+    return positions.getOrDefault(key, ScriptPosition.UNKNOWN);
+  }
+
   void set(String key, String value, ScriptPosition position) {
-    if (!keys.add(key)) {
+    if (positions.put(key, position) != null) {
       throw position.refuse(
           "'" + key + "' is set twice, but a setting applies to the whole script; remove one");
     }

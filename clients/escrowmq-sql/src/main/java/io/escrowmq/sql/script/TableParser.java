@@ -96,12 +96,19 @@ final class TableParser {
 
   private ColumnDefinition column(String name, ScriptPosition position) {
     if (in.accept("AS")) {
+      List<ScriptToken> tokens = in.until(",", ")");
+      int end = tokens.size();
+      boolean hasComment =
+          end > 2
+              && tokens.get(end - 2).is("COMMENT")
+              && tokens.get(end - 1).kind() == ScriptToken.Kind.STRING;
       return new ColumnDefinition(
           name,
           position,
           SqlTypes.of(SqlTypeName.NULL),
           false,
-          new ColumnDefinition.Unresolved(QueryParser.expression(in.until(",", ")"))));
+          new ColumnDefinition.Unresolved(
+              QueryParser.expression(tokens.subList(0, hasComment ? end - 2 : end))));
     }
     RelDataType type = TypeParser.parse(in, 0);
     boolean notNull = !in.accept("NULL") && in.accept("NOT", "NULL");

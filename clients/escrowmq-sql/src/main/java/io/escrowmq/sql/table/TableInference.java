@@ -65,7 +65,6 @@ public final class TableInference {
             comment(
                 QueryParser.quoteName(name)
                     + " has values of mixed types; STRING reads them all as text");
-            return;
           }
           String column = add(name, shape.type());
           if (timeColumn.isEmpty()

@@ -13,6 +13,7 @@ import io.escrowmq.sql.over.TopNProcessor;
 import io.escrowmq.sql.row.Row;
 import io.escrowmq.sql.row.RowFormat;
 import io.escrowmq.sql.row.SqlTypes;
+import io.escrowmq.sql.script.ScriptPosition;
 import io.escrowmq.streams.Context;
 import io.escrowmq.streams.Format;
 import io.escrowmq.streams.Processor;
@@ -36,7 +37,7 @@ import org.junit.jupiter.api.Test;
 final class ProcessorStateFormatTest {
   private static final FrameAggregates SUM =
       new FrameAggregates(
-          List.of(AggregateFunction.of(SqlKind.SUM, false, SqlTypes.BIGINT)),
+          List.of(AggregateFunction.of(SqlKind.SUM, false, SqlTypes.BIGINT, ScriptPosition.START)),
           List.of(row -> row.get(0)));
   private static final ExpiringState EXPIRING = new ExpiringState(Duration.ofMillis(5));
   private static final Row SEVEN = Row.of(7L);

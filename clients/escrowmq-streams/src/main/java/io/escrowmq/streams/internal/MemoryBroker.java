@@ -76,10 +76,14 @@ public final class MemoryBroker implements StreamRequests {
       storedMs = Math.max(storedMs, millis());
     }
 
-    private long frontierMs() { return Math.max(storedMs, millis()); }
+    private long frontierMs() {
+      return Math.max(storedMs, millis());
+    }
 
-/** The clock of a test does not move by itself, so the frontier lies within a millisecond. */
-private int nextSequence() { return millis() > storedMs ? 0 : sequence + 1; }
+    /** The clock of a test does not move by itself, so the frontier lies within a millisecond. */
+    private int nextSequence() {
+      return millis() > storedMs ? 0 : sequence + 1;
+    }
   }
 
   private static final class Queue {
@@ -351,7 +355,8 @@ private int nextSequence() { return millis() > storedMs ? 0 : sequence + 1; }
           request.cursors().stream().map(this::page).toList(),
           standings,
           clock.frontierMs(),
-          List.of(), clock.nextSequence());
+          List.of(),
+          clock.nextSequence());
     });
   }
 

@@ -27,9 +27,11 @@ record ArrivalPosition(long stamp, long sender) {
     return Math.max(-MAX_MS, Math.min(MAX_MS, timeMs)) << SEQUENCE_BITS;
   }
 
-  static long frontierOf(ReadEvents.Answer answer) { return stampOf(answer.frontierMs()) + Math.min(answer.frontierSequence(), 1 << SEQUENCE_BITS); }
+  static long frontierOf(ReadEvents.Answer answer) {
+    return stampOf(answer.frontierMs()) + Math.min(answer.frontierSequence(), 1 << SEQUENCE_BITS);
+  }
 
-static long toMs(long stamp) {
+  static long toMs(long stamp) {
     return stamp == NONE ? ActiveTask.NO_TIME : stamp >> SEQUENCE_BITS;
   }
 

@@ -43,7 +43,8 @@ final class UpstreamWatermarks {
             List.of(),
             answer.tasks(),
             answer.frontierMs(),
-            answer.writers(), answer.frontierSequence());
+            answer.writers(),
+            answer.frontierSequence());
     this.settings = runnerContext.settings();
     this.own = own;
     this.trustedNowMs = settings.trustedMs(answer.nowMs());

@@ -158,7 +158,8 @@ record StreamEventReader(
         pages,
         tasks,
         frontierMs.orElse(nowMs),
-        writers, 0);
+        writers,
+        0);
   }
 
   private boolean hasNewInput(ReadEvents request, List<QueueId> queues) {

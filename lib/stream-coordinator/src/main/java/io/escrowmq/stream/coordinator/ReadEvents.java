@@ -256,16 +256,18 @@ public record ReadEvents(
    * @param frontierMs every message with an earlier store time lies before the end offsets of this
    *     response
    * @param writers one entry for each input that another stream application writes
- * @param frontierSequence extends the frontier to the messages of {@code frontierMs} with a lower {@link Event#sequence}. Only the in-memory broker sets it, so it is not serialized
- */ public record Answer(
+   * @param frontierSequence extends the frontier to the messages of {@code frontierMs} with a lower
+   *     {@link Event#sequence}. Only the in-memory broker sets it, so it is not serialized
+   */
+  public record Answer(
       long nowMs,
       long servingSinceMs,
       long revision,
       List<Page> pages,
       List<Standing> tasks,
       long frontierMs,
-      List<Writer> writers, int frontierSequence) {
-
+      List<Writer> writers,
+      int frontierSequence) {
 
     /** Creates a response whose frontier is the clock, and that has no writers. */
     public Answer(

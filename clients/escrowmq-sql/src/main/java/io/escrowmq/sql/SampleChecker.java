@@ -1,0 +1,97 @@
+package io.escrowmq.sql;
+
+import io.escrowmq.sql.operator.TranslationContext;
+import io.escrowmq.sql.script.ColumnDefinition;
+import io.escrowmq.sql.script.TableDefinition;
+import io.escrowmq.sql.script.TagFilter;
+import io.escrowmq.sql.table.JsonShape;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/** Finds the properties of recent messages that would give a script unexpected results. */
+final class SampleChecker {
+  private final TranslationContext translation;
+  private final List<SqlMessage> sample;
+  private final List<String> warnings = new ArrayList<>();
+
+  SampleChecker(TranslationContext translation, List<SqlMessage> sample) {
+    this.translation = translation;
+    this.sample = sample;
+  }
+
+  List<String> warnings() {
+    for (TableDefinition table : translation.sources().tables()) {
+      checkColumns(table);
+      if (translation.sources().isLookedUp(table)) {
+        checkLookup(table);
+      } else if (table.timeColumn() >= 0
+          && translation.state().hasKind("pattern", "lag", "row-number")) {
+        checkOrder(table);
+      }
+    }
+    return warnings;
+  }
+
+  private List<SqlMessage> messagesOf(TableDefinition table) {
+    TagFilter tags = TagFilter.of(table.options().getOrDefault("tags", "#"));
+    return sample.stream()
+        .filter(it -> it.topic().equals(table.topic()) && tags.matches(it.tag()))
+        .toList();
+  }
+
+  private void checkColumns(TableDefinition table) {
+    JsonShape shape =
+        JsonShape.ofObjects(messagesOf(table).stream().map(SqlMessage::body).toList());
+    if (table.isRaw() || shape.count() == 0 || shape.isTruncated()) {
+      return;
+    }
+    for (ColumnDefinition column : table.columns()) {
+      if (column.isInBody() && !shape.members().containsKey(column.name())) {
+        warnings.add(
+            "line %s: no recent message of %s has the member %s; the messages have %s"
+                .formatted(
+                    column.position().line(),
+                    table.topic(),
+                    column.name(),
+                    String.join(", ", shape.members().keySet())));
+      }
+    }
+  }
+
+  private void checkLookup(TableDefinition table) {
+    Instant oldestRow =
+        messagesOf(table).stream()
+            .map(SqlMessage::arrived)
+            .min(Comparator.naturalOrder())
+            .orElse(Instant.MAX);
+    long earlier =
+        translation.sources().tables().stream()
+            .filter(it -> it.primaryKey().isEmpty())
+            .flatMap(it -> messagesOf(it).stream())
+            .filter(it -> it.arrived().isBefore(oldestRow))
+            .count();
+    if (earlier > 0) {
+      warnings.add(
+          ("line %s: %s recent events arrived before any recent row of %s, and a lookup finds only rows that arrived before the event;"
+                  + " fill the table first, and start the job from a later time or send the events again")
+              .formatted(table.position().line(), earlier, table.name()));
+    }
+  }
+
+  private void checkOrder(TableDefinition table) {
+    List<Instant> arrivals =
+        messagesOf(table).stream()
+            .filter(it -> it.orderingKey().isEmpty())
+            .map(SqlMessage::arrived)
+            .toList();
+    if (table.columns().get(table.timeColumn()).source() instanceof ColumnDefinition.Metadata
+        && arrivals.stream().distinct().count() < arrivals.size()) {
+      warnings.add(
+          ("line %s: messages of %s without an ordering key arrived in the same millisecond, so their order is undefined;"
+                  + " send the PARTITION BY value as the ordering key, or add a sequence column to ORDER BY")
+              .formatted(table.position().line(), table.topic()));
+    }
+  }
+}

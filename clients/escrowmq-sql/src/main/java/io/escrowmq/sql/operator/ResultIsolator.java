@@ -1,0 +1,71 @@
+package io.escrowmq.sql.operator;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.escrowmq.sql.row.JsonRowReader;
+import io.escrowmq.sql.row.JsonValueWriter;
+import io.escrowmq.sql.row.Row;
+import io.escrowmq.sql.row.ScalarText;
+import io.escrowmq.sql.row.SqlTypes;
+import io.escrowmq.sql.row.ValueKind;
+import io.escrowmq.streams.Format;
+import java.util.List;
+import org.apache.calcite.rel.type.RelDataType;
+import org.apache.calcite.sql.validate.SqlValidatorUtil;
+import org.apache.calcite.util.ImmutableBitSet;
+
+/**
+ * Applies 'on-error' to each result of a step, so that a failing result changes neither the step's
+ * state nor its other results. Not for updating results, where a resent row would replace a newer
+ * one.
+ */
+final class ResultIsolator {
+  private ResultIsolator() {}
+
+  static Relation isolate(String store, Relation results) {
+    return isolate(store, results, ImmutableBitSet.range(results.columns().size()));
+  }
+
+  /** For results that consist of a stored row and appended values. */
+  static Relation isolate(String store, Relation results, StoredColumns input) {
+    return isolate(
+        store,
+        results,
+        ImmutableBitSet.of(input.indexes())
+            .union(
+                ImmutableBitSet.range(
+                    input.relation().columns().size(), results.columns().size())));
+  }
+
+  /** For results that consist of two stored rows. */
+  static Relation isolate(String store, Relation results, StoredColumns left, StoredColumns right) {
+    return isolate(
+        store,
+        results,
+        ImmutableBitSet.of(left.indexes())
+            .union(ImmutableBitSet.of(right.indexes()).shift(left.relation().columns().size())));
+  }
+
+  /**
+   * A dead letter names its values by origin, because the corrected script may have other aliases.
+   */
+  private static Relation isolate(String store, Relation results, ImmutableBitSet withValues) {
+    StoredColumns stored = StoredColumns.of(results, withValues);
+    List<RelationColumn> columns = results.select(stored.indexes());
+    RelDataType type =
+        SqlTypes.row(
+            SqlValidatorUtil.uniquify(columns.stream().map(RelationColumn::origin).toList(), true),
+            columns.stream()
+                .map(it -> ValueKind.of(it.type()).isInterval() ? SqlTypes.BIGINT : it.type())
+                .toList());
+    JsonValueWriter writer = new JsonValueWriter(type, ScalarText.ISO);
+    JsonRowReader reader = new JsonRowReader(type, ScalarText.ISO);
+    Format<Row> json =
+        Format.of(
+            row -> writer.toJson(stored.pack(row)).getBytes(UTF_8),
+            body -> stored.unpack(reader.read(body)));
+    return results.with(
+        results.rows().isolateFailures(StateRegistry.withDigest(store, stored.signature()), json),
+        results.columns());
+  }
+}
