@@ -46,6 +46,11 @@
         </dependency>
         <dependency>
           <groupId>io.escrowmq</groupId>
+          <artifactId>escrowmq-server-process</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.escrowmq</groupId>
           <artifactId>storage-commitlog</artifactId>
           <scope>test</scope>
         </dependency>

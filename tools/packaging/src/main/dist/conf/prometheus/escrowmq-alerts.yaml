@@ -374,6 +374,14 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has messages that wait too long for the archive"
           runbook: docs/operating/alerts.md#escrowmqarchivebehind
+      - alert: EscrowMQArchiveTooManyTopics
+        expr: escrowmq_storage_archive_too_many_topics > 0
+        for: 15m
+        labels:
+          severity: ticket
+        annotations:
+          summary: "{{ $labels.instance }} archives more topics than a broker supports"
+          runbook: docs/operating/alerts.md#escrowmqarchivetoomanytopics
       - alert: EscrowMQEncryptionKeys
         expr: escrowmq_broker_key_file_unusable > 0 or escrowmq_broker_secrets_unreadable > 0
         for: 5m

@@ -217,7 +217,8 @@ public interface Streams extends AutoCloseable {
     /**
      * Skips the messages that the server stored before a time, which must not be in the future.
      * Applies only when the application reads a stream's topic for the first time, or after a
-     * reset. Tables are always read from their oldest message.
+     * reset. Tables are always read from their oldest message. Without a start time, a stream skips
+     * the messages that are only in the server's archive.
      */
     public Builder startFrom(Instant time) {
       startMs = OptionalLong.of(time.toEpochMilli());

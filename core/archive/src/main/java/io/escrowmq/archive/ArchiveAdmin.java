@@ -1,22 +1,31 @@
 package io.escrowmq.archive;
 
+import io.escrowmq.archive.bucket.ArchiveException;
 import io.escrowmq.archive.bucket.ObjectLock;
 import io.escrowmq.archive.catalog.TopicRow;
+import io.escrowmq.archive.format.ObjectIndex;
+import io.escrowmq.archive.format.ObjectName;
+import io.escrowmq.archive.format.ObjectReader;
+import io.escrowmq.spi.storage.ArchiveTier;
 import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.QueueReaders;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The operations of operators on one broker's archive. Thread-safe. Methods throw {@link
  * ArchiveException} or {@link StorageException}.
  */
 public final class ArchiveAdmin {
+  private static final Logger LOG = LoggerFactory.getLogger(ArchiveAdmin.class);
 
   private final ArchiveContext context;
   private final BacklogScanner scanner;
@@ -26,6 +35,10 @@ public final class ArchiveAdmin {
     this.context = context;
     this.scanner = scanner;
     this.readers = readers;
+  }
+
+  public ArchiveTier tier() {
+    return context.policy();
   }
 
   public String url() {
@@ -41,9 +54,13 @@ public final class ArchiveAdmin {
     return context.monitor().problems();
   }
 
-  /** Throws if this store is a copy that must not change the bucket. */
+  /**
+   * Throws if this store is a copy that must not change the bucket, or if the bucket is not this
+   * store's.
+   */
   public void requireOwner() {
     context.requireOwner();
+    new BucketMarker(context).require();
   }
 
   /** Returns the topics with objects or waiting messages, in name order. Needs no bucket. */
@@ -56,12 +73,38 @@ public final class ArchiveAdmin {
     return topics.entrySet().stream().map(it -> describe(it.getKey(), it.getValue())).toList();
   }
 
+  /**
+   * Like {@link #topics}, but also returns the topics of which only the bucket has objects, as
+   * after the store has gone back in time. Lists the bucket.
+   */
+  public List<ArchivedTopic> topicsWithUnknown() {
+    Map<String, ArchivedTopic> byFolder = new HashMap<>();
+    topics().forEach(it -> byFolder.put(ObjectName.folder(archiveId(), it.topic()), it));
+    for (String folder : context.bucket().folders(ObjectName.topicsFolder(archiveId()))) {
+      if (!byFolder.containsKey(folder)) {
+        // Only an object has the whole name of a topic with a long name.
+        context.bucket().list(folder).stream()
+            .flatMap(it -> new ObjectReader(context.bucket(), it).indexIfIntact().stream())
+            .map(ObjectIndex::topic)
+            .findFirst()
+            .ifPresent(topic -> byFolder.put(folder, describe(topic, Optional.empty())));
+      }
+    }
+    return byFolder.values().stream().sorted(Comparator.comparing(ArchivedTopic::topic)).toList();
+  }
+
+  /** Whether consumers can read messages of a topic from the archive. Cheap. */
+  public boolean hasMessages(String topic) {
+    return context.catalog().messageCount(context.catalog().topic(topic)) > 0;
+  }
+
   /** Whether a topic has ever had objects, or has waiting messages. */
   public boolean contains(String topic) {
     TopicRow row = context.catalog().topic(topic);
     return row.nextNumber() > 0
         || row.dropped()
-        || scanner.scan().stream().anyMatch(it -> it.topic().equals(topic));
+        || scanner.scan().stream().anyMatch(it -> it.topic().equals(topic))
+        || !context.bucket().list(ObjectName.folder(archiveId(), topic)).isEmpty();
   }
 
   private ArchivedTopic describe(String topic, Optional<UploadBacklog> backlog) {
@@ -80,7 +123,7 @@ public final class ArchiveAdmin {
                 context.catalog().object(topic, row.liveNumber()).firstStoreMs()),
         backlog.map(UploadBacklog::messages).orElse(0L),
         backlog.map(it -> Instant.ofEpochMilli(it.oldestStoreMs())).orElse(null),
-        policy.maxAge(topic).toHours(),
+        policy.isArchived(topic) ? policy.maxAge(topic).toHours() : 0,
         policy.lock(topic, 0).mode() != ObjectLock.Mode.OFF);
   }
 
@@ -120,6 +163,9 @@ public final class ArchiveAdmin {
     }
     context.catalog().update(row, row.emptied(true), List.of());
     lost.replaceAll((queue, before) -> new QueueBounds(before.min(), context.bounds(queue).min()));
+    LOG.warn(
+        "topic {} was dropped from the archive; its archived messages count as deleted by retention",
+        topic);
     readers.forgotten(lost);
     return lost.values().stream().mapToLong(QueueBounds::size).sum();
   }

@@ -5,10 +5,12 @@ import io.escrowmq.archive.bucket.Bucket;
 import io.escrowmq.archive.catalog.ArchiveCatalog;
 import io.escrowmq.archive.catalog.ObjectRow;
 import io.escrowmq.archive.format.ObjectReader;
+import io.escrowmq.spi.storage.MessageLog;
 import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.TimeSource;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /** The components that the parts of one store's archive share. */
@@ -20,7 +22,8 @@ record ArchiveContext(
     ArchivePolicy policy,
     ArchiveMonitor monitor,
     TimeSource time,
-    LongSupplier random) {
+    LongSupplier random,
+    String brokerName) {
 
   /** Extends the engine's bounds by the archived offsets, if these reach the local ones. */
   QueueBounds bounds(QueueId queue, QueueBounds local) {
@@ -37,8 +40,40 @@ record ArchiveContext(
     return bounds(queue, engine.log().bounds(queue));
   }
 
+  /** Returns the log from which a queue is uploaded. */
+  MessageLog localLog(QueueId queue) {
+    return policy.blocks().extend(engine.log(), queue);
+  }
+
   ObjectReader reader(String topic, ObjectRow row) {
     return new ObjectReader(bucket, catalog.locate(topic, row));
+  }
+
+  /**
+   * Reads a part of an object, and records the result in the monitor.
+   *
+   * @param part the position of a fetched block, or a negative constant for work that uses the
+   *     bucket
+   */
+  <T> T read(String topic, ObjectRow row, long part, Function<ObjectReader, T> work) {
+    ObjectReader reader = reader(topic, row);
+    return monitor.read(
+        reader.object().name(),
+        part,
+        () -> {
+          try {
+            return work.apply(reader);
+          } catch (ArchiveException e) {
+            if (e.reason() != ArchiveException.Reason.DAMAGED) {
+              throw e;
+            }
+            if (part < 0) {
+              // With a wrong address every object is missing, and no consumer should skip it.
+              new BucketMarker(this).require();
+            }
+            throw e.withContents(topic, row.firstStoreMs(), row.lastStoreMs());
+          }
+        });
   }
 
   void requireOwner() {

@@ -83,7 +83,7 @@ record ArchiveExpiry(ArchiveContext context, ToldReaders readers) {
     Map<Integer, Long> minimums = new HashMap<>();
     row.marks()
         .keySet()
-        .forEach(queue -> minimums.put(queue, context.bounds(new QueueId(topic, queue)).min()));
+        .forEach(queue -> minimums.put(queue, firstNeededOffset(new QueueId(topic, queue))));
     TopicRow raised = row.startingAt(minimums);
     List<ObjectRow> unused =
         objects(topic, row.liveNumber(), row.nextNumber())
@@ -102,6 +102,14 @@ record ArchiveExpiry(ArchiveContext context, ToldReaders readers) {
       unused.forEach(
           it -> context.monitor().clearDamage(context.catalog().locate(topic, it).name()));
     }
+  }
+
+  /**
+   * Uploaded blocks are needed too, although reads use them only when the upload has reached the
+   * engine's messages.
+   */
+  private long firstNeededOffset(QueueId queue) {
+    return context.bounds(queue, context.localLog(queue).bounds(queue)).min();
   }
 
   void deleteUnused(TopicRow row) {

@@ -3,15 +3,19 @@ package io.escrowmq.archive;
 import io.escrowmq.archive.bucket.ArchiveException;
 import io.escrowmq.archive.catalog.ArchiveCatalog;
 import io.escrowmq.archive.catalog.TopicRow;
+import io.escrowmq.archive.format.ObjectName;
 import io.escrowmq.spi.storage.TimeSource;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,11 +25,17 @@ final class ArchiveMonitor {
   private static final Logger LOG = LoggerFactory.getLogger(ArchiveMonitor.class);
   private static final int MAX_DAMAGED_OBJECTS = 1000;
 
+  /** More topics are still archived, because the alternatives are a gap or a full disk. */
+  private static final int MAX_TOPICS = 2000;
+
   /** With a very short maximum wait, the duration of an upload alone would count as a lag. */
   private static final Duration MIN_REPORTED_LAG = Duration.ofMinutes(1);
 
   final LongAdder uploadedBytes = new LongAdder();
   final LongAdder fetchedBytes = new LongAdder();
+
+  /** The objects that may be in the bucket before their rows are written. */
+  final Set<ObjectName> uploadsInFlight = ConcurrentHashMap.newKeySet();
 
   private final ArchiveCatalog catalog;
   private final TimeSource time;
@@ -34,6 +44,7 @@ final class ArchiveMonitor {
   private final Map<Operation, ArchiveProblem> outages = new ConcurrentSkipListMap<>();
   private final Map<String, Damage> damaged = new ConcurrentSkipListMap<>();
   private volatile List<UploadBacklog> backlogs = List.of();
+  private volatile long topicCount;
 
   /** The uses of the bucket, which can fail independently because of permissions. */
   enum Operation {
@@ -112,6 +123,14 @@ final class ArchiveMonitor {
 
   void setBacklogs(List<UploadBacklog> current) {
     backlogs = List.copyOf(current);
+    topicCount =
+        Stream.concat(
+                current.stream().map(UploadBacklog::topic),
+                catalog.topics().stream()
+                    .filter(it -> !it.dropped() && it.liveNumber() < it.nextNumber())
+                    .map(TopicRow::topic))
+            .distinct()
+            .count();
   }
 
   /** Returns at most one problem of each kind, causes before their effects. */
@@ -131,6 +150,14 @@ final class ArchiveMonitor {
               "messages have waited %s minutes for their upload, and stay on the local disk meanwhile"
                   .formatted(Duration.ofMillis(lagMs).toMinutes()),
               "See './mq archive status'. Check the bucket's speed and escrowmq.archive.max-rate, or narrow escrowmq.archive.topics."));
+    }
+    if (topicCount > MAX_TOPICS) {
+      problems.add(
+          new ArchiveProblem(
+              ArchiveProblem.Kind.TOO_MANY_TOPICS,
+              "%s archived topics have messages, but a broker supports %s; their many small objects slow uploads down and fill the store with rows"
+                  .formatted(topicCount, MAX_TOPICS),
+              "Run './mq archive drop TOPIC' for topics that need no archive, and exclude them in escrowmq.archive.topics."));
     }
     return problems;
   }

@@ -14,6 +14,7 @@ import java.util.function.Supplier;
  * @param maxWait the age at which a message is uploaded even if its object is not full
  * @param objectBytes the compressed size at which an object is full
  * @param maxBytesPerSecond the limit of the average upload rate; 0 for none
+ * @param maxAgeConfirmed whether {@code maxAge} may be lower than at the previous start
  */
 public record ArchiveOptions(
     String url,
@@ -24,7 +25,8 @@ public record ArchiveOptions(
     ObjectLock.Mode lock,
     long objectBytes,
     long cacheBytes,
-    long maxBytesPerSecond) {
+    long maxBytesPerSecond,
+    boolean maxAgeConfirmed) {
 
   /** The time for which an unused object stays, so that the backups of that time are complete. */
   public static final Duration DELETION_DELAY = Duration.ofDays(7);

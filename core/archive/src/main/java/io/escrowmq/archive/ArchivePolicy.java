@@ -4,9 +4,11 @@ import io.escrowmq.archive.bucket.ObjectLock;
 import io.escrowmq.archive.catalog.ArchiveCatalog;
 import io.escrowmq.spi.storage.ArchiveTier;
 import io.escrowmq.spi.storage.MessageLog;
+import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Function;
 
 /** Decides which topics are archived, for how long, and with which lock. Thread-safe. */
@@ -19,10 +21,20 @@ final class ArchivePolicy implements ArchiveTier {
   /** Until the broker supplies the rules, the engine keeps the messages of all selected topics. */
   private volatile Function<String, TopicRule> rules = _ -> TopicRule.DEFAULT;
 
+  private volatile LocalBlocks blocks = LocalBlocks.NONE;
+
   ArchivePolicy(ArchiveOptions options, ArchiveCatalog catalog, MessageLog localLog) {
     this.options = options;
     this.catalog = catalog;
     this.localLog = localLog;
+  }
+
+  void setBlocks(LocalBlocks localBlocks) {
+    blocks = localBlocks;
+  }
+
+  LocalBlocks blocks() {
+    return blocks;
   }
 
   void setRules(Function<String, TopicRule> topicRules) {
@@ -39,6 +51,21 @@ final class ArchivePolicy implements ArchiveTier {
   @Override
   public long localStartOffset(QueueId queue) {
     return localLog.bounds(queue).min();
+  }
+
+  @Override
+  public OptionalLong estimatedStoreMs(QueueId queue, long offset) {
+    QueueBounds archived = catalog.range(queue);
+    if (offset < archived.min() || offset >= Math.min(archived.max(), localStartOffset(queue))) {
+      return OptionalLong.empty();
+    }
+    return OptionalLong.of(
+        catalog
+            .topic(queue.topic())
+            .firstObject(
+                number -> catalog.object(queue.topic(), number),
+                row -> row.mark(queue.queue()).endOffset() > offset)
+            .firstStoreMs());
   }
 
   boolean isArchived(String topic) {

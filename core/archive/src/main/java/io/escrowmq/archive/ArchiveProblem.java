@@ -24,6 +24,8 @@ public record ArchiveProblem(Kind kind, String detail, String remedy) {
     /** An object is missing or does not match its checksum. */
     DAMAGED,
     /** A message has waited for its upload for more than twice the configured time. */
-    BEHIND
+    BEHIND,
+    /** More than 2,000 archived topics have messages. */
+    TOO_MANY_TOPICS
   }
 }

@@ -4,7 +4,6 @@ import io.escrowmq.archive.bucket.ArchiveException;
 import io.escrowmq.archive.catalog.ObjectRow;
 import io.escrowmq.archive.catalog.QueueMark;
 import io.escrowmq.archive.catalog.StoreRow;
-import io.escrowmq.archive.catalog.TopicRow;
 import io.escrowmq.archive.format.BlockEntry;
 import io.escrowmq.archive.format.MessageBlock;
 import io.escrowmq.archive.format.ObjectIndex;
@@ -134,14 +133,12 @@ final class ArchiveReader {
     BlockEntry block = location.block();
     BlockEntry first = location.range().getFirst();
     byte[] fetched = fetch(location);
-    ObjectReader reader = context.reader(location.index().topic(), location.row());
     try {
-      return context
-          .monitor()
-          .read(
-              reader.object().name(),
-              block.position(),
-              () -> reader.decode(block, fetched, block.position() - first.position()));
+      return context.read(
+          location.index().topic(),
+          location.row(),
+          block.position(),
+          reader -> reader.decode(block, fetched, block.position() - first.position()));
     } catch (ArchiveException e) {
       ranges.evict(location.key(first));
       throw e;
@@ -153,9 +150,12 @@ final class ArchiveReader {
     return ranges.get(
         location.key(range.getFirst()),
         () -> {
-          ObjectReader reader = context.reader(location.index().topic(), location.row());
           byte[] fetched =
-              context.monitor().read(reader.object().name(), INDEX_PART, () -> reader.fetch(range));
+              context.read(
+                  location.index().topic(),
+                  location.row(),
+                  INDEX_PART,
+                  reader -> reader.fetch(range));
           context.monitor().fetchedBytes.add(fetched.length);
           return fetched;
         });
@@ -172,10 +172,7 @@ final class ArchiveReader {
     ObjectIndex index =
         indexes.get(
             new PartKey(queue.topic(), row.name(), INDEX_PART),
-            () -> {
-              ObjectReader reader = context.reader(queue.topic(), row);
-              return context.monitor().read(reader.object().name(), INDEX_PART, reader::index);
-            });
+            () -> context.read(queue.topic(), row, INDEX_PART, ObjectReader::index));
     return index.blocks().stream()
         .filter(it -> it.queue() == queue.queue() && wanted.test(it))
         .findFirst()
@@ -185,20 +182,12 @@ final class ArchiveReader {
                 "the archived messages of " + queue + " expired during the read", "Try again."));
   }
 
-  /** Returns the first object whose mark has reached a condition, or else the last object. */
   private ObjectRow firstObject(QueueId queue, Predicate<QueueMark> reached) {
-    TopicRow topic = context.catalog().topic(queue.topic());
-    long low = topic.liveNumber();
-    long high = topic.nextNumber() - 1;
-    while (low < high) {
-      long middle = (low + high) >>> 1;
-      if (reached.test(row(queue.topic(), middle).mark(queue.queue()))) {
-        high = middle;
-      } else {
-        low = middle + 1;
-      }
-    }
-    return row(queue.topic(), high);
+    return context
+        .catalog()
+        .topic(queue.topic())
+        .firstObject(
+            number -> row(queue.topic(), number), row -> reached.test(row.mark(queue.queue())));
   }
 
   private ObjectRow row(String topic, long number) {

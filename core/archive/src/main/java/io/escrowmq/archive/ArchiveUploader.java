@@ -5,12 +5,11 @@ import io.escrowmq.archive.bucket.ObjectLock;
 import io.escrowmq.archive.bucket.StoredObject;
 import io.escrowmq.archive.catalog.ObjectRow;
 import io.escrowmq.archive.catalog.QueueMark;
-import io.escrowmq.archive.catalog.StoreRow;
 import io.escrowmq.archive.catalog.TopicRow;
 import io.escrowmq.archive.format.BlockEntry;
-import io.escrowmq.archive.format.Checksums;
 import io.escrowmq.archive.format.MessageBlock;
 import io.escrowmq.archive.format.ObjectBuilder;
+import io.escrowmq.archive.format.ObjectChecksums;
 import io.escrowmq.archive.format.ObjectName;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageBatch;
@@ -29,7 +28,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Uploads a topic's oldest waiting messages as one object, reads the object back, and then writes
- * its row. A failure before the row leaves an unknown object, and no gap. One upload at a time.
+ * its row. A failure before the row leaves an unknown object, and no gap. Thread-safe; the objects
+ * of one topic must be stored in order.
  */
 final class ArchiveUploader {
 
@@ -42,7 +42,10 @@ final class ArchiveUploader {
   private final Map<QueueId, Long> requestedBelow = new ConcurrentHashMap<>();
 
   /** By topic, the size that a message had in the last object. */
-  private final Map<String, Double> bytesPerMessage = new HashMap<>();
+  private final Map<String, Double> bytesPerMessage = new ConcurrentHashMap<>();
+
+  /** The compressed blocks of an object, and the messages of its backlog that did not fit. */
+  record PreparedObject(ObjectBuilder builder, List<BlockEntry> blocks, UploadBacklog rest) {}
 
   ArchiveUploader(ArchiveContext context) {
     this.context = context;
@@ -64,13 +67,13 @@ final class ArchiveUploader {
             .anyMatch(it -> it.offsets().min() < requestedBelow.getOrDefault(it.queue(), 0L));
   }
 
-  void upload(UploadBacklog backlog) {
-    String topic = backlog.topic();
+  /** Returns false if the object no longer continues the topic's row, and was not uploaded. */
+  boolean upload(PreparedObject object) {
+    String topic = object.rest().topic();
     TopicRow before = context.catalog().topic(topic);
-    ObjectBuilder builder = new ObjectBuilder();
-    List<BlockEntry> blocks = fill(builder, backlog);
+    List<BlockEntry> blocks = object.blocks();
     if (blocks.isEmpty() || before.dropped()) {
-      return;
+      return false;
     }
     Map<Integer, QueueMark> marks = new HashMap<>(before.marks());
     Map<Integer, Long> starts = new HashMap<>();
@@ -81,34 +84,41 @@ final class ArchiveUploader {
         // The earlier messages were trimmed, or deleted while the topic was not archived.
         starts.put(block.queue(), block.firstOffset());
       } else if (last.endOffset() > block.firstOffset()) {
-        return; // A row whose write had an unknown outcome was loaded after the scan.
+        return false; // A row whose write had an unknown outcome was loaded after the scan.
       }
     }
-    ObjectRow row = store(before, builder, blocks, marks);
-    context.catalog().update(before, before.with(row).startingAt(starts), List.of(row.put(topic)));
-    long messages = blocks.stream().mapToLong(it -> it.endOffset() - it.firstOffset()).sum();
-    bytesPerMessage.put(topic, (double) builder.countedBytes() / messages);
-    context.monitor().uploadedBytes.add(row.sizeBytes());
-    LOG.debug("archived {} messages of topic {} in {} bytes", messages, topic, row.sizeBytes());
+    ObjectName name =
+        new ObjectName(
+            before.nextNumber(),
+            context.catalog().store().generation(),
+            (int) context.random().getAsLong());
+    context.monitor().uploadsInFlight.add(name);
+    try {
+      ObjectRow row = store(before, name, object, marks);
+      context
+          .catalog()
+          .update(before, before.with(row).startingAt(starts), List.of(row.put(topic)));
+      context.monitor().uploadedBytes.add(row.sizeBytes());
+      LOG.debug(
+          "archived object {} of topic {} with {} bytes", name.number(), topic, row.sizeBytes());
+      return true;
+    } finally {
+      context.monitor().uploadsInFlight.remove(name);
+    }
   }
 
   private ObjectRow store(
-      TopicRow topic,
-      ObjectBuilder builder,
-      List<BlockEntry> blocks,
-      Map<Integer, QueueMark> marks) {
-    StoreRow store = context.catalog().store();
-    ObjectName name =
-        new ObjectName(topic.nextNumber(), store.generation(), (int) context.random().getAsLong());
-    String fullName = name.in(store.archiveId(), topic.topic());
-    byte[] content = builder.build(fullName, topic.topic(), topic.lastSha256());
+      TopicRow topic, ObjectName name, PreparedObject object, Map<Integer, QueueMark> marks) {
+    List<BlockEntry> blocks = object.blocks();
+    String fullName = name.in(context.catalog().store().archiveId(), topic.topic());
+    byte[] content = object.builder().build(fullName, topic.topic(), topic.lastSha256());
     ObjectLock lock = context.policy().lock(topic.topic(), context.time().nowMs());
     StoredObject stored = context.bucket().putVerified(fullName, content, lock);
     return new ObjectRow(
         name,
         stored.versionId(),
         content.length,
-        Checksums.sha256(content),
+        ObjectChecksums.sha256(content),
         blocks.stream().mapToLong(BlockEntry::firstStoreMs).min().orElseThrow(),
         blocks.stream().mapToLong(BlockEntry::lastStoreMs).max().orElseThrow(),
         lock.untilMs(),
@@ -119,7 +129,8 @@ final class ArchiveUploader {
   /**
    * Adds blocks in store time order, because engines delete the oldest data of all queues first.
    */
-  private List<BlockEntry> fill(ObjectBuilder builder, UploadBacklog backlog) {
+  PreparedObject prepare(UploadBacklog backlog) {
+    ObjectBuilder builder = new ObjectBuilder();
     PriorityQueue<PendingQueue> oldestFirst =
         new PriorityQueue<>(Comparator.comparingLong(PendingQueue::firstStoreMs));
     oldestFirst.addAll(backlog.queues());
@@ -128,7 +139,7 @@ final class ArchiveUploader {
       PendingQueue next = oldestFirst.remove();
       long from = next.offsets().min();
       try (MessageBatch batch =
-          context.engine().log().readRecordBatches(next.queue(), from, BLOCK)) {
+          context.localLog(next.queue()).readRecordBatches(next.queue(), from, BLOCK)) {
         if (!batch.messages().isEmpty()) {
           BlockEntry block = builder.add(startingAt(from, batch.messages()));
           blocks.add(block);
@@ -140,14 +151,29 @@ final class ArchiveUploader {
         }
       }
     }
-    return blocks;
+    long messages = blocks.stream().mapToLong(it -> it.endOffset() - it.firstOffset()).sum();
+    if (messages > 0) {
+      bytesPerMessage.put(backlog.topic(), (double) builder.countedBytes() / messages);
+    }
+    return new PreparedObject(
+        builder, blocks, new UploadBacklog(backlog.topic(), List.copyOf(oldestFirst)));
+  }
+
+  /** Cuts the records at a gap, which appears if the topic becomes compacted during the read. */
+  private static List<Message> consecutive(List<Message> records) {
+    int count = 1;
+    while (count < records.size()
+        && records.get(count).queueOffset() == MessageBlock.endOffset(records.get(count - 1))) {
+      count++;
+    }
+    return records.subList(0, count);
   }
 
   /** A record batch that begins before the offset is stored as its remaining single messages. */
   private static List<Message> startingAt(long offset, List<Message> records) {
     Message first = records.getFirst();
     return first.queueOffset() == offset
-        ? records
+        ? consecutive(records)
         : MessageBlock.unpack(first).stream().filter(it -> it.queueOffset() >= offset).toList();
   }
 }

@@ -5,11 +5,14 @@ import io.escrowmq.archive.bucket.StoredObject;
 import io.escrowmq.archive.catalog.ObjectRow;
 import io.escrowmq.archive.catalog.StoreRow;
 import io.escrowmq.archive.catalog.TopicRow;
+import io.escrowmq.archive.format.BlockEntry;
 import io.escrowmq.archive.format.MessageBlock;
 import io.escrowmq.archive.format.MessageIdentity;
 import io.escrowmq.archive.format.ObjectIndex;
 import io.escrowmq.archive.format.ObjectName;
 import io.escrowmq.archive.format.ObjectReader;
+import io.escrowmq.spi.storage.OwnCommand;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -18,6 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 
 /** Compares a topic's objects with their rows, one page in each call. Blocks. */
 record ArchiveVerifier(ArchiveContext context, TopicRow topic) {
@@ -43,26 +47,59 @@ record ArchiveVerifier(ArchiveContext context, TopicRow topic) {
       damageOf(row).ifPresent(damaged::add);
     }
     if (number < topic.nextNumber()) {
-      return new VerificationPage(number - first, bytes, number, damaged, List.of(), List.of());
+      return new VerificationPage(
+          number - first, bytes, number, damaged, List.of(), List.of(), null);
     }
-    List<String> unknown = new ArrayList<>();
+    List<StoredObject> unknown = new ArrayList<>();
     List<String> deleted = new ArrayList<>();
     for (StoredObject object : unknownObjects()) {
       if (deleteUnknown && isAbandonedUpload(object)) {
         context.bucket().delete(object);
         deleted.add(object.name());
       } else {
-        unknown.add(object.name());
+        unknown.add(object);
       }
     }
-    return new VerificationPage(number - first, bytes, null, damaged, unknown, deleted);
+    return new VerificationPage(
+        number - first,
+        bytes,
+        null,
+        damaged,
+        unknown.stream().map(StoredObject::name).toList(),
+        deleted,
+        adviceOn(unknown));
+  }
+
+  private @Nullable String adviceOn(List<StoredObject> unknown) {
+    List<BlockEntry> blocks =
+        unknown.stream()
+            .limit(MAX_PAGE_OBJECTS)
+            .flatMap(it -> new ObjectReader(context.bucket(), it).indexIfIntact().stream())
+            .flatMap(it -> it.blocks().stream())
+            .toList();
+    if (blocks.isEmpty()) {
+      return null;
+    }
+    Instant first =
+        Instant.ofEpochMilli(
+            blocks.stream().mapToLong(BlockEntry::firstStoreMs).min().orElseThrow());
+    return OwnCommand.in(
+        ("The unknown objects of topic %s have %s%s messages, stored from %s on. Consumers do not read these objects."
+                + " Those that --delete-unknown keeps may have the only copy of messages, for example of those after a restored backup."
+                + " Save them with './mq archive export %s --from %s'.")
+            .formatted(
+                topic.topic(),
+                unknown.size() > MAX_PAGE_OBJECTS ? "more than " : "",
+                blocks.stream().mapToLong(it -> it.endOffset() - it.firstOffset()).sum(),
+                first,
+                topic.topic(),
+                first));
   }
 
   private Optional<String> damageOf(ObjectRow row) {
-    ObjectReader reader = context.reader(topic.topic(), row);
-    String name = reader.object().name();
+    String name = context.catalog().locate(topic.topic(), row).name();
     try {
-      context.monitor().read(name, WHOLE_OBJECT, () -> verifiedIndex(reader, row));
+      context.read(topic.topic(), row, WHOLE_OBJECT, reader -> verifiedIndex(reader, row));
       context.monitor().clearDamage(name);
       return Optional.empty();
     } catch (ArchiveException e) {
@@ -99,11 +136,15 @@ record ArchiveVerifier(ArchiveContext context, TopicRow topic) {
         .toList();
   }
 
+  /** Reads the topic's row last, because an upload can end during the verification. */
   private boolean isListedOrInFlight(ObjectName name) {
-    if (name.number() >= topic.nextNumber()) {
-      return isOwn(name);
+    if (context.monitor().uploadsInFlight.contains(name)) {
+      return true;
     }
-    return name.number() >= topic.firstNumber() && row(name.number()).name().equals(name);
+    TopicRow current = context.catalog().topic(topic.topic());
+    return name.number() >= current.firstNumber()
+        && name.number() < current.nextNumber()
+        && row(name.number()).name().equals(name);
   }
 
   /**

@@ -6,6 +6,7 @@ import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.ToldReaders;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -13,9 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The thread that uploads and expires. A round uploads one object for each due topic, so a large
- * backlog does not delay other topics. The thread is never interrupted, because an interrupt would
- * close the engine's files.
+ * The thread that uploads and expires. In a round the due topics take turns with a few objects
+ * each, so a large backlog does not delay other topics. The thread is never interrupted, because an
+ * interrupt would close the engine's files.
  */
 final class ArchiveWorker {
 
@@ -24,6 +25,7 @@ final class ArchiveWorker {
   private static final Duration EXPIRY_INTERVAL = Duration.ofMinutes(1);
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(1);
   private static final int MAX_BACKOFF_DOUBLINGS = 5;
+  private static final int MAX_TURNS_PER_ROUND = 4;
 
   private final ArchiveContext context;
   private final BacklogScanner scanner;
@@ -36,14 +38,14 @@ final class ArchiveWorker {
   private long nextExpiryMs = Long.MIN_VALUE;
   private String lastFailure = "";
 
-  ArchiveWorker(
-      ArchiveContext context, BacklogScanner scanner, ToldReaders readers, String brokerName) {
+  ArchiveWorker(ArchiveContext context, BacklogScanner scanner, ToldReaders readers) {
     this.context = context;
     this.scanner = scanner;
     this.uploader = new ArchiveUploader(context);
     this.expiry = new ArchiveExpiry(context, readers);
-    this.marker = new BucketMarker(context, brokerName);
-    this.thread = Thread.ofPlatform().daemon().name("archive-" + brokerName).unstarted(this::run);
+    this.marker = new BucketMarker(context);
+    this.thread =
+        Thread.ofPlatform().daemon().name("archive-" + context.brokerName()).unstarted(this::run);
   }
 
   void start() {
@@ -130,9 +132,7 @@ final class ArchiveWorker {
       return false;
     }
     long before = monitor.uploadedBytes.sum();
-    monitor.attempt(
-        Operation.UPLOAD,
-        () -> due.stream().takeWhile(_ -> stopped.getCount() > 0).forEach(this::upload));
+    monitor.attempt(Operation.UPLOAD, () -> upload(due));
     return monitor.uploadedBytes.sum() > before;
   }
 
@@ -147,19 +147,33 @@ final class ArchiveWorker {
     }
   }
 
-  private void upload(UploadBacklog backlog) {
+  private void upload(List<UploadBacklog> due) {
+    try (UploadPipeline pipeline = new UploadPipeline(uploader)) {
+      List<UploadBacklog> waiting = due;
+      for (int turn = 0; turn < MAX_TURNS_PER_ROUND; turn++) {
+        waiting =
+            waiting.stream()
+                .takeWhile(_ -> stopped.getCount() > 0 && !pipeline.hasFailed())
+                .flatMap(backlog -> submit(pipeline, backlog).stream())
+                .toList();
+      }
+    }
+  }
+
+  /** Starts one upload, and returns the rest of the backlog if that is due too. */
+  private Optional<UploadBacklog> submit(UploadPipeline pipeline, UploadBacklog backlog) {
     long startMs = context.time().steadyMs();
-    long before = context.monitor().uploadedBytes.sum();
     try {
-      uploader.upload(backlog);
+      ArchiveUploader.PreparedObject object = pipeline.submit(backlog);
+      long rate = context.options().maxBytesPerSecond();
+      if (rate > 0) {
+        pause(object.builder().sizeBytes() * 1000 / rate - (context.time().steadyMs() - startMs));
+      }
+      return Optional.of(object.rest()).filter(rest -> rest.messages() > 0 && uploader.isDue(rest));
     } catch (StorageException.Corrupt e) {
       // A damaged local message stops only its own topic, which is then reported as behind.
       logOnce(e);
-    }
-    long rate = context.options().maxBytesPerSecond();
-    if (rate > 0) {
-      long minimumMs = (context.monitor().uploadedBytes.sum() - before) * 1000 / rate;
-      pause(minimumMs - (context.time().steadyMs() - startMs));
+      return Optional.empty();
     }
   }
 

@@ -14,7 +14,6 @@ import io.escrowmq.spi.storage.Registration;
 import io.escrowmq.spi.storage.StorageException;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
 
 /**
  * Reads from the engine, and from the archive below the engine's minimum offset. A failure of the
@@ -45,8 +44,12 @@ record ArchivedLog(ArchiveContext context, MessageLog local, ArchiveReader reade
     }
     long prefetchBelow = limits.maxMessages() > 1 ? batch.bounds().min() : 0;
     batch.close();
-    MessageBlock block = retriable(() -> reader.block(queue, fromOffset, prefetchBelow));
-    return MessageBatch.owned(block.read(fromOffset, limits, envelopes), bounds);
+    try {
+      MessageBlock block = reader.block(queue, fromOffset, prefetchBelow);
+      return MessageBatch.owned(block.read(fromOffset, limits, envelopes), bounds);
+    } catch (ArchiveException e) {
+      throw retriable(e.withEstimatedStoreMs(context.policy().estimatedStoreMs(queue, fromOffset)));
+    }
   }
 
   @Override
@@ -64,7 +67,11 @@ record ArchivedLog(ArchiveContext context, MessageLog local, ArchiveReader reade
         || timeMs > context.catalog().topic(queue.topic()).mark(queue.queue()).lastStoreMs()) {
       return offset;
     }
-    return retriable(() -> reader.offsetAt(queue, timeMs, min));
+    try {
+      return reader.offsetAt(queue, timeMs, min);
+    } catch (ArchiveException e) {
+      throw retriable(e);
+    }
   }
 
   @Override
@@ -85,12 +92,8 @@ record ArchivedLog(ArchiveContext context, MessageLog local, ArchiveReader reade
     return local.onAppend(listener);
   }
 
-  private static <T> T retriable(Supplier<T> read) {
-    try {
-      return read.get();
-    } catch (ArchiveException e) {
-      throw StorageException.retriable(e.getMessage(), e.remedy(), e);
-    }
+  private static StorageException retriable(ArchiveException e) {
+    return StorageException.retriable(e.getMessage(), e.remedy(), e);
   }
 
   /** The engine's messages, with bounds that include the archive. */

@@ -1,6 +1,7 @@
 package io.escrowmq.archive;
 
 import io.escrowmq.archive.catalog.ArchiveCatalog;
+import io.escrowmq.archive.catalog.MaxAgeRow;
 import io.escrowmq.archive.catalog.TrimRow;
 import io.escrowmq.codec.ByteWriter;
 import io.escrowmq.spi.storage.ArchiveTier;
@@ -49,12 +50,12 @@ public final class ArchivedStorage implements Storage {
   private final Maintenance maintenance;
   private final ArchiveAdmin admin;
 
-  private ArchivedStorage(ArchiveContext context, String brokerName) {
+  private ArchivedStorage(ArchiveContext context) {
     this.engine = context.engine();
     this.context = context;
     ToldReaders readers = new ToldReaders();
     BacklogScanner scanner = new BacklogScanner(context);
-    this.worker = new ArchiveWorker(context, scanner, readers, brokerName);
+    this.worker = new ArchiveWorker(context, scanner, readers);
     this.log = new ArchivedLog(context, engine.log(), new ArchiveReader(context));
     this.maintenance = new ArchivedMaintenance(context, engine.maintenance(), worker, readers);
     this.admin = new ArchiveAdmin(context, scanner, readers);
@@ -78,16 +79,29 @@ public final class ArchivedStorage implements Storage {
           "Use an engine with the capability RETENTION_GUARD, or remove escrowmq.archive.url.");
     }
     ArchiveCatalog catalog = ArchiveCatalog.open(engine, options.topics()::selects, random);
+    MaxAgeRow.update(
+        engine,
+        options.maxAge(),
+        options.maxAgeConfirmed()
+            || catalog.topics().stream().allMatch(it -> catalog.messageCount(it) == 0));
     ArchivePolicy policy = new ArchivePolicy(options, catalog, engine.log());
     ArchiveMonitor monitor = new ArchiveMonitor(catalog, time, options.maxWait());
     return new ArchivedStorage(
         new ArchiveContext(
-            engine, catalog, options.bucket().get(), options, policy, monitor, time, random),
-        brokerName);
+            engine,
+            catalog,
+            options.bucket().get(),
+            options,
+            policy,
+            monitor,
+            time,
+            random,
+            brokerName));
   }
 
   /** Starts uploads and expiry. The function returns a topic's current rule, and must be cheap. */
-  public void start(Function<String, TopicRule> rules) {
+  public void start(Function<String, TopicRule> rules, LocalBlocks blocks) {
+    context.policy().setBlocks(blocks);
     context.policy().setRules(rules);
     worker.start();
   }

@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
  * @param oldestAt the store time of the oldest message in an object that is in use
  * @param pendingMessages the number of messages that are not uploaded yet
  * @param pendingSince the store time of the oldest of these messages
+ * @param retentionHours the time for which the archive keeps new messages; 0 if the topic is not
+ *     archived
  * @param locked whether new objects get an object lock
  */
 public record ArchivedTopic(

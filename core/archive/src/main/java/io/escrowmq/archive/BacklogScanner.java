@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Finds the messages that wait for their upload. Thread-safe; reads only the engine. */
+/** Finds the messages that wait for their upload. Thread-safe; reads only the store. */
 final class BacklogScanner {
 
   private static final int QUEUE_PAGE_SIZE = 1000;
@@ -34,7 +34,7 @@ final class BacklogScanner {
     Map<QueueId, PendingQueue> found = new HashMap<>();
     List<QueueId> page = log.queues(Optional.empty(), QUEUE_PAGE_SIZE);
     while (!page.isEmpty()) {
-      page.forEach(queue -> pending(log, queue).ifPresent(it -> found.put(queue, it)));
+      page.forEach(queue -> pending(queue).ifPresent(it -> found.put(queue, it)));
       page = log.queues(Optional.of(page.getLast()), QUEUE_PAGE_SIZE);
     }
     previous = found;
@@ -50,11 +50,15 @@ final class BacklogScanner {
     return backlogs;
   }
 
-  private Optional<PendingQueue> pending(MessageLog log, QueueId queue) {
+  private Optional<PendingQueue> pending(QueueId queue) {
+    if (!context.policy().isArchived(queue.topic())) {
+      return Optional.empty();
+    }
+    MessageLog log = context.localLog(queue);
     QueueBounds local = log.bounds(queue);
     QueueBounds offsets =
         new QueueBounds(Math.max(local.min(), context.catalog().range(queue).max()), local.max());
-    if (offsets.size() <= 0 || !context.policy().isArchived(queue.topic())) {
+    if (offsets.size() <= 0) {
       return Optional.empty();
     }
     PendingQueue known = previous.get(queue);

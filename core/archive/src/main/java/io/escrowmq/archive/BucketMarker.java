@@ -12,7 +12,7 @@ import io.escrowmq.archive.format.ObjectName;
  * The object that ties a bucket to a store, and names the store's broker. Without the marker, a
  * mistyped address or an unmounted directory would split the archive between two places.
  */
-record BucketMarker(ArchiveContext context, String brokerName) {
+record BucketMarker(ArchiveContext context) {
 
   /** Throws unless the bucket has the marker. Writes the marker while the archive is empty. */
   void require() {
@@ -28,7 +28,9 @@ record BucketMarker(ArchiveContext context, String brokerName) {
           null);
     }
     if (store.owner()) {
-      context.bucket().putVerified(name, (brokerName + "\n").getBytes(UTF_8), ObjectLock.NONE);
+      context
+          .bucket()
+          .putVerified(name, (context.brokerName() + "\n").getBytes(UTF_8), ObjectLock.NONE);
     }
   }
 

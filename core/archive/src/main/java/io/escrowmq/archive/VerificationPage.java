@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param damaged one sentence for each object that is missing or has changed
  * @param unknown on the last page, the objects in the topic's folder that the store does not list
  * @param deleted on the last page, the unknown objects that were deleted
+ * @param advice with unknown objects, their messages and how to export these
  */
 public record VerificationPage(
     long objects,
@@ -17,4 +18,5 @@ public record VerificationPage(
     @Nullable Long next,
     List<String> damaged,
     List<String> unknown,
-    List<String> deleted) {}
+    List<String> deleted,
+    @Nullable String advice) {}

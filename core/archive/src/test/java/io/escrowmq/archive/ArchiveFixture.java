@@ -66,7 +66,8 @@ final class ArchiveFixture implements AutoCloseable, QueueReaders {
         lock,
         1 << 20,
         16 << 20,
-        0);
+        0,
+        false);
   }
 
   private StorageSettings settings() {

@@ -94,10 +94,10 @@ final class ArchiveFormatTest {
           topic.with(object).startingAt(Map.of(1, 7L)),
           List.of(object.put("t"), new TrimRow(Map.of("t", Map.of(1, 8L))).put(Bytes.utf8("x"))));
       assertThat(Stream.of("archive", "archive-topics", "archive-objects", "archive-trims"))
-          .map(table ->
-              archive.engine.tables().scan(table, Bytes.EMPTY, Optional.empty(), 1).getFirst())
+          .flatMap(table -> archive.engine.tables().scan(table, Bytes.EMPTY, Optional.empty(), 2))
           .map(row -> row.key() + " " + row.value())
           .containsExactly(
+              "6d61782d616765 02809cb507",
               "73746f7265 022062623161643537333139623839636438684df99201",
               "74 02000002060268000202120a02020e",
               "74000000000000000000 0200000001000000020276060268080a0c010202120a",

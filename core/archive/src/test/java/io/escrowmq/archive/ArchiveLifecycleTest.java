@@ -11,6 +11,7 @@ import io.escrowmq.archive.ArchiveProblem.Kind;
 import io.escrowmq.archive.bucket.ArchiveException;
 import io.escrowmq.archive.bucket.ObjectLock;
 import io.escrowmq.archive.catalog.ArchiveCatalog;
+import io.escrowmq.archive.catalog.MaxAgeRow;
 import io.escrowmq.archive.catalog.StoreRow;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.Mutation;
@@ -26,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
@@ -182,6 +184,61 @@ final class ArchiveLifecycleTest {
     assertThat(page.deleted()).as("the object whose message was uploaded again").hasSize(1);
     assertThat(page.unknown()).hasSize(1);
     assertThat(SearchResult.export(archive.bucket).messages()).hasSize(7).containsAll(lost);
+  }
+
+  @Test
+  void verifyNamesAllObjectsAfterARewind() {
+    archive.archive(ORDERS, 1);
+    InMemoryStorage earlier =
+        InMemoryStorage.open(StorageSettings.defaults(Path.of("unused")), archive.context());
+    new StoreCopy(archive.engine, earlier, (_, _, _) -> {}).run("the original");
+    archive.archive(ORDERS, 2);
+    archive.archive(ORDERS, 3);
+    archive.archive(new QueueId("%DLQ%later", 0), 1);
+    archive.close();
+    archive.engine = earlier;
+    archive.restart("*");
+
+    ArchiveAdmin admin = archive.storage.admin();
+    assertThat(admin.topicsWithUnknown())
+        .map(ArchivedTopic::topic)
+        .containsExactly("%DLQ%later", "orders");
+    assertThat(admin.contains("%DLQ%later")).isTrue();
+    assertThat(admin.verify("%DLQ%later", 0, true).unknown()).hasSize(1);
+    VerificationPage page = admin.verify("orders", 0, true);
+    assertThat(page.unknown()).hasSize(2);
+    assertThat(page.advice()).contains("have 5 messages", "archive export orders --from");
+  }
+
+  @Test
+  void aShorterRetentionHidesMessagesAtOnceAndDeletesThemAWeekLater() {
+    archive.archive(ORDERS, 3);
+    archive.rules.put("orders", new TopicRule(Optional.of(LOCAL_AGE), false));
+    archive.pass(MAX_WAIT);
+    assertThat(archive.readAll(ORDERS)).isEmpty();
+    assertThat(archive.objects()).hasSize(1);
+    archive.pass(ArchiveOptions.DELETION_DELAY);
+    assertThat(archive.objects()).isEmpty();
+  }
+
+  @Test
+  void moreThanTwoThousandTopicsAreReported() {
+    IntStream.range(0, 2000).forEach(it -> archive.append(new QueueId("t" + it, 0), 1));
+    archive.pass(Duration.ZERO);
+    assertThat(archive.problems()).isEmpty();
+    archive.append(ORDERS, 1);
+    archive.pass(Duration.ZERO);
+    assertThat(archive.problems()).containsExactly(Kind.TOO_MANY_TOPICS);
+  }
+
+  @Test
+  void aLowerMaxAgeNeedsAConfirmation() {
+    List<Message> sent = archive.archive(ORDERS, 1);
+    MaxAgeRow.update(archive.engine, Duration.ofDays(400), false);
+    assertThatThrownBy(() -> archive.restart("*")).hasMessageContaining("fell from 400d to 90d");
+    MaxAgeRow.update(archive.engine, MAX_AGE, true);
+    archive.restart("*");
+    assertThat(archive.readAll(ORDERS)).isEqualTo(sent);
   }
 
   /** Returns the lost messages, whose offsets and times lie within one block of the new history. */

@@ -1,5 +1,6 @@
 package io.escrowmq.archive;
 
+import static io.escrowmq.archive.ArchiveFixture.LOCAL_AGE;
 import static io.escrowmq.archive.ArchiveFixture.MAX_WAIT;
 import static io.escrowmq.archive.ArchiveFixture.ORDERS;
 import static io.escrowmq.archive.ArchiveFixture.ORDERS_1;
@@ -15,14 +16,18 @@ import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.StorageHealth;
+import io.escrowmq.spi.storage.testkit.SampleMessages;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
@@ -140,7 +145,10 @@ final class ArchivedStorageTest {
     archive.archive(ORDERS, 3);
 
     assertThat(bucket.objects).isEmpty();
-    assertReadFails("is missing");
+    assertReadFails("is not this store's archive");
+    assertThat(archive.problems()).doesNotContain(Kind.DAMAGED);
+    assertThatThrownBy(archive.storage.admin()::requireOwner)
+        .hasMessageContaining("is not this store's archive");
     StorageHealth health = archive.storage.maintenance().health();
     assertThat(health.state()).isEqualTo(StorageHealth.State.DEGRADED);
     assertThat(health.reason()).contains("is not this store's archive");
@@ -211,6 +219,62 @@ final class ArchivedStorageTest {
     bucket.flipByte(archive.objects().getFirst());
     assertThat(SearchResult.export(bucket).damage()).hasSize(2);
     assertThat(SearchResult.export(bucket).messages()).hasSize(3);
+  }
+
+  @Test
+  void twoUploadsRunAtOnceAndAreNotUnknownMeanwhile() {
+    archive.pass(Duration.ZERO);
+    archive.append(ORDERS, 1);
+    archive.append(new QueueId("refunds", 0), 1);
+    List<String> unknown = new CopyOnWriteArrayList<>();
+    bucket.afterPut =
+        _ -> {
+          await().atMost(Duration.ofMinutes(1)).until(() -> archive.objects().size() == 2);
+          unknown.addAll(archive.storage.admin().verify("orders", 0, false).unknown());
+        };
+    archive.pass(MAX_WAIT);
+    assertThat(archive.storage.admin().topics())
+        .map(ArchivedTopic::messages)
+        .containsExactly(1L, 1L);
+    assertThat(unknown).isEmpty();
+  }
+
+  @Test
+  void theObjectAfterAFailedUploadIsDiscarded() {
+    archive.pass(Duration.ZERO);
+    byte[] body = new byte[600_000];
+    new Random(1).nextBytes(body);
+    IntStream.range(0, 6)
+        .forEach(_ ->
+            archive.write(
+                new Mutation.Append(
+                    ORDERS, SampleMessages.builder(ORDERS, "").body(body).build())));
+    List<Message> sent = archive.readAll(ORDERS);
+    bucket.afterPut =
+        name -> {
+          bucket.flipByte(name);
+          bucket.afterPut = _ -> {};
+        };
+    archive.pass(LOCAL_AGE);
+    assertThat(archive.objects()).hasSize(1);
+    archive.pass(LOCAL_AGE);
+    assertThat(archive.objects()).hasSize(4);
+    assertThat(archive.engine.log().bounds(ORDERS).size()).isZero();
+    assertThat(archive.readAll(ORDERS)).isEqualTo(sent);
+  }
+
+  @Test
+  void aMissingObjectNamesTheTimeThatSkipsIt() {
+    List<Message> lost = archive.archive(ORDERS, 3);
+    archive.archive(ORDERS, 2);
+    bucket.objects.remove(archive.objects().getFirst());
+    long afterMs = lost.getLast().storeTimeMs() + 1;
+    assertReadFails("stored from " + Instant.ofEpochMilli(lost.getFirst().storeTimeMs()));
+    assertThat(archive.storage.admin().problems().getFirst().remedy())
+        .contains("orders --at " + Instant.ofEpochMilli(afterMs));
+    assertThat(archive.storage.log().offsetAt(ORDERS, afterMs)).isEqualTo(3);
+    assertThat(archive.storage.archive().estimatedStoreMs(ORDERS, 2))
+        .hasValue(lost.getFirst().storeTimeMs());
   }
 
   /** Trims, restarts and faults at any step; the expected messages are a list for each queue. */

@@ -105,7 +105,14 @@ final class S3BucketTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"500,InternalError", "503,SlowDown", "400,RequestTimeout", "409,OperationAborted"})
+  @CsvSource({
+    "500,InternalError",
+    "503,SlowDown",
+    "400,RequestTimeout",
+    "409,OperationAborted",
+    "400,BadDigest",
+    "503,ServiceUnavailable"
+  })
   void transientErrorsAreRetried(int status, String code) throws Exception {
     reply(status, "<Error><Code>" + code + "</Code></Error>");
     reply(206, "abc");
@@ -119,6 +126,11 @@ final class S3BucketTest {
     "301,PermanentRedirect,UNAVAILABLE,region",
     "404,NoSuchBucket,UNAVAILABLE,Create the bucket",
     "403,InvalidObjectState,UNAVAILABLE,lifecycle",
+    "307,TemporaryRedirect,UNAVAILABLE,region",
+    "400,AuthorizationHeaderMalformed,UNAVAILABLE,region",
+    "403,InvalidAccessKeyId,UNAVAILABLE,access-key",
+    "403,AccessDenied,UNAVAILABLE,s3:ListBucket",
+    "404,NoSuchVersion,DAMAGED,Put the object back",
     "404,NoSuchKey,DAMAGED,Put the object back",
     "416,InvalidRange,DAMAGED,Put the object back"
   })
@@ -163,6 +175,40 @@ final class S3BucketTest {
         .isEqualTo("2034-01-01T00:00:01Z");
     bucket.delete(stored);
     assertThat(requests.getLast()).isEqualTo("DELETE /bucket/p/a/b?versionId=v%2B1");
+  }
+
+  @Test
+  void versionsAreOrderedByTimeWhateverTheServersOrder() throws Exception {
+    String version =
+        "<Version><Key>p/a/b</Key><VersionId>%s</VersionId><Size>9</Size><LastModified>%s-01-01T00:00:00.000Z</LastModified></Version>";
+    reply(
+        200,
+        "<R><IsTruncated>false</IsTruncated>"
+            + version.formatted("old", 2027)
+            + version.formatted("new", 2028)
+            + "</R>");
+    assertThat(bucket(true).list("a/")).map(StoredObject::versionId).containsExactly("new", "old");
+  }
+
+  @Test
+  void foldersAreTheCommonPrefixesOfAllPages() throws Exception {
+    reply(
+        200,
+        "<R><IsTruncated>true</IsTruncated><NextKeyMarker>k</NextKeyMarker><CommonPrefixes><Prefix>p/a/b/</Prefix></CommonPrefixes></R>");
+    reply(
+        200,
+        "<R><IsTruncated>false</IsTruncated><CommonPrefixes><Prefix>p/a/c/</Prefix></CommonPrefixes></R>");
+    assertThat(bucket(true).folders("a/")).containsExactly("a/b/", "a/c/");
+    assertThat(requests.getLast())
+        .contains("delimiter=%2F", "key-marker=k")
+        .doesNotContain("version-id-marker");
+  }
+
+  @Test
+  void aRepeatedDeletionSucceeds() throws Exception {
+    reply(404, "<Error><Code>NoSuchVersion</Code></Error>");
+    bucket(true).delete(OBJECT);
+    assertThat(requests).containsExactly("DELETE /bucket/p/a/b");
   }
 
   /** Parses addresses only; no request is sent. */

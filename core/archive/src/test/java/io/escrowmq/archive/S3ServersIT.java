@@ -9,6 +9,7 @@ import io.escrowmq.archive.bucket.ArchiveException;
 import io.escrowmq.archive.bucket.Bucket;
 import io.escrowmq.archive.bucket.ObjectLock;
 import io.escrowmq.archive.bucket.StoredObject;
+import io.escrowmq.archive.format.ObjectName;
 import io.escrowmq.archive.offline.BucketCheck;
 import io.escrowmq.archive.s3.S3Bucket;
 import io.escrowmq.archive.s3.S3Server;
@@ -96,6 +97,8 @@ final class S3ServersIT {
     VerificationPage verified = storage.admin().verify("orders", 0, false);
     assertThat(verified.objects()).isEqualTo(sent.size());
     assertThat(verified.damaged()).isEmpty();
+    String topics = ObjectName.topicsFolder(storage.admin().archiveId());
+    assertThat(bucket.folders(topics)).containsExactly(topics + "orders/");
   }
 
   private static List<String> check(Bucket bucket, ObjectLock.Mode lock) {

@@ -235,6 +235,11 @@ public final class MessageBroker implements BrokerServices, AutoCloseable {
     return components.core.topicManager();
   }
 
+  /** Returns the broker's view of the store, from which an archive uploads old messages. */
+  public BlockStorage blocks() {
+    return components.core.storage();
+  }
+
   @Override
   public SendServices sending() {
     return sending;

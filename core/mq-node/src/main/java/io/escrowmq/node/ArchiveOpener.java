@@ -3,17 +3,21 @@ package io.escrowmq.node;
 import io.escrowmq.archive.ArchivedStorage;
 import io.escrowmq.archive.TopicRule;
 import io.escrowmq.archive.catalog.ArchiveCatalog;
+import io.escrowmq.broker.MessageBroker;
+import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.broker.topics.TopicAttributes;
 import io.escrowmq.spi.protocol.TopicConfig;
-import io.escrowmq.spi.protocol.TopicServices;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.tx.RandomBytesSource;
 import java.nio.ByteBuffer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Puts the archive between a node's engine and its broker. */
 record ArchiveOpener(NodeSettings settings, TimeSource time) {
+  private static final Logger LOG = LoggerFactory.getLogger(ArchiveOpener.class);
 
   /** Returns the store for the broker: the engine itself if the node has no archive. */
   Storage open(Storage engine) {
@@ -42,10 +46,20 @@ record ArchiveOpener(NodeSettings settings, TimeSource time) {
   }
 
   /** Starts the uploads, once the broker knows the topics' attributes. */
-  static void start(Storage storage, TopicServices topics) {
+  void start(Storage storage, MessageBroker broker) {
     if (storage instanceof ArchivedStorage archived) {
+      settings.archive().orElseThrow().topics().patterns().stream()
+          .map(it -> it.replace("!", ""))
+          .filter(it ->
+              !it.endsWith("*")
+                  && !it.equals(TopicNames.TRACE)
+                  && broker.topics().configured(it).isEmpty())
+          .forEach(
+              it -> LOG.warn("escrowmq.archive.topics names {}, but no such topic exists yet", it));
       archived.start(
-          topic -> topics.route(topic).map(ArchiveOpener::ruleOf).orElse(TopicRule.DEFAULT));
+          topic ->
+              broker.topics().route(topic).map(ArchiveOpener::ruleOf).orElse(TopicRule.DEFAULT),
+          broker.blocks()::withArchivableBlocks);
     }
   }
 

@@ -109,7 +109,7 @@ final class NodeBootstrap {
       }
       broker.startIntakes();
       LinkRunner.startAll(settings.site(), broker, context.time());
-      ArchiveOpener.start(storage, broker.topics());
+      new ArchiveOpener(settings, context.time()).start(storage, broker);
       complete = true;
       return new EscrowNode(settings, context.time(), storage, broker, running);
     } catch (ServiceConfigurationError e) {

@@ -1,12 +1,10 @@
 package io.escrowmq.server.metrics;
 
-import io.escrowmq.server.overview.ArchiveFallback;
 import io.escrowmq.server.streams.BrokerStreamSnapshot;
 import io.escrowmq.server.streams.StreamDetails;
 import io.escrowmq.server.streams.StreamSummary;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.prometheus.metrics.model.snapshots.Labels;
-import java.util.List;
 import java.util.Objects;
 
 /**
@@ -19,9 +17,7 @@ final class StreamApplicationMetrics {
   private StreamApplicationMetrics() {}
 
   static void add(BrokerServices broker, long nowMs, GaugeCollector gaugeCollector) {
-    for (BrokerStreamSnapshot part :
-        ArchiveFallback.orElse(
-            () -> BrokerStreamSnapshot.all(broker, nowMs), List.<BrokerStreamSnapshot>of())) {
+    for (BrokerStreamSnapshot part : BrokerStreamSnapshot.all(broker, nowMs)) {
       StreamSummary it = part.summary();
       StreamDetails.Share share = part.share();
       Labels labels = Labels.of("stream", it.name(), "broker", share.broker());

@@ -4,6 +4,7 @@ import io.escrowmq.archive.bucket.ArchiveException;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.storage.StorageException;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -16,15 +17,16 @@ public final class ArchiveFallback {
   private ArchiveFallback() {}
 
   /** Returns the query's result, or the fallback if the archive made the query fail. */
-  public static <T> T orElse(Supplier<T> query, T fallback) {
+  public static <T> T orElse(Supplier<T> query, Function<ArchiveException, T> fallback) {
     try {
       return query.get();
     } catch (BrokerException | StorageException e) {
-      if (Stream.<Throwable>iterate(e, Objects::nonNull, Throwable::getCause)
-          .anyMatch(ArchiveException.class::isInstance)) {
-        return fallback;
-      }
-      throw e;
+      return Stream.<Throwable>iterate(e, Objects::nonNull, Throwable::getCause)
+          .filter(ArchiveException.class::isInstance)
+          .map(ArchiveException.class::cast)
+          .findFirst()
+          .map(fallback)
+          .orElseThrow(() -> e);
     }
   }
 }

@@ -12,6 +12,7 @@ record ArchiveInspection(BrokerInspection inspection) {
           case UNREACHABLE -> Finding.Code.ARCHIVE_UNREACHABLE;
           case DAMAGED -> Finding.Code.ARCHIVE_DAMAGED;
           case BEHIND -> Finding.Code.ARCHIVE_BEHIND;
+          case TOO_MANY_TOPICS -> Finding.Code.ARCHIVE_TOO_MANY_TOPICS;
         };
     inspection.add(
         code,

@@ -85,8 +85,7 @@ public final class BrokerInspection {
     losses.rewinds(statistics);
     long transactions = inspection.transactions(statistics);
     inspection.sagas(statistics);
-    List<BrokerStreamSnapshot> applications =
-        ArchiveFallback.orElse(() -> BrokerStreamSnapshot.all(broker, nowMs), List.of());
+    List<BrokerStreamSnapshot> applications = BrokerStreamSnapshot.all(broker, nowMs);
     long streams = inspection.streams(applications);
     long groups =
         inspection.groups(

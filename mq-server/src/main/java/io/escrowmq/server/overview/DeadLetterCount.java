@@ -48,7 +48,7 @@ public record DeadLetterCount(String group, long all, long lastDay, long sinceMs
             Math.max(
                 bounds.min(),
                 ArchiveFallback.orElse(
-                    () -> broker.offsets().offsetAt(queue, nowMs - DAY_MS, false), 0L));
+                    () -> broker.offsets().offsetAt(queue, nowMs - DAY_MS, false), _ -> 0L));
         Open open = desk.open(queue, first, bounds.max());
         all += open.count();
         if (first > bounds.min()) {

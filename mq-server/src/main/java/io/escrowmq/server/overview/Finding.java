@@ -55,6 +55,8 @@ public record Finding(
     ARCHIVE_DAMAGED(Severity.ACT),
     /** Messages have waited for their upload for more than twice the configured time. */
     ARCHIVE_BEHIND(Severity.ACT),
+    /** More archived topics have messages than a broker supports. */
+    ARCHIVE_TOO_MANY_TOPICS(Severity.ACT),
     /** A port's certificate expires soon, or a changed certificate cannot be used. */
     CERTIFICATE(Severity.ACT),
     /** The store has users' secrets that are not encrypted. */

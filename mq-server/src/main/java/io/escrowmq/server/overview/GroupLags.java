@@ -1,5 +1,6 @@
 package io.escrowmq.server.overview;
 
+import io.escrowmq.archive.bucket.ArchiveException;
 import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.GroupProgress;
@@ -254,10 +255,12 @@ public final class GroupLags {
    */
   public static OptionalLong storedAtMs(BrokerServices broker, QueueId queue, long offset) {
     long first = Math.max(offset, broker.offsets().bounds(queue).min());
-    return ArchiveFallback.orElse(() -> broker.offsets().look(queue, first, 1), List.<Message>of())
-        .stream()
-        .mapToLong(Message::storeTimeMs)
-        .findFirst();
+    return ArchiveFallback.orElse(
+        () ->
+            broker.offsets().look(queue, first, 1).stream()
+                .mapToLong(Message::storeTimeMs)
+                .findFirst(),
+        ArchiveException::estimatedStoreMs);
   }
 
   /** Returns empty bounds for a deleted topic or queue, because offsets can outlive both. */

@@ -6,6 +6,7 @@ import io.escrowmq.node.EscrowCluster;
 import io.escrowmq.node.RunningServer;
 import io.escrowmq.server.NodeLifecycle;
 import io.escrowmq.spi.protocol.BrokerServices;
+import io.escrowmq.spi.storage.ArchiveTier;
 import jakarta.servlet.http.HttpServletRequest;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -53,6 +54,11 @@ public record BrokerResolver(
   /** Returns the archive of the current request's broker; empty if the server has no archive. */
   public Optional<ArchiveAdmin> archive() {
     return Optional.ofNullable(lifecycle.require().archives().get(broker().identity().name()));
+  }
+
+  /** Returns the retention rules of the current broker's archive. */
+  public ArchiveTier archiveTier() {
+    return archive().map(ArchiveAdmin::tier).orElse(ArchiveTier.NONE);
   }
 
   /** Returns all brokers on this server, restricted to the caller's permissions. */

@@ -15,6 +15,7 @@ import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.security.Role;
 import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.RetentionPolicy;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.tx.MultiMessageCoordinator;
 import io.escrowmq.tx.audit.AuditTrail;
@@ -51,7 +52,7 @@ final class TopicController {
   private final Set<String> systemTopics;
 
   private final int defaultQueues;
-  private final TopicRetentionAdmin retention;
+  private final RetentionPolicy storeRetention;
   private final TimeSource time = TimeSource.system();
 
   TopicController(BrokerResolver brokerResolver, EscrowSettings settings) {
@@ -63,7 +64,12 @@ final class TopicController {
             TopicNames.TRACE,
             TopicNames.replyOf(settings.cluster().name()));
     this.defaultQueues = settings.topics().defaultQueues();
-    this.retention = TopicRetentionAdmin.of(settings);
+    this.storeRetention =
+        new RetentionPolicy(settings.storage().retention().maxAge(), Long.MAX_VALUE);
+  }
+
+  private TopicRetentionAdmin retention() {
+    return new TopicRetentionAdmin(storeRetention, brokerResolver.archiveTier());
   }
 
   /** The resulting topic, or the result of a preview. */
@@ -109,7 +115,7 @@ final class TopicController {
         topic.writable(),
         topic.ordered(),
         topic.attributes(),
-        retention.view(topic),
+        retention().view(topic),
         note,
         messages,
         consumerGroups);
@@ -377,8 +383,8 @@ final class TopicController {
   private void requireConfirmation(
       TopicConfig before, TopicConfig after, TopicWish request, ChangeOptions options) {
     if (!Boolean.TRUE.equals(options.confirm())
-        && retention.needsConfirmation(before, after)
-        && (request.retention() != null || retention.dropsLongRetention(before, after))) {
+        && retention().needsConfirmation(before, after)
+        && (request.retention() != null || retention().dropsLongRetention(before, after))) {
       throw MessageLossGuard.unconfirmedRetention(before.name());
     }
   }
@@ -391,9 +397,9 @@ final class TopicController {
             after.readQueues(),
             note != null
                 ? note
-                : before.flatMap(it -> retention.conversionWarning(it, after)).orElse(null));
+                : before.flatMap(it -> retention().conversionWarning(it, after)).orElse(null));
     return before
-        .flatMap(it -> retention.preview(report(), it, after))
+        .flatMap(it -> retention().preview(report(), it, after))
         .map(hidden::plus)
         .orElse(hidden);
   }

@@ -1,11 +1,9 @@
 package io.escrowmq.server.retention;
 
-import io.escrowmq.archive.ArchiveOptions;
 import io.escrowmq.broker.topics.CleanupPolicy;
-import io.escrowmq.server.settings.ArchiveOptionsFactory;
-import io.escrowmq.server.settings.EscrowSettings;
 import io.escrowmq.spi.protocol.RetentionReport;
 import io.escrowmq.spi.protocol.TopicConfig;
+import io.escrowmq.spi.storage.ArchiveTier;
 import io.escrowmq.spi.storage.RetentionPolicy;
 import java.util.Optional;
 
@@ -15,13 +13,7 @@ import java.util.Optional;
  * @param store the retention of topics without their own
  * @param archive replaces that retention for the topics that it selects
  */
-public record TopicRetentionAdmin(RetentionPolicy store, Optional<ArchiveOptions> archive) {
-
-  public static TopicRetentionAdmin of(EscrowSettings settings) {
-    return new TopicRetentionAdmin(
-        new RetentionPolicy(settings.storage().retention().maxAge(), Long.MAX_VALUE),
-        ArchiveOptionsFactory.from(settings));
-  }
+public record TopicRetentionAdmin(RetentionPolicy store, ArchiveTier archive) {
 
   /** Returns the retention that applies to the topic. */
   public RetentionView view(TopicConfig topic) {
@@ -72,9 +64,6 @@ public record TopicRetentionAdmin(RetentionPolicy store, Optional<ArchiveOptions
   }
 
   private RetentionPolicy defaultPolicy(TopicConfig topic) {
-    return archive
-        .filter(it -> it.topics().selects(topic.name()))
-        .map(it -> new RetentionPolicy(it.maxAge(), Long.MAX_VALUE))
-        .orElse(store);
+    return archive.defaultPolicy(topic.name(), store);
   }
 }

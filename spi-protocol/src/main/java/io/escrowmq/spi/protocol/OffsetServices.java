@@ -10,6 +10,11 @@ import java.util.OptionalLong;
 
 /** Consumer offsets, queue bounds and message lookups. Blocking. */
 public interface OffsetServices {
+  /**
+   * The time for which {@link #offsetAt} returns the first offset that can be read without an
+   * archive.
+   */
+  long OLDEST_LOCAL = Long.MIN_VALUE;
 
   /**
    * Returns the group's committed offset for a queue. Returns empty if there is none and the client

@@ -2,6 +2,7 @@ package io.escrowmq.spi.storage;
 
 import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * Describes the messages that a store keeps in object storage, beyond its engine's retention.
@@ -31,6 +32,14 @@ public interface ArchiveTier {
 
   /** Returns the offset from which reads of a queue need no object storage. */
   long localStartOffset(QueueId queue);
+
+  /**
+   * Returns a lower bound of an archived message's store time, without a request to object storage.
+   * Empty if the engine has the message, or if the archive does not. Reads the store.
+   */
+  default OptionalLong estimatedStoreMs(QueueId queue, long offset) {
+    return OptionalLong.empty();
+  }
 
   /**
    * Returns the policy of a topic without a retention of its own: the archive's, or the store's.

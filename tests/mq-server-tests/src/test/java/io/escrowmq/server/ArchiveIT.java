@@ -50,6 +50,8 @@ final class ArchiveIT {
     assertThat(offline("archive", "export", "payments", "--to", "2001-01-01"))
         .contains("messages: 0");
     assertThat(offline("archive", "export", "mistyped")).startsWith("3");
+    assertThat(offline("archive", "find", "payments", "--key", Character.toString(0xFFFD)))
+        .contains("LC_ALL");
     assertThat(offline("archive", "backups")).contains("nightly");
     assertThat(
             offline("restore", "--from-archive", "--to", "commitlog:" + directory.resolve("new")))
@@ -59,6 +61,7 @@ final class ArchiveIT {
       assertThat(server.get("/api/v1/overview").body())
           .contains("ARCHIVE_NOT_TAKEN")
           .doesNotContain("STORE_DEGRADED");
+      destructiveRequestsAreRefused(server);
       assertThat(mq(server, "backup --to-archive")).contains("archive take");
       assertThat(mq(server, "archive take --yes")).startsWith("0");
       monitoringSurvivesAnOutage(server);
@@ -68,6 +71,8 @@ final class ArchiveIT {
           .untilAsserted(() -> assertAllReadable(server));
       assertThat(mq(server, "archive drop payments --yes")).startsWith("0");
       assertThat(server.node().broker().offsets().bounds(QUEUE).min()).isPositive();
+      assertThat(mq(server, "archive drop other --yes")).startsWith("0");
+      assertThat(server.get("/api/v1/topics/other").body()).contains("\"maxAge\":\"3d\"");
       assertThat(server.get("/api/v1/audit").body()).contains("archive.take", "archive.drop");
     }
   }
@@ -103,6 +108,17 @@ final class ArchiveIT {
       assertThat(mq(server, "archive verify")).startsWith("0").contains("objects: 2,");
       assertThat(mq(server, "archive drop payments --yes")).startsWith("0");
     }
+  }
+
+  private static void destructiveRequestsAreRefused(RunningServer server) throws Exception {
+
+    assertThat(
+            server
+                .request("DELETE", "/api/v1/archive/topics/payments/unknown-objects", "")
+                .statusCode())
+        .isEqualTo(409);
+    assertThat(mq(server, "topic update payments --compact --yes"))
+        .contains("cannot become compacted", "archive drop payments");
   }
 
   private static void awaitStatus(RunningServer server, String pattern) {
@@ -142,6 +158,9 @@ final class ArchiveIT {
     awaitStatus(server, "payments +600 .* 2557d");
     assertThat(offsets.bounds(QUEUE)).isEqualTo(new QueueBounds(0, MESSAGES));
     assertThat(server.node().statistics()).containsEntry("broker-block-messages", 0L);
+    assertThat(offsets.offsetAt(QUEUE, OffsetServices.OLDEST_LOCAL, false)).isPositive();
+    assertThat(server.get("/api/v1/messages?topic=payments&key=t-0").body())
+        .contains("\"messages\":[]", "archive find");
   }
 
   private void monitoringSurvivesAnOutage(RunningServer server) throws Exception {
@@ -156,15 +175,18 @@ final class ArchiveIT {
                 .allMatch(it -> it.path("pendingMessages").asLong() == 0));
     Path away = Files.move(directory.resolve("bucket"), directory.resolve("away"));
     server.node().broker().offsets().commit("billing", QUEUE, 400);
+    assertThat(mq(server, "backup --to-archive")).contains("is not this store's archive");
+    Files.move(away, directory.resolve("bucket"));
+    Files.move(directory.resolve("bucket/messages"), away);
     assertThat(mq(server, "archive verify payments")).startsWith("1").contains("is missing");
-    assertThat(mq(server, "message send other during-the-outage")).startsWith("0");
+
     assertThat(server.get("/api/v1/overview").body())
         .contains("ARCHIVE_DAMAGED")
         .doesNotContain("UNREAD_DELETED");
-    assertThat(server.get("/api/v1/groups/billing").statusCode()).isEqualTo(200);
+    assertThat(server.get("/api/v1/groups/billing").body()).containsPattern("\"lagMs\":[1-9]");
     assertThat(server.get("/actuator/prometheus").body())
         .contains("# HELP escrowmq_storage_archive_damaged Above 0");
-    Files.move(away, directory.resolve("bucket"));
+    Files.move(away, directory.resolve("bucket/messages"));
   }
 
   private RunningServer start(String name) {

@@ -75,7 +75,7 @@ final class MessageCommand extends ParentCommand {
         : new CliException(
             ExitCode.NOT_FOUND,
             "no visible message has the key " + key,
-            "It may be undecided, delayed, expired, or in another topic.");
+            "It may be undecided, delayed, expired, or in another topic. If the server has an archive, try './mq archive find'.");
   }
 
   static final class BrowseOptions {

@@ -93,7 +93,9 @@ final class RestoreCommand implements Callable<Integer> {
             restored.takenAt(),
             StoreOption.advice(target, to)
                 + (fromArchive
-                    ? OwnCommand.in("; if it replaces the original, then run './mq archive take'")
+                    ? OwnCommand.in(
+                        "; if it replaces the original, then run './mq archive take'."
+                            + " Consumers do not get the messages that were archived after the backup; './mq archive verify' counts them")
                     : ""));
     return ExitCode.OK;
   }

@@ -239,7 +239,7 @@ public final class MemoryBroker implements StreamRequests {
             application = Optional.of(StoreDeletion.completed(row));
             it.startsMs()
                 .forEach((topic, startMs) -> {
-                  if (!known.contains(topic)) {
+                  if (!known.contains(topic) && startMs != Open.Definition.OLDEST_LOCAL) {
                     start(topic, startMs);
                   }
                 });

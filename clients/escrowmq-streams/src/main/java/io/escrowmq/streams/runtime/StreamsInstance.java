@@ -19,6 +19,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -309,7 +310,8 @@ public final class StreamsInstance {
    */
   private Map<String, Long> startsMs(ContactedBroker contactedBroker, Layout proposed) {
     Open.Answer answer = contactedBroker.answer();
-    if (settings.time().startMs().isEmpty() || !proposed.homes().contains(answer.broker())) {
+    OptionalLong startMs = settings.time().startMs();
+    if ((startMs.isEmpty() && answer.format() < 3) || !proposed.homes().contains(answer.broker())) {
       return Map.of();
     }
     if (answer.format() < 2) {
@@ -319,7 +321,7 @@ public final class StreamsInstance {
     }
     return compiledTopology.sources().keySet().stream()
         .filter(it -> !requireNonNull(compiledTopology.sources().get(it)).fromOldest())
-        .collect(Collectors.toMap(it -> it, it -> settings.time().startMs().getAsLong()));
+        .collect(Collectors.toMap(it -> it, it -> startMs.orElse(Open.Definition.OLDEST_LOCAL)));
   }
 
   private StreamRejectedException missingState(String broker) {

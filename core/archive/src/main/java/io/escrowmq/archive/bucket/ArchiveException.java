@@ -1,6 +1,8 @@
 package io.escrowmq.archive.bucket;
 
 import io.escrowmq.spi.storage.OwnCommand;
+import java.time.Instant;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /** A failure of the archive or its bucket, with the action that an operator should take. */
@@ -10,6 +12,7 @@ public final class ArchiveException extends RuntimeException {
 
   private final Reason reason;
   private final String remedy;
+  private @Nullable Long estimatedStoreMs;
 
   /** The category of a failure. */
   public enum Reason {
@@ -45,6 +48,36 @@ public final class ArchiveException extends RuntimeException {
 
   public static ArchiveException refused(String message, String remedy) {
     return new ArchiveException(Reason.REFUSED, message, remedy, null);
+  }
+
+  /**
+   * Returns a copy of a damage that names the object's store times, and the command that skips
+   * them.
+   */
+  public ArchiveException withContents(String topic, long firstStoreMs, long lastStoreMs) {
+    return new ArchiveException(
+        reason,
+        "%s; its messages were stored from %s to %s"
+            .formatted(
+                getMessage(),
+                Instant.ofEpochMilli(firstStoreMs),
+                Instant.ofEpochMilli(lastStoreMs)),
+        ("Put the object back from a replica of the bucket, or skip all messages up to its end with"
+                + " './mq group reset GROUP %s --at %s'. './mq archive verify' lists all damaged objects.")
+            .formatted(topic, Instant.ofEpochMilli(lastStoreMs + 1)),
+        this);
+  }
+
+  /** Returns a copy for the failed read of a message that was stored at about this time. */
+  public ArchiveException withEstimatedStoreMs(OptionalLong storeMs) {
+    ArchiveException copy = new ArchiveException(reason, getMessage(), remedy, this);
+    storeMs.ifPresent(it -> copy.estimatedStoreMs = it);
+    return copy;
+  }
+
+  /** Returns a lower bound of the unreadable message's store time, for the lag of its consumers. */
+  public OptionalLong estimatedStoreMs() {
+    return estimatedStoreMs == null ? OptionalLong.empty() : OptionalLong.of(estimatedStoreMs);
   }
 
   public Reason reason() {

@@ -26,6 +26,18 @@ public interface Bucket extends AutoCloseable {
    */
   List<StoredObject> list(String folder);
 
+  /**
+   * Lists the folders with objects directly below a folder, each with its full name and a final
+   * slash.
+   */
+  default List<String> folders(String parent) {
+    return list(parent).stream()
+        .map(it -> it.name().substring(0, it.name().indexOf('/', parent.length()) + 1))
+        .filter(it -> !it.isEmpty())
+        .distinct()
+        .toList();
+  }
+
   /** Aborts the requests in flight. */
   @Override
   void close();

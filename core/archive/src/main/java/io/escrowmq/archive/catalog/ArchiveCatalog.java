@@ -24,6 +24,8 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The archive's rows in a store. Topic rows are cached, and are published only after their write.
@@ -31,6 +33,7 @@ import java.util.stream.Collectors;
  * Thread-safe.
  */
 public final class ArchiveCatalog {
+  private static final Logger LOG = LoggerFactory.getLogger(ArchiveCatalog.class);
 
   private static final String GUARD_OWNER = "archive";
   private static final int PAGE_ROWS = 256;
@@ -64,6 +67,13 @@ public final class ArchiveCatalog {
                     true));
     ArchiveCatalog catalog = new ArchiveCatalog(engine, store);
     catalog.releaseTopics(selected, "escrowmq.archive.topics excludes them");
+    catalog.topics().stream()
+        .filter(TopicRow::dropped)
+        .forEach(row ->
+            LOG.warn(
+                "topic {} was dropped and is not archived, although escrowmq.archive.topics includes it."
+                    + " To archive it again, start once with the topic excluded",
+                row.topic()));
     if (!isGuarded(engine)) {
       write(engine, List.of(store.put(), RetentionGuard.require(GUARD_OWNER)));
     }

@@ -8,6 +8,8 @@ import io.escrowmq.spi.storage.TableRow;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.LongFunction;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -42,6 +44,24 @@ public record TopicRow(
 
   public long startOffset(int queue) {
     return startOffsets.getOrDefault(queue, 0L);
+  }
+
+  /**
+   * Finds the first object in use that has reached a condition, or else the last object, by binary
+   * search.
+   */
+  public ObjectRow firstObject(LongFunction<ObjectRow> rows, Predicate<ObjectRow> reached) {
+    long low = liveNumber;
+    long high = nextNumber - 1;
+    while (low < high) {
+      long middle = (low + high) >>> 1;
+      if (reached.test(rows.apply(middle))) {
+        high = middle;
+      } else {
+        low = middle + 1;
+      }
+    }
+    return rows.apply(high);
   }
 
   /** Returns the row after an upload. */

@@ -18,7 +18,7 @@ final class KeyTable {
   static final int BLOCK_BITS = 16;
   static final int BLOCK_MASK = (1 << BLOCK_BITS) - 1;
 
-  private final MessageDigest sha256 = Checksums.digest("SHA-256");
+  private final MessageDigest sha256 = ObjectChecksums.digest("SHA-256");
   private final LongStream.Builder entries = LongStream.builder();
   private long sizeBytes;
 
@@ -64,7 +64,7 @@ final class KeyTable {
               sorted.getLong(from + length - Long.BYTES) >> BLOCK_BITS,
               position + from,
               length / Long.BYTES,
-              Checksums.crc32c(table, from, length)));
+              ObjectChecksums.crc32c(table, from, length)));
     }
     return pages;
   }

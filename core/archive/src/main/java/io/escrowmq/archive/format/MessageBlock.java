@@ -1,5 +1,6 @@
 package io.escrowmq.archive.format;
 
+import io.escrowmq.codec.ZlibCodec;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageFormat;
 import io.escrowmq.spi.storage.ReadLimits;
@@ -15,7 +16,7 @@ public record MessageBlock(BlockEntry entry, List<Message> records) {
 
   /** Verifies and decodes the block that starts at {@code from}. */
   static MessageBlock decode(BlockEntry entry, byte[] bytes, int from) {
-    if (Checksums.crc32c(bytes, from, entry.storedBytes()) != entry.crc()) {
+    if (ObjectChecksums.crc32c(bytes, from, entry.storedBytes()) != entry.crc()) {
       throw new IllegalArgumentException(
           "the block with the offsets %s to %s of queue %s does not match its checksum"
               .formatted(entry.firstOffset(), entry.endOffset() - 1, entry.queue()));

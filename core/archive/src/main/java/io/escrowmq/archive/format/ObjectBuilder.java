@@ -1,5 +1,6 @@
 package io.escrowmq.archive.format;
 
+import io.escrowmq.codec.ZlibCodec;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Message;
 import java.nio.ByteBuffer;
@@ -49,7 +50,7 @@ public final class ObjectBuilder {
             0,
             stored.length,
             plain.capacity(),
-            Checksums.crc32c(stored, 0, stored.length));
+            ObjectChecksums.crc32c(stored, 0, stored.length));
     blocks.add(block);
     contents.add(stored);
     storedBytes += stored.length;
@@ -57,9 +58,14 @@ public final class ObjectBuilder {
     return block;
   }
 
+  /** Returns the size of the object without its index. */
+  public long sizeBytes() {
+    return storedBytes + keys.sizeBytes();
+  }
+
   /** Returns the size that counts against the target size of an object. */
   public long countedBytes() {
-    return Math.max(storedBytes + keys.sizeBytes(), plainBytes / MAX_COUNTED_RATIO);
+    return Math.max(sizeBytes(), plainBytes / MAX_COUNTED_RATIO);
   }
 
   public boolean isFull(long targetBytes) {

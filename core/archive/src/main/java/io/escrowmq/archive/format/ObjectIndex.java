@@ -55,7 +55,7 @@ public record ObjectIndex(
     byte[] index = out.list(blocks, BlockEntry::write).list(keyPages, KeyPage::write).toArray();
     return out.int64(position)
         .int32(index.length)
-        .int32(Checksums.crc32c(index, 0, index.length))
+        .int32(ObjectChecksums.crc32c(index, 0, index.length))
         .int32(VERSION)
         .int32(MAGIC)
         .toArray();
@@ -82,7 +82,7 @@ public record ObjectIndex(
   /** Decodes the last bytes of an object, in which the index starts at {@code from}. */
   static ObjectIndex decode(byte[] tail, int from) {
     int end = tail.length - FOOTER_BYTES;
-    if (Checksums.crc32c(tail, from, end - from)
+    if (ObjectChecksums.crc32c(tail, from, end - from)
         != ByteBuffer.wrap(tail).getInt(end + Long.BYTES + Integer.BYTES)) {
       throw new IllegalArgumentException("the index does not match its checksum");
     }

@@ -34,9 +34,14 @@ public record ObjectName(long number, int generation, int nonce) {
     }
     if (name.length() > MAX_FOLDER_CHARS) {
       name.setLength(MAX_FOLDER_CHARS);
-      name.append(Checksums.sha256(topic.getBytes(UTF_8)));
+      name.append(ObjectChecksums.sha256(topic.getBytes(UTF_8)));
     }
-    return "messages/" + archiveId + "/" + name + "/";
+    return topicsFolder(archiveId) + name + "/";
+  }
+
+  /** Returns the folder that contains the folders of a store's topics. */
+  public static String topicsFolder(String archiveId) {
+    return "messages/" + archiveId + "/";
   }
 
   /** Parses a full name; empty if the archive did not create the name. */

@@ -7,6 +7,7 @@ import io.escrowmq.spi.storage.Bytes;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Supplier;
@@ -35,6 +36,18 @@ public record ObjectReader(Bucket bucket, StoredObject object) {
       throw ArchiveException.damaged(object.name(), "was replaced by another object", null);
     }
     return index;
+  }
+
+  /** Returns empty for a damaged or foreign object. */
+  public Optional<ObjectIndex> indexIfIntact() {
+    try {
+      return Optional.of(index());
+    } catch (ArchiveException e) {
+      if (e.reason() != ArchiveException.Reason.DAMAGED) {
+        throw e;
+      }
+      return Optional.empty();
+    }
   }
 
   private byte[] tail(int length) {
@@ -76,7 +89,7 @@ public record ObjectReader(Bucket bucket, StoredObject object) {
 
   private ByteBuffer keyPage(ObjectIndex.KeyPage page) {
     byte[] bytes = bucket.get(object, page.position(), page.entries() * Long.BYTES);
-    if (Checksums.crc32c(bytes, 0, bytes.length) != page.crc()) {
+    if (ObjectChecksums.crc32c(bytes, 0, bytes.length) != page.crc()) {
       throw ArchiveException.damaged(object.name(), "has a damaged key table", null);
     }
     return ByteBuffer.wrap(bytes);
@@ -84,7 +97,7 @@ public record ObjectReader(Bucket bucket, StoredObject object) {
 
   /** Reads the whole object and returns its digest. */
   public Bytes sha256() {
-    MessageDigest digest = Checksums.digest("SHA-256");
+    MessageDigest digest = ObjectChecksums.digest("SHA-256");
     for (long from = 0; from < object.sizeBytes(); from += DIGEST_RANGE_BYTES) {
       digest.update(
           bucket.get(object, from, (int) Math.min(DIGEST_RANGE_BYTES, object.sizeBytes() - from)));

@@ -1,6 +1,6 @@
 package io.escrowmq.archive.offline;
 
-import io.escrowmq.archive.format.Checksums;
+import io.escrowmq.archive.format.ObjectChecksums;
 import io.escrowmq.codec.ByteReader;
 import io.escrowmq.codec.ByteWriter;
 import io.escrowmq.spi.storage.Bytes;
@@ -35,7 +35,11 @@ record BackupInventory(List<FileEntry> files) {
                             (chunk, to) ->
                                 to.bytes(chunk.sha256().toArray()).number(chunk.sizeBytes())))
             .toArray();
-    return new ByteWriter().number(1).bytes(Checksums.sha256(body).toArray()).raw(body).toArray();
+    return new ByteWriter()
+        .number(1)
+        .bytes(ObjectChecksums.sha256(body).toArray())
+        .raw(body)
+        .toArray();
   }
 
   /** Throws {@link IllegalArgumentException} if the bytes are no valid inventory. */
@@ -43,7 +47,7 @@ record BackupInventory(List<FileEntry> files) {
     ByteReader header = new ByteReader(bytes).version(1);
     Bytes expected = Bytes.wrap(header.bytes());
     byte[] body = header.rest();
-    if (!Checksums.sha256(body).equals(expected)) {
+    if (!ObjectChecksums.sha256(body).equals(expected)) {
       throw new IllegalArgumentException("the inventory does not match its checksum");
     }
     return new BackupInventory(

@@ -5,10 +5,10 @@ import io.escrowmq.archive.bucket.ArchiveException;
 import io.escrowmq.archive.bucket.Bucket;
 import io.escrowmq.archive.bucket.ObjectLock;
 import io.escrowmq.archive.bucket.StoredObject;
-import io.escrowmq.archive.format.Checksums;
-import io.escrowmq.archive.format.ZlibCodec;
+import io.escrowmq.archive.format.ObjectChecksums;
 import io.escrowmq.archive.offline.BackupInventory.Chunk;
 import io.escrowmq.archive.offline.BackupInventory.FileEntry;
+import io.escrowmq.codec.ZlibCodec;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -90,7 +90,7 @@ public record BackupRepository(Bucket bucket) {
     try (InputStream in = Files.newInputStream(file)) {
       byte[] plain = in.readNBytes(BackupInventory.MAX_CHUNK_BYTES);
       while (plain.length > 0) {
-        Chunk chunk = new Chunk(Checksums.sha256(plain), plain.length);
+        Chunk chunk = new Chunk(ObjectChecksums.sha256(plain), plain.length);
         String name = chunkFolder(series) + chunk.sha256();
         if (reusable.add(name)) {
           bucket.putVerified(name, ZlibCodec.compress(plain), ObjectLock.NONE);
@@ -142,7 +142,7 @@ public record BackupRepository(Bucket bucket) {
 
   private static byte[] verified(Chunk chunk, byte[] stored) {
     byte[] plain = ZlibCodec.decompress(ByteBuffer.wrap(stored), chunk.sizeBytes());
-    if (!Checksums.sha256(plain).equals(chunk.sha256())) {
+    if (!ObjectChecksums.sha256(plain).equals(chunk.sha256())) {
       throw new IllegalArgumentException("the chunk does not match its SHA-256");
     }
     return plain;

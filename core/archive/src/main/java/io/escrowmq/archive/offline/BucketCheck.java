@@ -4,7 +4,7 @@ import io.escrowmq.archive.bucket.ArchiveException;
 import io.escrowmq.archive.bucket.Bucket;
 import io.escrowmq.archive.bucket.ObjectLock;
 import io.escrowmq.archive.bucket.StoredObject;
-import io.escrowmq.archive.format.Checksums;
+import io.escrowmq.archive.format.ObjectChecksums;
 import io.escrowmq.spi.storage.TimeSource;
 import java.time.Duration;
 import java.util.Arrays;
@@ -26,7 +26,7 @@ public record BucketCheck(Bucket bucket, ObjectLock.Mode lockMode, TimeSource ti
   public void run(Consumer<String> passed) {
     byte[] content = new byte[PROBE_BYTES];
     new Random(time.nanos()).nextBytes(content);
-    String name = FOLDER + Checksums.sha256(content);
+    String name = FOLDER + ObjectChecksums.sha256(content);
     StoredObject probe = bucket.putVerified(name, content, ObjectLock.NONE);
     passed.accept("upload and read back");
     require(

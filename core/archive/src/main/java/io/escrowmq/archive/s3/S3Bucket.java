@@ -4,11 +4,12 @@ import io.escrowmq.archive.bucket.ArchiveException;
 import io.escrowmq.archive.bucket.Bucket;
 import io.escrowmq.archive.bucket.ObjectLock;
 import io.escrowmq.archive.bucket.StoredObject;
-import io.escrowmq.archive.format.Checksums;
+import io.escrowmq.archive.format.ObjectChecksums;
 import io.escrowmq.archive.s3.S3Transport.S3Request;
 import io.escrowmq.spi.storage.TimeSource;
 import java.net.http.HttpResponse;
 import java.time.Instant;
+import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Comparator;
@@ -16,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import software.amazon.awssdk.http.SdkHttpMethod;
 
 /**
@@ -31,6 +33,8 @@ public final class S3Bucket implements Bucket {
   private final S3Options options;
   private final S3Transport transport;
 
+  private record ListedObject(StoredObject object, Instant modifiedAt) {}
+
   /** Creates the client without contacting the bucket. */
   public S3Bucket(S3Options options, TimeSource time) {
     this.options = options;
@@ -42,7 +46,7 @@ public final class S3Bucket implements Bucket {
     Map<String, String> headers = new HashMap<>();
     headers.put("Content-Type", "application/octet-stream");
     // Object lock requires this header, and some servers ignore the signed SHA-256.
-    headers.put("Content-MD5", Base64.getEncoder().encodeToString(Checksums.md5(content)));
+    headers.put("Content-MD5", Base64.getEncoder().encodeToString(ObjectChecksums.md5(content)));
     boolean locked = lock.mode() != ObjectLock.Mode.OFF;
     if (locked) {
       headers.put("x-amz-object-lock-mode", lock.mode().name());
@@ -109,17 +113,51 @@ public final class S3Bucket implements Bucket {
 
   @Override
   public List<StoredObject> list(String folder) {
-    List<StoredObject> objects = new ArrayList<>();
+    List<ListedObject> objects = new ArrayList<>();
+    forEachPage(
+        Map.of("prefix", options.prefix() + folder),
+        page ->
+            page.children(options.listsVersions() ? "Version" : "Contents").stream()
+                .filter(entry -> !entry.text("Key").endsWith("/"))
+                .forEach(entry ->
+                    objects.add(new ListedObject(objectOf(entry, folder), modifiedAt(entry)))));
+    // Not every server lists the newest version of a name first.
+    return objects.stream()
+        .sorted(
+            Comparator.comparing((ListedObject it) -> it.object().name())
+                .thenComparing(ListedObject::modifiedAt, Comparator.reverseOrder()))
+        .map(ListedObject::object)
+        .toList();
+  }
+
+  /** Entries without a valid time keep the server's order. */
+  private static Instant modifiedAt(S3Document entry) {
+    try {
+      return Instant.parse(entry.text("LastModified"));
+    } catch (DateTimeParseException _) {
+      return Instant.EPOCH;
+    }
+  }
+
+  @Override
+  public List<String> folders(String parent) {
+    List<String> folders = new ArrayList<>();
+    forEachPage(
+        Map.of("prefix", options.prefix() + parent, "delimiter", "/"),
+        page ->
+            page.children("CommonPrefixes")
+                .forEach(entry -> folders.add(nameOf(entry.text("Prefix"), parent))));
+    return folders;
+  }
+
+  private void forEachPage(Map<String, String> selection, Consumer<S3Document> action) {
     Map<String, String> cursor = Map.of();
     while (true) {
-      S3Document page = listPage(folder, cursor);
-      page.children(options.listsVersions() ? "Version" : "Contents").stream()
-          .filter(entry -> !entry.text("Key").endsWith("/"))
-          .forEach(entry -> objects.add(objectOf(entry, folder)));
+      S3Document page = listPage(selection, cursor);
+      action.accept(page);
       // A short or empty page is not the end of a listing.
       if (page.text("IsTruncated").equals("false")) {
-        objects.sort(Comparator.comparing(StoredObject::name));
-        return objects;
+        return;
       }
       Map<String, String> next = cursorAfter(page);
       if (next.equals(cursor) || next.values().stream().allMatch(String::isEmpty)) {
@@ -129,10 +167,12 @@ public final class S3Bucket implements Bucket {
     }
   }
 
-  private S3Document listPage(String folder, Map<String, String> cursor) {
+  private S3Document listPage(Map<String, String> selection, Map<String, String> cursor) {
     Map<String, String> query = new TreeMap<>(cursor);
     query.putAll(options.listsVersions() ? Map.of("versions", "") : Map.of("list-type", "2"));
-    query.put("prefix", options.prefix() + folder);
+    // A page that ends with a folder may have no version marker.
+    query.remove("version-id-marker", "");
+    query.putAll(selection);
     S3Request request = new S3Request(SdkHttpMethod.GET, "", query, Map.of(), MAX_DOCUMENT_BYTES);
     return S3Document.parse(transport.send(request, NO_BODY).body())
         .orElseThrow(() -> invalidResponse("sent a listing that is not XML"));
@@ -149,14 +189,20 @@ public final class S3Bucket implements Bucket {
   }
 
   private StoredObject objectOf(S3Document entry, String folder) {
-    String key = entry.text("Key");
-    if (!key.startsWith(options.prefix() + folder) || !entry.text("Size").matches("[0-9]{1,18}")) {
+    if (!entry.text("Size").matches("[0-9]{1,18}")) {
       throw invalidResponse("sent a listing with an invalid entry");
     }
     return new StoredObject(
-        key.substring(options.prefix().length()),
+        nameOf(entry.text("Key"), folder),
         versionOf(entry.text("VersionId")),
         Long.parseLong(entry.text("Size")));
+  }
+
+  private String nameOf(String key, String folder) {
+    if (!key.startsWith(options.prefix() + folder)) {
+      throw invalidResponse("sent a listing with an entry of another folder");
+    }
+    return key.substring(options.prefix().length());
   }
 
   private ArchiveException invalidResponse(String defect) {

@@ -30,18 +30,32 @@ record S3Error(int status, String code, String message) {
   }
 
   /** The status 404 alone does not mean a missing object: a missing bucket has the same status. */
-  ArchiveException toException(String method, String key) {
+  ArchiveException toException(String bucketUrl, String method, String key) {
     return switch (code) {
       case "NoSuchKey", "NoSuchVersion" -> ArchiveException.damaged(key, "is missing", null);
       case "InvalidRange" -> ArchiveException.damaged(key, "is truncated", null);
       default ->
           ArchiveException.unavailable(
-              "the bucket answered %s /%s with %s %s %s"
-                  .formatted(method, key, status, code, message)
+              "the bucket %s answered %s /%s with %s %s %s"
+                  .formatted(bucketUrl, method, key, status, code, message)
                   .strip(),
-              remedy(),
+              code.equals("AccessDenied") ? permissionRemedy(method, key) : remedy(),
               null);
     };
+  }
+
+  /** Without the permission to list, S3 also denies access to an object that is missing. */
+  private static String permissionRemedy(String method, String key) {
+    return "Check that the bucket exists, and allow the access key "
+        + switch (method) {
+          case "PUT" -> "s3:PutObject, and with a lock s3:PutObjectRetention.";
+          case "DELETE" ->
+              "s3:DeleteObject and s3:DeleteObjectVersion. A locked object cannot be deleted.";
+          default ->
+              key.isEmpty()
+                  ? "s3:ListBucket, and with a lock s3:ListBucketVersions."
+                  : "s3:GetObject, s3:GetObjectVersion and s3:ListBucket.";
+        };
   }
 
   private String remedy() {
@@ -49,8 +63,7 @@ record S3Error(int status, String code, String message) {
       case "RequestTimeTooSkewed" -> "Correct the clock of this machine or of the object store.";
       case "SignatureDoesNotMatch", "InvalidAccessKeyId" ->
           "Correct escrowmq.archive.access-key or the secret.";
-      case "AccessDenied" ->
-          "Allow the access key to put, get, delete and list objects; a locked object cannot be deleted.";
+
       case "NoSuchBucket" -> "Create the bucket, or correct escrowmq.archive.url.";
       case "PermanentRedirect", "TemporaryRedirect", "AuthorizationHeaderMalformed" ->
           "Set escrowmq.archive.url and escrowmq.archive.region to the bucket's region.";

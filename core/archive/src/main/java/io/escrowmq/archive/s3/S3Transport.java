@@ -71,7 +71,7 @@ final class S3Transport implements AutoCloseable {
         }
         S3Error error = S3Error.of(response);
         if (!error.isRetriable() || attempt == MAX_ATTEMPTS) {
-          throw error.toException(request.method().name(), request.key());
+          throw error.toException(options.bucketUrl(), request.method().name(), request.key());
         }
       } catch (ExecutionException e) {
         if (attempt == MAX_ATTEMPTS) {

@@ -4,8 +4,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.escrowmq.archive.bucket.ArchiveException;
 import io.escrowmq.archive.bucket.Bucket;
+import io.escrowmq.server.process.SeaweedFsProcess;
 import io.escrowmq.spi.storage.TimeSource;
-import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -13,11 +13,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.Assumptions;
 import software.amazon.awssdk.http.SdkHttpMethod;
@@ -25,10 +22,10 @@ import software.amazon.awssdk.http.SdkHttpMethod;
 /** A real S3 server in a child process, on loopback, with one empty bucket. */
 public record S3Server(Process process, int port, boolean locks) implements AutoCloseable {
 
-  public static final String SECRET = "test-secret";
+  public static final String SECRET = SeaweedFsProcess.SECRET;
 
   public static S3Server s3Proxy(Path directory) throws IOException {
-    int port = freePorts(1).getFirst();
+    int port = freePort();
     Path settings =
         Files.write(
             directory.resolve("s3proxy.conf"),
@@ -41,69 +38,35 @@ public record S3Server(Process process, int port, boolean locks) implements Auto
                 "jclouds.identity=test",
                 "jclouds.credential=test"));
     String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-    return start(
-        directory,
-        port,
-        false,
-        List.of(
-            java,
-            "-XX:TieredStopAtLevel=1",
-            "-XX:+UseSerialGC",
-            "-jar",
-            "target/servers/s3proxy.jar",
-            "--properties",
-            settings.toString()));
+    Process process =
+        new ProcessBuilder(
+                java,
+                "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
+                "-jar",
+                "target/servers/s3proxy.jar",
+                "--properties",
+                settings.toString())
+            .redirectErrorStream(true)
+            .redirectOutput(directory.resolve("s3.log").toFile())
+            .start();
+    return withBucket(new S3Server(process, port, false), directory);
   }
 
   /** Skips the test if {@code weed} is not on the path. */
   public static S3Server seaweedFs(Path directory, boolean locks) throws IOException {
-    if (Stream.of(System.getenv("PATH").split(File.pathSeparator, -1))
-        .noneMatch(it -> Files.isExecutable(Path.of(it, "weed")))) {
+    if (!SeaweedFsProcess.isInstalled()) {
       System.out.println("left out: the archive's campaigns (SeaweedFS) needs weed");
       Assumptions.abort("needs weed");
     }
-    Path users =
-        Files.writeString(
-            directory.resolve("users.json"),
-            """
-            {"identities": [{"name": "test", "actions": ["Admin", "Read", "Write", "List"],
-              "credentials": [{"accessKey": "test", "secretKey": "%s"}]}]}
-            """
-                .formatted(SECRET));
-    List<String> command =
-        new ArrayList<>(
-            List.of(
-                "weed",
-                "server",
-                "-s3",
-                "-ip=127.0.0.1",
-                "-master.telemetry=false",
-                "-s3.port.iceberg=0",
-                "-volume.max=100",
-                "-s3.config=" + users,
-                "-dir=" + Files.createDirectory(directory.resolve("weed"))));
-    List<Integer> ports = freePorts(8);
-    Iterator<Integer> next = ports.iterator();
-    for (String part : List.of("s3", "master", "volume", "filer")) {
-      command.add("-" + part + ".port=" + next.next());
-      command.add("-" + part + ".port.grpc=" + next.next());
-    }
-    return start(directory, ports.getFirst(), locks, command);
+    SeaweedFsProcess started = new SeaweedFsProcess(directory);
+    return withBucket(new S3Server(started.process(), started.port(), locks), directory);
   }
 
-  private static S3Server start(Path directory, int port, boolean locks, List<String> command)
-      throws IOException {
+  private static S3Server withBucket(S3Server server, Path directory) throws IOException {
     Path log = directory.resolve("s3.log");
-    S3Server server =
-        new S3Server(
-            new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(log.toFile())
-                .start(),
-            port,
-            locks);
     Map<String, String> headers =
-        locks ? Map.of("x-amz-bucket-object-lock-enabled", "true") : Map.of();
+        server.locks ? Map.of("x-amz-bucket-object-lock-enabled", "true") : Map.of();
     try (S3Transport transport = new S3Transport(server.options(SECRET), TimeSource.system())) {
       await()
           .atMost(Duration.ofMinutes(2))
@@ -120,11 +83,9 @@ public record S3Server(Process process, int port, boolean locks) implements Auto
     return server;
   }
 
-  private static List<Integer> freePorts(int count) throws IOException {
+  private static int freePort() throws IOException {
     try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"))) {
-      List<Integer> ports = count == 1 ? new ArrayList<>() : freePorts(count - 1);
-      ports.add(socket.getLocalPort());
-      return ports;
+      return socket.getLocalPort();
     }
   }
 

@@ -2,22 +2,18 @@ package io.escrowmq.broker.blocks;
 
 import io.escrowmq.codec.ByteWriter;
 import io.escrowmq.codec.CompressionFormat;
+import io.escrowmq.codec.ZlibCodec;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageFormat;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.Tables;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.zip.Deflater;
-import java.util.zip.DeflaterOutputStream;
 
 /** Converts between a block's messages and its rows in the table {@code block-data}. Stateless. */
 final class BlockCodec {
@@ -39,24 +35,13 @@ final class BlockCodec {
       int start = plain.position();
       plain.put(message.bytes()).putLong(start + MessageFormat.POSITION, 0);
     }
-    byte[] compressed = compress(plain.array());
+    byte[] compressed = ZlibCodec.compress(plain.array());
     List<Bytes> parts = new ArrayList<>();
     for (int from = 0; from < compressed.length; from += Tables.MAX_VALUE_BYTES) {
       int to = Math.min(compressed.length, from + Tables.MAX_VALUE_BYTES);
       parts.add(Bytes.wrap(Arrays.copyOfRange(compressed, from, to)));
     }
     return parts;
-  }
-
-  private static byte[] compress(byte[] plain) {
-    ByteArrayOutputStream compressed = new ByteArrayOutputStream(plain.length / 2);
-    try (Deflater deflater = new Deflater(Deflater.BEST_SPEED);
-        OutputStream out = new DeflaterOutputStream(compressed, deflater, 16 * 1024)) {
-      out.write(plain);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-    return compressed.toByteArray();
   }
 
   /** Returns the messages with their positions. The messages share one array. */

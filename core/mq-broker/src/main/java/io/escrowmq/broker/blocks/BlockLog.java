@@ -16,7 +16,8 @@ import java.util.Optional;
 /**
  * Reads a queue from the engine, and from the blocks below the engine's minimum offset. Every
  * method asks the engine first: blocks are published before the engine deletes its copies, so this
- * order cannot miss a message that moves in between. Thread-safe.
+ * order cannot miss a message that moves in between. Only an archive that has uploaded the blocks
+ * lowers the engine's minimum offset; a read that sees this is repeated. Thread-safe.
  */
 record BlockLog(MessageLog engine, BlockQueueRegistry registry, BlockReader reader)
     implements MessageLog {
@@ -60,6 +61,10 @@ record BlockLog(MessageLog engine, BlockQueueRegistry registry, BlockReader read
     // A read that raced with the engine's retention is empty, and has the bounds from before.
     long engineMin =
         ofEngine.messages().isEmpty() ? engine.bounds(queue).min() : ofEngine.bounds().min();
+    if (engineMin < ofEngine.bounds().min()) {
+      ofEngine.close();
+      return read(queue, fromOffset, limits);
+    }
     QueueBounds bounds =
         blocks.extend(new QueueBounds(engineMin, Math.max(engineMin, ofEngine.bounds().max())));
     if (!ofEngine.messages().isEmpty() || fromOffset < bounds.min() || fromOffset >= engineMin) {
@@ -67,6 +72,9 @@ record BlockLog(MessageLog engine, BlockQueueRegistry registry, BlockReader read
     }
     ofEngine.close();
     List<Message> messages = readBlocks(blocks, fromOffset, engineMin, limits);
+    if (engine.bounds(queue).min() < engineMin) {
+      return read(queue, fromOffset, limits);
+    }
     return messages.isEmpty()
         ? read(queue, engineMin, limits)
         : MessageBatch.owned(messages, bounds);
@@ -96,7 +104,10 @@ record BlockLog(MessageLog engine, BlockQueueRegistry registry, BlockReader read
   public QueueBounds bounds(QueueId queue) {
     QueueBounds ofEngine = engine.bounds(queue);
     BlockQueue blocks = registry.find(queue);
-    return blocks == null ? ofEngine : blocks.extend(ofEngine);
+    if (blocks == null) {
+      return ofEngine;
+    }
+    return engine.bounds(queue).min() < ofEngine.min() ? bounds(queue) : blocks.extend(ofEngine);
   }
 
   /** In a compacted queue, the result can be in the gap before the first message of that time. */

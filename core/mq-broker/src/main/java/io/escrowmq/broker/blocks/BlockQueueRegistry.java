@@ -1,5 +1,6 @@
 package io.escrowmq.broker.blocks;
 
+import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.broker.runtime.TableScan;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Mutation;
@@ -73,6 +74,13 @@ final class BlockQueueRegistry {
 
   private void publish(TrimRow trim) {
     queues.computeIfPresent(trim.queue(), (_, queue) -> queue.trimmedTo(trim.offset()));
+  }
+
+  /** Trims only the blocks of a queue, and not the store below them. Waits for the store. */
+  void trimBlocks(TrimRow trim) {
+    BrokerExceptions.await(
+        engine.write(WriteBatch.of(new Mutation.Put(TrimRow.TABLE, trim.key(), Bytes.EMPTY))));
+    publish(trim);
   }
 
   /** Writes a batch together with the rows of its trims, which the receipt omits. */

@@ -71,7 +71,44 @@ public final class BlockStorage implements Storage {
     return engine.log().bounds(queue).min() == 0 && archive().localStartOffset(queue) == 0;
   }
 
-  /** Returns the summaries of all such queues. Served from memory. */
+  /**
+   * Returns the offset below which only the archive has a queue's messages; 0 if there are no such
+   * messages.
+   */
+  public long archivedBelow(QueueId queue) {
+    long local = archive().localStartOffset(queue);
+    if (local <= engine.log().bounds(queue).min()) {
+      return 0;
+    }
+    long start =
+        blocksOf(queue)
+            .filter(it -> it.endOffset() >= local)
+            .map(BlockQueue::startOffset)
+            .orElse(local);
+    return start > log().bounds(queue).min() ? start : 0;
+  }
+
+  /**
+   * Extends the log below an archive by the blocks of a queue, unless compaction has left gaps in
+   * their offsets, which the archive's objects cannot have. Reads the store.
+   */
+  public MessageLog withArchivableBlocks(MessageLog local, QueueId queue) {
+    return blocksOf(queue).isPresent() && extent(queue).compactedOffsets() == 0
+        ? new BlockLog(local, registry, reader)
+        : local;
+  }
+
+  /** Gives up a queue's blocks if the archive serves all of their messages. Waits for the store. */
+  public void releaseArchived(BlockQueue blocks) {
+    QueueId queue = blocks.id();
+    // In this order, because the engine's retention can raise both offsets in between.
+    if (archive().localStartOffset(queue) >= blocks.endOffset()
+        && engine.log().bounds(queue).min() <= blocks.startOffset()) {
+      registry.trimBlocks(new TrimRow(queue, blocks.endOffset()));
+    }
+  }
+
+  /** Returns the summaries of all queues with blocks. Served from memory. */
   public List<BlockQueue> queuesWithBlocks() {
     return registry.all().filter(BlockQueue::hasOffsets).toList();
   }

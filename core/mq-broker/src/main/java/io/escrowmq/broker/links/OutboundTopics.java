@@ -1,5 +1,6 @@
 package io.escrowmq.broker.links;
 
+import io.escrowmq.broker.blocks.BlockStorage;
 import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.broker.topics.GroupTable;
 import io.escrowmq.codec.ByteReader;
@@ -123,8 +124,10 @@ final class OutboundTopics {
       }
       dependencies.write(
           changed.entrySet().stream().map(it -> row(site, it.getKey(), it.getValue())).toList());
+      Set<String> added =
+          topics.stream().filter(it -> !isActive(site, it)).collect(Collectors.toSet());
       known.putAll(changed);
-      initializeGroup(site);
+      initializeGroup(site, added);
     }
   }
 
@@ -135,7 +138,7 @@ final class OutboundTopics {
         out -> out.number(topic.queues()).flag(topic.active()).flag(topic.guarded()));
   }
 
-  private void initializeGroup(String site) {
+  private void initializeGroup(String site, Set<String> addedTopics) {
     List<QueueId> queues = queuesOf(site);
     GroupTable groups = dependencies.sending().groups();
     if (!queues.isEmpty() && !groups.contains(groupOf(site))) {
@@ -145,8 +148,17 @@ final class OutboundTopics {
     Map<QueueId, Long> offsets = offsetsOf(site);
     queues.stream()
         .filter(queue -> !offsets.containsKey(queue))
-        .forEach(
-            queue -> acknowledge(site, queue, dependencies.storage().log().bounds(queue).min()));
+        .forEach(queue ->
+            acknowledge(site, queue, startOffset(queue, addedTopics.contains(queue.topic()))));
+  }
+
+  /**
+   * A newly linked topic skips its archived history. A queue that appears later is copied whole.
+   */
+  private long startOffset(QueueId queue, boolean newlyLinked) {
+    BlockStorage storage = dependencies.reading().storage();
+    return Math.max(
+        storage.log().bounds(queue).min(), newlyLinked ? storage.archivedBelow(queue) : 0);
   }
 
   /** Returns the queues that the site reads, in order. */

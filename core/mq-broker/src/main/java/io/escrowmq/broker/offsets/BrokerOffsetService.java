@@ -105,7 +105,9 @@ public record BrokerOffsetService(
     topics.require(queue.topic());
     return BrokerExceptions.translate(() -> {
       if (!upper || timeMs == Long.MAX_VALUE) {
-        return storage.log().offsetAt(queue, timeMs);
+        return timeMs == OLDEST_LOCAL
+            ? Math.max(storage.log().bounds(queue).min(), storage.archivedBelow(queue))
+            : storage.log().offsetAt(queue, timeMs);
       }
       QueueBounds bounds = storage.log().bounds(queue);
       long firstLater = storage.log().offsetAt(queue, timeMs + 1);

@@ -83,6 +83,7 @@ public final class TopicCleaner {
       compactQueues(queues);
     }
     retention.run(queues, this::runIsolated);
+    runIsolated("releasing archived blocks", this::releaseArchivedBlocks);
     runIsolated("deleting trimmed blocks", () -> storage.deleteTrimmed(() -> closed));
     failedInLastPass = Set.copyOf(failedInPass);
     failedInPass.clear();
@@ -146,11 +147,19 @@ public final class TopicCleaner {
     return retention.readers().keptFrom(Map.of(queue, end)).getOrDefault(queue, Long.MAX_VALUE);
   }
 
+  private void releaseArchivedBlocks() {
+    storage.queuesWithBlocks().stream()
+        .filter(it -> isArchived(it.id().topic(), policyOf(it.id().topic())))
+        .forEach(storage::releaseArchived);
+  }
+
   private boolean needsBlocks(String topic) {
     CleanupPolicy policy = policyOf(topic);
-    boolean archived =
-        policy.compaction().isEmpty() && storage.archive().defaultMaxAge(topic).isPresent();
-    return !archived && policy.outlivesStore(retention.store());
+    return !isArchived(topic, policy) && policy.outlivesStore(retention.store());
+  }
+
+  private boolean isArchived(String topic, CleanupPolicy policy) {
+    return policy.compaction().isEmpty() && storage.archive().defaultMaxAge(topic).isPresent();
   }
 
   private CleanupPolicy policyOf(String topic) {

@@ -319,6 +319,7 @@ public record UnreadMessageTracker(
   public Optional<Preview> preview(TopicConfig changed) {
     String topic = changed.name();
     TopicAttributes.check(changed, topics.find(topic));
+    topics.checkArchiveAllows(changed);
     CleanupPolicy earlier = topics.cleanupPolicyOf(topic);
     CleanupPolicy policy = CleanupPolicy.of(changed);
     return BrokerExceptions.translate(() -> {

@@ -146,7 +146,10 @@ final class ApplicationRegistry {
     for (String topic : row.plan().inputs()) {
       Long startMs = definition.startsMs().get(topic);
       if (startMs != null && !read.contains(topic)) {
-        started.addAll(queues.startingAt(topic, startMs));
+        started.addAll(
+            startMs == Open.Definition.OLDEST_LOCAL
+                ? queues.startingAtLocal(topic, row)
+                : queues.startingAt(topic, startMs));
       }
     }
     if (!started.isEmpty()) {

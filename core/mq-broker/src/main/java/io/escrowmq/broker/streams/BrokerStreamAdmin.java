@@ -7,11 +7,7 @@ import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.streams.StreamApplication;
 import io.escrowmq.spi.protocol.streams.StreamDesk;
-import io.escrowmq.spi.storage.Message;
-import io.escrowmq.spi.storage.MessageBatch;
-import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
-import io.escrowmq.spi.storage.ReadLimits;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.stream.coordinator.ApplicationRow;
 import io.escrowmq.stream.coordinator.StreamRejectedException;
@@ -86,23 +82,16 @@ record BrokerStreamAdmin(
       TaskName task,
       QueueId queue,
       long position) {
-    QueueBounds bounds = dependencies.readContext().log().bounds(queue);
-    if (bounds.sizeFrom(position) == 0) {
-      return;
-    }
-    try (MessageBatch oldest =
-        dependencies
-            .readContext()
-            .log()
-            .read(queue, Math.max(position, bounds.min()), new ReadLimits(1, 1))) {
-      for (Message message : oldest.messages()) {
-        backlogs.merge(
-            task,
-            new StreamApplication.Backlog(bounds.sizeFrom(position), message.storeTimeMs()),
-            (one, other) ->
-                new StreamApplication.Backlog(
-                    one.events() + other.events(), Math.min(one.oldestMs(), other.oldestMs())));
-      }
+    InputQueues queues = new InputQueues(dependencies);
+    long events = queues.bounds(queue).sizeFrom(position);
+    long oldestMs = queues.estimatedStoreMs(queue, position);
+    if (events > 0 && oldestMs != Long.MAX_VALUE) {
+      backlogs.merge(
+          task,
+          new StreamApplication.Backlog(events, oldestMs),
+          (one, other) ->
+              new StreamApplication.Backlog(
+                  one.events() + other.events(), Math.min(one.oldestMs(), other.oldestMs())));
     }
   }
 

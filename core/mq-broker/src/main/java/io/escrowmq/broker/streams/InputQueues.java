@@ -47,14 +47,39 @@ record InputQueues(StreamEngine.Dependencies dependencies) {
     }
   }
 
+  /** Like {@link #firstTimeMs} for the store time, but never waits for the archive's bucket. */
+  long estimatedStoreMs(QueueId queue, long offset) {
+    return dependencies
+        .readContext()
+        .storage()
+        .archive()
+        .estimatedStoreMs(queue, Math.max(offset, bounds(queue).min()))
+        .orElseGet(() -> firstTimeMs(queue, offset, Message::storeTimeMs));
+  }
+
+  private long archivedBelow(QueueId queue) {
+    return dependencies.readContext().storage().archivedBelow(queue);
+  }
+
+  /**
+   * Returns the first rows of the tasks that skip archived messages; the other tasks need no row.
+   */
+  List<TaskRow> startingAtLocal(String topic, ApplicationRow application) {
+    List<QueueId> archived = of(topic).stream().filter(it -> archivedBelow(it) > 0).toList();
+    long activeMs = archived.isEmpty() ? 0 : firstArrivalMs(application);
+    return archived.stream()
+        .map(it -> TaskRow.first(new TaskName(topic, it.queue()), archivedBelow(it), activeMs))
+        .toList();
+  }
+
   /**
    * Returns the time from which a new task's queue counts as idle: the store time of the oldest
-   * input message, or else the clock.
+   * local input message, or else the clock.
    */
   long firstArrivalMs(ApplicationRow application) {
     return application.plan().inputs().stream()
         .flatMap(topic -> of(topic).stream())
-        .mapToLong(queue -> firstTimeMs(queue, 0, Message::storeTimeMs))
+        .mapToLong(queue -> firstTimeMs(queue, archivedBelow(queue), Message::storeTimeMs))
         .reduce(dependencies.nowMs(), Math::min);
   }
 

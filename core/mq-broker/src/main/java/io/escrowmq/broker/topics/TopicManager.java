@@ -2,6 +2,7 @@ package io.escrowmq.broker.topics;
 
 import io.escrowmq.broker.audit.AuditDescriptions;
 import io.escrowmq.broker.audit.StoredAuditLog;
+import io.escrowmq.broker.blocks.BlockStorage;
 import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.broker.runtime.ChunkedWrite;
 import io.escrowmq.broker.runtime.TableScan;
@@ -18,7 +19,6 @@ import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.RetentionGuard;
-import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.tx.MultiMessageCoordinator;
 import io.escrowmq.tx.audit.AuditTrail;
@@ -30,6 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -65,7 +66,7 @@ public final class TopicManager implements TopicServices {
           false,
           Map.of("emq.reader", "sagas"));
 
-  private final Storage storage;
+  private final BlockStorage storage;
   private final BrokerSettings settings;
   private final Predicate<String> knownGroup;
   private final VirtualTopicRoutes names;
@@ -87,7 +88,7 @@ public final class TopicManager implements TopicServices {
    * @param audit records operators' changes
    */
   public TopicManager(
-      Storage storage,
+      BlockStorage storage,
       BrokerSettings settings,
       Predicate<String> knownGroup,
       StoredAuditLog audit) {
@@ -165,11 +166,31 @@ public final class TopicManager implements TopicServices {
     }
     TopicAttributes.check(topic, topics.find(topic.name()));
     checkEngineSupports(topic);
+    checkArchiveAllows(topic);
     TopicConfig before = change(topic);
     if (before != null && before.readQueues() > topic.readQueues()) {
       warnOfHidden(before, topic.readQueues());
     }
     LOG.info("topic {} created or changed: {}", topic.name(), topic);
+  }
+
+  /** Rejects the start of a compaction that would copy archived messages back to the local disk. */
+  public void checkArchiveAllows(TopicConfig topic) {
+    TopicConfig before = topics.find(topic.name());
+    if (before != null
+        && TopicAttributes.compaction(before).isEmpty()
+        && TopicAttributes.compaction(topic).isPresent()
+        && IntStream.range(0, Math.max(before.readQueues(), before.writeQueues()))
+            .anyMatch(queue -> storage.archivedBelow(new QueueId(topic.name(), queue)) > 0)) {
+      throw new BrokerException(
+          ErrorCode.INVALID_PARAMETER,
+          "topic "
+              + topic.name()
+              + " cannot become compacted: some of its messages are only in the archive, whose objects are never rewritten",
+          "Copy the topic into a new compacted topic, or first give those messages up with './mq archive drop "
+              + topic.name()
+              + "'.");
+    }
   }
 
   private void checkEngineSupports(TopicConfig topic) {

@@ -36,7 +36,7 @@ public final class ArchiveOptionsFactory {
     ArchiveSettings archive = settings.archive();
     if (archive.url().isEmpty()) {
       require(
-          archive.maxAge() == null && !hasS3Settings(archive),
+          archive.maxAge() == null && archive.confirmMaxAge() == null && !hasS3Settings(archive),
           "url",
           "other settings of the archive are set, but no address",
           "Set the bucket's address, or remove the other settings.");
@@ -64,7 +64,8 @@ public final class ArchiveOptionsFactory {
             archive.lock(),
             archive.objectSize().toBytes(),
             archive.cacheSize().toBytes(),
-            maxRate == null ? 0 : maxRate.toBytes()));
+            maxRate == null ? 0 : maxRate.toBytes(),
+            maxAge.equals(archive.confirmMaxAge())));
   }
 
   private static boolean hasS3Settings(ArchiveSettings archive) {

@@ -20,6 +20,7 @@ public record ArchiveSettings(
     @Nullable Boolean pathStyle,
     @Nullable Path tlsAuthority,
     @Nullable Duration maxAge,
+    @Nullable Duration confirmMaxAge,
     @DefaultValue("*,!RMQ_SYS_TRACE_TOPIC") String topics,
     @DefaultValue("off") ObjectLock.Mode lock,
     @DefaultValue("1h") Duration maxWait,

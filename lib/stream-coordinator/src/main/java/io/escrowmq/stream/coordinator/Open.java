@@ -25,6 +25,9 @@ public record Open(String application, Optional<Definition> definition) {
     /** The start time that selects the end of each queue. */
     public static final long NOW = Long.MAX_VALUE;
 
+    /** The start time that skips the messages that only an archive has. Needs format 3. */
+    public static final long OLDEST_LOCAL = Long.MIN_VALUE;
+
     /** Creates a definition whose new inputs are read from their oldest message. */
     public Definition(Layout layout, Plan plan) {
       this(layout, plan, Map.of());
@@ -74,8 +77,11 @@ public record Open(String application, Optional<Definition> definition) {
       StoredSteps steps,
       int format,
       long nowMs) {
-    /** The format of this release. Format 2 adds properties, frontiers and start times. */
-    public static final int FORMAT = 2;
+    /**
+     * The format of this release. Format 2 adds properties, frontiers and start times; format 3
+     * adds {@link Definition#OLDEST_LOCAL}.
+     */
+    public static final int FORMAT = 3;
 
     /** Creates a response of format 1. */
     public Answer(String broker, Optional<Layout> layout, int mostBodyBytes, int mostChanges) {

@@ -4,6 +4,7 @@ import io.escrowmq.server.rest.ApiException;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.GroupConfig;
 import io.escrowmq.spi.protocol.GroupDirectory;
+import io.escrowmq.spi.protocol.OffsetServices;
 import io.escrowmq.spi.protocol.RetryPolicy;
 import io.escrowmq.spi.protocol.jobs.JobDelivery;
 import io.escrowmq.spi.protocol.jobs.StoredJob;
@@ -79,9 +80,16 @@ record JobGroups(BrokerServices broker, String name, Optional<StoredJob> before)
             queue ->
                 ownResults
                     ? broker.offsets().bounds(queue).max()
-                    : broker.offsets().offsetAt(queue, job.fromMs(), false));
+                    : startOffset(broker, job, queue));
       }
     }
+  }
+
+  /** Returns the offset at which a new job begins. Only a start time reaches into the archive. */
+  static long startOffset(BrokerServices broker, StoredJob job, QueueId queue) {
+    return broker
+        .offsets()
+        .offsetAt(queue, job.fromMs() > 0 ? job.fromMs() : OffsetServices.OLDEST_LOCAL, false);
   }
 
   private void position(JobDelivery delivery, Function<QueueId, Long> offset) {

@@ -190,8 +190,7 @@ record JobRevision(BrokerServices broker, Optional<StoredJob> before, JobChange 
                 .offsets()
                 .bounds(queue)
                 .sizeFrom(
-                    positions.computeIfAbsent(
-                        queue, it -> broker.offsets().offsetAt(it, job.fromMs(), false))))
+                    positions.computeIfAbsent(queue, it -> JobGroups.startOffset(broker, job, it))))
         .sum();
   }
 }

@@ -10,6 +10,7 @@ import io.escrowmq.spi.protocol.security.Role;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageIndex;
+import io.escrowmq.spi.storage.OwnCommand;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Base64;
@@ -45,13 +46,24 @@ record MessageController(BrokerResolver brokers) {
    * @param scanned the number of messages that were scanned for this response; only with {@code
    *     search}
    * @param backTo the store time of the oldest scanned message; only with {@code search}
+   * @param note only with {@code key}, if the topic has archived messages that were not searched
    */
   record Messages(
       List<MessageView> messages,
       boolean complete,
       @Nullable String nextCursor,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long scanned,
-      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Instant backTo) {
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Instant backTo,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String note) {
+
+    Messages(
+        List<MessageView> messages,
+        boolean complete,
+        @Nullable String nextCursor,
+        @Nullable Long scanned,
+        @Nullable Instant backTo) {
+      this(messages, complete, nextCursor, scanned, backTo, null);
+    }
 
     Messages(List<MessageView> messages, boolean complete, @Nullable String nextCursor) {
       this(messages, complete, nextCursor, null, null);
@@ -109,7 +121,7 @@ record MessageController(BrokerResolver brokers) {
           null);
     }
     if (request.key() != null) {
-      return byKey(request);
+      return withArchiveNote(byKey(request), request.topic());
     }
     if (request.topic() == null) {
       throw invalid("The request needs a 'topic' or an 'id'");
@@ -201,5 +213,19 @@ record MessageController(BrokerResolver brokers) {
   private static ApiException invalid(String text) {
     return ApiException.invalid(
         text, "Use ?topic=T, ?topic=T&key=K, ?topic=T&id=UNIQUE_ID or ?id=OFFSET_MESSAGE_ID.");
+  }
+
+  private Messages withArchiveNote(Messages found, @Nullable String topic) {
+    if (topic == null || brokers.archive().filter(it -> it.hasMessages(topic)).isEmpty()) {
+      return found;
+    }
+    return new Messages(
+        found.messages(),
+        found.complete(),
+        found.nextCursor(),
+        null,
+        null,
+        OwnCommand.in(
+            "Only local messages were searched; './mq archive find' searches the archive."));
   }
 }

@@ -16,6 +16,7 @@ import io.escrowmq.server.rest.RequiresRole;
 import io.escrowmq.server.rest.RestCaller;
 import io.escrowmq.server.rest.ResultPage;
 import io.escrowmq.spi.protocol.security.Role;
+import io.escrowmq.spi.storage.StorageException;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -79,16 +80,21 @@ record ArchiveController(BrokerResolver brokers, RestCaller caller) {
     return new ArchiveList(page.entries(), page.nextCursor());
   }
 
-  /** Lists the archived and the waiting messages of each topic, without contacting the bucket. */
+  /**
+   * Lists the archived and the waiting messages of each topic.
+   *
+   * @param unknown true to ask the bucket too, for topics whose objects the store does not list
+   */
   @GetMapping("/topics")
   @MergedBy(MergeFunction.ConcatenatedPages.class)
   ArchivedTopicList topics(
       @RequestParam(defaultValue = "100") int limit,
       @RequestParam(required = false) @Nullable String cursor,
-      @RequestParam(required = false) @Nullable String search) {
+      @RequestParam(required = false) @Nullable String search,
+      @RequestParam(defaultValue = "false") boolean unknown) {
     ResultPage<ArchivedTopic> page =
         ResultPage.of(
-            call(ArchiveAdmin::topics),
+            call(unknown ? ArchiveAdmin::topicsWithUnknown : ArchiveAdmin::topics),
             ResultPage.PageRequest.of(limit, cursor, search),
             ArchivedTopic::topic,
             ArchivedTopic::topic);
@@ -166,7 +172,9 @@ record ArchiveController(BrokerResolver brokers, RestCaller caller) {
                     "This server has no archive",
                     "Set escrowmq.archive.url: docs/operating/archive.md."));
     try {
-      return BrokerExceptions.translate(() -> operation.apply(archive));
+      return operation.apply(archive);
+    } catch (StorageException e) {
+      throw BrokerExceptions.of(e);
     } catch (ArchiveException e) {
       throw e.reason() == ArchiveException.Reason.REFUSED
           ? ApiException.conflict("ARCHIVE_NOT_TAKEN", e.getMessage(), e.remedy())

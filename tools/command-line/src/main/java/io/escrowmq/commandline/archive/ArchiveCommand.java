@@ -10,6 +10,7 @@ import io.escrowmq.commandline.common.ParentCommand;
 import io.escrowmq.commandline.rest.AdminApiClient;
 import io.escrowmq.commandline.text.ConsoleTable;
 import io.escrowmq.commandline.text.RestFields;
+import io.escrowmq.spi.storage.OwnCommand;
 import io.escrowmq.spi.storage.TimeSource;
 import java.util.List;
 import java.util.Locale;
@@ -146,7 +147,9 @@ public final class ArchiveCommand extends ParentCommand {
         "POST",
         ArchiveQueries.PATH + "/take" + AdminApiClient.queryString(RestFields.of("reason", reason)),
         null);
-    return api.done("this store owns the archive");
+    return api.done(
+        OwnCommand.in(
+            "this store owns the archive; './mq archive verify' shows archived messages that the store lacks"));
   }
 
   @Command(
@@ -168,6 +171,9 @@ public final class ArchiveCommand extends ParentCommand {
     String query = AdminApiClient.queryString(RestFields.of("reason", reason));
     topics.forEach(topic -> api.send("DELETE", ArchiveQueries.topicPath(topic) + query, null));
     return api.done(
-        "no longer archived: " + names + ". Exclude these topics in escrowmq.archive.topics");
+        "no longer archived: "
+            + names
+            + ". Without a retention of their own, these topics now have escrowmq.storage.retention.max-age."
+            + " Exclude them in escrowmq.archive.topics");
   }
 }

@@ -13,18 +13,22 @@ record ArchiveQueries(AdminApiClient api) {
   private static final int MAX_PAGE = 500;
 
   JsonNode archives() {
-    return all(PATH, "archives");
+    return all(PATH, Map.of(), "archives");
   }
 
   JsonNode topics() {
-    return all(PATH + "/topics", "topics");
+    return all(PATH + "/topics", Map.of(), "topics");
+  }
+
+  JsonNode topicsWithUnknown() {
+    return all(PATH + "/topics", Map.of("unknown", true), "topics");
   }
 
   static String topicPath(String topic) {
     return PATH + "/topics/" + AdminApiClient.encode(topic);
   }
 
-  private JsonNode all(String path, String list) {
-    return PagedQueries.fetchAll(api, path, Map.of(), list, Integer.MAX_VALUE, MAX_PAGE).path(list);
+  private JsonNode all(String path, Map<String, Object> query, String list) {
+    return PagedQueries.fetchAll(api, path, query, list, Integer.MAX_VALUE, MAX_PAGE).path(list);
   }
 }

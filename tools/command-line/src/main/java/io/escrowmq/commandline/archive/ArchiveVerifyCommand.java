@@ -37,13 +37,14 @@ final class ArchiveVerifyCommand implements Callable<Integer> {
   private final List<String> damaged = new ArrayList<>();
   private final List<String> unknown = new ArrayList<>();
   private final List<String> deleted = new ArrayList<>();
+  private final List<String> advice = new ArrayList<>();
   private long objects;
 
   @Override
   public Integer call() {
     List<JsonNode> topics =
         new ArchiveQueries(api)
-            .topics()
+            .topicsWithUnknown()
             .valueStream()
             .filter(it -> topic == null || topic.equals(it.path("topic").asString()))
             .toList();
@@ -63,11 +64,13 @@ final class ArchiveVerifyCommand implements Callable<Integer> {
     }
     api.print(
         RestFields.of(
-            "objects", objects, "damaged", damaged, "unknown", unknown, "deleted", deleted),
+            "objects", objects, "damaged", damaged, "unknown", unknown, "deleted", deleted,
+            "advice", advice),
         out -> {
           damaged.forEach(out::println);
           unknown.forEach(name -> out.println("unknown: " + name));
           deleted.forEach(name -> out.println("deleted: " + name));
+          advice.forEach(out::println);
           out.printf(
               "objects: %s, damaged or missing: %s, unknown: %s%n",
               objects, damaged.size(), unknown.size());
@@ -105,5 +108,6 @@ final class ArchiveVerifyCommand implements Callable<Integer> {
     }
     page.path("unknown").forEach(it -> unknown.add(it.asString()));
     page.path("deleted").forEach(it -> deleted.add(it.asString()));
+    page.path("advice").stringValueOpt().ifPresent(advice::add);
   }
 }

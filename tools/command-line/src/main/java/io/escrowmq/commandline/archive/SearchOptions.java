@@ -19,6 +19,8 @@ import picocli.CommandLine.TypeConversionException;
 
 /** The options that select archived messages. */
 final class SearchOptions {
+  /** The JVM's replacement for an argument's bytes that are outside the locale's character set. */
+  private static final char UNDECODABLE = 0xFFFD;
 
   @Spec(Spec.Target.MIXEE)
   private CommandSpec command;
@@ -49,8 +51,11 @@ final class SearchOptions {
       try {
         return EpochTimes.parseMs(
             "TIME", text.matches("\\d{4}-\\d\\d-\\d\\d") ? text + "T00:00:00Z" : text);
-      } catch (BrokerException e) {
-        throw new TypeConversionException(e.getMessage() + ". " + e.remedy());
+      } catch (BrokerException _) {
+        throw new TypeConversionException(
+            "'"
+                + text
+                + "' is not a time. Write 2027-03-01 (midnight in UTC), 2027-03-01T08:00:00+01:00, or milliseconds since 1970.");
       }
     }
   }
@@ -60,6 +65,11 @@ final class SearchOptions {
     if (fromMs >= toMs) {
       throw new ParameterException(
           command.commandLine(), "--from must be before --to, which is exclusive");
+    }
+    if (key.filter(it -> it.indexOf(UNDECODABLE) >= 0).isPresent()) {
+      throw new ParameterException(
+          command.commandLine(),
+          "--key has characters that the locale cannot decode. Run the command with LC_ALL=C.UTF-8.");
     }
     ArchiveOptions archive = bucket.read();
     ExportPrinter printer =

@@ -45,7 +45,8 @@ public final class SqlCommand extends ParentCommand {
     @Option(
         names = "--from",
         paramLabel = "oldest|now|TIME",
-        description = "Where a new or reset job begins to read (default: oldest)")
+        description =
+            "Where a new or reset job begins to read (default: oldest; only a TIME reaches into the archive)")
     @Nullable String from;
 
     @Option(

@@ -4,6 +4,7 @@ import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.codec.ByteReader;
 import io.escrowmq.codec.ByteWriter;
 import io.escrowmq.codec.CompressionFormat;
+import io.escrowmq.codec.ZlibCodec;
 import io.escrowmq.spi.storage.QueueId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -11,7 +12,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.zip.Deflater;
 
 /**
  * Frames and compresses request bodies. Malformed input causes an {@link IllegalArgumentException}.
@@ -40,13 +40,8 @@ public final class LinkCodec {
   }
 
   private static byte[] compressIfSmaller(byte[] plain) {
-    try (Deflater deflater = new Deflater(COMPRESSION_LEVEL)) {
-      deflater.setInput(plain);
-      deflater.finish();
-      byte[] compressed = new byte[plain.length - 1];
-      int length = deflater.deflate(compressed);
-      return deflater.finished() ? Arrays.copyOf(compressed, length) : plain;
-    }
+    byte[] compressed = ZlibCodec.compress(plain, COMPRESSION_LEVEL);
+    return compressed.length < plain.length ? compressed : plain;
   }
 
   /** Returns the number of bytes that {@link #decode} decompresses at most. */

@@ -6,9 +6,9 @@ import java.security.NoSuchAlgorithmException;
 import java.util.zip.CRC32C;
 
 /** The checksums and digests of the archive. Stateless. */
-public final class Checksums {
+public final class ObjectChecksums {
 
-  private Checksums() {}
+  private ObjectChecksums() {}
 
   public static Bytes sha256(byte[] content) {
     return Bytes.wrap(digest("SHA-256").digest(content));

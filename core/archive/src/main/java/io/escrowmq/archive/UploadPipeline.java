@@ -1,0 +1,63 @@
+package io.escrowmq.archive;
+
+import io.escrowmq.archive.ArchiveUploader.PreparedObject;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Semaphore;
+
+/**
+ * Runs the uploads of one round, two at a time. The caller's thread compresses, so that archiving
+ * takes about one processor at most, and virtual threads wait for the bucket. An object is
+ * transferred only after the previous object of its topic has its row. Single-use.
+ */
+final class UploadPipeline implements AutoCloseable {
+  private static final int MAX_CONCURRENT_UPLOADS = 2;
+
+  private final ArchiveUploader uploader;
+  private final Semaphore slots = new Semaphore(MAX_CONCURRENT_UPLOADS);
+  private final Map<String, CompletableFuture<Boolean>> lastByTopic = new HashMap<>();
+  private volatile boolean failed;
+
+  UploadPipeline(ArchiveUploader uploader) {
+    this.uploader = uploader;
+  }
+
+  /** Waits for a free slot, compresses the backlog's next object, and starts its transfer. */
+  PreparedObject submit(UploadBacklog backlog) {
+    // Only this thread takes slots, so the slot stays free during the compression.
+    slots.acquireUninterruptibly();
+    slots.release();
+    PreparedObject object = uploader.prepare(backlog);
+    slots.acquireUninterruptibly();
+    lastByTopic.put(
+        backlog.topic(),
+        lastByTopic
+            .getOrDefault(backlog.topic(), CompletableFuture.completedFuture(true))
+            .thenApplyAsync(
+                continued -> continued && !failed && uploader.upload(object),
+                Thread::startVirtualThread)
+            .whenComplete((_, failure) -> {
+              if (failure != null) {
+                failed = true;
+              }
+              slots.release();
+            }));
+    return object;
+  }
+
+  boolean hasFailed() {
+    return failed;
+  }
+
+  /** Waits for all transfers, and throws the failure of one of them. */
+  @Override
+  public void close() {
+    try {
+      CompletableFuture.allOf(lastByTopic.values().toArray(CompletableFuture<?>[]::new)).join();
+    } catch (CompletionException e) {
+      throw e.getCause() instanceof RuntimeException cause ? cause : e;
+    }
+  }
+}

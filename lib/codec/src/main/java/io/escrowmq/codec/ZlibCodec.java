@@ -1,0 +1,60 @@
+package io.escrowmq.codec;
+
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.util.zip.DataFormatException;
+import java.util.zip.Deflater;
+import java.util.zip.Inflater;
+
+/** Compresses data whose uncompressed length is stored beside the zlib stream. Stateless. */
+public final class ZlibCodec {
+  private static final int BUFFER_BYTES = 16 << 10;
+
+  private ZlibCodec() {}
+
+  /** Compresses at the fastest level. */
+  public static byte[] compress(byte[] plain) {
+    return compress(plain, Deflater.BEST_SPEED);
+  }
+
+  /** Compresses at a level from 1 (fastest) to 9 (smallest). */
+  public static byte[] compress(byte[] plain, int level) {
+    ByteArrayOutputStream out = new ByteArrayOutputStream(plain.length / 2);
+    Deflater deflater = new Deflater(level);
+    try {
+      deflater.setInput(plain);
+      deflater.finish();
+      byte[] buffer = new byte[BUFFER_BYTES];
+      while (!deflater.finished()) {
+        out.write(buffer, 0, deflater.deflate(buffer));
+      }
+    } finally {
+      deflater.end();
+    }
+    return out.toByteArray();
+  }
+
+  /**
+   * Decompresses a stream, and verifies its checksum.
+   *
+   * @param plainBytes allocated at once, so the caller must limit a length from outside
+   * @throws IllegalArgumentException unless the stream is valid and has exactly that length
+   */
+  public static byte[] decompress(ByteBuffer compressed, int plainBytes) {
+    Inflater inflater = new Inflater();
+    try {
+      inflater.setInput(compressed.duplicate());
+      byte[] plain = new byte[plainBytes];
+      if (inflater.inflate(plain) != plainBytes
+          || inflater.inflate(new byte[1]) > 0
+          || !inflater.finished()) {
+        throw new IllegalArgumentException("the compressed data does not have its declared size");
+      }
+      return plain;
+    } catch (DataFormatException e) {
+      throw new IllegalArgumentException("the data cannot be decompressed: " + e.getMessage(), e);
+    } finally {
+      inflater.end();
+    }
+  }
+}
