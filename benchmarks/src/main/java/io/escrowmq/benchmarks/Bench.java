@@ -6,6 +6,7 @@ import io.escrowmq.benchmarks.engines.JdbcSoakBenchmark;
 import io.escrowmq.benchmarks.engines.RocksDbBenchmark;
 import io.escrowmq.benchmarks.growth.GrowthBenchmark;
 import io.escrowmq.benchmarks.harness.BenchmarkSetup;
+import io.escrowmq.benchmarks.speed.ArchiveBenchmark;
 import io.escrowmq.benchmarks.speed.SpeedBenchmark;
 import io.escrowmq.benchmarks.streams.StreamsBenchmark;
 import java.nio.file.Path;
@@ -41,6 +42,7 @@ public final class Bench {
                  then a restart with many open sagas (--turns 0 measures only the restart)
         streams  the streams library, then Kafka Streams, exactly once: events per second, latency, and the time to the first result after a kill
         sql      the same SQL queries here and on Flink with Kafka, exactly once: events per second, and the latency of a filter
+        archive  sends with and without an archive, uploads, and reads with 20 ms to the bucket; needs SeaweedFS (weed); takes --turns and --seconds
         soak     the jdbc engine for --minutes N while a session stays idle in a transaction, figures per minute
         growth   how time, CPU and memory of the server scale with the number of topics, groups and messages; exits with 1 if a cost grows too fast
         start    server start to first accepted message, fresh and after SIGKILL with a filled log
@@ -156,6 +158,7 @@ public final class Bench {
     all.put("speed", () -> speed(setup));
     all.put("streams", () -> streams(setup, false));
     all.put("sql", () -> streams(setup, true));
+    all.put("archive", () -> new ArchiveBenchmark(setup).run());
     all.put("client", () -> new ClientBenchmark(setup).run());
     all.put("cluster", () -> new ClusterBenchmark(setup).run());
     all.put("transactions", () -> new TransactionBenchmark(setup).run());

@@ -8,23 +8,32 @@ import io.escrowmq.light.Outgoing;
 import io.escrowmq.light.Sent;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Sends through the light client. */
 final class LightSender implements MessageSender {
   private final EscrowClient client;
   private final String topic;
-  private final byte[] body;
+  private final Supplier<byte[]> bodies;
 
   LightSender(EscrowClient client, TopicSpec topic) {
+    this(client, topic.name(), constant(topic.body()));
+  }
+
+  LightSender(EscrowClient client, String topic, Supplier<byte[]> bodies) {
     this.client = client;
-    this.topic = topic.name();
-    this.body = topic.body();
+    this.topic = topic;
+    this.bodies = bodies;
+  }
+
+  private static Supplier<byte[]> constant(byte[] body) {
+    return () -> body;
   }
 
   @Override
   public @Nullable CompletableFuture<Sent> trySend() {
-    CompletableFuture<Sent> sent = client.sendAsync(Outgoing.to(topic, body));
+    CompletableFuture<Sent> sent = client.sendAsync(Outgoing.to(topic, bodies.get()));
     boolean busy =
         sent.isCompletedExceptionally()
             && sent.exceptionNow() instanceof ClientException failure
@@ -44,7 +53,7 @@ final class LightSender implements MessageSender {
 
   @Override
   public void sendAndWait() {
-    client.send(Outgoing.to(topic, body));
+    client.send(Outgoing.to(topic, bodies.get()));
   }
 
   @Override

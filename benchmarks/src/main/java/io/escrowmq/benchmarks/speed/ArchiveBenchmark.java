@@ -1,0 +1,300 @@
+package io.escrowmq.benchmarks.speed;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.escrowmq.benchmarks.harness.BenchmarkSetup;
+import io.escrowmq.benchmarks.harness.ClientLoad;
+import io.escrowmq.benchmarks.harness.ServerFlags;
+import io.escrowmq.benchmarks.harness.StorageLoad;
+import io.escrowmq.benchmarks.speed.shared.MessageSender;
+import io.escrowmq.light.EscrowClient;
+import io.escrowmq.light.Listening;
+import io.escrowmq.light.Subscription;
+import io.escrowmq.server.process.SeaweedFsProcess;
+import io.escrowmq.server.process.ServerProcess;
+import io.escrowmq.server.process.SimulatedLine;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.HdrHistogram.AtomicHistogram;
+import org.HdrHistogram.Histogram;
+
+/**
+ * {@code ./mq bench archive}: a server that archives into SeaweedFS on this machine takes turns
+ * with a server without an archive.
+ */
+public final class ArchiveBenchmark {
+  private static final int BODY_BYTES = 1000;
+  private static final int BURST_MESSAGES_PER_SECOND = 75_000;
+  private static final int WAITING_SENDERS = 16;
+  private static final List<Integer> PACED_RATES = List.of(5_000, 20_000, 50_000);
+  private static final Duration ROUND_TRIP = Duration.ofMillis(20);
+  private static final Duration TIMEOUT = Duration.ofMinutes(10);
+  private static final String BACKLOG = "backlog";
+  private static final String LIVE = "live";
+  private static final List<String> SETTINGS =
+      List.of(
+          "--escrowmq.storage.retention.max-bytes=512MB",
+          "--escrowmq.storage.commitlog.retention-interval-ms=1000");
+
+  private final BenchmarkSetup setup;
+  private final List<byte[]> bodies =
+      IntStream.range(0, 16_384).mapToObj(ArchiveBenchmark::payment).toList();
+  private long drainedMessages;
+  private long drainNanos;
+
+  /** A server with its client. */
+  private record Target(ServerProcess server, EscrowClient client) implements AutoCloseable {
+    static Target start(Path data, List<String> settings) {
+      ServerProcess server = BenchmarkSetup.server(data, ServerFlags.broker(), settings);
+      return new Target(
+          server,
+          EscrowClient.at(server.nameServer()).timeout(TIMEOUT).maxInFlight(65_536).start());
+    }
+
+    long archived(String topic, String field) {
+      return number("/api/v1/archive/topics?search=" + topic, "\"" + field + "\":(\\d+)");
+    }
+
+    long fetchedBytes() {
+      return number(
+          "/actuator/prometheus", "(?m)^escrowmq_storage_archive_fetched_bytes_total\\S* (\\S+)");
+    }
+
+    long number(String path, String pattern) {
+      String response = server.get(path);
+      Matcher found = Pattern.compile(pattern).matcher(response);
+      if (!found.find()) {
+        throw new IllegalStateException(path + " answered " + response);
+      }
+      return (long) Double.parseDouble(found.group(1));
+    }
+
+    @Override
+    public void close() {
+      client.close();
+      server.close();
+    }
+  }
+
+  private interface Load {
+    /**
+     * Records the latencies in nanoseconds, if the load has any, and returns the number of
+     * messages.
+     */
+    long run(MessageSender sender, Histogram latencies) throws Exception;
+  }
+
+  /** The sum of one server's turns. */
+  private static final class Total {
+    private final Histogram latencies = new AtomicHistogram(TIMEOUT.toNanos(), 3);
+    private long messages;
+    private long nanos;
+
+    void add(Load load, MessageSender sender) throws Exception {
+      long startNanos = System.nanoTime();
+      messages += load.run(sender, latencies);
+      nanos += System.nanoTime() - startNanos;
+    }
+
+    double rate() {
+      return messages * 1e9 / nanos;
+    }
+
+    double p99() {
+      return LatencyResult.millis(latencies, 99);
+    }
+  }
+
+  public ArchiveBenchmark(BenchmarkSetup setup) {
+    this.setup = setup;
+  }
+
+  /** Runs the benchmark, and deletes its files. */
+  public void run() throws Exception {
+    if (!SeaweedFsProcess.isInstalled()) {
+      throw new IllegalStateException(
+          "weed is not on the PATH; install conda-forge's package seaweedfs");
+    }
+    Path home = setup.folder("archive");
+    try (SeaweedFsProcess bucket = new SeaweedFsProcess(home);
+        SimulatedLine line = new SimulatedLine(bucket::address);
+        Target archiving =
+            Target.start(home.resolve("archiving"), settings(bucket, bucket.address()))) {
+      try (Target plain = Target.start(home.resolve("plain"), SETTINGS)) {
+        measureSends(plain, archiving);
+      }
+      line.slowDown(Long.MAX_VALUE, ROUND_TRIP);
+      archiving.server().stop();
+      archiving.server().restart(settings(bucket, line.address()));
+      measureReads(archiving);
+    } finally {
+      Path _ = StorageLoad.deleteDirectory(home);
+    }
+  }
+
+  private static List<String> settings(SeaweedFsProcess bucket, String address) {
+    // With a short wait, uploads run during each turn and end before the other server's turn.
+    return Stream.of(
+            SETTINGS, bucket.archiveSettings(address), List.of("--escrowmq.archive.max-wait=2s"))
+        .flatMap(List::stream)
+        .toList();
+  }
+
+  private void measureSends(Target plain, Target archiving) throws Exception {
+    long seconds = setup.length().toSeconds();
+    int turns = setup.number("turns", 2);
+    Load burst =
+        (sender, _) ->
+            new PipelinedLoad(sender, BODY_BYTES).run(TIMEOUT, seconds * BURST_MESSAGES_PER_SECOND);
+    setup.print(
+        "%nsynced sends of %d B through the light client: without an archive, with one, ratio%n",
+        BODY_BYTES);
+    compare("warm-up", burst, BACKLOG, 1, plain, archiving);
+    compare("warm-up", this::sendAndWait, LIVE, 1, plain, archiving);
+    drainedMessages = 0;
+    drainNanos = 0;
+    compare("pipelined, top rate", burst, BACKLOG, turns, plain, archiving);
+    setup.print(
+        "  uploads after these sends: %.0f MB/s of bodies, compressed %.1f times%n",
+        drainedMessages * BODY_BYTES * 1e3 / drainNanos,
+        (double) archiving.archived(BACKLOG, "messages")
+            * BODY_BYTES
+            / archiving.archived(BACKLOG, "bytes"));
+    compare(WAITING_SENDERS + " waiting senders", this::sendAndWait, LIVE, turns, plain, archiving);
+    for (int rate : PACED_RATES) {
+      compare(
+          "paced",
+          (sender, latencies) -> {
+            Histogram turn =
+                new OpenLoopLoad(sender, System::nanoTime, LockSupport::parkNanos)
+                    .run(rate, rate * seconds, () -> false);
+            latencies.add(turn);
+            return turn.getTotalCount();
+          },
+          LIVE,
+          turns,
+          plain,
+          archiving);
+    }
+  }
+
+  private long sendAndWait(MessageSender sender, Histogram latencies) throws Exception {
+    long before = latencies.getTotalCount();
+    long deadline = System.nanoTime() + setup.length().toNanos();
+    ClientLoad.inThreads(
+        WAITING_SENDERS,
+        (_, running) -> {
+          for (long start = System.nanoTime();
+              start - deadline < 0 && running.getAsBoolean();
+              start = System.nanoTime()) {
+            sender.sendAndWait();
+            latencies.recordValue(System.nanoTime() - start);
+          }
+        });
+    return latencies.getTotalCount() - before;
+  }
+
+  private void compare(
+      String title, Load load, String topic, int turns, Target plain, Target archiving)
+      throws Exception {
+    Total without = new Total();
+    Total with = new Total();
+    for (int turn = 0; turn < turns; turn++) {
+      without.add(load, new LightSender(plain.client(), topic, this::anyBody));
+      with.add(load, new LightSender(archiving.client(), topic, this::anyBody));
+      long startNanos = System.nanoTime();
+      drainedMessages += archiving.archived(topic, "pendingMessages");
+      awaitUntil("the uploads", () -> archiving.archived(topic, "pendingMessages") == 0);
+      drainNanos += System.nanoTime() - startNanos;
+    }
+    setup.print(
+        "%-20s per second %,8.0f %,8.0f %5.2f%s%n",
+        title,
+        without.rate(),
+        with.rate(),
+        with.rate() / without.rate(),
+        with.latencies.getTotalCount() == 0
+            ? ""
+            : BenchmarkSetup.format(
+                "   p99 in ms %6.1f %6.1f %5.2f",
+                without.p99(), with.p99(), with.p99() / without.p99()));
+  }
+
+  private void measureReads(Target target) throws InterruptedException, TimeoutException {
+    long messages = target.archived(BACKLOG, "messages");
+    long fetchedBefore = target.fetchedBytes();
+    AtomicLong received = new AtomicLong();
+    long startNanos = System.nanoTime();
+    try (Subscription _ =
+        target
+            .client()
+            .listen(
+                Listening.to(BACKLOG, "reader").byQueue().concurrency(2),
+                1024,
+                batch -> received.addAndGet(batch.size()))) {
+      awaitUntil("the backlog", () -> received.get() >= messages);
+      setup.print(
+          "%nwith %d ms to the bucket, a group reads %.0f MB/s, and the server fetches %.2f times the objects' size%n",
+          ROUND_TRIP.toMillis(),
+          messages * BODY_BYTES * 1e3 / (System.nanoTime() - startNanos),
+          (double) (target.fetchedBytes() - fetchedBefore) / target.archived(BACKLOG, "bytes"));
+    }
+    // No object of the other topic has been read yet. Its newest message is local, and loads the
+    // route's code.
+    String path = "/api/v1/messages?limit=1&queue=0&topic=" + LIVE;
+    String offset = "\"(?:queueO|o)ffset\":(\\d+)";
+    long last = target.number(path, offset);
+    for (int eighth = 0; eighth < 5; eighth++) {
+      long before = target.fetchedBytes();
+      startNanos = System.nanoTime();
+      long found = target.number(path + "&offset=" + last * eighth / 8, offset);
+      setup.print(
+          "  first message at offset %,d: %.0f ms, %,d KB fetched%n",
+          found, (System.nanoTime() - startNanos) / 1e6, (target.fetchedBytes() - before) / 1000);
+    }
+  }
+
+  private static void awaitUntil(String subject, BooleanSupplier done)
+      throws InterruptedException, TimeoutException {
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
+    while (!done.getAsBoolean()) {
+      if (System.nanoTime() - deadline > 0) {
+        throw new TimeoutException("waited too long for " + subject);
+      }
+      TimeUnit.MILLISECONDS.sleep(200);
+    }
+  }
+
+  private byte[] anyBody() {
+    return bodies.get(ThreadLocalRandom.current().nextInt(bodies.size()));
+  }
+
+  /** Returns JSON lines with random accounts and amounts, which compress like business messages. */
+  private static byte[] payment(int seed) {
+    SplittableRandom random = new SplittableRandom(seed);
+    StringBuilder text = new StringBuilder();
+    while (text.length() < BODY_BYTES) {
+      text.append(
+          BenchmarkSetup.format(
+              "{\"debtor\":\"DE%020d\",\"creditor\":\"FR%020d\",\"cents\":%d,\"currency\":\"EUR\",\"purpose\":\"invoice %d\",\"state\":\"BOOKED\"}%n",
+              random.nextLong(Long.MAX_VALUE),
+              random.nextLong(Long.MAX_VALUE),
+              random.nextInt(1_000_000),
+              random.nextInt(100_000)));
+    }
+    return Arrays.copyOf(text.toString().getBytes(UTF_8), BODY_BYTES);
+  }
+}
