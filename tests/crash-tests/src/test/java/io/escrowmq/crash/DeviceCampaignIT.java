@@ -105,7 +105,7 @@ final class DeviceCampaignIT {
     }
   }
 
-  private static InetSocketAddress addressOf(ServerProcess server) {
+  static InetSocketAddress addressOf(ServerProcess server) {
     String[] address = server.endpoint("mqtt").split(":", -1);
     return new InetSocketAddress(address[0], Integer.parseInt(address[1]));
   }

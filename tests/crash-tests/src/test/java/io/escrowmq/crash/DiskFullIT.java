@@ -112,7 +112,7 @@ final class DiskFullIT {
     }
   }
 
-  private static void run(String... command) throws Exception {
+  static void run(String... command) throws Exception {
     Process process = new ProcessBuilder(List.of(command)).inheritIO().start();
     assertThat(process.waitFor(30, TimeUnit.SECONDS)).isTrue();
     assertThat(process.exitValue()).as(String.join(" ", command)).isZero();

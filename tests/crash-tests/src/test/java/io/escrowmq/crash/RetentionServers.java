@@ -17,16 +17,20 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The servers of {@link RetentionCampaignIT}, with one broker on any engine. */
+/**
+ * The servers of {@link RetentionCampaignIT} and {@link ArchiveCampaignIT}, with one broker on any
+ * engine.
+ */
 interface RetentionServers extends AutoCloseable {
 
-  static RetentionServers start(String engine, Path directory, long maxBytes) {
+  static RetentionServers start(String engine, Path directory, long maxBytes, String... more) {
     List<String> settings =
         new ArrayList<>(
             List.of(
                 "--escrowmq.storage.retention.max-bytes=" + maxBytes + "B",
                 "--logging.level.io.escrowmq.broker.retention=debug",
                 "--logging.level.io.escrowmq.broker.compaction=debug"));
+    settings.addAll(List.of(more));
     String frequent = "--escrowmq.storage." + engine + ".retention-interval-ms=2000";
     if (engine.equals("raft")) {
       settings.add(frequent);
@@ -75,6 +79,15 @@ interface RetentionServers extends AutoCloseable {
     }
   }
 
+  static long databaseBytes(DevPostgres database) throws SQLException {
+    try (Connection connection = DriverManager.getConnection(database.url("retention"));
+        Statement statement = connection.createStatement();
+        ResultSet size = statement.executeQuery("SELECT pg_database_size(current_database())")) {
+      size.next();
+      return size.getLong(1);
+    }
+  }
+
   /** One server, on files or on PostgreSQL. */
   record Single(
       ServerProcess leader,
@@ -99,15 +112,7 @@ interface RetentionServers extends AutoCloseable {
 
     @Override
     public long diskBytes() throws IOException, SQLException {
-      if (database.isEmpty()) {
-        return allocatedBytes(data);
-      }
-      try (Connection connection = DriverManager.getConnection(database.get().url("retention"));
-          Statement statement = connection.createStatement();
-          ResultSet size = statement.executeQuery("SELECT pg_database_size(current_database())")) {
-        size.next();
-        return size.getLong(1);
-      }
+      return database.isEmpty() ? allocatedBytes(data) : databaseBytes(database.get());
     }
 
     @Override
