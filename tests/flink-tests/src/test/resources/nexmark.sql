@@ -31,9 +31,9 @@ FROM (SELECT window_start, window_end, id, name FROM TABLE(TUMBLE(TABLE person, 
 JOIN (SELECT window_start, window_end, seller FROM TABLE(TUMBLE(TABLE auction, DESCRIPTOR(ts), INTERVAL '10' SECOND)) GROUP BY window_start, window_end, seller) a
 ON a.seller = p.id AND a.window_start = p.window_start AND a.window_end = p.window_end
 
--- q9: the winning bid of each auction, with an added constant time bound. Prices are distinct, so no time breaks ties
+-- q9: the winning bid of each auction, with an added constant time bound. The earlier of equal bids wins
 SELECT id, item, bidder, price FROM (
-  SELECT a.id, a.item, b.bidder, b.price, ROW_NUMBER() OVER (PARTITION BY a.id ORDER BY b.price DESC) AS place
+  SELECT a.id, a.item, b.bidder, b.price, ROW_NUMBER() OVER (PARTITION BY a.id ORDER BY b.price DESC, b.ts) AS place
   FROM auction a, bid b WHERE b.auction = a.id AND b.ts BETWEEN a.ts AND a.ts + INTERVAL '20' SECOND AND b.ts <= a.expires)
 WHERE place <= 1
 

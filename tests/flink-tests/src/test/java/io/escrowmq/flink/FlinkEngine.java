@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -62,9 +63,29 @@ public final class FlinkEngine {
   List<String> run(List<String> views, String query) {
     views.forEach(environment::executeSql);
     List<String> rows = new ArrayList<>();
-    environment.executeSql(query).collect().forEachRemaining(change -> apply(change, rows));
+    Iterator<Row> changes = environment.executeSql(query).collect();
+    boolean retracts = false;
+    while (changes.hasNext()) {
+      Row change = changes.next();
+      retracts |= change.getKind() == RowKind.UPDATE_BEFORE;
+      if (change.getKind() == RowKind.UPDATE_AFTER && !retracts) {
+        removeUpdatedRow(change, rows);
+      }
+      apply(change, rows);
+    }
     Collections.sort(rows);
     return rows;
+  }
+
+  /**
+   * For a top 1 with several ORDER BY columns, Flink 2.2 emits updates without retractions. The
+   * first column of these queries is their key.
+   */
+  private static void removeUpdatedRow(Row update, List<String> rows) {
+    List<String> earlier =
+        rows.stream().filter(it -> it.startsWith(update.getField(0) + " | ")).toList();
+    assertThat(earlier).as("the row that %s replaces", update).hasSize(1);
+    rows.removeAll(earlier);
   }
 
   private static void apply(Row change, List<String> rows) {

@@ -13,6 +13,7 @@ import java.util.stream.IntStream;
 final class NexmarkTables {
   private static final int EVENTS = 5_000;
   private static final int LABELS = 20;
+  private static final long MAX_PRICE = 60_000_000;
 
   private final Random random;
   private final List<InputTable.InputRow> people = new ArrayList<>();
@@ -45,9 +46,12 @@ final class NexmarkTables {
     }
   }
 
-  /** Prices are distinct, so that a ranking by price has only one correct result. */
+  /** One bid in three has the highest price, so that rankings have ties. */
   private InputTable.InputRow bid(int number) {
-    long price = (long) Math.pow(10, 4 * random.nextDouble()) * EVENTS + number;
+    long price =
+        random.nextInt(3) == 0
+            ? MAX_PRICE
+            : (long) Math.pow(10, 4 * random.nextDouble()) * EVENTS + number;
     String url =
         "https://shop.example/%s/%s/%s/item?q=1%s"
             .formatted(
