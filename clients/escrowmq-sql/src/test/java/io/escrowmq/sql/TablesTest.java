@@ -72,6 +72,11 @@ class TablesTest {
   }
 
   @Test
+  void namesTheHeaderOfASchemaRegistry() {
+    namesTheCauseOfAMisfit("\0\0\0\0\1{'a':1}", "schema registry");
+  }
+
+  @Test
   void aDamagedMessageIsReadOrFailsWithACause() {
     Random random = TestSeeds.random();
     for (int round = 0; round < 1_000; round++) {

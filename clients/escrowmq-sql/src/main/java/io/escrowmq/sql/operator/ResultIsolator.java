@@ -46,12 +46,16 @@ final class ResultIsolator {
             .union(ImmutableBitSet.of(right.indexes()).shift(left.relation().columns().size())));
   }
 
-  /**
-   * A dead letter names its values by origin, because the corrected script may have other aliases.
-   */
   private static Relation isolate(String store, Relation results, ImmutableBitSet withValues) {
     StoredColumns stored = StoredColumns.of(results, withValues);
-    List<RelationColumn> columns = results.select(stored.indexes());
+    String step = StateRegistry.withDigest(store, stored.signature());
+    return results.with(
+        results.rows().isolateFailures(step, deadLetterFormat(stored)), results.columns());
+  }
+
+  /** Names the values by origin, because the corrected script may have other aliases. */
+  static Format<Row> deadLetterFormat(StoredColumns stored) {
+    List<RelationColumn> columns = stored.relation().select(stored.indexes());
     RelDataType type =
         SqlTypes.row(
             SqlValidatorUtil.uniquify(columns.stream().map(RelationColumn::origin).toList(), true),
@@ -60,12 +64,8 @@ final class ResultIsolator {
                 .toList());
     JsonValueWriter writer = new JsonValueWriter(type, ScalarText.ISO);
     JsonRowReader reader = new JsonRowReader(type, ScalarText.ISO);
-    Format<Row> json =
-        Format.of(
-            row -> writer.toJson(stored.pack(row)).getBytes(UTF_8),
-            body -> stored.unpack(reader.read(body)));
-    return results.with(
-        results.rows().isolateFailures(StateRegistry.withDigest(store, stored.signature()), json),
-        results.columns());
+    return Format.of(
+        row -> writer.toJson(stored.pack(row)).getBytes(UTF_8),
+        body -> stored.unpack(reader.read(body)));
   }
 }
