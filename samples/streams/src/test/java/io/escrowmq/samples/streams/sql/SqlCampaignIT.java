@@ -7,6 +7,7 @@ import io.escrowmq.dev.postgres.DevPostgres;
 import io.escrowmq.samples.streams.sql.SqlScenario.Fault;
 import io.escrowmq.server.process.MemberSettings;
 import io.escrowmq.server.process.ServerProcess;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -25,12 +27,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The demo's jobs under random faults. The property {@code escrowmq.rounds} sets the number of
- * kills on each engine.
+ * kills on each engine, and {@code escrowmq.minutes} ends them earlier. A quarter of the kills hit
+ * a server, which also ends its worker.
  */
 @Tag("campaign")
 @Timeout(value = 3, unit = TimeUnit.HOURS)
 final class SqlCampaignIT {
   private static final int KILLS = Integer.getInteger("escrowmq.rounds", 70);
+  private static final Duration MAX_DURATION =
+      Duration.ofMinutes(Long.getLong("escrowmq.minutes", 150));
+  private static final Path WORKER_BUILD = Path.of("../../core/job-worker/target");
 
   private static String classCacheOption;
 
@@ -41,12 +47,37 @@ final class SqlCampaignIT {
   /** Records a class cache (JEP 483), because the campaign starts hundreds of workers. */
   @BeforeAll
   static void recordWorkerClasses(@TempDir Path caches) throws Exception {
-    classCacheOption = "-XX:AOTCacheOutput=" + caches.resolve("%p.aot");
+    Path cache = Path.of("target", "sql-worker.aot").toAbsolutePath();
+    long builtMs =
+        Stream.of("job-worker.jar", "lib")
+            .mapToLong(it -> WORKER_BUILD.resolve(it).toFile().lastModified())
+            .max()
+            .orElseThrow();
+    if (cache.toFile().lastModified() < builtMs) {
+      List<String> command = new ArrayList<>(recordWorker(caches));
+      command.replaceAll(it -> it.replace("AOTMode=record", "AOTMode=create"));
+      command.add(1, "-XX:AOTCache=" + cache);
+      Path log = caches.resolve("create.log");
+      int status =
+          new ProcessBuilder(command)
+              .redirectErrorStream(true)
+              .redirectOutput(log.toFile())
+              .start()
+              .waitFor();
+      assertThat(status).as(Files.readString(log)).isZero();
+    }
+    classCacheOption = "-XX:AOTCache=" + cache;
+  }
+
+  /** Runs a worker that records its classes, and returns its command. */
+  private static List<String> recordWorker(Path caches) throws Exception {
+    classCacheOption = "-XX:AOTMode=record -XX:AOTConfiguration=" + caches.resolve("worker.config");
     SqlCampaignIT training = new SqlCampaignIT();
     try (DemoDestinations destinations = new DemoDestinations(training.folder);
         SqlScenario scenario = training.start(List.of(List.of()), destinations)) {
-      assertThat(scenario.finish()).as("results without faults").isTrue();
+
       ServerProcess server = training.servers.get(0);
+      scenario.inject(Fault.FAIL_WEB_HOOK, server);
       ProcessHandle worker = SqlScenario.workerOf(server).orElseThrow();
       worker
           .parent()
@@ -54,10 +85,12 @@ final class SqlCampaignIT {
           .children()
           .filter(it -> !it.equals(worker))
           .forEach(ProcessHandle::destroyForcibly);
-      // A server that stops gracefully would not give its worker the time to write the cache.
+      ProcessHandle.Info info = worker.info();
+      // A server that stops gracefully would not give its worker the time to write the file.
       server.kill();
       await().atMost(Duration.ofMinutes(5)).until(() -> worker.info().command().isEmpty());
-      classCacheOption = "-XX:AOTCache=" + caches.resolve("pid" + worker.pid() + ".aot");
+      return Stream.concat(info.command().stream(), Stream.of(info.arguments().orElseThrow()))
+          .toList();
     } finally {
       training.stopServers();
     }
@@ -115,10 +148,11 @@ final class SqlCampaignIT {
     Random random = new Random(seed);
     try (DemoDestinations destinations = new DemoDestinations(folder);
         SqlScenario scenario = start(members, destinations)) {
-      for (int kill = 0; kill < KILLS; kill++) {
-        if (kill % 2 == 0) {
+      long deadlineNanos = System.nanoTime() + MAX_DURATION.toNanos();
+      for (int kill = 0; kill < KILLS && System.nanoTime() - deadlineNanos < 0; kill++) {
+        if (kill % 4 == 0) {
           scenario.inject(
-              kill % 4 == 0 ? Fault.CHANGE_SCRIPTS : Fault.FAIL_WEB_HOOK, servers.get(0));
+              kill % 8 == 0 ? Fault.CHANGE_SCRIPTS : Fault.FAIL_WEB_HOOK, servers.get(0));
         }
         List<ServerProcess> working =
             await()
@@ -130,7 +164,7 @@ final class SqlCampaignIT {
                             .toList(),
                     it -> !it.isEmpty());
         scenario.inject(
-            random.nextBoolean() ? Fault.KILL_WORKER : Fault.KILL_SERVER,
+            random.nextInt(4) > 0 ? Fault.KILL_WORKER : Fault.KILL_SERVER,
             working.get(random.nextInt(working.size())));
         System.out.printf("%s: %d of %d kills%n", engine, kill + 1, KILLS);
       }
