@@ -32,6 +32,7 @@ final class WorkerKeeper implements AutoCloseable {
   private final TimeSource time;
   private final BiConsumer<String, String> failJob;
   private final CrashCounter crashes = new CrashCounter();
+  private final SuspectDelay suspectDelay = new SuspectDelay();
   private final AtomicLong exits = new AtomicLong();
   private volatile @Nullable WorkerProcess worker;
   private volatile String error = "";
@@ -82,10 +83,7 @@ final class WorkerKeeper implements AutoCloseable {
       } else if (nowMs - lastBusyMs > IDLE_TIMEOUT.toMillis()) {
         close();
       } else {
-        running.assign(jobs);
-        if (!running.report().jobs().isEmpty()) {
-          error = "";
-        }
+        assign(running, jobs, nowMs);
         running.poll(intervalMs).ifPresent(exit -> onExit(exit, nowMs));
       }
     } catch (IOException e) {
@@ -95,6 +93,19 @@ final class WorkerKeeper implements AutoCloseable {
         log.error("{}", cause);
       }
       error = cause;
+    }
+  }
+
+  private void assign(WorkerProcess running, List<WorkerAssignment.AssignedJob> jobs, long nowMs) {
+    Optional<String> delayed =
+        suspectDelay.delayedJob(
+            jobs.stream().map(it -> it.job().name()).toList(),
+            job -> report(job).filter(WorkerReport.JobReport::started).isPresent(),
+            nowMs);
+    running.assign(
+        jobs.stream().filter(it -> !delayed.equals(Optional.of(it.job().name()))).toList());
+    if (delayed.isEmpty() && !running.report().jobs().isEmpty()) {
+      error = "";
     }
   }
 
@@ -113,6 +124,7 @@ final class WorkerKeeper implements AutoCloseable {
   private void onExit(WorkerProcess.WorkerExit exit, long nowMs) {
     worker = null;
     exits.incrementAndGet();
+    suspectDelay.onCrash(exit.suspects(), nowMs);
     error = "the SQL worker " + exit.cause();
     log.warn(
         "{}{}; restarting",

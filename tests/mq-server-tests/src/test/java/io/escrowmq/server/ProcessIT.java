@@ -3,8 +3,10 @@ package io.escrowmq.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.escrowmq.commandline.CliRun;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -17,9 +19,13 @@ final class ProcessIT {
   @TempDir private Path directory;
 
   @Test
-  void startsServesAndStopsOnSigterm() throws Exception {
+  void startsServesAndStopsOnSigterm(@TempDir Path logs) throws Exception {
+    Path classes = logs.resolve("classes.log");
     try (ServerProcess server =
-        ServerProcess.start(directory, "--escrowmq.storage.type=commitlog")) {
+        ServerProcess.start(
+            List.of("-Xlog:class+load:file=" + classes + "::filecount=0"),
+            directory,
+            "--escrowmq.storage.type=commitlog")) {
       String ready = server.awaitLine("EscrowMQ ready");
       System.out.println(ready);
       assertThat(ready)
@@ -31,12 +37,23 @@ final class ProcessIT {
       assertThat(CliRun.of("cluster", "info", "--data", directory.toString()).out())
           .containsPattern("survives +server kill, power cut");
       aSecondServerIsRefused(server.pid());
+      withoutJobsNoSqlCodeRuns(server.pid(), classes);
       server.terminate();
       server.awaitLine("EscrowMQ stopped");
       assertThat(server.awaitExit()).isEqualTo(ENDED_BY_SIGTERM);
       assertThat(server.errors()).isEmpty();
       assertThat(directory.resolve("endpoints.json")).doesNotExist();
     }
+  }
+
+  private void withoutJobsNoSqlCodeRuns(long pid, Path classes) throws Exception {
+    assertThat(CliRun.of("sql", "list", "--data", directory.toString()).out())
+        .contains("There are no jobs");
+    assertThat(ProcessHandle.of(pid).orElseThrow().children()).isEmpty();
+    assertThat(Files.readAllLines(classes))
+        .anyMatch(it -> it.contains(".JobSupervisor "))
+        .noneMatch(
+            Pattern.compile("org.apache.calcite|io.escrowmq.(sql|job.worker)\\.").asPredicate());
   }
 
   private void aSecondServerIsRefused(long owner) throws Exception {

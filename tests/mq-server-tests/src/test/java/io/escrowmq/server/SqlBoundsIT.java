@@ -2,10 +2,13 @@ package io.escrowmq.server;
 
 import static io.escrowmq.server.SqlTestServer.ADMIN;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.spi.ToolProvider;
@@ -20,11 +23,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * A script or a Java function that takes all time or all memory harms neither the server nor the
- * other jobs.
+ * other jobs. The limit on their pause needs a free core.
  */
 @Tag("campaign")
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 final class SqlBoundsIT {
+  private static final Duration MAX_PAUSE = Duration.ofSeconds(10);
   private static final String FUNCTION =
       """
       import java.util.*;
@@ -103,6 +107,8 @@ final class SqlBoundsIT {
     server.send(innocent, "{'word':'before'}");
     assertThat(server.mq(ADMIN, "sql try -e", "SELECT RISKY(word) AS word FROM " + fault))
         .contains(plannerError);
+    long earlierExits = server.workerExits();
+    List<Duration> pauses = new ArrayList<>();
     for (String job : List.of(innocent, fault)) {
       server.admin(
           "sql apply " + job + " -e",
@@ -110,9 +116,27 @@ final class SqlBoundsIT {
               .formatted(job));
     }
 
+    List<String> expected = new ArrayList<>(List.of("{'word':'before!'}"));
+    for (int exit = 1; exit <= 3; exit++) {
+      long exits = earlierExits + exit;
+      await()
+          .atMost(Duration.ofMinutes(4))
+          .until(() -> {
+            assertThat(server.get("/actuator/health")).contains("UP");
+            return server.workerExits() >= exits;
+          });
+      long exitNanos = System.nanoTime();
+      server.send(innocent, "{'word':'" + exit + "'}");
+      expected.add("{'word':'" + exit + "!'}");
+      server.awaitBodies(innocent + "_out", expected.toArray(String[]::new));
+      Duration pause = Duration.ofNanos(System.nanoTime() - exitNanos);
+      System.out.printf(
+          "%s: the other job continued %d ms after exit %d%n", fault, pause.toMillis(), exit);
+      assertThat(server.workerExits()).as("exits before the other job continued").isEqualTo(exits);
+      pauses.add(pause);
+    }
     server.awaitJob(fault, "FAILED", workerError);
     assertThat(server.get("/api/v1/overview")).contains("JOB_FAILED", "Job " + fault);
-    server.send(innocent, "{'word':'after'}");
-    server.awaitBodies(innocent + "_out", "{'word':'before!'}", "{'word':'after!'}");
+    assertThat(pauses).allSatisfy(it -> assertThat(it).isLessThan(MAX_PAUSE));
   }
 }

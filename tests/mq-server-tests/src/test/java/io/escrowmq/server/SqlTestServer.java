@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.escrowmq.commandline.Cli;
 import io.escrowmq.commandline.common.CommandEnvironment;
+import io.escrowmq.light.EscrowClient;
+import io.escrowmq.server.jobs.JobSupervisor;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.security.Secret;
@@ -79,6 +81,13 @@ record SqlTestServer(RunningServer server) implements AutoCloseable {
     return output;
   }
 
+  EscrowClient connect() {
+    return EscrowClient.at("127.0.0.1:" + server.node().endpoints().get("nameServer").getPort())
+        .user(ADMIN, "admin-secret")
+        .timeout(TIMEOUT)
+        .start();
+  }
+
   void addUser(String name) {
     server
         .node()
@@ -119,6 +128,10 @@ record SqlTestServer(RunningServer server) implements AutoCloseable {
               HttpResponse.BodyHandlers.ofString())
           .body();
     }
+  }
+
+  long workerExits() {
+    return server.context().getBean(JobSupervisor.class).workerExits();
   }
 
   void awaitBodies(String topic, String... bodies) {
