@@ -2,7 +2,9 @@ package io.escrowmq.server.jobs;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
+import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.escrowmq.node.NodeStartException;
 import io.escrowmq.server.settings.DestinationsFile;
 import io.escrowmq.spi.protocol.jobs.JobDelivery;
@@ -11,6 +13,7 @@ import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -57,6 +60,10 @@ final class DestinationRegistryTest {
     "=secret, =short, at least 24 bytes",
     "=secret, =absent, cannot be read",
     "hook.users, #, has no users",
+    "'ann, bob', ',', users is invalid",
+    "=revenue, '=,', sql.tables is invalid",
+    "hook.example, hook.example:70000, http.url is invalid",
+    "ann, \\uZ, Malformed",
     "=revenue, =a;b, sql.tables is invalid",
     "postgresql, oracle, sql.url is invalid",
     "books.sql.tables, books.http.timeout, either http or sql"
@@ -77,12 +84,32 @@ final class DestinationRegistryTest {
     for (int round = 0; round < 300; round++) {
       byte[] bytes = VALID.getBytes(UTF_8);
       bytes[random.nextInt(bytes.length)] = (byte) random.nextInt(140);
-      Files.write(file, bytes);
-      assertThat(org.assertj.core.api.Assertions.catchThrowable(() -> DestinationsFile.read(file)))
+      assertThatCode(() -> anyContentGivesDestinationsOrACause(bytes))
           .as("seed %d", seed)
-          .satisfiesAnyOf(
-              it -> assertThat(it).isNull(),
-              it -> assertThat(it).isInstanceOf(NodeStartException.class));
+          .doesNotThrowAnyException();
+    }
+  }
+
+  /** The input is also tried as the value of each key, except for those that name other files. */
+  @FuzzTest(maxDuration = "60s")
+  void destinationsFile(byte[] input) throws IOException {
+    anyContentGivesDestinationsOrACause(input);
+    String value = new String(input, UTF_8);
+    for (String valid : List.of("hook.example/alerts", "ann, bob", "postgresql", "revenue")) {
+      anyContentGivesDestinationsOrACause(VALID.replace(valid, value).getBytes(UTF_8));
+    }
+    anyContentGivesDestinationsOrACause((VALID + "hook.http.timeout=" + value).getBytes(UTF_8));
+    Files.write(file.resolveSibling("short"), input);
+    anyContentGivesDestinationsOrACause(VALID.replace("=secret", "=short").getBytes(UTF_8));
+  }
+
+  private void anyContentGivesDestinationsOrACause(byte[] content) throws IOException {
+    Files.write(file, content);
+    try {
+      assertThat(DestinationsFile.read(file).values())
+          .allSatisfy(it -> assertThat(it.users()).isNotEmpty());
+    } catch (NodeStartException refused) {
+      assertThat(refused).hasMessageContaining("destinations");
     }
   }
 

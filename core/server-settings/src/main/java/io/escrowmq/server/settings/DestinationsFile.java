@@ -42,6 +42,7 @@ public final class DestinationsFile {
           "sql.tables");
   private static final Pattern TABLE_NAME =
       Pattern.compile("([A-Za-z_]\\w{0,62}\\.)?[A-Za-z_]\\w{0,62}");
+  private static final int MAX_PORT = 65_535;
   private static final Duration MAX_TIMEOUT = Duration.ofMinutes(1);
 
   /** The shortest key that Standard Webhooks allows. */
@@ -120,7 +121,12 @@ public final class DestinationsFile {
           "destination " + name + " must have either http or sql keys",
           "Set " + name + ".http.url or " + name + ".sql.url.");
     }
-    List<String> users = list(required("users", "ann,bob (or * for all users)"));
+    List<String> users =
+        parse(
+            "users",
+            required("users", "ann,bob (or * for all users)"),
+            "Separate the users by commas, or write * for all users.",
+            DestinationsFile::list);
     return has("http.")
         ? new NamedDestination(
             new JobDestination.Http(httpUrl(), signingKey(), timeout().toMillis()),
@@ -137,12 +143,13 @@ public final class DestinationsFile {
     return parse(
         "http.url",
         required("http.url", "https://host/path"),
-        "Use http:// or https:// with a host name that has no underscore, and without a user name.",
+        "Use http:// or https:// with a host name that has no underscore, a port up to 65535, and without a user name.",
         text ->
             Optional.of(URI.create(text))
                 .filter(it ->
                     text.matches("(?i)https?://.*")
                         && it.getHost() != null
+                        && it.getPort() <= MAX_PORT
                         && it.getUserInfo() == null)
                 .map(URI::toString));
   }
@@ -189,8 +196,7 @@ public final class DestinationsFile {
         required("sql.tables", "table1,table2"),
         "Separate the tables by commas. A name consists of letters, digits and _, optionally after a schema.",
         text ->
-            Optional.of(list(text))
-                .filter(tables -> tables.stream().allMatch(TABLE_NAME.asMatchPredicate())));
+            list(text).filter(tables -> tables.stream().allMatch(TABLE_NAME.asMatchPredicate())));
   }
 
   /** The error omits the value and the parser's message, because a value may contain a secret. */
@@ -225,11 +231,14 @@ public final class DestinationsFile {
     return value;
   }
 
-  private static List<String> list(String text) {
-    return Arrays.stream(text.split(",", -1))
-        .map(TextFileReader::strip)
-        .filter(it -> !it.isEmpty())
-        .toList();
+  /** Returns empty if the text has no element. */
+  private static Optional<List<String>> list(String text) {
+    List<String> elements =
+        Arrays.stream(text.split(",", -1))
+            .map(TextFileReader::strip)
+            .filter(it -> !it.isEmpty())
+            .toList();
+    return elements.isEmpty() ? Optional.empty() : Optional.of(elements);
   }
 
   private static NodeStartException invalid(Path file, String why, String remedy) {
