@@ -2,12 +2,11 @@ package io.escrowmq.sql;
 
 import io.escrowmq.sql.expression.FunctionRegistry;
 import io.escrowmq.sql.expression.JavaFunction;
+import io.escrowmq.sql.operator.SampleBoundary;
 import io.escrowmq.sql.operator.TableSink;
 import io.escrowmq.sql.operator.TranslationContext;
 import io.escrowmq.sql.plan.PlannedQuery;
 import io.escrowmq.sql.plan.QueryPlanner;
-import io.escrowmq.sql.row.Row;
-import io.escrowmq.sql.row.RowFormat;
 import io.escrowmq.sql.row.SqlTypes;
 import io.escrowmq.sql.row.ValueKind;
 import io.escrowmq.sql.script.ColumnDefinition;
@@ -24,6 +23,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.apache.calcite.rel.type.RelDataType;
 
 /** Plans and translates the statements of one script. */
@@ -34,6 +34,7 @@ final class ScriptCompiler {
   private final ParsedScript script;
   private final boolean isTrial;
   private final Topology topology;
+  private final SampleBoundary boundary = new SampleBoundary();
   private final QueryPlanner planner;
   private final TranslationContext context;
   private final Map<String, TableDefinition> tables = new LinkedHashMap<>();
@@ -95,7 +96,7 @@ final class ScriptCompiler {
     }
     tables.values().stream()
         .filter(TableDefinition::isDelivered)
-        .forEach(it -> outputs.putIfAbsent(it.name(), output(it, false, false)));
+        .forEach(it -> outputs.computeIfAbsent(it.name(), name -> deliveredTopic(it)));
     if (outputs.isEmpty()) {
       throw ScriptPosition.START.refuse(
           "the script has no result; add INSERT INTO a_topic SELECT ...");
@@ -116,6 +117,14 @@ final class ScriptCompiler {
         topology, context, tables, List.copyOf(outputs.values()), List.copyOf(warnings));
   }
 
+  /**
+   * Returns the boundary of a compiled trial run whose sample lacks older messages of the topics.
+   */
+  SampleBoundary boundary(Set<String> truncatedTopics) {
+    boundary.truncate(truncatedTopics, context);
+    return boundary;
+  }
+
   private void translate(ScriptStatement statement) {
     if (statement instanceof ScriptStatement.CreateView view) {
       planner.addView(view);
@@ -133,6 +142,27 @@ final class ScriptCompiler {
       }
       insert(new ScriptStatement.Insert(name, select.position(), List.of(), select.query()), true);
     }
+  }
+
+  /** A table without an INSERT delivers the bodies of all messages in its topic. */
+  private SqlOutput deliveredTopic(TableDefinition table) {
+    String remedy =
+        "; read the topic through another table, and INSERT the wanted rows into the delivered table";
+    if (table.options().containsKey("tags")) {
+      throw table.position().refuse("'tags' cannot filter a delivery" + remedy);
+    }
+    for (ColumnDefinition column : table.columns()) {
+      if (!column.isInBody() && !context.sources().tables().contains(table)) {
+        throw column
+            .position()
+            .refuse(
+                "the column "
+                    + column.name()
+                    + " would not be delivered, because it is not in the body"
+                    + remedy);
+      }
+    }
+    return output(table, false, false);
   }
 
   private boolean isView(String name) {
@@ -161,7 +191,7 @@ final class ScriptCompiler {
     TableSink sink =
         new TableSink(context, table, query.named(columns, insert.position()), insert.position());
     if (isTrial) {
-      sink.preview().map(json -> Row.of(insert.table(), json), RowFormat.INSTANCE).to(TRIAL_TOPIC);
+      sink.preview(boundary).to(TRIAL_TOPIC);
     } else {
       sink.write();
     }

@@ -1,5 +1,6 @@
 package io.escrowmq.sql;
 
+import io.escrowmq.sql.operator.SampleBoundary;
 import io.escrowmq.sql.plan.TableReferences;
 import io.escrowmq.sql.row.Row;
 import io.escrowmq.sql.row.RowFormat;
@@ -39,6 +40,7 @@ public final class SqlTrial {
 
   private final CompiledScript script;
   private final TestStreams streams;
+  private final SampleBoundary boundary;
   private final List<String> warnings;
   private final Set<String> otherErrors = new LinkedHashSet<>();
   private long read;
@@ -50,7 +52,8 @@ public final class SqlTrial {
    * A result row.
    *
    * @param table the output; a bare SELECT has the table {@code result}
-   * @param incomplete whether the row's window or match was still open when the trial run ended
+   * @param incomplete whether the row's window or match was still open when the trial run ended, or
+   *     its window or running result may lack rows from before the sample
    */
   public record Result(String table, String json, boolean incomplete) {}
 
@@ -63,14 +66,15 @@ public final class SqlTrial {
   public record Statistics(
       long read, long filtered, long failed, long late, long waiting, List<String> errors) {}
 
-  private SqlTrial(CompiledScript script, List<SqlMessage> sample) {
+  private SqlTrial(ScriptCompiler compiler, List<SqlMessage> sample, Set<String> truncatedTopics) {
+    this.script = compiler.compile();
     Topology topology =
         script
             .topology()
             .orElseThrow(() ->
                 ScriptPosition.START.refuse(
                     "the script only delivers a topic, so it has no results to show; try a SELECT on the table"));
-    this.script = script;
+    this.boundary = compiler.boundary(truncatedTopics);
     this.streams =
         TestStreams.of(
             topology,
@@ -81,6 +85,15 @@ public final class SqlTrial {
             it -> script.configure(it).onPoison(OnPoison.DEAD_LETTER));
     this.warnings = new ArrayList<>(script.warnings());
     warnings.addAll(script.sampleWarnings(sample));
+    if (!script.stateSignatures().isEmpty() || script.inputTopics().size() > 1) {
+      script.inputTopics().stream()
+          .filter(truncatedTopics::contains)
+          .forEach(it ->
+              warnings.add(
+                  "the trial run omits the older messages of "
+                      + it
+                      + ", so its aggregates, joins and patterns can differ from those of a job"));
+    }
   }
 
   /**
@@ -105,16 +118,30 @@ public final class SqlTrial {
    */
   public static SqlTrial start(
       String script, List<SqlFunction> functions, List<SqlMessage> sample) {
+    return start(script, functions, sample, Set.of());
+  }
+
+  /**
+   * Like {@link #start(String, List, List)}, but marks the results that the start of the sample
+   * cuts.
+   *
+   * @param truncatedTopics the topics that have older messages than the sample
+   */
+  public static SqlTrial start(
+      String script,
+      List<SqlFunction> functions,
+      List<SqlMessage> sample,
+      Set<String> truncatedTopics) {
     SqlTrial trial =
         SqlScriptException.reporting(() ->
             new SqlTrial(
                 new ScriptCompiler(
-                        "trial",
-                        withInferredTables(ScriptParser.parse(script), sample),
-                        functions,
-                        true)
-                    .compile(),
-                sample));
+                    "trial",
+                    withInferredTables(ScriptParser.parse(script), sample),
+                    functions,
+                    true),
+                sample,
+                truncatedTopics));
     trial.feed(sample, Instant.EPOCH);
     return trial;
   }
@@ -169,8 +196,7 @@ public final class SqlTrial {
     advanceTo(message.arrived());
     read++;
     try {
-      streams.send(
-          message.topic(),
+      InputMessage<byte[]> input =
           new InputMessage<>(
               message.id(),
               message.sent(),
@@ -180,7 +206,9 @@ public final class SqlTrial {
                   message.tag(),
                   message.keys(),
                   message.properties(),
-                  message.body())));
+                  message.body()));
+      boundary.observe(message.topic(), input);
+      streams.send(message.topic(), input);
     } catch (IllegalArgumentException e) {
       unreadable++;
       otherErrors.add(String.valueOf(e.getMessage()));
@@ -235,13 +263,18 @@ public final class SqlTrial {
                 new Result(
                     String.valueOf(all.get(i).get(0)),
                     String.valueOf(all.get(i).get(1)),
-                    i >= firstIncomplete))
+                    isIncomplete(all, i)))
             .toList();
     polled = all.size();
     return fresh;
   }
 
+  private boolean isIncomplete(List<Row> results, int index) {
+    return index >= firstIncomplete || Boolean.TRUE.equals(results.get(index).get(2));
+  }
+
   public Statistics statistics() {
+    List<Row> all = results();
     List<Task> tasks = streams.tasks();
     Set<String> errors = new LinkedHashSet<>(streams.deadLetters());
     errors.addAll(otherErrors);
@@ -250,7 +283,7 @@ public final class SqlTrial {
         script.filteredRows(),
         unreadable + tasks.stream().mapToLong(Task::failed).sum(),
         tasks.stream().mapToLong(Task::late).sum(),
-        Math.max(0, results().size() - firstIncomplete),
+        IntStream.range(0, all.size()).filter(i -> isIncomplete(all, i)).count(),
         errors.stream().limit(MAX_ERRORS).toList());
   }
 }

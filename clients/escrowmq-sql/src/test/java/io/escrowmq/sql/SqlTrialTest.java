@@ -6,7 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class SqlTrialTest {
   private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
@@ -85,5 +88,41 @@ class SqlTrialTest {
             SqlTrial.inputTopics(
                 "CREATE TABLE a (x INT) WITH ('topic' = 'a-1'); CREATE VIEW v AS SELECT * FROM a; WITH w AS (SELECT * FROM b) SELECT * FROM v, w, TUMBLE(TABLE c, DESCRIPTOR(ts), INTERVAL '1' HOUR) AS d"))
         .containsExactly("a-1", "b", "c");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          COUNT(*) AS n | TUMBLE(TABLE t, DESCRIPTOR(ts), INTERVAL '1' MINUTE) GROUP BY window_start, window_end | [true, false, false]
+          COUNT(*) AS n | HOP(TABLE t, DESCRIPTOR(ts), INTERVAL '1' MINUTE, INTERVAL '2' MINUTE) GROUP BY window_start, window_end | [true, true, false, false]
+          window_start | SESSION(TABLE t, DESCRIPTOR(ts), INTERVAL '10' SECOND) GROUP BY window_start, window_end | [true, false, false]
+          COUNT(*) AS n | t | [true, true, true]
+          v | t | [false, false, false]
+          """)
+  void marksTheResultsThatTheStartOfTheSampleCuts(String column, String from, String marks) {
+    String script =
+        "CREATE TABLE t (v INT, ts TIMESTAMP(3) METADATA FROM 'arrived', WATERMARK FOR ts AS ts); SELECT "
+            + column
+            + " FROM "
+            + from;
+    assertThat(incompleteMarks(script, Set.of("t"))).hasToString(marks);
+    assertThat(incompleteMarks(script, Set.of())).containsOnly(false);
+  }
+
+  private static List<Boolean> incompleteMarks(String script, Set<String> truncatedTopics) {
+    SqlTrial trial =
+        SqlTrial.start(
+            script,
+            List.of(),
+            List.of(
+                message(0, "broken"),
+                message(30, "{'v':1}"),
+                message(90, "{'v':2}"),
+                message(150, "{'v':3}")),
+            truncatedTopics);
+    trial.finish(START.plusSeconds(1_000));
+    return trial.poll().stream().map(SqlTrial.Result::incomplete).toList();
   }
 }

@@ -18,6 +18,7 @@ import io.escrowmq.streams.Format;
 import io.escrowmq.streams.Stream;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.apache.calcite.util.ImmutableBitSet;
 
@@ -33,7 +34,7 @@ public final class TableSink {
   /** For each column of the query, its column in the table. */
   private final List<Integer> targets;
 
-  private final Stream<Row> rows;
+  private final Function<Row, Row> toTableRow;
 
   /** Translates a query whose column names are those of the table. */
   public TableSink(
@@ -58,13 +59,9 @@ public final class TableSink {
     }
     this.result = context.translateQuery(table.name(), query.root());
     result.requireValues(ImmutableBitSet.range(targets.size()), position);
-    this.rows =
-        result
-            .rows()
-            .map(
-                ExpressionCompiler.rowOf(
-                    IntStream.range(0, table.columns().size()).mapToObj(this::value).toList()),
-                RowFormat.INSTANCE);
+    this.toTableRow =
+        ExpressionCompiler.rowOf(
+            IntStream.range(0, table.columns().size()).mapToObj(this::value).toList());
   }
 
   public boolean isUpdating() {
@@ -96,6 +93,7 @@ public final class TableSink {
   public void write() {
     MessageWriter writer = writer();
     String topic = context.output(table.topic());
+    Stream<Row> rows = result.rows().map(toTableRow, RowFormat.INSTANCE);
     if (writer.hasMetadata()) {
       rows.map(writer::message, Format.message(TableSources.BODIES)).to(topic);
     } else {
@@ -104,15 +102,26 @@ public final class TableSink {
   }
 
   /**
-   * Checks the rows like {@link #write}, but returns each as a JSON object with all writable
-   * columns.
+   * Checks the rows like {@link #write}, but returns for each row the name of the table, a JSON
+   * object with all writable columns, and whether the start of the sample cuts the result.
    */
-  public Stream<String> preview() {
+  public Stream<Row> preview(SampleBoundary boundary) {
     MessageWriter writer = writer();
     List<Integer> written = table.indexesOf(ColumnDefinition::isWritable);
     JsonValueWriter json =
         new JsonValueWriter(table.rowType(ColumnDefinition::isWritable), table.scalarText(null));
-    return rows.peek(writer::message).map(row -> json.toJson(row.select(written)), Format.text());
+    return result
+        .rows()
+        .mapWithTime(
+            (row, time) -> {
+              Row converted = toTableRow.apply(row);
+              writer.message(converted);
+              return Row.of(
+                  table.name(),
+                  json.toJson(converted.select(written)),
+                  boundary.cuts(result, row, time.toEpochMilli()));
+            },
+            RowFormat.INSTANCE);
   }
 
   private MessageWriter writer() {

@@ -1,0 +1,70 @@
+package io.escrowmq.sql.operator;
+
+import io.escrowmq.sql.plan.WindowSpec;
+import io.escrowmq.sql.row.Row;
+import io.escrowmq.sql.row.RowException;
+import io.escrowmq.sql.script.TableDefinition;
+import io.escrowmq.sql.table.MessageReader;
+import io.escrowmq.streams.InputMessage;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+
+/** Finds the results of a trial run that may lack rows from before its sample. Not thread-safe. */
+public final class SampleBoundary {
+  /** The truncated tables whose first row has not been seen. */
+  private final Map<TableDefinition, MessageReader> unseen = new HashMap<>();
+
+  private boolean truncated;
+
+  /** The latest event time that a row before the sample can have. */
+  private long omittedUntilMs = Long.MIN_VALUE;
+
+  /** Names the topics that have messages before the sample. */
+  public void truncate(Set<String> topics, TranslationContext context) {
+    for (TableDefinition table : context.sources().tables()) {
+      if (topics.contains(table.topic()) && table.primaryKey().isEmpty()) {
+        truncated = true;
+        if (table.timeColumn() >= 0) {
+          unseen.put(table, new MessageReader(table, context.settings(), context.expressions()));
+        }
+      }
+    }
+  }
+
+  /** Receives each message before the trial run processes the message. */
+  public void observe(String topic, InputMessage<byte[]> message) {
+    unseen
+        .entrySet()
+        .removeIf(it ->
+            it.getKey().topic().equals(topic)
+                && it.getValue().accepts(message)
+                && recordFirstRow(it.getKey(), it.getValue(), message));
+  }
+
+  private boolean recordFirstRow(
+      TableDefinition table, MessageReader reader, InputMessage<byte[]> message) {
+    try {
+      long timeMs = reader.read(message).getLong(table.timeColumn());
+      omittedUntilMs = Math.max(omittedUntilMs, timeMs + table.graceMs());
+      return true;
+    } catch (RowException reportedByTheTrial) {
+      return false;
+    }
+  }
+
+  /** Returns whether a row is a running result, or a result of a window, that began too early. */
+  boolean cuts(Relation result, Row row, long timeMs) {
+    WindowSpec window = result.window();
+    if (!truncated || window == null || !window.closed()) {
+      return truncated && result.updateKey() != null;
+    }
+    if (window.kind() != WindowSpec.Kind.SESSION) {
+      // The row has the last millisecond of its window, which is the earliest that contains the
+      // time.
+      return window.containing(timeMs).stream().anyMatch(it -> it.getLong(0) <= omittedUntilMs);
+    }
+    int start = result.indexOf(RelationColumn.Role.WINDOW_START);
+    return start < 0 || row.getLong(start) - window.sizeMs() <= omittedUntilMs;
+  }
+}
