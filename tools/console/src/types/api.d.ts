@@ -400,7 +400,10 @@ interface Job {
   inputs: string[];
   outputs: string[];
   lag: number;
-  deliveries: Array<{table: string; destination: string; group: string; lag: number; error?: string}>;
+  failed: number;
+  late: number;
+  missingTopics: string[];
+  deliveries: Array<{table: string; destination: string; group: string; lag: number; error?: string; lastRejection?: string}>;
 }
 
 interface JobChangeResult {

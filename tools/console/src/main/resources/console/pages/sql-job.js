@@ -41,7 +41,13 @@ export function JobDetails({name, changed, edit}) {
   };
   const topics = (/** @type {string} */ label, /** @type {string[]} */ names) => names.length > 0
     && html`<dt>${label}</dt><dd>${names.map((it, i) => [i > 0 && ', ', html`<a href=${href(['topics', it])}>${it}</a>`])}</dd>`;
-  const errors = [job.error, ...job.deliveries.map((it) => it.error && `${it.table}: ${it.error}`)];
+  const errors = [
+    job.error,
+    ...job.missingTopics.map((topic) => t('stream.missing', {topic})),
+    job.failed > 0 && t('sql.failed', {count: job.failed}),
+    job.late > 0 && t('sql.late', {count: job.late}),
+    ...job.deliveries.flatMap((it) => [it.error, it.lastRejection].map((text) => text && `${it.table}: ${text}`)),
+  ];
   return html`
     <h2>${name}</h2>
     <p class="facts">
@@ -52,7 +58,7 @@ export function JobDetails({name, changed, edit}) {
     ${errors.filter(Boolean).map((text) => html`<p class="callout wrap">${text}</p>`)}
     <p class="buttons">
       <button type="button" onClick=${() => edit(job)}>${t('sql.edit')}</button>
-      ${[['STOPPED', 'FAILED'].includes(job.state) ? 'start' : 'stop', 'delete'].map((it) =>
+      ${[...(job.state === 'PARKED' ? ['start'] : []), ['STOPPED', 'FAILED'].includes(job.state) ? 'start' : 'stop', 'delete'].map((it) =>
         html`<button type="button" onClick=${() => setVerb(it)}>${t(`sql.${it}`)}…</button>`)}
     </p>
     <dl class="properties">

@@ -10,7 +10,8 @@ const MAX_SHOWN_ROWS = 200;
 
 /**
  * @typedef {{
- *   isRunning: boolean, rows: TrialRow[], warnings: string[], statistics?: TrialStatistics, error?: ApiError
+ *   isRunning: boolean, rows: TrialRow[], warnings: string[], statistics?: TrialStatistics, error?: ApiError,
+ *   columns?: Record<string, string[]>
  * }} Trial
  */
 
@@ -41,7 +42,7 @@ async function* events(body) {
 function withEvent(trial, event, data) {
   switch (event) {
     case 'start':
-      return {...trial, warnings: data.warnings};
+      return {...trial, warnings: data.warnings, columns: data.columns};
     case 'results':
       return {...trial, rows: trial.rows.concat(data.rows), statistics: data.statistics};
     case 'end':
@@ -87,23 +88,25 @@ export function useTrial() {
 }
 
 /** @param {{trial: Trial}} props */
-export function TrialResults({trial: {isRunning, rows, warnings, statistics, error}}) {
+export function TrialResults({trial: {isRunning, rows, warnings, statistics, error, columns}}) {
   const {errors = [], ...counts} = statistics ?? {};
+  const late = statistics?.late ? [t('sql.late', {count: statistics.late})] : [];
   return html`
     <${Problem} error=${error} />
-    ${[...warnings, ...errors].map((text) => html`<p class="callout wrap">${text}</p>`)}
+    ${[...warnings, ...errors, ...late].map((text) => html`<p class="callout wrap">${text}</p>`)}
     ${[...new Set(rows.map((row) => row.table))].map((name) =>
-      html`<${ResultTable} key=${name} name=${name} rows=${rows.filter((row) => row.table === name)} />`)}
+      html`<${ResultTable} key=${name} name=${name} titles=${columns?.[name] ?? []}
+        rows=${rows.filter((row) => row.table === name)} />`)}
     <p class="muted below-table" role="status">
       ${statistics && t('sql.counts', {...counts, results: rows.length})} ${isRunning && t('sql.running')}
     </p>`;
 }
 
-/** @param {{name: string, rows: TrialRow[]}} props */
-function ResultTable({name, rows}) {
+/** @param {{name: string, titles: string[], rows: TrialRow[]}} props */
+function ResultTable({name, titles, rows}) {
   const shown = rows.slice(-MAX_SHOWN_ROWS);
   /** @type {import('../parts/table.js').Column<TrialRow>[]} */
-  const columns = Object.keys(rows[0].values).map((title) =>
+  const columns = titles.map((title) =>
     ({title, cell: (row) => row.values[title] ?? html`<span class="muted">NULL</span>`}));
   if (shown.some((row) => row.incomplete)) {
     columns.push({title: t('tx.state'), cell: (row) => row.incomplete && t('sql.incomplete')});

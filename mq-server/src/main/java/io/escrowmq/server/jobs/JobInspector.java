@@ -10,6 +10,7 @@ import io.escrowmq.spi.protocol.jobs.JobDelivery;
 import io.escrowmq.spi.protocol.jobs.StoredJob;
 import io.escrowmq.spi.protocol.streams.StreamApplication;
 import io.escrowmq.spi.storage.OwnCommand;
+import io.escrowmq.stream.coordinator.TaskRow;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -49,11 +50,11 @@ record JobInspector(BrokerServices broker, DestinationRegistry destinations, Sto
                             ? JobState.RUNNING
                             : JobState.STARTING,
                     null));
-    long lag =
+    List<TaskRow.Counts> counts =
         application.stream()
-            .flatMap(it -> it.backlogs().values().stream())
-            .mapToLong(StreamApplication.Backlog::events)
-            .sum();
+            .flatMap(it -> it.tasks().stream())
+            .map(it -> it.row().counts())
+            .toList();
     return new JobStatus(
         job.name(),
         diagnosis.state(),
@@ -65,8 +66,30 @@ record JobInspector(BrokerServices broker, DestinationRegistry destinations, Sto
         job.script(),
         job.plan().inputs(),
         job.plan().outputs(),
-        lag,
+        application.map(JobInspector::lag).orElseGet(this::lagBeforeFirstStart),
+        counts.stream().mapToLong(TaskRow.Counts::failed).sum(),
+        counts.stream().mapToLong(TaskRow.Counts::late).sum(),
+        missingTopics(),
         deliveries);
+  }
+
+  private static long lag(StreamApplication application) {
+    return application.backlogs().values().stream()
+        .mapToLong(StreamApplication.Backlog::events)
+        .sum();
+  }
+
+  private long lagBeforeFirstStart() {
+    return job.plan().inputs().stream()
+        .mapToLong(topic -> new TopicQueues(broker, topic).messagesSince(job.fromMs()))
+        .sum();
+  }
+
+  private List<String> missingTopics() {
+    return job.plan().topicsRead().stream()
+        .filter(
+            it -> broker.topics().route(it).isEmpty() && !job.plan().topicsWritten().contains(it))
+        .toList();
   }
 
   private Optional<Diagnosis> fromControl() {
@@ -107,7 +130,7 @@ record JobInspector(BrokerServices broker, DestinationRegistry destinations, Sto
         .map(stop ->
             new Diagnosis(
                 JobState.PARKED,
-                "a task is parked at %s: %s. Fix the script and run './mq streams resume %s', or add --skip to skip the message"
+                "a task is parked at %s: %s. Apply a corrected script, or one with SET 'on-error' = 'dead-letter'. An operator can skip the message with './mq streams resume %s --skip'"
                     .formatted(stop.origin(), stop.cause(), job.name())));
   }
 
@@ -132,6 +155,7 @@ record JobInspector(BrokerServices broker, DestinationRegistry destinations, Sto
         group,
         lag,
         error.isEmpty() ? null : error,
-        outage ? Instant.ofEpochMilli(report.errorSinceMs()) : null);
+        outage ? Instant.ofEpochMilli(report.errorSinceMs()) : null,
+        report.lastRejection().isEmpty() ? null : report.lastRejection());
   }
 }

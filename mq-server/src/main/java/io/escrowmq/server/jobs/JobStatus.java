@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  * @param error the cause of the state and the remedy; absent if there is no problem
  * @param owner empty without authentication
  * @param lag the number of events that the queries have not processed
+ * @param failed the number of rows that the queries have skipped or turned into dead letters
+ * @param late the number of rows that went to the topic of late rows
+ * @param missingTopics the topics that the job reads and that do not exist
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record JobStatus(
@@ -29,6 +32,9 @@ public record JobStatus(
     List<String> inputs,
     List<String> outputs,
     long lag,
+    long failed,
+    long late,
+    List<String> missingTopics,
     List<DeliveryStatus> deliveries) {
 
   static final String HALF_APPLIED_ERROR =
@@ -41,6 +47,8 @@ public record JobStatus(
    * @param lag the number of messages that have not been delivered
    * @param error why messages are waiting
    * @param errorSince when the outage began; absent if the error needs an operator in any case
+   * @param lastRejection the last message since the job's start that was skipped or became a dead
+   *     letter, and the cause
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   public record DeliveryStatus(
@@ -50,11 +58,19 @@ public record JobStatus(
       String group,
       long lag,
       @Nullable String error,
-      @Nullable Instant errorSince) {
+      @Nullable Instant errorSince,
+      @Nullable String lastRejection) {
     DeliveryStatus plus(DeliveryStatus other) {
       DeliveryStatus worse = error == null ? other : this;
       return new DeliveryStatus(
-          table, topic, destination, group, lag + other.lag, worse.error, worse.errorSince);
+          table,
+          topic,
+          destination,
+          group,
+          lag + other.lag,
+          worse.error,
+          worse.errorSince,
+          lastRejection == null ? other.lastRejection : lastRejection);
     }
   }
 
@@ -88,6 +104,11 @@ public record JobStatus(
         newest.inputs,
         newest.outputs,
         parts.stream().mapToLong(JobStatus::lag).sum(),
+        parts.stream().mapToLong(JobStatus::failed).sum(),
+        parts.stream().mapToLong(JobStatus::late).sum(),
+        newest.missingTopics.stream()
+            .filter(topic -> parts.stream().allMatch(it -> it.missingTopics.contains(topic)))
+            .toList(),
         List.copyOf(deliveries.values()));
   }
 }

@@ -103,6 +103,8 @@ public record Finding(
     JOB_NOT_RUNNING(Severity.ACT),
     /** The destination of an SQL job has been unavailable for a minute, or rejects a message. */
     JOB_DELIVERY_FAILING(Severity.ACT),
+    /** Rows of an SQL job have come too late for its results within the last hour. */
+    JOB_LATE_ROWS(Severity.LOOK),
     /** The file with the destinations of SQL jobs has become missing or invalid. */
     DESTINATIONS_FILE_UNUSABLE(Severity.ACT),
     /** A group has unconsumed messages and no consumer. */

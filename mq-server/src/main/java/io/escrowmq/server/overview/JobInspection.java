@@ -3,6 +3,7 @@ package io.escrowmq.server.overview;
 import io.escrowmq.server.jobs.JobState;
 import io.escrowmq.server.jobs.JobStatus;
 import io.escrowmq.server.jobs.JobSupervisor;
+import io.escrowmq.server.jobs.TopicQueues;
 import io.escrowmq.server.overview.BrokerInspection.FindingSubject;
 import io.escrowmq.server.overview.Finding.Code;
 import io.escrowmq.spi.protocol.BrokerServices;
@@ -14,6 +15,7 @@ import java.time.Duration;
  */
 record JobInspection(BrokerInspection inspection, long nowMs) {
   private static final Duration TOLERATED_OUTAGE = Duration.ofMinutes(1);
+  private static final Duration LATE_ROWS_PERIOD = Duration.ofHours(1);
 
   void inspect(BrokerServices broker, JobSupervisor supervisor) {
     supervisor
@@ -28,7 +30,29 @@ record JobInspection(BrokerInspection inspection, long nowMs) {
                 new DetailsLink("sql", "sql list")));
     supervisor.statuses(broker).stream()
         .filter(job -> job.state() != JobState.STOPPED)
-        .forEach(this::inspect);
+        .forEach(job -> {
+          inspect(job);
+          inspectLateRows(broker, job);
+        });
+  }
+
+  private void inspectLateRows(BrokerServices broker, JobStatus job) {
+    String topic = job.name() + "-late";
+    long rows =
+        job.outputs().contains(topic)
+            ? new TopicQueues(broker, topic).messagesSince(nowMs - LATE_ROWS_PERIOD.toMillis())
+            : 0;
+    if (rows > 0) {
+      inspection.add(
+          Code.JOB_LATE_ROWS,
+          new FindingSubject(rows, job.name(), null),
+          "The results of job "
+              + job.name()
+              + " lack late rows, which are in the topic "
+              + topic
+              + ". Increase the WATERMARK interval, or 'idle-after' if producers pause",
+          new DetailsLink("sql/" + job.name(), "sql show " + job.name()));
+    }
   }
 
   private void inspect(JobStatus job) {

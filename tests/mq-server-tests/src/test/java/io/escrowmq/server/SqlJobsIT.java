@@ -8,15 +8,19 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.escrowmq.light.EscrowClient;
+import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.streams.Format;
 import io.escrowmq.streams.Streams;
 import io.escrowmq.streams.Topology;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -92,6 +96,10 @@ final class SqlJobsIT {
             server.admin("sql try --last 2 -e", "select item, price from prices where price > 0"))
         .contains("gold  12345678901234567.80", "read: 2, filtered: 1")
         .doesNotContain("tea");
+    String count = "SELECT COUNT(*) AS n FROM prices";
+    assertThat(server.admin("sql try --last 2 -e", count))
+        .contains("2  (incomplete)", "omits the older messages of prices");
+    assertThat(server.admin("sql try --last 3 -e", count)).contains("(0 incomplete)");
     assertThat(server.mq(ADMIN, "sql try -e", "SELECT item,\r\n  prize FROM prices"))
         .startsWith("2 ")
         .contains("line 2, column 3", "  prize FROM prices\n  ^");
@@ -106,11 +114,14 @@ final class SqlJobsIT {
     server.send("orders", "{'shop':'a','amount':1.10}");
     assertThat(server.admin("sql apply sums -e", TOTALS))
         .contains("version 1, applied", "grows for ever", "messages to read: 1");
+    assertThat(server.admin("topic list")).contains("totals");
     awaitTotal("1.10");
-    Path windows =
-        Files.writeString(
-            folder.resolve("sums.sql"), TOTALS.replace("\n", "\r\n"), StandardCharsets.UTF_16);
-    assertThat(server.admin("sql apply sums", windows.toString())).contains("is unchanged");
+    for (Charset charset : List.of(UTF_8, StandardCharsets.UTF_16LE, StandardCharsets.UTF_16BE)) {
+      Path windows =
+          Files.writeString(
+              folder.resolve("sums.sql"), "\uFEFF" + TOTALS.replace("\n", "\r\n"), charset);
+      assertThat(server.admin("sql apply sums --yes", windows.toString())).contains("is unchanged");
+    }
 
     assertThat(server.admin("sql apply sums -e", TOTALS.replace("> 0", "> 2")))
         .contains("version 2", "state kept");
@@ -124,7 +135,7 @@ final class SqlJobsIT {
         .contains("SUM", "MAX", "--reset");
     assertThat(server.mq(ADMIN, "sql apply sums --from now -e", TOTALS))
         .startsWith("4 ")
-        .contains("began from oldest");
+        .contains("began from oldest", "Omit --from");
     assertThat(server.mq(ADMIN, "sql apply sums --reset -e", maximum))
         .contains("nothing was changed");
     assertThat(server.admin("sql apply sums --reset --yes -e", maximum))
@@ -177,6 +188,16 @@ final class SqlJobsIT {
     assertThat(server.bodies("copies")).hasSize(1);
     server.admin("acl allow ann Topic:wages Sub");
     server.awaitBodies("copies", "{'n':1}", "{'n':2}");
+
+    // The owner needs no role to resume a parked task.
+    server.send("wages", "broken", "{'n':3}");
+    server.awaitJob("ann", "PARKED");
+    assertThat(server.mq("ann", "sql start ann")).startsWith("0 ");
+    assertThat(server.admin("audit --subject ann")).contains("streams.resume");
+    server.awaitJob("ann", "PARKED");
+    assertThat(server.mq("ann", "sql apply ann --yes -e", "SET 'on-error' = 'skip'; " + script))
+        .startsWith("0 ");
+    server.awaitBodies("copies", "{'n':1}", "{'n':2}", "{'n':3}");
   }
 
   @Test
@@ -187,23 +208,69 @@ final class SqlJobsIT {
     server.admin("sql apply risk -e", script);
     server.awaitJob("risk", "RETRYING", "status 422");
     assertThat(server.bodies("scores")).containsExactly("{'id':'1','score':7}");
-    assertThat(server.get("/api/v1/overview")).contains("JOB_DELIVERY_FAILING");
+    SqlTestServer.eventually(
+        () -> assertThat(server.get("/api/v1/overview")).contains("JOB_DELIVERY_FAILING"));
     assertThat(server.get("/actuator/prometheus"))
         .contains("escrowmq_job_unhealthy{name=\"risk\"} 1.0");
 
     server.admin("sql apply risk -e", "SET 'on-error' = 'dead-letter'; " + script);
     server.awaitBodies("scores", "{'id':'1','score':7}", "{'id':'3','score':7}");
     server.awaitBodies("%DLQ%risk-loans", "{'id':'bad'}");
+    SqlTestServer.eventually(() ->
+        assertThat(server.admin("sql show risk"))
+            .contains("last rejection", "status 422: {\"id\":\"bad\""));
 
     // The function is called again and answers differently, but its first answers count.
     score = 8;
-    server.admin("sql apply risk --reset --yes -e", "SET 'on-error' = 'skip'; " + script);
+    String skipping = "SET 'on-error' = 'skip'; " + script;
+    server.admin("sql stop risk");
+    server.admin("sql apply risk -e", skipping);
+    server
+        .server()
+        .node()
+        .broker()
+        .operations()
+        .groups()
+        .progress()
+        .move("risk-loans", Map.of(new QueueId("loans", 0), 0L));
+    server.admin("sql start risk");
     server.send("loans", "{'id':'4'}");
     server.awaitBodies(
         "scores", "{'id':'1','score':7}", "{'id':'3','score':7}", "{'id':'4','score':8}");
+
+    // A reset and a new job of the same name deliver in a new epoch.
+    server.admin("sql apply risk --reset --yes -e", skipping);
+    SqlTestServer.eventually(() -> assertThat(server.bodies("scores")).hasSize(6));
+    server.admin("sql delete risk --yes");
+    server.admin("sql apply risk -e", skipping);
+    SqlTestServer.eventually(() -> assertThat(server.bodies("scores")).hasSize(9));
     assertThat(server.mq(ADMIN, "sql apply risk-loans -e", TOTALS))
         .startsWith("4 ")
         .contains("belongs to another");
+  }
+
+  @Test
+  void aJobShowsMissingTopicsAndCountsFailedAndLateRows() throws Exception {
+    server.admin(
+        "sql apply meter --yes -e",
+        """
+        SET 'on-error' = 'skip';
+        SET 'idle-after' = 'never';
+        CREATE TABLE readings (ts TIMESTAMP(3), WATERMARK FOR ts AS ts);
+        INSERT INTO per_minute SELECT COUNT(*) AS n
+        FROM TUMBLE(TABLE readings, DESCRIPTOR(ts), INTERVAL '1' MINUTE) GROUP BY window_start, window_end;
+        """);
+    assertThat(server.admin("sql show meter")).containsPattern("missing topics: +readings");
+    server.send("readings", "{'ts':'2024-01-01T00:00Z'}", "broken", "{'ts':'2024-01-01T00:05Z'}");
+    server.awaitBodies("per_minute", "{'n':1}");
+    server.send("readings", "{'ts':'2024-01-01T00:00Z'}");
+    server.awaitJob("meter", "\"failed\":1,\"late\":1");
+    assertThat(server.admin("sql show meter"))
+        .contains("failed rows", "meter-late", "idle-after")
+        .doesNotContain("missing topics");
+    SqlTestServer.eventually(
+        () -> assertThat(server.get("/api/v1/overview")).contains("JOB_LATE_ROWS"));
+    server.admin("sql stop meter");
   }
 
   @Test
@@ -213,11 +280,7 @@ final class SqlJobsIT {
         "CREATE TABLE clicks (n INT); INSERT INTO mirrored SELECT n FROM clicks;");
     Topology topology = Topology.of("mirror");
     topology.stream("clicks", Format.text()).to("mirrored");
-    try (EscrowClient client =
-        EscrowClient.at(
-                "127.0.0.1:" + server.server().node().endpoints().get("nameServer").getPort())
-            .user(ADMIN, "admin-secret")
-            .start()) {
+    try (EscrowClient client = server.connect()) {
       assertThatThrownBy(() -> Streams.over(client).start(topology).close())
           .hasMessageContaining("belongs to an SQL job");
     }

@@ -10,6 +10,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -56,6 +57,32 @@ final class SqlShardsIT {
     }
   }
 
+  @Test
+  void allBrokersStoreTheSameEpochOfADelivery(@TempDir Path folder) throws Exception {
+    String script = "CREATE TABLE silent (n INT) WITH ('deliver-to' = 'hook');";
+    try (SqlTestServer server = start(folder)) {
+      EscrowCluster cluster =
+          (EscrowCluster) server.server().context().getBean(NodeLifecycle.class).require();
+      SqlTestServer.eventually(() -> server.admin("sql list"));
+      server.admin("sql apply calls --broker " + cluster.brokerOf(1) + " -e", script);
+      long first = epochs(cluster).getFirst();
+      server.admin("sql apply calls -e", "-- changed\n" + script);
+      assertThat(epochs(cluster)).containsExactly(first, first);
+      server.admin("sql apply calls --reset --yes -e", script);
+      assertThat(epochs(cluster))
+          .hasSize(2)
+          .containsOnly(epochs(cluster).getFirst())
+          .doesNotContain(first);
+    }
+  }
+
+  private static List<Long> epochs(EscrowCluster cluster) {
+    return NodeLifecycle.brokers(cluster).stream()
+        .flatMap(it -> it.operations().jobs().list().stream())
+        .flatMap(it -> it.plan().deliveryEpochs().stream())
+        .toList();
+  }
+
   private static void awaitTotal(SqlTestServer server, int total) {
     SqlTestServer.eventually(() ->
         assertThat(server.admin("sql try --last 2 -e", "SELECT total FROM totals"))
@@ -72,8 +99,15 @@ final class SqlShardsIT {
     try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       member = "127.0.0.1:" + socket.getLocalPort();
     }
+    // No test sends a message to this destination.
+    Files.writeString(folder.resolve("secret"), "whsec_" + "A".repeat(32));
+    Path destinations =
+        Files.writeString(
+            folder.resolve("destinations"),
+            "hook.users=*\nhook.http.secret-file=secret\nhook.http.url=http://" + member);
     return SqlTestServer.start(
         folder,
+        "--escrowmq.jobs.destinations-file=" + destinations,
         "--escrowmq.storage.type=raft",
         "--escrowmq.storage.raft.members=" + member,
         "--escrowmq.cluster.shards=2",

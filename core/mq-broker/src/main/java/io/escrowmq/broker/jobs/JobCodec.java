@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 /** Encodes the rows of the table {@code jobs}; see {@code docs/formats/jobs.md}. */
 final class JobCodec {
   static final String TABLE = "jobs";
-  private static final int VERSION = 1;
+  private static final int VERSION = 2;
 
   private JobCodec() {}
 
@@ -37,7 +37,8 @@ final class JobCodec {
                         .text(it.topic())
                         .text(it.destination())
                         .text(it.databaseTable())
-                        .text(it.answers()))
+                        .text(it.answers())
+                        .int64(it.epoch()))
             .list(
                 plan.stateSignatures().entrySet(),
                 (it, out) -> out.text(it.getKey()).text(it.getValue()))
@@ -51,7 +52,7 @@ final class JobCodec {
 
   static StoredJob decode(String name, Bytes value) {
     ByteReader in = ByteReader.ofRow("job " + name, value.toArray());
-    in.rowVersion(VERSION);
+    int format = in.rowVersion(VERSION);
     return new StoredJob(
         name,
         in.int64(),
@@ -60,17 +61,24 @@ final class JobCodec {
         in.int64(),
         in.text(),
         in.int64(),
-        plan(in),
+        plan(in, format),
         in.texts(),
         in.texts(),
         new JobControl(in.bool(), in.bool(), in.text()));
   }
 
-  private static JobPlan plan(ByteReader in) {
+  private static JobPlan plan(ByteReader in, int format) {
     return new JobPlan(
         in.texts(),
         in.texts(),
-        in.list(it -> new JobDelivery(it.text(), it.text(), it.text(), it.text(), it.text())),
+        in.list(it ->
+            new JobDelivery(
+                it.text(),
+                it.text(),
+                it.text(),
+                it.text(),
+                it.text(),
+                format > 1 ? it.int64() : 0)),
         in.list(it -> Map.entry(it.text(), it.text())).stream()
             .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue)));
   }

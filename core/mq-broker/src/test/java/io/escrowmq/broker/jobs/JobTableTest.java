@@ -50,7 +50,7 @@ final class JobTableTest {
         new JobPlan(
             List.of("i"),
             List.of("o"),
-            List.of(new JobDelivery("t", "o", "d", "", "a")),
+            List.of(new JobDelivery("t", "o", "d", "", "a", 5)),
             Map.of("k", "v")),
         List.of("f"),
         List.of(),
@@ -59,24 +59,36 @@ final class JobTableTest {
 
   @Test
   void theRowHasTheDocumentedBytes() {
-    String golden =
-        "01"
-            + "0000000000000002"
-            + "0253"
-            + "06616e6e"
-            + "0000000000000003"
-            + "066e6f77"
-            + "0000000000000004"
-            + "020269"
-            + "02026f"
-            + "020274026f0264000261"
-            + "02026b0276"
-            + "020266"
-            + "00"
-            + "01000278";
+    String golden = row("02", "0000000000000005");
     assertThat(HexFormat.of().formatHex(JobCodec.encode(job("j", 2)).toArray())).isEqualTo(golden);
-    assertThat(JobCodec.decode("j", Bytes.wrap(HexFormat.of().parseHex(golden))))
-        .isEqualTo(job("j", 2));
+    assertThat(decode(golden)).isEqualTo(job("j", 2));
+  }
+
+  @Test
+  void deliveriesOfTheFirstFormatHaveEpochZero() {
+    assertThat(decode(row("01", ""))).isEqualTo(decode(row("02", "0000000000000000")));
+  }
+
+  private static StoredJob decode(String hex) {
+    return JobCodec.decode("j", Bytes.wrap(HexFormat.of().parseHex(hex)));
+  }
+
+  private static String row(String format, String epoch) {
+    return format
+        + "0000000000000002"
+        + "0253"
+        + "06616e6e"
+        + "0000000000000003"
+        + "066e6f77"
+        + "0000000000000004"
+        + "020269"
+        + "02026f"
+        + "020274026f0264000261"
+        + epoch
+        + "02026b0276"
+        + "020266"
+        + "00"
+        + "01000278";
   }
 
   @Test

@@ -39,8 +39,13 @@ public sealed interface PlannerResponse {
   /** A {@code CREATE TABLE} statement. */
   record Described(String statement) implements PlannerResponse {}
 
-  /** A trial run has started. */
-  record TrialStarted(List<String> warnings) implements PlannerResponse {}
+  /**
+   * A trial run has started.
+   *
+   * @param columns the column names of each output table, in order
+   */
+  record TrialStarted(List<String> warnings, Map<String, List<String>> columns)
+      implements PlannerResponse {}
 
   /**
    * The new results of a trial run.
@@ -54,7 +59,7 @@ public sealed interface PlannerResponse {
    * One result.
    *
    * @param values the text of each column, in order; text keeps decimals exact in every client
-   * @param incomplete whether the end of the sample closed the row's window
+   * @param incomplete whether the start or the end of the sample cuts the row's window
    */
   record TrialRow(String table, Map<String, @Nullable String> values, boolean incomplete) {}
 

@@ -26,9 +26,15 @@ public record WorkerReport(long assignmentNumber, Map<String, JobReport> jobs) {
    * @param error why a queue is waiting; otherwise empty
    * @param errorSinceMs when the error began, in milliseconds since the epoch
    * @param blocked whether the error concerns one message, so that waiting will not end the error
+   * @param lastRejection the last rejected message and the cause; otherwise empty
    */
   public record DeliveryReport(
-      long delivered, long rejected, String error, long errorSinceMs, boolean blocked) {
-    public static final DeliveryReport NONE = new DeliveryReport(0, 0, "", 0, false);
+      long delivered,
+      long rejected,
+      String error,
+      long errorSinceMs,
+      boolean blocked,
+      String lastRejection) {
+    public static final DeliveryReport NONE = new DeliveryReport(0, 0, "", 0, false, "");
   }
 }

@@ -3,6 +3,7 @@ package io.escrowmq.server.rest.jobs;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * The effect of applying a script. The four lists of state contain names of state stores.
@@ -11,6 +12,7 @@ import java.util.List;
  * @param changed false if the job already has this script and owner
  * @param unboundedState the stores that never delete a key
  * @param waiting the number of messages that the job has yet to read
+ * @param deliveryEpochs for each delivered table, the scope in which its messages are deduplicated
  */
 record JobChangeResult(
     String name,
@@ -22,7 +24,8 @@ record JobChangeResult(
     List<String> droppedState,
     List<String> unboundedState,
     long waiting,
-    List<String> warnings) {
+    List<String> warnings,
+    List<Long> deliveryEpochs) {
 
   static JobChangeResult merge(List<JobChangeResult> parts, boolean applied) {
     JobChangeResult newest =
@@ -37,6 +40,11 @@ record JobChangeResult(
         newest.droppedState,
         newest.unboundedState,
         parts.stream().mapToLong(JobChangeResult::waiting).sum(),
-        parts.stream().flatMap(it -> it.warnings.stream()).distinct().toList());
+        parts.stream().flatMap(it -> it.warnings.stream()).distinct().toList(),
+        // A broker that lacks a delivery proposes a new epoch, but must continue the existing one.
+        IntStream.range(0, newest.deliveryEpochs.size())
+            .mapToObj(
+                i -> Collections.min(parts.stream().map(it -> it.deliveryEpochs.get(i)).toList()))
+            .toList());
   }
 }

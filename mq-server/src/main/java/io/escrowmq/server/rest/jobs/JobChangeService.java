@@ -10,9 +10,11 @@ import io.escrowmq.server.rest.ApiException;
 import io.escrowmq.server.rest.BrokerResolver;
 import io.escrowmq.server.rest.RestCaller;
 import io.escrowmq.spi.protocol.BrokerServices;
+import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.jobs.JobAdmin;
 import io.escrowmq.spi.protocol.jobs.JobControl;
 import io.escrowmq.spi.protocol.jobs.StoredJob;
+import io.escrowmq.spi.protocol.sagas.SagaDesk;
 import io.escrowmq.spi.protocol.security.Action;
 import io.escrowmq.spi.protocol.security.Need;
 import io.escrowmq.spi.protocol.security.Resource;
@@ -53,10 +55,9 @@ final class JobChangeService {
    * Applies a script.
    *
    * @param step null to run all steps
-   * @param minVersion the version on which the brokers have agreed, or 0
    */
   synchronized JobChangeResult apply(
-      String name, JobChange change, @Nullable ChangeStep step, long minVersion) {
+      String name, JobChange change, @Nullable ChangeStep step, AgreedVersion agreed) {
     BrokerServices broker = brokers.unchecked();
     Optional<StoredJob> before = broker.operations().jobs().find(name);
     brokers
@@ -70,7 +71,17 @@ final class JobChangeService {
     if (!change.previews() && (step == ChangeStep.PAUSE || step == ChangeStep.RESUME)) {
       jobs().control(name, it -> it.withPaused(step == ChangeStep.PAUSE));
       return new JobChangeResult(
-          name, minVersion, true, false, List.of(), List.of(), List.of(), List.of(), 0, List.of());
+          name,
+          agreed.number(),
+          true,
+          false,
+          List.of(),
+          List.of(),
+          List.of(),
+          List.of(),
+          0,
+          List.of(),
+          List.of());
     }
     JobRevision revision = new JobRevision(broker, before, change);
     StoredJob job;
@@ -83,7 +94,7 @@ final class JobChangeService {
               name,
               owner(change),
               planner.call(compile, PlannerResponse.Compiled.class).plan(),
-              minVersion,
+              agreed,
               time.nowMs());
       validate(revision, job, planner);
       new TopicSampler(
@@ -123,6 +134,7 @@ final class JobChangeService {
     BrokerServices broker = revision.broker();
     JobGroups groups = new JobGroups(broker, job.name(), revision.before());
     boolean reset = revision.change().resets();
+    createOutputTopics(broker, job);
     if (revision.before().isPresent()) {
       jobs().control(job.name(), it -> it.withPaused(true));
       awaitStopped(broker, job.name());
@@ -131,7 +143,7 @@ final class JobChangeService {
       }
     }
     groups.deleteAllExcept(job.plan().groups(job.name()));
-    groups.create(job, reset);
+    groups.create(job, delivery -> revision.continuedDelivery(job.plan(), delivery).isEmpty());
     boolean stopped =
         broker
             .operations()
@@ -140,6 +152,25 @@ final class JobChangeService {
             .filter(it -> it.control().stopped())
             .isPresent();
     jobs().put(job.withControl(new JobControl(stopped, staysPaused, "")));
+    retryParkedTasks(job.name());
+  }
+
+  /**
+   * Retries the parked tasks of an existing job that the caller has just been allowed to change.
+   */
+  void retryParkedTasks(String name) {
+    var _ = brokers.unchecked().operations().streamDesk().resume(name, "", false);
+  }
+
+  /**
+   * Lets consumers subscribe before the worker has started. The job is valid, so a topic is only
+   * missing if auto-creation is on.
+   */
+  private void createOutputTopics(BrokerServices broker, StoredJob job) {
+    int queues = brokers.lifecycle().require().settings().broker().topics().queues();
+    job.plan().topicsWritten().stream()
+        .filter(topic -> broker.topics().route(topic).isEmpty() && !topic.equals(SagaDesk.TOPIC))
+        .forEach(topic -> broker.topics().createOrUpdate(TopicConfig.of(topic, queues)));
   }
 
   /** Deletes a job for which the caller has called {@link JobAdmin#prepareRemoval}. */

@@ -50,8 +50,8 @@ record JobController(
 
   /**
    * Creates or changes an SQL job. A change that does not fit the job's state is rejected, unless
-   * the request resets the job. The parameters {@code step} and {@code version} are for requests
-   * between servers.
+   * the request resets the job. The parameters {@code step}, {@code version} and {@code epochs} are
+   * for requests between servers.
    */
   @PutMapping("/{name}")
   @MergedBy(JobMerges.ApplyMerge.class)
@@ -59,9 +59,10 @@ record JobController(
       @PathVariable String name,
       @RequestBody JobChange change,
       @RequestParam(required = false) @Nullable ChangeStep step,
-      @RequestParam(defaultValue = "0") int version) {
+      @RequestParam(defaultValue = "0") int version,
+      @RequestParam(required = false) @Nullable String epochs) {
     caller.recordReason(change.reason());
-    return changes.apply(name, change, step, version);
+    return changes.apply(name, change, step, AgreedVersion.parse(version, epochs));
   }
 
   /** Stops an SQL job, which keeps its state and positions. */
@@ -72,7 +73,7 @@ record JobController(
     return setStopped(name, true, reason);
   }
 
-  /** Starts an SQL job that is stopped or has failed. */
+  /** Starts an SQL job that is stopped or has failed, and retries its parked tasks. */
   @PostMapping("/{name}/start")
   @MergedBy(JobMerges.StatusMerge.class)
   JobStatus start(
@@ -102,6 +103,9 @@ record JobController(
   private JobStatus setStopped(String name, boolean stopped, @Nullable String reason) {
     caller.recordReason(reason);
     brokers.current().operations().jobs().control(name, it -> it.withStopped(stopped));
+    if (!stopped) {
+      changes.retryParkedTasks(require(name).name());
+    }
     return show(name);
   }
 

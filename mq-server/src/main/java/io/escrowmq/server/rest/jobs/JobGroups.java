@@ -1,10 +1,10 @@
 package io.escrowmq.server.rest.jobs;
 
+import io.escrowmq.server.jobs.TopicQueues;
 import io.escrowmq.server.rest.ApiException;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.GroupConfig;
 import io.escrowmq.spi.protocol.GroupDirectory;
-import io.escrowmq.spi.protocol.OffsetServices;
 import io.escrowmq.spi.protocol.RetryPolicy;
 import io.escrowmq.spi.protocol.jobs.JobDelivery;
 import io.escrowmq.spi.protocol.jobs.StoredJob;
@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -49,7 +50,7 @@ record JobGroups(BrokerServices broker, String name, Optional<StoredJob> before)
    * A new delivery of the job's own results begins at the end of the topic, and a delivery of
    * another topic where the job begins.
    */
-  void create(StoredJob job, boolean reset) {
+  void create(StoredJob job, Predicate<JobDelivery> isNew) {
     for (String group : job.plan().groups(name)) {
       if (directory().find(group).isEmpty()) {
         directory()
@@ -69,33 +70,21 @@ record JobGroups(BrokerServices broker, String name, Optional<StoredJob> before)
     }
     for (JobDelivery delivery : job.plan().deliveries()) {
       boolean ownResults = job.plan().topicsWritten().contains(delivery.topic());
-      boolean known =
-          before.stream()
-              .flatMap(it -> it.plan().deliveries().stream())
-              .anyMatch(
-                  it -> it.table().equals(delivery.table()) && it.topic().equals(delivery.topic()));
-      if (!known || (reset && !ownResults)) {
+      if (isNew.test(delivery)) {
         position(
             delivery,
             queue ->
                 ownResults
                     ? broker.offsets().bounds(queue).max()
-                    : startOffset(broker, job, queue));
+                    : TopicQueues.startOffset(broker, queue, job.fromMs()));
       }
     }
   }
 
-  /** Returns the offset at which a new job begins. Only a start time reaches into the archive. */
-  static long startOffset(BrokerServices broker, StoredJob job, QueueId queue) {
-    return broker
-        .offsets()
-        .offsetAt(queue, job.fromMs() > 0 ? job.fromMs() : OffsetServices.OLDEST_LOCAL, false);
-  }
-
   private void position(JobDelivery delivery, Function<QueueId, Long> offset) {
     Map<QueueId, Long> offsets =
-        SamplePage.queues(broker, delivery.topic()).stream()
-            .collect(Collectors.toMap(queue -> queue, offset));
+        new TopicQueues(broker, delivery.topic())
+            .list().stream().collect(Collectors.toMap(queue -> queue, offset));
     if (!offsets.isEmpty()) {
       directory().progress().move(delivery.group(name), offsets);
     }

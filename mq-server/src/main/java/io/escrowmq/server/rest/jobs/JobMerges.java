@@ -73,19 +73,27 @@ final class JobMerges {
                     previews.stream().map(it -> it.read(JobChangeResult.class)).toList(),
                     !change.previews());
             Optional<BrokerResponse> failure =
-                result.applied() && result.changed()
-                    ? runSteps(request, result.version())
-                    : Optional.empty();
+                result.applied() && result.changed() ? runSteps(request, result) : Optional.empty();
             return failure.orElseGet(() -> BrokerResponse.merged(result, previews));
           });
     }
 
-    private static Optional<BrokerResponse> runSteps(ScatterGather request, long version) {
+    private static Optional<BrokerResponse> runSteps(
+        ScatterGather request, JobChangeResult agreed) {
+      String epochs =
+          agreed.deliveryEpochs().stream().map(String::valueOf).collect(Collectors.joining(","));
       for (ChangeStep step : ChangeStep.values()) {
         Optional<BrokerResponse> failure =
             failure(
                 request
-                    .sendToAll(Map.of(STEP, step.name(), "version", Long.toString(version)))
+                    .sendToAll(
+                        Map.of(
+                            STEP,
+                            step.name(),
+                            "version",
+                            Long.toString(agreed.version()),
+                            "epochs",
+                            epochs))
                     .values());
         if (failure.isPresent()) {
           return failure.map(it ->

@@ -1,9 +1,11 @@
 package io.escrowmq.server.rest.jobs;
 
 import io.escrowmq.job.protocol.PlannerResponse;
+import io.escrowmq.server.jobs.TopicQueues;
 import io.escrowmq.server.rest.ApiException;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.jobs.JobControl;
+import io.escrowmq.spi.protocol.jobs.JobDelivery;
 import io.escrowmq.spi.protocol.jobs.JobPlan;
 import io.escrowmq.spi.protocol.jobs.StoredJob;
 import io.escrowmq.spi.protocol.messages.EpochTimes;
@@ -27,8 +29,10 @@ import java.util.stream.Stream;
  */
 record JobRevision(BrokerServices broker, Optional<StoredJob> before, JobChange change) {
   private static final String OLDEST = "oldest";
+  private static final String FROM_HINT =
+      "Omit --from to continue at the job's positions, or add --reset to delete its state and start again.";
   private static final String RESET_HINT =
-      "To delete the job's state and positions and start again, apply with --reset; results are then produced again. To keep the state, use a new name for the changed output or for the job.";
+      "To delete the job's state and positions and start again, apply with --reset; results are then produced again. To keep the state of the other steps, give the changed output or view a new name; its state then begins empty.";
 
   /** The job whose state and positions the new version continues. */
   private Optional<StoredJob> continued() {
@@ -36,14 +40,20 @@ record JobRevision(BrokerServices broker, Optional<StoredJob> before, JobChange 
   }
 
   /** Returns the job as it is after the change. */
-  StoredJob next(String name, String owner, JobPlan plan, long minVersion, long nowMs) {
+  StoredJob next(String name, String owner, JobPlan compiled, AgreedVersion agreed, long nowMs) {
+    JobPlan plan =
+        compiled.withDeliveryEpochs(
+            compiled.deliveries().stream()
+                .map(it -> continuedDelivery(compiled, it).map(JobDelivery::epoch).orElse(nowMs))
+                .toList());
     String script = ScriptText.normalize(change.script());
     boolean same =
         continued()
             .filter(it ->
                 it.script().equals(script) && it.owner().equals(owner) && it.plan().equals(plan))
             .isPresent();
-    long version = Math.max(minVersion, before.map(StoredJob::version).orElse(0L) + (same ? 0 : 1));
+    long version =
+        Math.max(agreed.number(), before.map(StoredJob::version).orElse(0L) + (same ? 0 : 1));
     String from =
         Optional.ofNullable(change.from())
             .map(String::strip)
@@ -57,10 +67,23 @@ record JobRevision(BrokerServices broker, Optional<StoredJob> before, JobChange 
         nowMs,
         from,
         continued().map(StoredJob::fromMs).orElseGet(() -> startMs(from, nowMs)),
-        plan,
+        agreed.applyTo(plan),
         former(broker.streams().inputs(name), JobPlan::inputs),
         former(broker.streams().outputs(name), JobPlan::outputs),
         JobControl.ACTIVE);
+  }
+
+  /**
+   * Returns the stored delivery whose offsets and epoch a delivery continues. A reset does not
+   * affect a delivery of the job's own results, because the job produces new messages.
+   */
+  Optional<JobDelivery> continuedDelivery(JobPlan plan, JobDelivery delivery) {
+    return (plan.topicsWritten().contains(delivery.topic()) ? before : continued())
+        .stream()
+            .flatMap(it -> it.plan().deliveries().stream())
+            .filter(
+                it -> it.table().equals(delivery.table()) && it.topic().equals(delivery.topic()))
+            .findFirst();
   }
 
   /** Includes the topics of the previous version, which may be starting at this moment. */
@@ -95,7 +118,10 @@ record JobRevision(BrokerServices broker, Optional<StoredJob> before, JobChange 
               + job.name()
               + ": "
               + String.join("; ", differences),
-          RESET_HINT);
+          differences.size() == 1
+                  && continued().filter(old -> !old.from().equalsIgnoreCase(job.from())).isPresent()
+              ? FROM_HINT
+              : RESET_HINT);
     }
   }
 
@@ -137,7 +163,8 @@ record JobRevision(BrokerServices broker, Optional<StoredJob> before, JobChange 
         waiting(job),
         Stream.concat(compiled.warnings().stream(), warnings(job).stream())
             .map(OwnCommand::in)
-            .toList());
+            .toList(),
+        job.plan().deliveryEpochs());
   }
 
   private static Stream<String> stores(Optional<StoredJob> job) {
@@ -184,13 +211,14 @@ record JobRevision(BrokerServices broker, Optional<StoredJob> before, JobChange 
                     group -> positions.putAll(broker.operations().groups().progress().of(group))));
     return job.plan().topicsRead().stream()
         .filter(topic -> !job.plan().outputs().contains(topic))
-        .flatMap(topic -> SamplePage.queues(broker, topic).stream())
+        .flatMap(topic -> new TopicQueues(broker, topic).list().stream())
         .mapToLong(queue ->
             broker
                 .offsets()
                 .bounds(queue)
                 .sizeFrom(
-                    positions.computeIfAbsent(queue, it -> JobGroups.startOffset(broker, job, it))))
+                    positions.computeIfAbsent(
+                        queue, it -> TopicQueues.startOffset(broker, it, job.fromMs()))))
         .sum();
   }
 }

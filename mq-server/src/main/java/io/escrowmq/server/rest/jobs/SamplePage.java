@@ -6,10 +6,10 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.escrowmq.http.api.HttpProblemException;
 import io.escrowmq.job.protocol.SampledMessage;
+import io.escrowmq.server.jobs.TopicQueues;
 import io.escrowmq.server.rest.ApiException;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.OffsetServices;
-import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.messages.PlainMessage;
 import io.escrowmq.spi.protocol.messages.Withheld;
 import io.escrowmq.spi.protocol.security.Action;
@@ -26,7 +26,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongFunction;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,13 +50,6 @@ record SamplePage(List<SampledMessage> messages, List<OffsetRange> ranges) {
   record SampleRequest(
       @Nullable String topic, @Nullable Integer last, @Nullable List<OffsetRange> ranges) {}
 
-  static List<QueueId> queues(BrokerServices broker, String topic) {
-    return IntStream.range(
-            0, broker.topics().configured(topic).map(TopicConfig::readQueues).orElse(0))
-        .mapToObj(number -> new QueueId(topic, number))
-        .toList();
-  }
-
   static boolean hasUnread(List<OffsetRange> ranges) {
     return ranges.stream().anyMatch(it -> it.from() < it.to());
   }
@@ -70,7 +62,8 @@ record SamplePage(List<SampledMessage> messages, List<OffsetRange> ranges) {
     List<SampledMessage> messages = new ArrayList<>();
     List<OffsetRange> remaining = new ArrayList<>();
     long bytes = 0;
-    for (OffsetRange range : ranges(broker.offsets(), queues(broker, topic), request)) {
+    for (OffsetRange range :
+        ranges(broker.offsets(), new TopicQueues(broker, topic).list(), request)) {
       QueueId queue = new QueueId(topic, range.queue());
       long next = range.from();
       while (next < range.to() && bytes < MAX_PAGE_BYTES) {

@@ -111,20 +111,19 @@ final class SqlController {
           planner
               .call(new PlannerRequest.ListInputs(script), PlannerResponse.Inputs.class)
               .topics();
-      TopicSampler sampler = new TopicSampler(sources(), topics, last);
+      // One further message shows the planner whether the sample omits older messages.
+      TopicSampler sampler = new TopicSampler(sources(), topics, last + 1);
       sampler.copyTo(planner);
-      List<String> warnings =
-          new ArrayList<>(
-              planner
-                  .call(
-                      new PlannerRequest.StartTrial(planner.id(), script, last),
-                      PlannerResponse.TrialStarted.class)
-                  .warnings());
+      PlannerResponse.TrialStarted started =
+          planner.call(
+              new PlannerRequest.StartTrial(planner.id(), script, last),
+              PlannerResponse.TrialStarted.class);
+      List<String> warnings = new ArrayList<>(started.warnings());
       topics.stream()
           .filter(topic -> !sampler.exists(topic))
           .forEach(topic -> warnings.add("topic " + topic + " does not exist"));
       new TrialEventStream(planner, sampler, response, TimeSource.system())
-          .run(warnings, Boolean.TRUE.equals(request.follow()));
+          .run(warnings, started.columns(), Boolean.TRUE.equals(request.follow()));
     } finally {
       trials.release();
     }

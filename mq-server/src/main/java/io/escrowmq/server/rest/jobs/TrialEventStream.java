@@ -28,12 +28,12 @@ record TrialEventStream(
   private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
   private static final JsonMapper JSON = new JsonMapper();
 
-  void run(List<String> warnings, boolean follow) {
+  void run(List<String> warnings, Map<String, List<String>> columns, boolean follow) {
     response.setContentType("text/event-stream;charset=UTF-8");
     response.setHeader("Cache-Control", "no-store");
     response.setHeader("X-Accel-Buffering", "no");
     try {
-      write("start", Map.of("warnings", warnings));
+      write("start", Map.of("warnings", warnings, "columns", columns));
       try {
         write("end", advance(follow).map(limit -> Map.of("limit", limit)).orElse(Map.of()));
       } catch (HttpProblemException e) {

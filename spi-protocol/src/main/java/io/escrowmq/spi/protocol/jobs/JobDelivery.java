@@ -5,9 +5,28 @@ package io.escrowmq.spi.protocol.jobs;
  *
  * @param databaseTable the option {@code table-name}, or empty
  * @param answers the topic for the responses of an HTTP function, or empty
+ * @param epoch the scope in which messages are deduplicated. A delivery gets a new epoch whenever a
+ *     change of the job sets its offsets; all brokers store the same epoch
  */
 public record JobDelivery(
-    String table, String topic, String destination, String databaseTable, String answers) {
+    String table,
+    String topic,
+    String destination,
+    String databaseTable,
+    String answers,
+    long epoch) {
+
+  /** Creates a delivery with the epoch 0. */
+  public JobDelivery(
+      String table, String topic, String destination, String databaseTable, String answers) {
+    this(table, topic, destination, databaseTable, answers, 0);
+  }
+
+  /** Returns a copy with another epoch. */
+  public JobDelivery withEpoch(long changed) {
+    return new JobDelivery(table, topic, destination, databaseTable, answers, changed);
+  }
+
   /** Returns the consumer group in which a job reads the topic. */
   public String group(String job) {
     return job + "-" + table;

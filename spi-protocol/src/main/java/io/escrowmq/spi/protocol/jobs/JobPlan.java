@@ -4,6 +4,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -47,5 +48,21 @@ public record JobPlan(
             inputs.isEmpty() ? Stream.empty() : Stream.of(job),
             deliveries.stream().map(it -> it.group(job)))
         .toList();
+  }
+
+  /** Returns the epoch of each delivery. */
+  public List<Long> deliveryEpochs() {
+    return deliveries.stream().map(JobDelivery::epoch).toList();
+  }
+
+  /** Returns a copy with another epoch for each delivery. */
+  public JobPlan withDeliveryEpochs(List<Long> epochs) {
+    return new JobPlan(
+        inputs,
+        outputs,
+        IntStream.range(0, deliveries.size())
+            .mapToObj(i -> deliveries.get(i).withEpoch(epochs.get(i)))
+            .toList(),
+        stateSignatures);
   }
 }

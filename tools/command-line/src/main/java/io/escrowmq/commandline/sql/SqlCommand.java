@@ -5,6 +5,7 @@ import io.escrowmq.commandline.common.ParentCommand;
 import io.escrowmq.commandline.rest.AdminApiClient;
 import io.escrowmq.commandline.text.ConsoleTable;
 import io.escrowmq.commandline.text.RestFields;
+import io.escrowmq.commandline.text.TerminalText;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Map;
@@ -175,9 +176,17 @@ public final class SqlCommand extends ParentCommand {
         ? api.print(answer, "There are no jobs.")
         : api.print(
             answer,
-            new ConsoleTable("JOB", "STATE", "VERSION", "LAG", "APPLIED", "OWNER")
+            new ConsoleTable("JOB", "STATE", "VERSION", "LAG", "FAILED", "LATE", "APPLIED", "OWNER")
                 .rows(
-                    answer.path("jobs"), "name", "state*", "version", "lag", "appliedAt", "owner"));
+                    answer.path("jobs"),
+                    "name",
+                    "state*",
+                    "version",
+                    "lag",
+                    "failed",
+                    "late",
+                    "appliedAt",
+                    "owner"));
   }
 
   @Command(name = "show", description = "Shows a job with its state, deliveries and script.")
@@ -205,6 +214,7 @@ public final class SqlCommand extends ParentCommand {
     printField(out, "applied", job.path("appliedAt").asString());
     printField(out, "reads", join(job.path("inputs")));
     printField(out, "writes", join(job.path("outputs")));
+    printProblems(out, job);
     out.println();
     if (!job.path("deliveries").isEmpty()) {
       new ConsoleTable("TABLE", "DESTINATION", "GROUP", "LAG", "ERROR")
@@ -214,12 +224,39 @@ public final class SqlCommand extends ParentCommand {
     }
   }
 
+  private static void printProblems(PrintWriter out, JsonNode job) {
+    String name = job.path("name").asString();
+    printField(out, "missing topics", join(job.path("missingTopics")));
+    if (job.path("failed").asLong(0) > 0) {
+      printField(
+          out, "failed rows", job.path("failed") + "; a trial run of the script shows the causes");
+    }
+    if (job.path("late").asLong(0) > 0) {
+      printField(
+          out,
+          "late rows",
+          job.path("late") + ", in the topic " + name + "-late; " + TrialPrinter.LATE_HINT);
+    }
+    for (JsonNode delivery : job.path("deliveries")) {
+      delivery
+          .path("lastRejection")
+          .stringValueOpt()
+          .ifPresent(it ->
+              printField(
+                  out,
+                  "last rejection",
+                  delivery.path("table").asString() + ", " + TerminalText.singleLine(it)));
+    }
+  }
+
   @Command(name = "stop", description = "Stops a job, which keeps its state and positions.")
   int stop(@Mixin AdminApiClient api, @Mixin JobOptions job) {
     return printState(api, api.send("POST", job.path("/stop"), null));
   }
 
-  @Command(name = "start", description = "Starts a job that is stopped or has failed.")
+  @Command(
+      name = "start",
+      description = "Starts a job that is stopped or has failed, and retries its parked tasks.")
   int start(@Mixin AdminApiClient api, @Mixin JobOptions job) {
     return printState(api, api.send("POST", job.path("/start"), null));
   }

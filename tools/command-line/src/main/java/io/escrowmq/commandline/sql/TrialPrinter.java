@@ -27,6 +27,9 @@ import tools.jackson.databind.json.JsonMapper;
  * standard error.
  */
 final class TrialPrinter {
+  static final String LATE_HINT =
+      "increase the WATERMARK interval, or SET 'idle-after' if producers pause or send past times";
+
   private static final JsonMapper JSON = new JsonMapper();
 
   private final AdminApiClient api;
@@ -148,6 +151,9 @@ final class TrialPrinter {
                     statistics.path("filtered"),
                     statistics.path("failed"),
                     statistics.path("late")));
+    if (statistics.path("late").asLong(0) > 0) {
+      api.err().println("warning: the results lack the late rows; " + LATE_HINT);
+    }
     limited = end.has("limit");
     if (limited) {
       api.err().println("mq: " + end.path("limit").asString());

@@ -103,7 +103,7 @@ public final class DatabaseSink implements DeliverySink {
 
   @Override
   public void deliver(List<Received> messages) {
-    Map<String, byte[]> bodies = bodiesById(messages);
+    Map<String, byte[]> bodies = bodiesByKey(messages);
     try (Handle handle = jdbi.open()) {
       TargetTable resolved = target(handle);
       handle.useTransaction(transaction ->
@@ -111,11 +111,11 @@ public final class DatabaseSink implements DeliverySink {
               transaction.getConnection(),
               table.group(),
               bodies,
-              (_, ids) ->
+              (_, keys) ->
                   resolved.write(
                       transaction,
-                      ids.stream()
-                          .map(id -> table.values(requireNonNull(bodies.get(id))))
+                      keys.stream()
+                          .map(key -> table.values(requireNonNull(bodies.get(key))))
                           .toList())));
     } catch (RuntimeException | SQLException e) {
       DeliveryException failure = classify(e);
@@ -133,14 +133,17 @@ public final class DatabaseSink implements DeliverySink {
     }
   }
 
-  private static Map<String, byte[]> bodiesById(List<Received> messages) {
+  private Map<String, byte[]> bodiesByKey(List<Received> messages) {
     Map<String, byte[]> bodies = new LinkedHashMap<>();
     for (Received message : messages) {
-      if (message.id().length() > Inbox.MAX_CHARACTERS) {
+      String key = table.deduplicationKey(message);
+      if (key.length() > Inbox.MAX_CHARACTERS) {
         throw DeliveryException.rejected(
-            "the id is longer than " + Inbox.MAX_CHARACTERS + " characters");
+            "the id is "
+                + (key.length() - Inbox.MAX_CHARACTERS)
+                + " characters too long for the inbox");
       }
-      if (bodies.put(message.id(), DeliveredTable.body(message)) != null) {
+      if (bodies.put(key, DeliveredTable.body(message)) != null) {
         // The client then passes the messages one at a time, and the inbox compares their content.
         throw DeliveryException.outage("two messages have the id " + message.id());
       }

@@ -16,6 +16,11 @@ public record DeliveredTable(String job, JobDelivery delivery, CompiledScript sc
     return delivery.group(job);
   }
 
+  /** Returns the key under which a message takes effect once. Its form must not change. */
+  String deduplicationKey(Received message) {
+    return delivery.epoch() == 0 ? message.id() : delivery.epoch() + ":" + message.id();
+  }
+
   SqlOutput output() {
     return script.outputs().stream()
         .filter(it -> it.table().equals(delivery.table()))
@@ -29,6 +34,13 @@ public record DeliveredTable(String job, JobDelivery delivery, CompiledScript sc
       return script.values(delivery.table(), body);
     } catch (IllegalArgumentException e) {
       throw DeliveryException.rejected(String.valueOf(e.getMessage()));
+    }
+  }
+
+  /** Rejects a message that does not fit the table, unless the job itself writes the topic. */
+  void checkForeignMessage(byte[] body) {
+    if (!output().written()) {
+      var _ = values(body);
     }
   }
 

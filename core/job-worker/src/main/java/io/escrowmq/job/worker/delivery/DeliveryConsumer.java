@@ -48,6 +48,7 @@ public final class DeliveryConsumer implements AutoCloseable {
   private final Map<String, PendingRetry> retries = new ConcurrentHashMap<>();
 
   private volatile boolean closing;
+  private volatile String lastRejection = "";
   private volatile long lastHealthyMs = System.currentTimeMillis();
 
   private record PendingRetry(String cause, boolean rejection, long sinceMs, long dueMs) {}
@@ -91,7 +92,12 @@ public final class DeliveryConsumer implements AutoCloseable {
             .min(Comparator.comparingLong(PendingRetry::sinceMs))
             .orElse(new PendingRetry(brokerError, false, lastHealthyMs, nowMs));
     return new DeliveryReport(
-        delivered.sum(), rejected.sum(), oldest.cause(), oldest.sinceMs(), oldest.rejection());
+        delivered.sum(),
+        rejected.sum(),
+        oldest.cause(),
+        oldest.sinceMs(),
+        oldest.rejection(),
+        lastRejection);
   }
 
   private void deliver(List<Received> messages) throws InterruptedException {
@@ -122,6 +128,7 @@ public final class DeliveryConsumer implements AutoCloseable {
     }
     retries.remove(message.id());
     rejected.increment();
+    lastRejection = "message " + message.id() + ": " + failure.getMessage();
     if (Long.bitCount(rejected.sum()) == 1) {
       log.warn(
           "delivery {} has rejected {} messages ({}); the last cause: {}",

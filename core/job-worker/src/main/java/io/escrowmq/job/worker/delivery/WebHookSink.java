@@ -28,7 +28,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
-import java.util.regex.Pattern;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
@@ -37,16 +36,11 @@ import javax.crypto.spec.SecretKeySpec;
  * the response's body to a topic.
  */
 final class WebHookSink implements DeliverySink {
-  static final int MAX_ANSWER_BYTES = 1 << 20;
+  private static final int MAX_QUOTED_BYTES = 200;
   private static final int MAX_CONCURRENT_CALLS = 16;
   private static final Duration MAX_RETRY_AFTER = Duration.ofHours(1);
   private static final Set<Integer> REJECTIONS = Set.of(400, 413, 422);
   private static final String ALGORITHM = "HmacSHA256";
-
-  /** The remoting protocol has no response code for a used idempotency key. */
-  private static final Pattern KEY_USED =
-      Pattern.compile(
-          "another message has this key|a message with this idempotency key was stored but has since been deleted");
 
   private final DeliveredTable table;
   private final JobDestination.Http destination;
@@ -85,7 +79,7 @@ final class WebHookSink implements DeliverySink {
     if (status / 100 != 2) {
       String cause = name() + " responded with status " + status;
       throw REJECTIONS.contains(status)
-          ? DeliveryException.rejected(cause)
+          ? DeliveryException.rejected(cause + excerpt(body))
           : DeliveryException.outage(
               cause,
               response
@@ -95,12 +89,19 @@ final class WebHookSink implements DeliverySink {
                   .orElse(Duration.ZERO));
     }
     if (!table.delivery().answers().isEmpty() && body.size() > 0) {
-      sendAnswer(message, body.toByteArray());
+      sendAnswer(message, ResponseDecoder.decode(response.headers(), body.toByteArray()));
     }
+  }
+
+  private static String excerpt(ByteArrayOutputStream body) {
+    return body.size() == 0
+        ? ""
+        : ": " + new String(body.toByteArray(), 0, Math.min(body.size(), MAX_QUOTED_BYTES), UTF_8);
   }
 
   private HttpRequest request(Received message) {
     byte[] body = DeliveredTable.body(message);
+    table.checkForeignMessage(body);
     // Producers choose the id, and dots separate the signed parts.
     String id = URLEncoder.encode(message.id(), UTF_8).replace(".", "%2E");
     String timestamp = Long.toString(Instant.now().getEpochSecond());
@@ -132,7 +133,8 @@ final class WebHookSink implements DeliverySink {
         http.sendAsync(
             request,
             BodyHandlers.ofByteArrayConsumer(part ->
-                part.filter(_ -> body.size() <= MAX_ANSWER_BYTES).ifPresent(body::writeBytes)));
+                part.filter(_ -> body.size() <= ResponseDecoder.MAX_ANSWER_BYTES)
+                    .ifPresent(body::writeBytes)));
     try {
       return response.get(destination.timeoutMs(), TimeUnit.MILLISECONDS);
     } catch (ExecutionException e) {
@@ -146,17 +148,17 @@ final class WebHookSink implements DeliverySink {
   }
 
   private void sendAnswer(Received message, byte[] body) {
-    if (body.length > MAX_ANSWER_BYTES) {
-      throw DeliveryException.rejected("the response of " + name() + " is larger than 1 MiB");
-    }
+
     String key =
-        UUID.nameUUIDFromBytes((table.group() + " " + message.id()).getBytes(UTF_8)).toString();
+        UUID.nameUUIDFromBytes(
+                (table.group() + " " + table.deduplicationKey(message)).getBytes(UTF_8))
+            .toString();
     Outgoing answer = Outgoing.to(table.delivery().answers(), body).idempotencyKey(key);
     try {
       answers.accept(message.orderingKey().map(answer::orderedBy).orElse(answer));
     } catch (ClientException e) {
       // If an earlier call has stored an answer, the first answer counts.
-      if (!KEY_USED.matcher(String.valueOf(e.getMessage())).find()) {
+      if (e.kind() != ClientException.Kind.CONFLICT) {
         throw DeliveryException.outage("the answer cannot be stored: " + e.getMessage());
       }
     }

@@ -4,8 +4,10 @@ import static java.util.Objects.requireNonNull;
 
 import io.escrowmq.job.protocol.PlannerResponse;
 import io.escrowmq.job.protocol.SampledMessage;
+import io.escrowmq.sql.SqlColumn;
 import io.escrowmq.sql.SqlFunction;
 import io.escrowmq.sql.SqlMessage;
+import io.escrowmq.sql.SqlOutput;
 import io.escrowmq.sql.SqlTrial;
 import io.escrowmq.streams.runtime.BodyDecompressor;
 import java.time.Instant;
@@ -16,6 +18,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonParser;
@@ -45,7 +48,8 @@ final class TrialSession {
   /** Returns false if a limit has been reached. */
   boolean add(List<SampledMessage> more) {
     for (SampledMessage it : more) {
-      if (++messages > MAX_MESSAGES) {
+      // The first sample has one further message, which only shows that the topic has older ones.
+      if (++messages > MAX_MESSAGES + 1) {
         return false;
       }
       try {
@@ -94,8 +98,14 @@ final class TrialSession {
         newest.add(message);
       }
     }
-    trial = SqlTrial.start(script, functions, newest.reversed());
-    return new PlannerResponse.TrialStarted(trial.warnings());
+    counts.values().removeIf(count -> count <= last);
+    trial = SqlTrial.start(script, functions, newest.reversed(), counts.keySet());
+    return new PlannerResponse.TrialStarted(
+        trial.warnings(),
+        trial.outputs().stream()
+            .collect(
+                Collectors.toMap(
+                    SqlOutput::table, it -> it.columns().stream().map(SqlColumn::name).toList())));
   }
 
   PlannerResponse advance(Instant now, boolean finish) {

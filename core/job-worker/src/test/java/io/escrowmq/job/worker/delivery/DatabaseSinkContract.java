@@ -63,6 +63,18 @@ abstract class DatabaseSinkContract {
   }
 
   @Test
+  void aNewEpochInsertsAMessageAgain() {
+    for (long epoch : List.of(0L, 7L, 7L)) {
+      try (DatabaseSink sink = new DatabaseSink(table(COLUMNS, epoch), database)) {
+        sink.deliver(List.of(message("1", "a", "1.00")));
+      }
+    }
+    assertThat(rows()).containsExactly("a 1.00", "a 1.00");
+    assertThat(handle.select("select message_key from escrow_inbox").mapTo(String.class).list())
+        .containsExactlyInAnyOrder("1", "7:1");
+  }
+
+  @Test
   void aRedeliveryDoesNotUndoAnUpsert() {
     handle.execute("create unique index by_shop on revenue (shop)");
     try (DatabaseSink sink = new DatabaseSink(table(KEYED), database)) {
@@ -127,9 +139,13 @@ abstract class DatabaseSinkContract {
   }
 
   private static DeliveredTable table(String columns) {
+    return table(columns, 0);
+  }
+
+  private static DeliveredTable table(String columns, long epoch) {
     return new DeliveredTable(
         "books",
-        new JobDelivery("revenue", "revenue", "ledger", "", ""),
+        new JobDelivery("revenue", "revenue", "ledger", "", "", epoch),
         Sql.compile(
             "books",
             "CREATE TABLE revenue (" + columns + ") WITH ('deliver-to' = 'ledger');",

@@ -34,6 +34,10 @@ final class WebHookSinkTest {
 
   /** Delivers the message to a receiver that gives this response. */
   private void deliver(int status, int answerBytes) throws Exception {
+    deliver(MESSAGE, status, answerBytes);
+  }
+
+  private void deliver(Received message, int status, int answerBytes) throws Exception {
     HttpServer receiver =
         HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     receiver.createContext(
@@ -62,7 +66,7 @@ final class WebHookSinkTest {
             new JobDestination.Http(
                 "http://127.0.0.1:" + receiver.getAddress().getPort(), KEY, 60_000),
             it -> answers.add(Received.of(it, 1).text()))) {
-      sink.deliver(List.of(MESSAGE));
+      sink.deliver(List.of(message));
     } finally {
       receiver.stop(0);
     }
@@ -96,6 +100,7 @@ final class WebHookSinkTest {
             DeliveryException.class,
             e -> {
               assertThat(e.isRejection()).isEqualTo(rejection);
+              assertThat(e).hasMessageEndingWith("status " + status + (rejection ? ": x" : ""));
               assertThat(e.retryAfter()).hasSeconds(rejection ? 0 : 120);
             });
     assertThat(requests).hasSize(1);
@@ -104,15 +109,40 @@ final class WebHookSinkTest {
 
   @Test
   void anAnswerMayHaveOneMebibyte() throws Exception {
-    deliver(200, WebHookSink.MAX_ANSWER_BYTES);
-    assertThatThrownBy(() -> deliver(200, WebHookSink.MAX_ANSWER_BYTES + 1))
+    deliver(200, ResponseDecoder.MAX_ANSWER_BYTES);
+    assertThatThrownBy(() -> deliver(200, ResponseDecoder.MAX_ANSWER_BYTES + 1))
         .hasMessageContaining("larger than 1 MiB");
-    assertThat(answers).extracting(String::length).containsExactly(WebHookSink.MAX_ANSWER_BYTES);
+    assertThat(answers)
+        .extracting(String::length)
+        .containsExactly(ResponseDecoder.MAX_ANSWER_BYTES);
   }
 
   @ParameterizedTest
   @CsvSource({"7,7", "999999999999,3600", "'Thu, 01 Jan 1970 00:01:00 GMT',60", "soon,0", "-1,0"})
   void parsesRetryAfter(String header, long seconds) {
     assertThat(WebHookSink.retryAfter(header, Instant.EPOCH)).hasSeconds(seconds);
+  }
+
+  @Test
+  void aMessageThatDoesNotFitTheTableIsRejectedWithoutACall() {
+    assertThatThrownBy(() -> deliver(Received.of(Outgoing.to("loans", "garbage"), 1), 204, 0))
+        .isInstanceOfSatisfying(DeliveryException.class, e -> assertThat(e.isRejection()).isTrue());
+    assertThat(requests).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "(id STRING) WITH ('tags' = 'eu', | cannot filter a delivery",
+        "(id STRING, y AS UPPER(id)) WITH ( | y would not be delivered"
+      })
+  void aDeclarationThatADeliveryWouldIgnoreIsRefused(String declaration, String cause) {
+    assertThatThrownBy(() ->
+            Sql.compile(
+                "risk",
+                "CREATE TABLE loans " + declaration + "'deliver-to' = 'scorer');",
+                List.of()))
+        .hasMessageContaining(cause);
   }
 }

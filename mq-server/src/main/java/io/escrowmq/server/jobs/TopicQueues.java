@@ -1,0 +1,36 @@
+package io.escrowmq.server.jobs;
+
+import io.escrowmq.spi.protocol.BrokerServices;
+import io.escrowmq.spi.protocol.OffsetServices;
+import io.escrowmq.spi.protocol.TopicConfig;
+import io.escrowmq.spi.storage.QueueId;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/** The readable queues of a topic on one broker. A topic that does not exist has no queues. */
+public record TopicQueues(BrokerServices broker, String topic) {
+  public List<QueueId> list() {
+    return IntStream.range(
+            0, broker.topics().configured(topic).map(TopicConfig::readQueues).orElse(0))
+        .mapToObj(number -> new QueueId(topic, number))
+        .toList();
+  }
+
+  /**
+   * Returns the offset at which a job begins for a time. The time 0 does not reach into the
+   * archive.
+   */
+  public static long startOffset(BrokerServices broker, QueueId queue, long timeMs) {
+    return broker
+        .offsets()
+        .offsetAt(queue, timeMs > 0 ? timeMs : OffsetServices.OLDEST_LOCAL, false);
+  }
+
+  /** Returns the number of messages that were stored since a time. */
+  public long messagesSince(long timeMs) {
+    return list().stream()
+        .mapToLong(
+            queue -> broker.offsets().bounds(queue).sizeFrom(startOffset(broker, queue, timeMs)))
+        .sum();
+  }
+}
