@@ -1,5 +1,6 @@
 package io.escrowmq.archive;
 
+import org.jspecify.annotations.Nullable;
 import io.escrowmq.archive.bucket.ArchiveException;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -24,10 +25,10 @@ final class CachingFetcher<K, V> {
   private final Map<K, CompletableFuture<V>> pending = new ConcurrentHashMap<>();
 
   /**
-   * Set from a timeout until the bucket answers again. Readers do not wait meanwhile, because one
+   * The last failure, from a timeout until the bucket answers again. Readers do not wait meanwhile, because one
    * thread may serve many queues, such as those of all devices.
    */
-  private volatile boolean stalled;
+  private volatile @Nullable ArchiveException stall;
 
   CachingFetcher(LruCache<K, V> cache, Semaphore connections) {
     this.cache = cache;
@@ -67,12 +68,10 @@ final class CachingFetcher<K, V> {
     connections.acquireUninterruptibly();
     try {
       V value = cache.get(key, loader);
-      stalled = false;
-      return value;
+      stall = null; return value;
     } catch (ArchiveException e) {
       if (e.reason() == ArchiveException.Reason.DAMAGED) {
-        stalled = false;
-      }
+        stall = null; } else if (stall != null) { stall = e; }
       throw e;
     } finally {
       connections.release();
@@ -81,17 +80,14 @@ final class CachingFetcher<K, V> {
   }
 
   private V await(CompletableFuture<V> fetch) {
-    try {
-      if (!stalled || fetch.isDone()) {
-        return fetch.join();
-      }
-    } catch (CompletionException e) {
-      if (e.getCause() instanceof RuntimeException cause) {
-        throw cause;
-      }
-      stalled = true;
-    }
-    throw tooSlow("the archive's bucket has not answered within " + WAIT_TIMEOUT_MS + " ms");
+    ArchiveException known = stall;
+if (known != null && !fetch.isDone()) { throw ArchiveException.unavailable(known.getMessage(), known.remedy(), known); }
+try { return fetch.join(); } catch (CompletionException e) {
+if (e.getCause() instanceof RuntimeException cause) { throw cause; }
+ArchiveException timeout = tooSlow("the archive's bucket has not answered within " + WAIT_TIMEOUT_MS + " ms");
+stall = timeout;
+throw timeout;
+}
   }
 
   private static ArchiveException tooSlow(String message) {

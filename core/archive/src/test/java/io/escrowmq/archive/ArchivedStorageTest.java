@@ -1,5 +1,6 @@
 package io.escrowmq.archive;
 
+import java.util.concurrent.Semaphore;
 import static io.escrowmq.archive.ArchiveFixture.LOCAL_AGE;
 import static io.escrowmq.archive.ArchiveFixture.MAX_WAIT;
 import static io.escrowmq.archive.ArchiveFixture.ORDERS;
@@ -277,7 +278,20 @@ final class ArchivedStorageTest {
         .hasValue(lost.getFirst().storeTimeMs());
   }
 
-  /** Trims, restarts and faults at any step; the expected messages are a list for each queue. */
+  @Test
+void readsAfterATimeoutNameTheBucketsError() {
+archive.archive(ORDERS, 1);
+Semaphore answers = new Semaphore(0);
+bucket.beforeRequest = () -> { answers.acquireUninterruptibly(); FaultyBucket.OUTAGE.run(); };
+assertReadFails("has not answered");
+await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> {
+if (answers.hasQueuedThreads()) { answers.release(); }
+assertReadFails("the bucket is away");
+});
+answers.release();
+}
+
+/** Trims, restarts and faults at any step; the expected messages are a list for each queue. */
   @Test
   void randomFaultsLeaveNoGapAndNoDuplicate() {
     long seed = Long.getLong("escrowmq.seed", 59);
