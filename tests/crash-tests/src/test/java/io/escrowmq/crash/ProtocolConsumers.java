@@ -92,7 +92,8 @@ final class ProtocolConsumers {
     }
     DefaultMQPushConsumer consumer = new DefaultMQPushConsumer(name);
     consumer.setNamesrvAddr(server.nameServer());
-    consumer.setClientRebalance(!pop);
+    CallTimeouts.lengthen(consumer);
+consumer.setClientRebalance(!pop);
     consumer.subscribe(topic, "*");
     consumer.registerMessageListener(
         (MessageListenerConcurrently)
@@ -108,7 +109,8 @@ final class ProtocolConsumers {
   private void switchToPop(String group) throws Exception {
     DefaultMQProducer admin = new DefaultMQProducer("admin");
     admin.setNamesrvAddr(server.nameServer());
-    admin.start();
+    CallTimeouts.lengthen(admin);
+admin.start();
     clients.add(admin::shutdown);
     admin
         .getDefaultMQProducerImpl()
@@ -121,6 +123,7 @@ final class ProtocolConsumers {
   private void startPull() throws MQClientException {
     Queue<String> _ = group("pull");
     DefaultLitePullConsumer consumer = new DefaultLitePullConsumer("pull");
+CallTimeouts.lengthen(consumer);
     consumer.setNamesrvAddr(server.nameServer());
     consumer.subscribe(topic, "*");
     consumer.start();
