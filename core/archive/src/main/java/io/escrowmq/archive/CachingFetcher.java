@@ -1,6 +1,5 @@
 package io.escrowmq.archive;
 
-import org.jspecify.annotations.Nullable;
 import io.escrowmq.archive.bucket.ArchiveException;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -9,6 +8,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Loads values from the bucket on virtual threads. Readers of one key share one fetch. A reader
@@ -25,8 +25,8 @@ final class CachingFetcher<K, V> {
   private final Map<K, CompletableFuture<V>> pending = new ConcurrentHashMap<>();
 
   /**
-   * The last failure, from a timeout until the bucket answers again. Readers do not wait meanwhile, because one
-   * thread may serve many queues, such as those of all devices.
+   * The last failure, from a timeout until the bucket answers again. Readers do not wait meanwhile,
+   * because one thread may serve many queues, such as those of all devices.
    */
   private volatile @Nullable ArchiveException stall;
 
@@ -68,10 +68,14 @@ final class CachingFetcher<K, V> {
     connections.acquireUninterruptibly();
     try {
       V value = cache.get(key, loader);
-      stall = null; return value;
+      stall = null;
+      return value;
     } catch (ArchiveException e) {
       if (e.reason() == ArchiveException.Reason.DAMAGED) {
-        stall = null; } else if (stall != null) { stall = e; }
+        stall = null;
+      } else if (stall != null) {
+        stall = e;
+      }
       throw e;
     } finally {
       connections.release();
@@ -81,13 +85,20 @@ final class CachingFetcher<K, V> {
 
   private V await(CompletableFuture<V> fetch) {
     ArchiveException known = stall;
-if (known != null && !fetch.isDone()) { throw ArchiveException.unavailable(known.getMessage(), known.remedy(), known); }
-try { return fetch.join(); } catch (CompletionException e) {
-if (e.getCause() instanceof RuntimeException cause) { throw cause; }
-ArchiveException timeout = tooSlow("the archive's bucket has not answered within " + WAIT_TIMEOUT_MS + " ms");
-stall = timeout;
-throw timeout;
-}
+    if (known != null && !fetch.isDone()) {
+      throw ArchiveException.unavailable(known.getMessage(), known.remedy(), known);
+    }
+    try {
+      return fetch.join();
+    } catch (CompletionException e) {
+      if (e.getCause() instanceof RuntimeException cause) {
+        throw cause;
+      }
+      ArchiveException timeout =
+          tooSlow("the archive's bucket has not answered within " + WAIT_TIMEOUT_MS + " ms");
+      stall = timeout;
+      throw timeout;
+    }
   }
 
   private static ArchiveException tooSlow(String message) {

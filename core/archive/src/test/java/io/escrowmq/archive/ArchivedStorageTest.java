@@ -1,6 +1,5 @@
 package io.escrowmq.archive;
 
-import java.util.concurrent.Semaphore;
 import static io.escrowmq.archive.ArchiveFixture.LOCAL_AGE;
 import static io.escrowmq.archive.ArchiveFixture.MAX_WAIT;
 import static io.escrowmq.archive.ArchiveFixture.ORDERS;
@@ -27,6 +26,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
@@ -279,19 +279,27 @@ final class ArchivedStorageTest {
   }
 
   @Test
-void readsAfterATimeoutNameTheBucketsError() {
-archive.archive(ORDERS, 1);
-Semaphore answers = new Semaphore(0);
-bucket.beforeRequest = () -> { answers.acquireUninterruptibly(); FaultyBucket.OUTAGE.run(); };
-assertReadFails("has not answered");
-await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> {
-if (answers.hasQueuedThreads()) { answers.release(); }
-assertReadFails("the bucket is away");
-});
-answers.release();
-}
+  void readsAfterATimeoutNameTheBucketsError() {
+    archive.archive(ORDERS, 1);
+    Semaphore answers = new Semaphore(0);
+    bucket.beforeRequest =
+        () -> {
+          answers.acquireUninterruptibly();
+          FaultyBucket.OUTAGE.run();
+        };
+    assertReadFails("has not answered");
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .untilAsserted(() -> {
+          if (answers.hasQueuedThreads()) {
+            answers.release();
+          }
+          assertReadFails("the bucket is away");
+        });
+    answers.release();
+  }
 
-/** Trims, restarts and faults at any step; the expected messages are a list for each queue. */
+  /** Trims, restarts and faults at any step; the expected messages are a list for each queue. */
   @Test
   void randomFaultsLeaveNoGapAndNoDuplicate() {
     long seed = Long.getLong("escrowmq.seed", 59);

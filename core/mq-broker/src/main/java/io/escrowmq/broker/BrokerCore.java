@@ -82,7 +82,7 @@ record BrokerCore(
         new StoredAuthority(storage, settings.security(), rules.fourEyes().required(), audit);
     BrokerCounters counters = new BrokerCounters(time);
     GroupTable table = new GroupTable(storage, time, settings.topics(), audit);
-    TopicManager topicManager = new TopicManager(storage, settings, table::contains, audit);
+    TopicManager topicManager = loadTopics(storage, settings, table, audit);
     MembershipService.Registry registry =
         registry(settings, table, runtime, idGenerator, authority, topicManager);
     DelayedDelivery delivery = new DelayedDelivery(storage, runtime, counters);
@@ -238,5 +238,11 @@ record BrokerCore(
     unread.deleteOldRecords();
     rewinds.deleteBefore(retentionClock.storedBefore(StoreRewinds.RETENTION));
     sagas.deleteEndedBefore(retentionClock.storedBefore(SagaEngine.RETENTION));
+  }
+
+  private static TopicManager loadTopics(
+      BlockStorage storage, BrokerSettings settings, GroupTable groups, StoredAuditLog audit) {
+    return new TopicManager(
+        storage, settings, groups::contains, audit, queue -> storage.archivedBelow(queue) > 0);
   }
 }

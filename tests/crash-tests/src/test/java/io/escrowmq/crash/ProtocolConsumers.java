@@ -93,7 +93,7 @@ final class ProtocolConsumers {
     DefaultMQPushConsumer consumer = new DefaultMQPushConsumer(name);
     consumer.setNamesrvAddr(server.nameServer());
     CallTimeouts.lengthen(consumer);
-consumer.setClientRebalance(!pop);
+    consumer.setClientRebalance(!pop);
     consumer.subscribe(topic, "*");
     consumer.registerMessageListener(
         (MessageListenerConcurrently)
@@ -110,7 +110,7 @@ consumer.setClientRebalance(!pop);
     DefaultMQProducer admin = new DefaultMQProducer("admin");
     admin.setNamesrvAddr(server.nameServer());
     CallTimeouts.lengthen(admin);
-admin.start();
+    admin.start();
     clients.add(admin::shutdown);
     admin
         .getDefaultMQProducerImpl()
@@ -123,7 +123,7 @@ admin.start();
   private void startPull() throws MQClientException {
     Queue<String> _ = group("pull");
     DefaultLitePullConsumer consumer = new DefaultLitePullConsumer("pull");
-CallTimeouts.lengthen(consumer);
+    CallTimeouts.lengthen(consumer);
     consumer.setNamesrvAddr(server.nameServer());
     consumer.subscribe(topic, "*");
     consumer.start();

@@ -2,7 +2,6 @@ package io.escrowmq.broker.topics;
 
 import io.escrowmq.broker.audit.AuditDescriptions;
 import io.escrowmq.broker.audit.StoredAuditLog;
-import io.escrowmq.broker.blocks.BlockStorage;
 import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.broker.runtime.ChunkedWrite;
 import io.escrowmq.broker.runtime.TableScan;
@@ -19,6 +18,7 @@ import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.RetentionGuard;
+import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.tx.MultiMessageCoordinator;
 import io.escrowmq.tx.audit.AuditTrail;
@@ -66,7 +66,8 @@ public final class TopicManager implements TopicServices {
           false,
           Map.of("emq.reader", "sagas"));
 
-  private final BlockStorage storage;
+  private final Storage storage;
+  private final Predicate<QueueId> reachesIntoArchive;
   private final BrokerSettings settings;
   private final Predicate<String> knownGroup;
   private final VirtualTopicRoutes names;
@@ -86,12 +87,15 @@ public final class TopicManager implements TopicServices {
    * @param knownGroup tests whether a consumer group exists, which implies that its retry topic
    *     exists
    * @param audit records operators' changes
+   * @param reachesIntoArchive tests whether some messages of a queue are only in the archive
    */
   public TopicManager(
-      BlockStorage storage,
+      Storage storage,
       BrokerSettings settings,
       Predicate<String> knownGroup,
-      StoredAuditLog audit) {
+      StoredAuditLog audit,
+      Predicate<QueueId> reachesIntoArchive) {
+    this.reachesIntoArchive = reachesIntoArchive;
     this.storage = storage;
     this.settings = settings;
     this.knownGroup = knownGroup;
@@ -181,7 +185,7 @@ public final class TopicManager implements TopicServices {
         && TopicAttributes.compaction(before).isEmpty()
         && TopicAttributes.compaction(topic).isPresent()
         && IntStream.range(0, Math.max(before.readQueues(), before.writeQueues()))
-            .anyMatch(queue -> storage.archivedBelow(new QueueId(topic.name(), queue)) > 0)) {
+            .anyMatch(queue -> reachesIntoArchive.test(new QueueId(topic.name(), queue)))) {
       throw new BrokerException(
           ErrorCode.INVALID_PARAMETER,
           "topic "
