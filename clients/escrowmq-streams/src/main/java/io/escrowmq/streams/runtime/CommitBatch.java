@@ -224,7 +224,7 @@ final class CommitBatch {
   void changed(ActiveTask task) {
     changedTasks += task.current.changed ? 0 : 1;
     task.current.changed = true;
-    if (fill() > 1) {
+    if (usedCapacity() > 1) {
       throw new RerunException("");
     }
   }
@@ -237,20 +237,24 @@ final class CommitBatch {
     return !single || fill() <= 0.5;
   }
 
-  /** Returns the fraction of a commit's capacity that the batch uses. */
+  /**
+   * Returns the batch's size as a fraction of the preferred size, which the last round may exceed.
+   */
   double fill() {
+    // A large commit delays other writes, so the extra capacity is for changes that a long batch
+    // can merge.
+    return Math.max(usedCapacity(), (double) outputBuffer.unmerged() / StreamLimits.COMMIT_CHANGES);
+  }
+
+  /** Returns the fraction of a commit's capacity that the batch uses. */
+  private double usedCapacity() {
     double changes = state.rows() + outputBuffer.count() + Commit.CHANGES_PER_TASK * changedTasks;
-    // A large commit delays other writes, so the extra capacity is only for changes that a long
-    // batch can merge.
-    double unmerged = outputBuffer.unmerged();
     double bytes = (double) (state.bytes() + outputBuffer.bytes());
     return Math.max(
         Math.max(
             changes / (runnerContext.limits().mostChanges() - SPARE_CHANGES),
             bytes / StreamLimits.COMMIT_BYTES),
-        Math.max(
-            unmerged / StreamLimits.COMMIT_CHANGES,
-            (double) inMemoryEvents / MAX_IN_MEMORY_EVENTS));
+        (double) inMemoryEvents / MAX_IN_MEMORY_EVENTS);
   }
 
   private CommitRows stateRows(Collection<ActiveTask> tasks) {
