@@ -17,8 +17,7 @@ import java.util.concurrent.TimeUnit;
 /** A child JVM that runs jobs one after another. Not thread-safe. */
 final class ApplicationProcess implements AutoCloseable {
   /** The timeout for anything that is expected to happen promptly. */
-  static final Duration TIMEOUT =
-      Duration.ofMinutes(Long.getLong("escrowmq.bench.timeout-minutes", 2));
+  static final Duration TIMEOUT = Duration.ofMinutes(2);
 
   private static final long POLL_INTERVAL_MS = 200;
 

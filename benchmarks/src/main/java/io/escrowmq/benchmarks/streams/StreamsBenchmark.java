@@ -70,7 +70,7 @@ public final class StreamsBenchmark {
     this.sizes =
         new StreamsMeasurements.Sizes(
             new PaymentGenerator(atLeast(1, "keys", 10_000), first.toEpochMilli(), rekey),
-            atLeast(100, "events", 2_000_000),
+            atLeast(100, "events", sql ? 5_000_000 : 2_000_000),
             atLeast(1, "state-keys", 1_000_000),
             atLeast(1, "rate", 1_000),
             Duration.ofSeconds(atLeast(0, "warm-seconds", 8)),

@@ -217,6 +217,9 @@ final class TimeFunctions {
           default ->
               throw call.refuse("the precision must be 0 for seconds, or 3 for milliseconds");
         };
-    return call.unary(number -> Timestamps.ofEpoch(SqlValues.toDecimal(number), unitMs));
+    return call.unary(number ->
+        unitMs == 1 && number instanceof Long millis
+            ? Timestamps.checked(millis)
+            : Timestamps.ofEpoch(SqlValues.toDecimal(number), unitMs));
   }
 }

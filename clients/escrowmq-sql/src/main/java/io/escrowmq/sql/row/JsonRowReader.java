@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import java.io.StringWriter;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -17,6 +16,8 @@ import tools.jackson.core.JsonToken;
 import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.ObjectWriteContext;
 import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.sym.PropertyNameMatcher;
+import tools.jackson.core.util.Named;
 
 /** Reads a JSON object as a row. Decimals never pass through a double. Thread-safe. */
 public final class JsonRowReader {
@@ -115,8 +116,9 @@ public final class JsonRowReader {
   }
 
   private ValueReader rowReader(RelDataType type, String label) {
-    Map<String, Integer> indexes = new HashMap<>();
-    type.getFieldList().forEach(it -> indexes.put(it.getName(), it.getIndex()));
+    List<String> names = type.getFieldNames();
+    PropertyNameMatcher matcher =
+        JSON.constructNameMatcher(names.stream().map(Named::fromString).toList(), false);
     List<ValueReader> readers =
         type.getFieldList().stream().map(it -> reader(it.getType())).toList();
     return in -> {
@@ -124,18 +126,19 @@ public final class JsonRowReader {
         throw unexpected(in, "an object");
       }
       @Nullable Object[] values = new Object[readers.size()];
-      for (String name = in.nextName(); name != null; name = in.nextName()) {
-        Integer index = indexes.get(name);
+      for (int index = in.nextNameMatch(matcher);
+          index != PropertyNameMatcher.MATCH_END_OBJECT;
+          index = in.nextNameMatch(matcher)) {
         in.nextToken();
-        if (index == null) {
+        if (index < 0) {
           in.skipChildren();
         } else if (values[index] != null) {
-          throw duplicate(name);
+          throw duplicate(names.get(index));
         } else {
           try {
             values[index] = readers.get(index).read(in);
           } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException(label + name + ": " + e.getMessage(), e);
+            throw new IllegalArgumentException(label + names.get(index) + ": " + e.getMessage(), e);
           }
         }
       }
