@@ -8,7 +8,7 @@ import io.escrowmq.sql.row.RowFormat;
 import io.escrowmq.streams.Table;
 import io.escrowmq.streams.TestStreams;
 import io.escrowmq.streams.Topology;
-import io.escrowmq.streams.internal.ChangelogSelector;
+import io.escrowmq.streams.internal.StoreHints;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
@@ -97,7 +97,7 @@ class PatternsTest {
     assertThatThrownBy(
             () -> topology.processorState("o-pattern", RowFormat.INSTANCE, RowFormat.INSTANCE))
         .hasMessageContaining("cannot be queried");
-    ((ChangelogSelector) topology).changelogStores().clear();
+    ((StoreHints) topology).changelogStores().clear();
     TestStreams streams = TestStreams.of(topology, Instant.EPOCH, script::configure);
     Table<Row, Row> state =
         topology.processorState("o-pattern", RowFormat.INSTANCE, RowFormat.INSTANCE);

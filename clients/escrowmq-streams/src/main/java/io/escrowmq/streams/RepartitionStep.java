@@ -1,5 +1,6 @@
 package io.escrowmq.streams;
 
+import io.escrowmq.streams.internal.LosslessFormat;
 import io.escrowmq.streams.internal.LostFieldDetector;
 import io.escrowmq.streams.runtime.CompiledTopology;
 import io.escrowmq.streams.runtime.ProcessingContext;
@@ -94,8 +95,9 @@ final class RepartitionStep<V> {
   }
 
   /**
-   * Sends an event to the partition of its key. The event always passes through its format, so the
-   * result is the same whether the event goes through a queue or stays in memory.
+   * Sends an event to the partition of its key. The event passes through its format unless the
+   * format is lossless, so the result is the same whether the event goes through a queue or stays
+   * in memory.
    *
    * @param input the bytes from which this step's format decoded the event, if they are known
    */
@@ -106,15 +108,19 @@ final class RepartitionStep<V> {
               + name
               + " is null, which only joins accept; filter such events, or give them a key");
     }
+    context.repartition(
+        name,
+        new StateKey(key == null ? NULL_KEY : key),
+        values instanceof LosslessFormat ? value : encoded(value, input));
+  }
+
+  private Encoded encoded(V value, byte @Nullable [] input) {
     boolean reused = input != null && input.length <= MAX_REUSED_BYTES;
     byte[] bytes = input != null && reused ? input : values.encode(value);
     if (!reused) {
       lostFields.check(value, () -> StandardFormats.decoded(values, bytes));
     }
-    context.repartition(
-        name,
-        new StateKey(key == null ? NULL_KEY : key),
-        new Encoded(bytes, reused ? value : null));
+    return new Encoded(bytes, reused ? value : null);
   }
 
   static boolean hasNullKey(ProcessingContext context) {

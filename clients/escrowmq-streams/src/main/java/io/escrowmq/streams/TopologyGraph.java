@@ -7,8 +7,8 @@ import io.escrowmq.stream.coordinator.Open;
 import io.escrowmq.stream.coordinator.Plan;
 import io.escrowmq.stream.coordinator.TaskRow;
 import io.escrowmq.streams.internal.ArrivalOrder;
-import io.escrowmq.streams.internal.ChangelogSelector;
 import io.escrowmq.streams.internal.EventTimeSource;
+import io.escrowmq.streams.internal.StoreHints;
 import io.escrowmq.streams.internal.StoredStepRules;
 import io.escrowmq.streams.internal.TableMessages;
 import io.escrowmq.streams.internal.TopologyNode;
@@ -33,7 +33,7 @@ import java.util.regex.Pattern;
 import java.util.zip.CRC32;
 
 /** A topology under construction. */
-final class TopologyGraph implements Topology, ChangelogSelector {
+final class TopologyGraph implements Topology, StoreHints {
   private static final Pattern TOPIC = Pattern.compile("[A-Za-z0-9_|%-]{1,127}");
 
   private final String application;
@@ -260,6 +260,11 @@ final class TopologyGraph implements Topology, ChangelogSelector {
     return rules.changelogStores();
   }
 
+  @Override
+  public Set<String> commutativeStores() {
+    return rules.commutativeStores();
+  }
+
   private void requireNotStarted() {
     if (started) {
       throw new IllegalStateException(
@@ -437,7 +442,7 @@ final class TopologyGraph implements Topology, ChangelogSelector {
     List<String> watermarks = new ArrayList<>(List.of(TaskRow.SOURCE));
 
     watermarks.addAll(timed);
-    boolean commutative = ArrivalOrder.isCommutative(rules.steps(), nodes, all);
+    boolean commutative = ArrivalOrder.isCommutative(rules, nodes, all);
     boolean ordered = !commutative || !timed.isEmpty();
     Plan plan =
         new Plan(

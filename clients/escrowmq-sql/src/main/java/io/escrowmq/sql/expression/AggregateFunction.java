@@ -6,6 +6,7 @@ import io.escrowmq.sql.row.Row;
 import io.escrowmq.sql.row.RowException;
 import io.escrowmq.sql.row.SqlTypes;
 import io.escrowmq.sql.row.SqlValues;
+import io.escrowmq.sql.row.ValueKind;
 import io.escrowmq.sql.script.ScriptPosition;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
@@ -53,6 +54,11 @@ public final class AggregateFunction {
       throw new IllegalArgumentException("LAST_VALUE does not support DISTINCT; remove DISTINCT");
     }
     return new AggregateFunction(kind, distinct && SUMMING.contains(kind), resultType, position);
+  }
+
+  /** Whether the result is the same for any order of the values. */
+  public boolean isCommutative() {
+    return !usesTime() && !distinct && ValueKind.of(type) != ValueKind.DOUBLE;
   }
 
   public boolean usesTime() {

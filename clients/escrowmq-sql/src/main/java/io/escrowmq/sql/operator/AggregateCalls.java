@@ -72,6 +72,10 @@ final class AggregateCalls {
     return columns.stream().map(RelationColumn::origin).toList().toString();
   }
 
+  boolean isCommutative() {
+    return calls.stream().allMatch(it -> it.function().isCommutative());
+  }
+
   Row empty() {
     return Row.nulls(calls.size());
   }

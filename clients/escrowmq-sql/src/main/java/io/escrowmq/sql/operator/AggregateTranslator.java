@@ -84,8 +84,7 @@ final class AggregateTranslator implements OperatorTranslator {
       return input
           .rows()
           .mapWithTime(
-              (row, time) -> row.select(kept).concat(Row.of(time.toEpochMilli())),
-              RowFormat.INSTANCE);
+              (row, time) -> row.selectAndAppend(kept, time.toEpochMilli()), RowFormat.INSTANCE);
     }
 
     private Keyed<Row, Row> keyBy(String store, Stream<Row> events) {
@@ -116,6 +115,9 @@ final class AggregateTranslator implements OperatorTranslator {
                   + input.columns().get(group.get(end)).origin()
                   + "; grace "
                   + grace);
+      if (assignsWindows && spec.kind() != WindowSpec.Kind.SESSION && calls.isCommutative()) {
+        context.markCommutative(store);
+      }
       // Rows that carry their window have it in the key, and meet in the window's last millisecond.
       Stream<Row> events =
           assignsWindows || spec.closed()

@@ -18,7 +18,7 @@ import io.escrowmq.sql.script.ScriptSettings;
 import io.escrowmq.sql.script.TableDefinition;
 import io.escrowmq.streams.Format;
 import io.escrowmq.streams.Topology;
-import io.escrowmq.streams.internal.ChangelogSelector;
+import io.escrowmq.streams.internal.StoreHints;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -189,7 +189,7 @@ public final class TranslationContext {
     String complete = signature + (settings.zone() == null ? "" : "; zone " + settings.zone());
     String name = state.add(owner, kind, complete, lineage);
     stores.add(name);
-    ((ChangelogSelector) topology).changelogStores().add(name);
+    ((StoreHints) topology).changelogStores().add(name);
     return name;
   }
 
@@ -251,5 +251,10 @@ public final class TranslationContext {
 
   InvalidScriptException refuse(RexNode node, String reason) {
     return ScriptPosition.of(node).refuse(reason);
+  }
+
+  /** Declares that the results of a store do not depend on the order of its rows. */
+  void markCommutative(String store) {
+    ((StoreHints) topology).commutativeStores().add(store);
   }
 }

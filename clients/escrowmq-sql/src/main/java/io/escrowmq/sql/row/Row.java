@@ -46,11 +46,20 @@ public final class Row {
   }
 
   public Row select(List<Integer> indexes) {
-    @Nullable Object[] selected = new Object[indexes.size()];
-    for (int i = 0; i < selected.length; i++) {
-      selected[i] = values[indexes.get(i)];
-    }
+    return new Row(copyTo(new Object[indexes.size()], indexes));
+  }
+
+  public Row selectAndAppend(List<Integer> indexes, Object last) {
+    @Nullable Object[] selected = copyTo(new Object[indexes.size() + 1], indexes);
+    selected[indexes.size()] = last;
     return new Row(selected);
+  }
+
+  private @Nullable Object[] copyTo(@Nullable Object[] target, List<Integer> indexes) {
+    for (int i = 0; i < indexes.size(); i++) {
+      target[i] = values[indexes.get(i)];
+    }
+    return target;
   }
 
   public Row concat(Row other) {

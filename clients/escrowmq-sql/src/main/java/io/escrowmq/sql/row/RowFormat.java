@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNull;
 import io.escrowmq.codec.ByteReader;
 import io.escrowmq.codec.ByteWriter;
 import io.escrowmq.streams.Format;
+import io.escrowmq.streams.internal.LosslessFormat;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.List;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * The stored form of rows, keys and accumulators ({@code docs/formats/sql.md}). Equal rows have
  * equal bytes.
  */
-public final class RowFormat implements Format<Row> {
+public final class RowFormat implements Format<Row>, LosslessFormat {
   public static final RowFormat INSTANCE = new RowFormat();
 
   /**
@@ -43,7 +44,7 @@ public final class RowFormat implements Format<Row> {
 
   @Override
   public byte[] encode(Row row) {
-    return writeRow(row, new ByteWriter(64).number(VERSION)).toArray();
+    return writeRow(row, new ByteWriter(16 + 8 * row.size()).number(VERSION)).toArray();
   }
 
   @Override

@@ -2,7 +2,6 @@ package io.escrowmq.streams.internal;
 
 import io.escrowmq.stream.coordinator.Plan;
 import io.escrowmq.streams.runtime.CompiledTopology;
-import java.util.Collection;
 import java.util.List;
 import java.util.regex.Pattern;
 
@@ -24,10 +23,11 @@ public final class ArrivalOrder {
 
   /** Whether the results are the same for any order of the events of a step. */
   public static boolean isCommutative(
-      Collection<Plan.Step> named, List<TopologyNode> nodes, List<CompiledTopology.Step> steps) {
+      StoredStepRules rules, List<TopologyNode> nodes, List<CompiledTopology.Step> steps) {
     boolean timed = steps.stream().anyMatch(CompiledTopology.TimerStep.class::isInstance);
     // Whether an event is late for a session depends on the sessions that are open.
-    return named.stream()
+    return rules.steps().stream()
+            .filter(it -> !rules.commutativeStores().contains(it.name()))
             .map(Plan.Step::meaning)
             .allMatch(it -> COMMUTATIVE.matcher(it).matches() && !it.contains(" in sessions "))
         && nodes.stream().noneMatch(it -> observesIntermediateValues(it, timed))

@@ -37,6 +37,8 @@ public final class StoredStepRules {
 
   private final Set<String> changelogStores = new HashSet<>();
 
+  private final Set<String> commutativeStores = new HashSet<>();
+
   public StoredStepRules(String application) {
     this.application = application;
   }
@@ -75,9 +77,14 @@ public final class StoredStepRules {
     }
   }
 
-  /** See {@link ChangelogSelector}. */
+  /** See {@link StoreHints}. */
   public Set<String> changelogStores() {
     return changelogStores;
+  }
+
+  /** See {@link StoreHints}. */
+  public Set<String> commutativeStores() {
+    return commutativeStores;
   }
 
   public List<Plan.Step> steps() {

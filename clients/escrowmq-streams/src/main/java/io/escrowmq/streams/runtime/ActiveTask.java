@@ -27,7 +27,8 @@ final class ActiveTask {
   /** The inputs by topic or step. In each list, the task's own broker comes first. */
   final Map<String, List<InputQueue>> inputs = new LinkedHashMap<>();
 
-  final Map<StateStore, StorePartition> stores = new HashMap<>();
+  /** A topology has few stores, so a search is faster than a hash lookup. */
+  final List<StorePartition> stores = new ArrayList<>();
 
   /** In a partition of an ordered topology, the waiting events of each repartition step. */
   final List<ArrivalQueue> arrivals = new ArrayList<>();
@@ -172,11 +173,13 @@ final class ActiveTask {
   }
 
   StorePartition storePartition(StateStore store) {
-    StorePartition part = stores.get(store);
-    if (part == null) {
-      part = new StorePartition(store, this, beganEmpty);
-      stores.put(store, part);
+    for (int i = 0; i < stores.size(); i++) {
+      if (stores.get(i).store == store) {
+        return stores.get(i);
+      }
     }
+    StorePartition part = new StorePartition(store, this, beganEmpty);
+    stores.add(part);
     return part;
   }
 
@@ -210,7 +213,7 @@ final class ActiveTask {
 
   /** Whether the partition has timers that are due. */
   boolean hasDueTimers() {
-    return !isParked() && stores.values().stream().anyMatch(StorePartition::hasDueTimers);
+    return !isParked() && stores.stream().anyMatch(StorePartition::hasDueTimers);
   }
 
   /** Returns the number of points of the watermark history in the last row. */

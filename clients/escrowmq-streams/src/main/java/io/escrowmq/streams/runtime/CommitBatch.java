@@ -261,7 +261,7 @@ final class CommitBatch {
     List<StorePartition> logged = new ArrayList<>();
     int taskChanges = 0;
     for (ActiveTask task : tasks) {
-      for (StorePartition part : task.stores.values()) {
+      for (StorePartition part : task.stores) {
         if (part.store.hasChangelog()) {
           logged.add(part);
         }

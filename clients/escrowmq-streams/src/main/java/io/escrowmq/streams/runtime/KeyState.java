@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class KeyState {
   /** The approximate heap overhead per key and per value. */
-  private static final int KEY_OVERHEAD_BYTES = 176;
+  private static final int KEY_OVERHEAD_BYTES = 208;
 
   private static final int VALUE_OVERHEAD_BYTES = 96;
 
@@ -25,9 +25,6 @@ public final class KeyState {
 
   /** True if the key has been used since the last eviction pass. */
   boolean used;
-
-  /** True while the key is queued for {@link StorePartition#dropEmptied}. */
-  boolean awaitsDrop;
 
   /** The due time of the key's timer. */
   long dueMs = StateStore.NEVER;

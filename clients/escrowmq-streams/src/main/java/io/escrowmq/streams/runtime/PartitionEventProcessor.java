@@ -56,7 +56,9 @@ record PartitionEventProcessor(
       events.add(new PartitionEvent(task, null, event));
     }
     for (StateStore store : step.stores()) {
-      events.forEach(it -> stateCache.request(it.task().storePartition(store), it.event().key()));
+      if (!partitions.stream().allMatch(it -> it.storePartition(store).isComplete())) {
+        events.forEach(it -> stateCache.request(it.task().storePartition(store), it.event().key()));
+      }
     }
     load();
     for (int from = 0; from < events.size(); from += PREFETCH_EVENTS) {

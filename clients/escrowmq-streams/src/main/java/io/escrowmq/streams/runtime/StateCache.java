@@ -129,7 +129,7 @@ final class StateCache {
     long usedBytes = 0;
     List<StateChangelog> changelogs = new ArrayList<>();
     for (ActiveTask task : partitions) {
-      for (StorePartition part : task.stores.values()) {
+      for (StorePartition part : task.stores) {
         part.dropEmptied(committedBatch);
         usedBytes += part.sizeBytes();
         if (part.store.hasChangelog()) {
@@ -144,10 +144,8 @@ final class StateCache {
     if (usedBytes > limitBytes) {
       double kept = 0.9 * (double) limitBytes / (double) usedBytes;
       for (ActiveTask task : partitions) {
-        task.stores
-            .values()
-            .forEach(
-                part -> part.shrinkTo((long) ((double) part.sizeBytes() * kept), committedBatch));
+        task.stores.forEach(
+            part -> part.shrinkTo((long) ((double) part.sizeBytes() * kept), committedBatch));
       }
     }
   }

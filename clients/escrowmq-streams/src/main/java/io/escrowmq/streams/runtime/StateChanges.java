@@ -196,7 +196,7 @@ final class StateChanges {
 
   private static int rowBytes(ChangedKey key, byte @Nullable [] value) {
     return key.part.store.name().length()
-        + key.state.key.bytes().length
+        + key.state.key.length()
         + StateSlot.BYTES
         + 4
         + length(value);

@@ -12,6 +12,15 @@ public final class StateKey implements Comparable<StateKey> {
 
   private final byte[] bytes;
   private final int hash;
+
+  /**
+   * With the first 16 bytes, which follow, the length lets most comparisons avoid a cache miss on
+   * the array.
+   */
+  private final int length;
+
+  private final long firstWord;
+  private final long secondWord;
   private @Nullable String text;
 
   /**
@@ -26,6 +35,22 @@ public final class StateKey implements Comparable<StateKey> {
     }
     this.bytes = bytes;
     this.hash = Arrays.hashCode(bytes);
+    this.length = bytes.length;
+    this.firstWord = wordAt(bytes, 0);
+    this.secondWord = wordAt(bytes, Long.BYTES);
+  }
+
+  /** Reads eight bytes, big-endian and padded with zeros. */
+  private static long wordAt(byte[] bytes, int from) {
+    long word = 0;
+    for (int i = from; i < from + Long.BYTES; i++) {
+      word = (word << Byte.SIZE) | (i < bytes.length ? bytes[i] & 0xFF : 0);
+    }
+    return word;
+  }
+
+  int length() {
+    return length;
   }
 
   /** Returns the key's bytes, which must not be modified. */
@@ -74,12 +99,21 @@ public final class StateKey implements Comparable<StateKey> {
 
   @Override
   public int compareTo(StateKey other) {
-    return Arrays.compareUnsigned(bytes, other.bytes);
+    if (firstWord != other.firstWord) {
+      return Long.compareUnsigned(firstWord, other.firstWord);
+    }
+    return secondWord != other.secondWord
+        ? Long.compareUnsigned(secondWord, other.secondWord)
+        : Arrays.compareUnsigned(bytes, other.bytes);
   }
 
   @Override
   public boolean equals(@Nullable Object other) {
-    return this == other || other instanceof StateKey that && Arrays.equals(bytes, that.bytes);
+    return other instanceof StateKey that
+        && firstWord == that.firstWord
+        && secondWord == that.secondWord
+        && length == that.length
+        && (length <= 2 * Long.BYTES || Arrays.equals(bytes, that.bytes));
   }
 
   @Override

@@ -34,11 +34,13 @@ final class StorePartition {
 
   private long sizeBytes;
 
-  /** The keys that batches have left without a value. */
-  private final Deque<KeyState> emptied = new ArrayDeque<>();
+  /** The keys that batches have left without a value, oldest first. */
+  private final Deque<EmptiedKey> emptied = new ArrayDeque<>();
 
   private long loads;
   private long loadsBeforeScan = LOADS_BEFORE_FIRST_SCAN;
+
+  private record EmptiedKey(KeyState state, long batch) {}
 
   StorePartition(StateStore store, ActiveTask task, boolean empty) {
     this.store = store;
@@ -58,6 +60,10 @@ final class StorePartition {
 
   long sizeBytes() {
     return sizeBytes;
+  }
+
+  boolean isComplete() {
+    return complete;
   }
 
   /** Whether the key must be loaded from the broker before use. */
@@ -117,9 +123,8 @@ final class StorePartition {
   }
 
   void onEmptied(KeyState state) {
-    if (complete && !state.awaitsDrop) {
-      state.awaitsDrop = true;
-      emptied.add(state);
+    if (complete) {
+      emptied.add(new EmptiedKey(state, state.changedIn));
     }
   }
 
@@ -127,12 +132,9 @@ final class StorePartition {
    * Forgets the keys whose deletion is committed, so that they do not displace keys with values.
    */
   void dropEmptied(long committedBatch) {
-    for (int left = emptied.size(); left > 0; left--) {
-      KeyState state = emptied.remove();
-      state.awaitsDrop = state.isEmpty() && state.changedIn > committedBatch;
-      if (state.awaitsDrop) {
-        emptied.add(state);
-      } else if (state.isEmpty() && keys.remove(state.key, state)) {
+    while (!emptied.isEmpty() && emptied.element().batch() <= committedBatch) {
+      KeyState state = emptied.remove().state();
+      if (state.isEmpty() && state.changedIn <= committedBatch && keys.remove(state.key, state)) {
         sizeBytes -= state.sizeBytes();
       }
     }
