@@ -3,6 +3,7 @@ package io.escrowmq.streams.runtime;
 import static java.util.Objects.requireNonNull;
 
 import io.escrowmq.stream.coordinator.Commit;
+import io.escrowmq.streams.runtime.responses.ResponseFutures;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -2,6 +2,7 @@ package io.escrowmq.streams.runtime;
 
 import io.escrowmq.stream.coordinator.ReadEvents;
 import io.escrowmq.stream.coordinator.TaskName;
+import io.escrowmq.streams.runtime.responses.ResponseFutures;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

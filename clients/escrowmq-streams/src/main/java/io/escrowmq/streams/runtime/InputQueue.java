@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.escrowmq.stream.coordinator.ReadEvents;
 import io.escrowmq.stream.coordinator.TaskName;
 import io.escrowmq.stream.coordinator.TaskRow;
+import io.escrowmq.streams.runtime.responses.FetchBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**

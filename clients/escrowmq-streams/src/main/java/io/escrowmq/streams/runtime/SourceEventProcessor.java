@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.escrowmq.stream.coordinator.Commit;
 import io.escrowmq.stream.coordinator.ReadEvents;
+import io.escrowmq.streams.runtime.responses.BodyDecompressor;
 import java.util.Base64;
 import java.util.Optional;
 

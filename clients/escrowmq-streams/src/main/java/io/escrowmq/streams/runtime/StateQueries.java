@@ -7,6 +7,7 @@ import io.escrowmq.stream.coordinator.Open;
 import io.escrowmq.stream.coordinator.ReadState;
 import io.escrowmq.stream.coordinator.StreamRejectedException;
 import io.escrowmq.stream.coordinator.StreamRequests;
+import io.escrowmq.streams.runtime.responses.ResponseFutures;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;

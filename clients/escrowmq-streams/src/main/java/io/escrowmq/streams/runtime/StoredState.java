@@ -3,6 +3,7 @@ package io.escrowmq.streams.runtime;
 import io.escrowmq.stream.coordinator.ReadState;
 import io.escrowmq.stream.coordinator.StreamRequests;
 import io.escrowmq.stream.coordinator.Take;
+import io.escrowmq.streams.runtime.responses.ResponseFutures;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -11,6 +11,7 @@ import io.escrowmq.stream.coordinator.Take;
 import io.escrowmq.stream.coordinator.TaskRow;
 import io.escrowmq.streams.runtime.resources.ResourcePool;
 import io.escrowmq.streams.runtime.resources.ResourceShare;
+import io.escrowmq.streams.runtime.responses.ResponseFutures;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;

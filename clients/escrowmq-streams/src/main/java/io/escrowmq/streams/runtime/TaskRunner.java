@@ -13,6 +13,7 @@ import io.escrowmq.stream.coordinator.Take;
 import io.escrowmq.stream.coordinator.TaskName;
 import io.escrowmq.stream.coordinator.TaskRow;
 import io.escrowmq.streams.runtime.resources.ResourceShare;
+import io.escrowmq.streams.runtime.responses.ResponseFutures;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;

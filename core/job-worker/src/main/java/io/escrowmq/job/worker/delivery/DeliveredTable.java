@@ -6,7 +6,7 @@ import io.escrowmq.light.internal.StoredMessage;
 import io.escrowmq.spi.protocol.jobs.JobDelivery;
 import io.escrowmq.sql.CompiledScript;
 import io.escrowmq.sql.SqlOutput;
-import io.escrowmq.streams.runtime.BodyDecompressor;
+import io.escrowmq.streams.runtime.responses.BodyDecompressor;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

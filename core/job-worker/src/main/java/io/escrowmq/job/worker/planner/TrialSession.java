@@ -9,7 +9,7 @@ import io.escrowmq.sql.SqlFunction;
 import io.escrowmq.sql.SqlMessage;
 import io.escrowmq.sql.SqlOutput;
 import io.escrowmq.sql.SqlTrial;
-import io.escrowmq.streams.runtime.BodyDecompressor;
+import io.escrowmq.streams.runtime.responses.BodyDecompressor;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;

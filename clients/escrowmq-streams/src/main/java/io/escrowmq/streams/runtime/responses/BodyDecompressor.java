@@ -1,4 +1,4 @@
-package io.escrowmq.streams.runtime;
+package io.escrowmq.streams.runtime.responses;
 
 import com.github.luben.zstd.ZstdInputStreamNoFinalizer;
 import io.escrowmq.light.internal.StoredMessage;

@@ -1,4 +1,4 @@
-package io.escrowmq.streams.runtime;
+package io.escrowmq.streams.runtime.responses;
 
 import io.escrowmq.light.ClientException;
 import io.escrowmq.stream.coordinator.StreamRejectedException;
@@ -6,11 +6,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 
 /** Waits for broker responses on an instance's threads, and classifies their failures. */
-final class ResponseFutures {
+public final class ResponseFutures {
   private ResponseFutures() {}
 
   /** Waits for a request that has its own timeout, and rethrows its failure. */
-  static <T> T await(CompletionStage<T> answer) {
+  public static <T> T await(CompletionStage<T> answer) {
     try {
       return answer.toCompletableFuture().get();
     } catch (ExecutionException e) {
@@ -24,7 +24,7 @@ final class ResponseFutures {
   }
 
   /** Whether the failure is a rejection that a retry would not resolve. */
-  static boolean isRefusal(RuntimeException failure) {
+  public static boolean isRefusal(RuntimeException failure) {
     return failure instanceof StreamRejectedException
         || (failure instanceof ClientException it
             && (it.kind() == ClientException.Kind.REFUSED
@@ -32,7 +32,7 @@ final class ResponseFutures {
   }
 
   /** Describes the failure, including its remedy. */
-  static String describe(RuntimeException failure) {
+  public static String describe(RuntimeException failure) {
     if (failure instanceof StreamRejectedException refusal) {
       return refusal.getMessage() + ". " + refusal.remedy();
     }

@@ -1,4 +1,4 @@
-package io.escrowmq.streams.runtime;
+package io.escrowmq.streams.runtime.responses;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;

@@ -1,4 +1,4 @@
-package io.escrowmq.streams.runtime;
+package io.escrowmq.streams.runtime.responses;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.escrowmq.streams.runtime;
+package io.escrowmq.streams.runtime.responses;
 
 import static java.util.Objects.requireNonNull;
 
@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * The fetched events of one queue. Index 0 is the first event that has not been dropped. Offsets
  * have gaps in a compacted topic. Not thread-safe.
  */
-final class FetchBuffer {
+public final class FetchBuffer {
   /** The heap overhead of the objects around the events of one response. */
   private static final int PACK_OVERHEAD_BYTES = 128;
 
@@ -54,24 +54,24 @@ final class FetchBuffer {
   }
 
   /** Creates an empty buffer for the events at or after the given offset. */
-  FetchBuffer(long from) {
+  public FetchBuffer(long from) {
     end = from;
   }
 
   /** Returns the offset after the last buffered event. */
-  long end() {
+  public long end() {
     return end;
   }
 
-  int count() {
+  public int count() {
     return (int) (added - dropped);
   }
 
-  long sizeBytes() {
+  public long sizeBytes() {
     return sizeBytes;
   }
 
-  void add(ReadEvents.Page page) {
+  public void add(ReadEvents.Page page) {
     if (page.events().count() == 0) {
       return;
     }
@@ -87,7 +87,7 @@ final class FetchBuffer {
     sizeBytes += pack.sizeBytes();
   }
 
-  ReadEvents.Event get(int index) {
+  public ReadEvents.Event get(int index) {
     long number = dropped + index;
     if (decoded == null || number != decodedNumber) {
       Pack pack = packOf(number);
@@ -97,7 +97,7 @@ final class FetchBuffer {
     return decoded;
   }
 
-  long offsetOf(int index) {
+  public long offsetOf(int index) {
     return packOf(dropped + index).offsetOf(dropped + index);
   }
 
@@ -108,7 +108,7 @@ final class FetchBuffer {
     return current;
   }
 
-  void dropFirst(int count) {
+  public void dropFirst(int count) {
     dropped += count;
     while (!packs.isEmpty() && packs.firstEntry().getValue().endNumber() <= dropped) {
       sizeBytes -= packs.pollFirstEntry().getValue().sizeBytes();
