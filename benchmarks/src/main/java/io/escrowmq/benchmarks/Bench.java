@@ -94,7 +94,7 @@ public final class Bench {
         --topology NAMES     filter, window, join, pattern
         --side NAMES         escrowmq, flink
         --events N           default 5000000, so that the wait for Flink's last checkpoint is a small part of a pass
-        --flink-set 'K=V'    settings of Flink, instead of --kafka-set
+        --flink-set 'K=V'    settings of Flink, instead of --kafka-set; --flink-flags: its additional JVM flags
       """;
 
   private Bench() {}

@@ -92,6 +92,11 @@ final class EscrowContender implements Contender {
   @Override
   public List<String> application() {
     List<String> arguments = flags("app-flags");
+    if (program == EscrowSqlApplication.class
+        && !String.join(" ", arguments).matches(".*\\+Use\\w+GC.*")) {
+      // The collector of the worker that runs SQL jobs.
+      arguments.addAll(0, List.of("-XX:+UseSerialGC", "-Xms1g"));
+    }
     arguments.addAll(
         List.of(
             "-cp",

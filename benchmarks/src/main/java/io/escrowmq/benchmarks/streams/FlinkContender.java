@@ -5,6 +5,7 @@ import io.escrowmq.benchmarks.streams.shared.Contender;
 import io.escrowmq.benchmarks.streams.shared.FlinkSettings;
 import io.escrowmq.benchmarks.streams.shared.Job;
 import io.escrowmq.benchmarks.streams.shared.Results;
+import io.escrowmq.spi.storage.Message;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -52,6 +53,9 @@ record FlinkContender(Contender kafka, Conditions conditions, Path built) implem
   @Override
   public List<String> application() {
     List<String> arguments = new ArrayList<>(conditions.flags());
+    // Flink's start scripts also give a task manager its whole heap at once.
+    arguments.add("-Xms1g");
+    arguments.addAll(conditions.words("flink-flags"));
     arguments.addAll(
         List.of(
             "--add-opens=java.base/java.util=ALL-UNNAMED",

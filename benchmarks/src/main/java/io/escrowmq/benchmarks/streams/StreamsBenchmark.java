@@ -124,10 +124,11 @@ public final class StreamsBenchmark {
   private void describe() {
     setup.print(
         """
-        applications have the same flags; topics have %d queues; inputs are keyed by %s
+        applications have the same flags%s; topics have %d queues; inputs are keyed by %s
         events: JSON of about %d bytes, %d keys; backlog: %d; otherwise %d a second%s
         windows: %d s, with %d events; warm-up %d s, measured at least %d s
         """,
+        sql ? ", -Xms1g and their own default collectors" : "",
         queues(),
         sizes.paymentGenerator().rekey() ? "their number, so both sides re-key" : "the counted key",
         sizes.paymentGenerator().get(sizes.events() - 1).json().length,

@@ -55,11 +55,7 @@ record PartitionEventProcessor(
       }
       events.add(new PartitionEvent(task, null, event));
     }
-    for (StateStore store : step.stores()) {
-      if (!partitions.stream().allMatch(it -> it.storePartition(store).isComplete())) {
-        events.forEach(it -> stateCache.request(it.task().storePartition(store), it.event().key()));
-      }
-    }
+    step.stores().forEach(store -> requestAll(store, events));
     load();
     for (int from = 0; from < events.size(); from += PREFETCH_EVENTS) {
       List<PartitionEvent> next =
@@ -98,6 +94,12 @@ record PartitionEventProcessor(
       if (state != null) {
         state.prefetchChanges();
       }
+    }
+  }
+
+  private void requestAll(StateStore store, List<PartitionEvent> events) {
+    if (!partitions.stream().allMatch(it -> it.storePartition(store).isComplete())) {
+      events.forEach(it -> stateCache.request(it.task().storePartition(store), it.event().key()));
     }
   }
 

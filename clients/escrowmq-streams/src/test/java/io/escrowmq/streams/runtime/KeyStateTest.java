@@ -2,6 +2,7 @@ package io.escrowmq.streams.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Arrays;
 import java.util.NavigableMap;
 import java.util.Random;
 import java.util.TreeMap;
@@ -33,6 +34,20 @@ final class KeyStateTest {
       assertThat(state.floor(probe)).isEqualTo(group.floorKey(probe));
       assertThat(state.ceiling(probe)).isEqualTo(group.ceilingKey(probe));
       assertThat(state.group(probe.group()).keySet()).isEqualTo(group.keySet());
+    }
+  }
+
+  @Test
+  void keysCompareLikeTheirBytes() {
+    Random random = new Random(1);
+    for (int i = 0; i < 5_000; i++) {
+      byte[] one = new byte[random.nextInt(20)];
+      byte[] other = new byte[1 + random.nextInt(20)];
+      other[random.nextInt(other.length)] = (byte) random.nextInt(-1, 2);
+      assertThat(Integer.signum(new StateKey(one).compareTo(new StateKey(other))))
+          .isEqualTo(Integer.signum(Arrays.compareUnsigned(one, other)));
+      assertThat(new StateKey(one).equals(new StateKey(other)))
+          .isEqualTo(Arrays.equals(one, other));
     }
   }
 
