@@ -19,6 +19,9 @@ record SegmentFactory(Disk disk, Path directory, SegmentAccess access) {
    */
   private static final int ZERO_CHUNK_BYTES = 256 * 1024;
 
+  /** Shared, because a buffer that lives as long as a paced creation is freed only by a full GC. */
+  private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(ZERO_CHUNK_BYTES).asReadOnlyBuffer();
+
   /**
    * The bytes per sync while the segment is needed urgently, because a slow disk manages only a few
    * syncs per second.
@@ -91,7 +94,7 @@ record SegmentFactory(Disk disk, Path directory, SegmentAccess access) {
 
   private void fill(Path path, DiskFile file, long capacity, CreationPacer pacer)
       throws IOException {
-    ByteBuffer zeros = ByteBuffer.allocateDirect(ZERO_CHUNK_BYTES);
+    ByteBuffer zeros = ZEROS.duplicate();
     boolean allocationTried = false;
     for (long at = 0; at < capacity; at += ZERO_CHUNK_BYTES) {
       Pace pace = pacer.await((double) at / capacity);

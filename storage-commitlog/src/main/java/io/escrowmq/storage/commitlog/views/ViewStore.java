@@ -31,6 +31,7 @@ import org.rocksdb.CompactionStyle;
 import org.rocksdb.CompressionType;
 import org.rocksdb.DBOptions;
 import org.rocksdb.FlushOptions;
+import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
 import org.rocksdb.ReadOptions;
@@ -50,7 +51,8 @@ import org.rocksdb.WriteOptions;
  */
 public final class ViewStore implements AutoCloseable {
 
-  private static final long CACHE_BYTES = HeapScaling.scale(64L << 20);
+  private static final long FULL_CACHE_BYTES = 64L << 20;
+  private static final long CACHE_BYTES = HeapScaling.scale(FULL_CACHE_BYTES);
   private static final long NEVER_FULL_BYTES = 1L << 30;
   private static final long ARENA_BLOCK_BYTES = 256L << 10;
   private static final int BLOOM_BITS_PER_KEY = 10;
@@ -126,6 +128,10 @@ public final class ViewStore implements AutoCloseable {
     BlockBasedTableConfig table = new BlockBasedTableConfig().setBlockCache(cache);
     if (family.pointReads()) {
       table.setFilterPolicy(bloom);
+    }
+    if (CACHE_BYTES < FULL_CACHE_BYTES) {
+      // Indexes and filters grow with the backlog. Their partitions are paged through the cache.
+      table.setIndexType(IndexType.kTwoLevelIndexSearch).setPartitionFilters(true);
     }
     ColumnFamilyOptions options =
         own(new ColumnFamilyOptions())
