@@ -142,6 +142,7 @@ final class LinkCampaignIT {
         for (Future<?> load : loads) {
           load.get();
         }
+System.out.printf("round %s of %s: %s messages sent%n", round + 1, ROUNDS, numbers);
       }
       System.out.printf(
           "%s kills and cuts: %s messages up and %s down are equal%n",
