@@ -256,8 +256,7 @@ final class BrokerComponents {
             sendDependencies,
             deviceSupport,
             core.authority(),
-            core.quotas().manager()),
-        RandomBytesSource.system());
+            core.quotas().manager(), core.retentionClock()), RandomBytesSource.system());
   }
 
   private SagaEngine.Dependencies sagaDependencies() {

@@ -1,5 +1,7 @@
 package io.escrowmq.broker.links;
 
+import java.util.HashMap;
+import java.util.Map;
 import io.escrowmq.broker.filter.MessageFilter;
 import io.escrowmq.broker.links.protocol.LinkBatch;
 import io.escrowmq.broker.links.protocol.LinkLimits;
@@ -27,7 +29,9 @@ final class BatchAssembler {
   private final LinkDependencies dependencies;
   private final LinkPeer peer;
   private final String brokerProperties;
-  private int freeBytes;
+  private final Map<QueueId, QueueBounds> expiredTombstones = new HashMap<>();
+private final Map<QueueId, Long> compacted = new HashMap<>();
+private int freeBytes;
   private int freeMessages = LinkLimits.MAX_BATCH_MESSAGES;
   private boolean empty = true;
 
@@ -64,7 +68,7 @@ final class BatchAssembler {
       }
       drained += part.next() >= backlog.bounds().max() ? 1 : 0;
     }
-    return new LinkBatch(parts, drained < order.size());
+    return new LinkBatch(parts, drained < order.size(), compacted);
   }
 
   private LinkBatch.QueuePart read(Backlog backlog, ReadLimits share) {
@@ -74,13 +78,12 @@ final class BatchAssembler {
       List<Message> records = new ArrayList<>();
       Message last = null;
       for (Message record : candidates(batch.messages(), start, backlog.filter(), share)) {
-        boolean wanted =
-            backlog.filter().matches(record)
-                && !LinkProperties.wouldLoop(record.propertiesText(), peer.site());
-        if (wanted && !add(record, records)) {
+        if (LinkFilters.crosses(record, backlog.filter(), peer.site()) && !add(record, records)) {
           break;
         }
-        last = record;
+        long expected = last == null ? start : last.queueOffset() + RecordBatch.messageCount(last);
+countCompacted(backlog, expected, record.queueOffset());
+last = record;
       }
       count(backlog.queue().topic(), records);
       MessageFingerprint fingerprint =
@@ -96,7 +99,15 @@ final class BatchAssembler {
     }
   }
 
-  /** Keeps each record batch that can cross as a whole, and unpacks the others. */
+  /** Counts the offsets of a gap that may have had tombstones. */
+private void countCompacted(Backlog backlog, long from, long to) {
+if (from < to) {
+QueueBounds expired = expiredTombstones.computeIfAbsent(backlog.queue(), queue -> new CompactionGaps(dependencies, peer.site()).expiredRange(queue));
+long offsets = Math.min(to, expired.max()) - Math.max(from, expired.min());
+if (offsets > 0) { compacted.merge(backlog.queue(), offsets, Long::sum); }
+} }
+
+/** Keeps each record batch that can cross as a whole, and unpacks the others. */
   private List<Message> candidates(
       List<Message> stored, long start, MessageFilter filter, ReadLimits share) {
     List<Message> candidates = new ArrayList<>();

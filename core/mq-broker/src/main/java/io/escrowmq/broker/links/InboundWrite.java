@@ -97,7 +97,7 @@ final class InboundWrite implements AutoCloseable {
       if (refusal.code().kind() != ErrorCode.Kind.USER) {
         throw refusal;
       }
-      return atCurrentRecord(position).withState(LinkPosition.State.REFUSED, refusal.describe());
+      return atCurrentRecord(position).withState(LinkPosition.State.REFUSED, stopReason(refusal));
     }
     position =
         position.movedTo(part.next(), part.last().offset() < 0 ? position.last() : part.last());
@@ -106,7 +106,12 @@ final class InboundWrite implements AutoCloseable {
         : position.withState(LinkPosition.State.REFUSED, part.failure());
   }
 
-  private LinkPosition atCurrentRecord(LinkPosition position) {
+  /** The usual remedy for an invalid message is meant for its producer, which has had its response. */
+private static String stopReason(BrokerException refusal) {
+return refusal.code() == ErrorCode.MESSAGE_ILLEGAL  ? refusal.getMessage() + ". Change the receiver's limit or topic if possible, or skip the message with './mq link skip'." : refusal.describe();
+}
+
+private LinkPosition atCurrentRecord(LinkPosition position) {
     return position.movedTo(
         offset, lastAdded == null ? position.last() : MessageFingerprint.of(lastAdded));
   }

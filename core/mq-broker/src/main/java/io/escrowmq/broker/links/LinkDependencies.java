@@ -1,5 +1,6 @@
 package io.escrowmq.broker.links;
 
+import io.escrowmq.spi.storage.RetentionClock;
 import io.escrowmq.broker.devices.DeviceSupport;
 import io.escrowmq.broker.pop.ReadContext;
 import io.escrowmq.broker.runtime.ChunkedWrite;
@@ -31,7 +32,7 @@ public record LinkDependencies(
     SendService.Dependencies sending,
     DeviceSupport devices,
     Authority authority,
-    QuotaLimiter quotas) {
+    QuotaLimiter quotas, RetentionClock retentionClock) {
 
   private static final int ROW_VERSION = 1;
 

@@ -94,7 +94,7 @@ public final class LinkEngine {
   public LinkEndpoint connect(String site, ConnectorState connector) {
     LinkedSite linked = sites.ensure(site);
     linked.setConnector(connector);
-    return new LocalEndpoint(source, linked, new LinkPeer(site, LinkPermissions.ALL), randomIds);
+    return new LocalEndpoint(source, linked, new LinkPeer(site, "the link's address", LinkPermissions.ALL), randomIds);
   }
 
   LocalEndpoint accept(LinkPeer peer, ClientConnection from) {
@@ -167,7 +167,7 @@ public final class LinkEngine {
   }
 
   LinkAdmin admin() {
-    return new BrokerLinkAdmin(dependencies, sites, inspector);
+    return new BrokerLinkAdmin(dependencies, sites, inspector, ownSite);
   }
 
   /** Returns readers that also keep the messages that wait for a link. */

@@ -1,5 +1,8 @@
 package io.escrowmq.broker.links;
 
+import java.time.Instant;
+import java.util.stream.Collectors;
+import java.util.TreeSet;
 import io.escrowmq.broker.links.protocol.LinkPosition;
 import io.escrowmq.broker.links.protocol.SiteReport;
 import io.escrowmq.spi.protocol.links.LinkStatus;
@@ -165,14 +168,11 @@ record LinkInspector(LinkDependencies dependencies, OutboundTopics outbound, lon
         problems.add(
             new Problem(
                 ProblemKind.SITE_RESET,
-                ("The store of site %s or of its receiver was wiped or restored, or lost its last writes."
-                        + " The link has resumed, but messages that existed only in the lost store are gone.")
-                    .formatted(site.name())));
+                ("At %s the link from site %s found that one of its two stores was wiped, restored or renamed, or had lost its last writes." + " The link has resumed. Any message that existed only in a lost store is gone.") .formatted(Instant.ofEpochMilli(state.history().resetAtMs()), site.name())));
       }
       addQueueProblems(site.name(), state.positions().values(), problems);
     }
-    addGap(
-        site.name(), connectorQueues(site).stream().mapToLong(QueueStatus::missed).sum(), problems);
+    addGap(site.name(), connectorQueues(site).stream().filter(it -> it.missed() > 0).collect(Collectors.toMap(it -> it.source().topic(), QueueStatus::missed, Long::sum)), problems);
     site.connector()
         .ifPresent(it ->
             it.obstacles().forEach(text -> problems.add(new Problem(ProblemKind.STOPPED, text))));
@@ -196,21 +196,19 @@ record LinkInspector(LinkDependencies dependencies, OutboundTopics outbound, lon
                       first.next(),
                       first.reason())));
     }
-    long missed =
-        positions.stream()
+    Map<String, Long> missed = positions.stream()
             .filter(it -> isRecent(it.missedAtMs()))
-            .mapToLong(LinkPosition::missed)
-            .sum();
+            .collect(Collectors.toMap(it -> it.source().topic(), LinkPosition::missed, Long::sum));
     addGap(site, missed, problems);
   }
 
-  private static void addGap(String site, long missed, List<Problem> problems) {
-    if (missed > 0) {
+  private static void addGap(String site, Map<String, Long> missedByTopic, List<Problem> problems) { if (!missedByTopic.isEmpty()) {
       problems.add(
           new Problem(
               ProblemKind.GAP,
-              "Site %s deleted %s messages before the link had copied them. Give that site a longer retention or a larger disk."
-                  .formatted(site, missed)));
+              ("Site %s deleted %s messages of %s before the link had copied them. Unless an operator deleted them,"
++ " give that site a longer retention or a larger disk. If a topic is compacted, raise its tombstone"
++ " retention, and repeat the deletions of keys.").formatted(site, missedByTopic.values().stream().mapToLong(it -> it).sum(), String.join(", ", new TreeSet<>(missedByTopic.keySet())))));
     }
   }
 

@@ -2,5 +2,5 @@ package io.escrowmq.broker.links;
 
 import io.escrowmq.spi.protocol.access.LinkPermissions;
 
-/** The other site of a request, with its permissions on this broker. */
-record LinkPeer(String site, LinkPermissions permissions) {}
+/** The other site of a request, with its address for diagnostics and its permissions on this broker. */
+record LinkPeer(String site, String address, LinkPermissions permissions) {}

@@ -41,7 +41,7 @@ final class LinkReceiver {
   private long offeredSessionId = NO_SESSION;
   private volatile @Nullable RefusedSource refused;
 
-  private record RefusedSource(List<Incarnation> incarnations, long atMs) {}
+  private record RefusedSource(List<Incarnation> incarnations, String address, long atMs) {}
 
   LinkReceiver(LinkDependencies dependencies, String site, String sourceBroker) {
     this.dependencies = dependencies;
@@ -81,14 +81,14 @@ final class LinkReceiver {
         writeQueues);
   }
 
-  synchronized List<LinkPosition> open(OpenRequest request) {
+  synchronized List<LinkPosition> open(LinkPeer peer, OpenRequest request) {
     requireSession(request.sessionId(), offeredSessionId);
     offeredSessionId = NO_SESSION;
     PositionStore.Snapshot before = store.current();
     List<Incarnation> incarnations = request.source().incarnations();
     ResumeRules rules = new ResumeRules(before.history(), incarnations);
     if (rules.isConflict()) {
-      refused = new RefusedSource(incarnations, dependencies.reading().time().steadyMs());
+      refused = new RefusedSource(incarnations, peer.address(), dependencies.reading().time().steadyMs());
       throw new BrokerException(ErrorCode.ILLEGAL_OPERATION, conflictText(), "");
     }
     Map<QueueId, LinkPosition> positions = resumed(before.positions(), rules, request);
@@ -97,22 +97,22 @@ final class LinkReceiver {
         || request.source().queues().stream()
             .anyMatch(it -> isReset(before.positions().get(it.id()), positions.get(it.id()), it))) {
       LOG.warn(
-          "the store of site {} or of this broker was wiped or restored, or has lost writes; the link resumes",
-          site);
+          "the store of site {} or of this broker was wiped or restored, or has lost writes; the link resumes with the server at {}", site, peer.address());
       history = history.withResetAt(dependencies.nowMs());
     }
     store.write(request.sessionId(), history, positions.values(), List.of());
     return List.copyOf(positions.values());
   }
 
-  String conflictText() {
-    return ("A server of site %1$s is refused, because another store has replaced its store: two servers have the same"
-            + " escrowmq.site, or a backup was restored after a different store had connected. Rename one server, or stop the other one and"
-            + " accept the refused server with './mq link resume SITE --from TIME'.")
-        .formatted(site);
+String conflictText() {
+RefusedSource last = refused;
+return ("The server of site %1$s at %2$s is refused, because another store replaced its store at %3$s: two servers have the same"
++ " escrowmq.site, or a backup was restored after a different store had connected. Rename one server, or stop the other one and"
++ " run './mq link resume %1$s --from TIME' at the receiver. If the refused server had no backlog, TIME is that time.")
+.formatted(site, last == null ? "an unknown address" : last.address(), Instant.ofEpochMilli(lastKnown().history().resetAtMs()));
   }
 
-  private static Map<QueueId, LinkPosition> resumed(
+  private Map<QueueId, LinkPosition> resumed(
       Map<QueueId, LinkPosition> known, ResumeRules rules, OpenRequest request) {
     Map<QueueId, LinkPosition> positions = new TreeMap<>();
     known.forEach((queue, position) -> positions.put(queue, rules.resumeUndescribed(position)));
@@ -122,7 +122,7 @@ final class LinkReceiver {
       if (old != null) {
         positions.put(
             queue.id(),
-            rules.resume(old, queue).withTarget(Objects.requireNonNullElse(target, old.target())));
+            new ForkVerifier(dependencies).verify(old, rules.resume(old, queue), request.source()).withTarget(Objects.requireNonNullElse(target, old.target())));
       } else if (target != null) {
         positions.put(queue.id(), LinkPosition.initial(queue.id(), target, queue.startOffset()));
       }
@@ -158,7 +158,10 @@ final class LinkReceiver {
           throw LinkEndpoint.staleSession(
               "the batch does not begin at the position of " + part.source());
         }
-        changed.add(write.add(position, part));
+        LinkPosition after = write.add(position, part);
+long compacted = request.batch().compacted().getOrDefault(part.source(), 0L);
+// A stopped queue gets the same part at each retry.
+changed.add(after.withMissed(Math.min(compacted, after.next() - part.from()), dependencies.nowMs()));
       }
       store.write(before.sessionId(), before.history(), changed, write.mutations());
       write.onStored();

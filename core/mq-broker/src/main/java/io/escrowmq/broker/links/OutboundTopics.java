@@ -146,6 +146,7 @@ final class OutboundTopics {
     }
     acknowledged.remove(site);
     Map<QueueId, Long> offsets = offsetsOf(site);
+    queues.stream().filter(queue -> !offsets.containsKey(queue)).forEach(new CompactionGaps(dependencies, site)::onLinked);
     queues.stream()
         .filter(queue -> !offsets.containsKey(queue))
         .forEach(queue ->
@@ -222,7 +223,8 @@ final class OutboundTopics {
     }
     if (forget) {
       dependencies.write(dependencies.deletions(TABLE, site + "@"));
-      bySite.remove(site);
+      new CompactionGaps(dependencies, site).delete();
+bySite.remove(site);
     }
     acknowledged.remove(site);
   }

@@ -1,5 +1,7 @@
 package io.escrowmq.saga.coordinator;
 
+import java.util.regex.Pattern;
+import java.nio.ByteBuffer;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.escrowmq.spi.protocol.sagas.StepState;
@@ -9,6 +11,12 @@ import java.util.StringJoiner;
 
 /** Builds the messages that sagas send ({@code docs/formats/sagas.md}). Stateless. */
 public final class SagaMessages {
+
+private static final String BODY_START = "{\"saga\":";
+private static final Pattern COMMAND_OR_END = Pattern.compile(
+"\\{'saga':TEXT,'key':TEXT,('step':TEXT,'id':TEXT,'action':|'complete':\\w+,'step':TEXT,'reason':)"
+.replace("TEXT", "'(?:[^'\\\\]++|\\\\.)*+'").replace('\'', '"'));
+
   /** The maximum total size of the replies in a compose request or an end. */
   private static final int MAX_ANSWER_BYTES = 512 << 10;
 
@@ -165,13 +173,20 @@ public final class SagaMessages {
     return body.append('}').toString();
   }
 
-  private static String wireName(Enum<?> constant) {
+  /** Whether a body begins like a command or an end. Does not move the buffer's position. */
+public static boolean isCommandOrEnd(ByteBuffer body) {
+for (int i = 0; i < BODY_START.length(); i++) {
+if (i >= body.remaining() || body.get(body.position() + i) != BODY_START.charAt(i)) { return false; } }
+return COMMAND_OR_END.matcher(UTF_8.decode(body.duplicate())).lookingAt();
+}
+
+private static String wireName(Enum<?> constant) {
     return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
   private static StringBuilder begin(SagaInstance sagaInstance) {
     StringBuilder body =
-        new StringBuilder("{\"saga\":").append(SagaJson.quote(sagaInstance.origin.name()));
+        new StringBuilder(BODY_START).append(SagaJson.quote(sagaInstance.origin.name()));
     add(body, "key", SagaJson.quote(sagaInstance.origin.key()));
     return body;
   }

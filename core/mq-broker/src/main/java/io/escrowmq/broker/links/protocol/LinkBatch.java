@@ -1,5 +1,6 @@
 package io.escrowmq.broker.links.protocol;
 
+import java.util.Map;
 import io.escrowmq.codec.ByteReader;
 import io.escrowmq.codec.ByteWriter;
 import io.escrowmq.spi.storage.Message;
@@ -14,8 +15,9 @@ import java.util.Set;
  * The messages that cross a link in one request.
  *
  * @param hasMore whether the source had more messages than fit into the batch
+ * @param compacted for each queue, the number of offsets without a record that may have had tombstones
  */
-public record LinkBatch(List<QueuePart> parts, boolean hasMore) {
+public record LinkBatch(List<QueuePart> parts, boolean hasMore, Map<QueueId, Long> compacted) {
 
   public static final LinkBatch EMPTY = new LinkBatch(List.of(), false);
 
@@ -79,14 +81,16 @@ public record LinkBatch(List<QueuePart> parts, boolean hasMore) {
     require(messages <= LinkLimits.MAX_BATCH_MESSAGES, "there are too many messages");
   }
 
-  public void write(ByteWriter out) {
-    out.list(parts, QueuePart::write).flag(hasMore);
+  public LinkBatch(List<QueuePart> parts, boolean hasMore) { this(parts, hasMore, Map.of()); }
+
+public void write(ByteWriter out) {
+    out.list(parts, QueuePart::write).flag(hasMore); LinkCodec.writeOptional(compacted, out, (it, to) -> LinkCodec.write(it.getKey(), to).number(it.getValue()));
   }
 
   /** Reads a batch, and verifies its offsets and checksums. */
   public static LinkBatch read(ByteReader in) {
     return new LinkBatch(
-        LinkCodec.list(in, LinkLimits.MAX_BATCH_QUEUES, QueuePart::read), in.flag());
+        LinkCodec.list(in, LinkLimits.MAX_BATCH_QUEUES, QueuePart::read), in.flag(), LinkCodec.readOptional(in, LinkCodec::queue, LinkCodec::offset));
   }
 
   private static void writeRecord(Message record, ByteWriter out) {

@@ -93,7 +93,12 @@ public record LinkPosition(
             source, target, next + messages, last, State.ACTIVE, "", 0, missed + messages, nowMs);
   }
 
-  public void write(ByteWriter out) {
+  /** Counts messages that the source had deleted within a copied range. */
+public LinkPosition withMissed(long messages, long nowMs) {
+return messages == 0 ? this : new LinkPosition(source, target, next, last, state, reason, resumeFromMs, missed + messages, nowMs);
+}
+
+public void write(ByteWriter out) {
     target.write(LinkCodec.write(source, out));
     last.write(out.number(next));
     out.number(LinkCodec.indexOf(state, State.values()))

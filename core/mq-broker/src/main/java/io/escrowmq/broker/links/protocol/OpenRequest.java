@@ -18,13 +18,14 @@ public record OpenRequest(
     Map<QueueId, LinkPosition.Target> targets) {
 
   public void write(ByteWriter out) {
-    source.write(out.text(sourceBroker).int64(sessionId));
-    out.list(targets.entrySet(), (it, to) -> it.getValue().write(LinkCodec.write(it.getKey(), to)));
+    source.writeRequired(out.text(sourceBroker).int64(sessionId));
+    out.list(targets.entrySet(), (it, to) -> it.getValue().write(LinkCodec.write(it.getKey(), to))); source.writeOptional(out);
   }
 
   public static OpenRequest read(ByteReader in) {
-    return new OpenRequest(
-        LinkCodec.name(in), in.int64(), SourceDescription.read(in), readTargets(in));
+    String sourceBroker = LinkCodec.name(in); long sessionId = in.int64(); SourceDescription source = SourceDescription.readRequired(in);
+Map<QueueId, LinkPosition.Target> targets = readTargets(in);
+return new OpenRequest(sourceBroker, sessionId, source.withOptional(in), targets);
   }
 
   private static Map<QueueId, LinkPosition.Target> readTargets(ByteReader in) {

@@ -13,9 +13,10 @@ import java.util.TreeMap;
  *
  * @param incarnations oldest first; the last one is running
  * @param refusals the reason for each topic that may not be read
+ * @param forkMessages for the queues whose position is beyond the fork offset
  */
 public record SourceDescription(
-    List<Incarnation> incarnations, List<SourceQueue> queues, Map<String, String> refusals) {
+    List<Incarnation> incarnations, List<SourceQueue> queues, Map<String, String> refusals, Map<QueueId, ForkMessage> forkMessages) {
 
   /** The result of comparing a position's fingerprint. The order is part of the wire format. */
   public enum Comparison {
@@ -59,19 +60,28 @@ public record SourceDescription(
     }
   }
 
-  public void write(ByteWriter out) {
+  public void write(ByteWriter out) { writeRequired(out); writeOptional(out); }
+
+/** The optional field ends a body, so an {@link OpenRequest} has its own fields before it. */
+void writeOptional(ByteWriter out) { LinkCodec.writeOptional(forkMessages, out, (it, to) -> it.getValue().write(LinkCodec.write(it.getKey(), to))); }
+
+void writeRequired(ByteWriter out) {
     out.list(incarnations, Incarnation::write)
         .list(queues, SourceQueue::write)
         .list(refusals.entrySet(), (it, to) -> to.text(it.getKey()).text(it.getValue()));
   }
 
-  public static SourceDescription read(ByteReader in) {
+  public static SourceDescription read(ByteReader in) { return readRequired(in).withOptional(in); }
+
+SourceDescription withOptional(ByteReader in) { return new SourceDescription(incarnations, queues, refusals, LinkCodec.readOptional(in, LinkCodec::queue, ForkMessage::read)); }
+
+static SourceDescription readRequired(ByteReader in) {
     List<Incarnation> incarnations = Incarnation.readAll(in);
     List<SourceQueue> queues = LinkCodec.list(in, LinkLimits.MAX_QUEUES, SourceQueue::read);
     Map<String, String> refusals = new TreeMap<>();
     for (int left = in.between(0, LinkLimits.MAX_QUEUES); left > 0; left--) {
       refusals.put(LinkCodec.name(in), LinkCodec.text(in));
     }
-    return new SourceDescription(incarnations, queues, refusals);
+    return new SourceDescription(incarnations, queues, refusals, Map.of());
   }
 }
