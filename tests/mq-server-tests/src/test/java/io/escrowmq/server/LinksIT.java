@@ -1,5 +1,6 @@
 package io.escrowmq.server;
 
+import java.io.IOException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -90,7 +91,7 @@ final class LinksIT {
                 "link allow shop-17 --up sales/till,sensors/{site} --down commands-shop-17 --secret-file "
                     + secret))
         .contains("created the topics sales, sensors, commands-shop-17");
-    assertThat(mq("link list")).containsPattern("shop-17 +never connected");
+    assertThat(mq("link list")).containsPattern("shop-17 +never connected"); assertRefusedSites();
     edge =
         RunningServer.start(
             directory.resolve("edge"),
@@ -134,10 +135,23 @@ final class LinksIT {
         .contains("No queue waits to be resumed");
     assertThat(mq("link remove shop-17 --yes")).startsWith("0");
     assertThat(mq("user list") + mq("link list") + mq("group list")).doesNotContain("shop-17");
-    assertThat(edge.node().health().canSend()).isTrue();
+    assertThat(edge.request("DELETE", "/api/v1/links/centre?preview=true", "").body()).contains("nothing was changed");
+assertThat(edge.node().health().canSend()).isTrue();
   }
 
-  private void skipTheForbiddenMessage() {
+  private void assertRefusedSites() throws IOException {
+String otherSecret = " --secret-file " + Files.writeString(directory.resolve("other"), "another-secret");
+assertThat(mq("link allow shop-17 --up sales" + otherSecret)).contains("exists with another secret");
+assertThat(mq("link allow centre --up sales" + otherSecret)).contains("own site");
+assertThat(mq("link allow shop-17 --down EMQ_SYS_TX_AUDIT")).contains("belongs to the system");
+assertThat(mq("link allow shop-17 --up a>b")).contains("is a mapping");
+assertThat(mq("link allow shop-17 --up sensors/#")).contains("without wildcards");
+assertThat(mq("user set billing" + otherSecret)).startsWith("0");
+assertThat(mq("acl allow billing Topic:sales sub")).startsWith("0");
+assertThat(mq("link allow billing --up sales")).contains("does not belong to a site");
+}
+
+private void skipTheForbiddenMessage() {
     await()
         .atMost(TIMEOUT)
         .pollInterval(Duration.ofMillis(500))

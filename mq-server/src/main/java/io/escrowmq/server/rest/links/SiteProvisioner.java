@@ -31,7 +31,9 @@ record SiteProvisioner(BrokerServices broker, String site) {
    */
   LinkController.SiteAllowed allow(List<String> up, List<String> down, @Nullable String secret) {
     validate(up, down);
-    boolean hasUser = ensureUser(secret);
+    boolean known = checkUser(secret);
+broker.links().admin().register(site);
+if (!known && secret != null) { broker.authority().users().create(new User(site, new Secret(secret), User.Type.NORMAL, User.Status.ENABLED)); }
     List<String> created =
         Stream.concat(up.stream(), down.stream())
             .map(SiteProvisioner::topicOf)
@@ -39,7 +41,7 @@ record SiteProvisioner(BrokerServices broker, String site) {
             .filter(it -> broker.topics().configured(it).isEmpty())
             .toList();
     created.forEach(it -> broker.topics().createOrUpdate(TopicConfig.of(it, 1)));
-    if (hasUser) {
+    if (known || secret != null) {
       Acl acl = grant(acl(), groupResource(), Action.SUB);
       for (String path : up) {
         acl = grant(acl, topicResource(path), Action.PUB);
@@ -49,7 +51,7 @@ record SiteProvisioner(BrokerServices broker, String site) {
       }
       broker.authority().acls().put(acl);
     }
-    broker.links().admin().register(site);
+    
     return new LinkController.SiteAllowed(site, created, broker.authority().enforced());
   }
 
@@ -62,23 +64,25 @@ record SiteProvisioner(BrokerServices broker, String site) {
     if (up.isEmpty() && down.isEmpty()) {
       throw ApiException.invalid("The request has no topics", "Specify 'up', 'down' or both.");
     }
-    down.forEach(TopicNames::checkTopic);
+    Stream.concat(up.stream(), down.stream()).forEach(this::requireLinkable);
+down.forEach(TopicNames::checkTopic);
     for (String path : up) {
       TopicNames.checkTopic(topicOf(path));
       DevicePaths.checkPath(path);
-      if (path.endsWith("/") || path.contains("*")) {
-        throw ApiException.invalid(
-            "'" + path + "' is not a topic or path",
-            "Write a path like sensors/shop-17; it includes all paths below.");
-      }
-    }
-  }
+      } }
+
+private void requireLinkable(String path) {
+if (path.contains(">")) { throw ApiException.invalid("'" + path + "' is a mapping, which belongs in the settings of the other site", "Name only the topic or path at this server."); }
+if (path.matches(".*([*#+].*|/)")) { throw ApiException.invalid("'" + path + "' is not a topic or path", "Write a topic or a path like sensors/shop-17, without wildcards; it includes all paths below."); }
+LinkLimits.checkApplicationTopic(topicOf(path));
+}
 
   private static String topicOf(String path) {
     return path.split("/", 2)[0];
   }
 
-  private boolean ensureUser(@Nullable String secret) {
+  /** Returns whether the user exists. */
+private boolean checkUser(@Nullable String secret) {
     Users users = broker.authority().users();
     Optional<User> known = users.find(site);
     if (known.filter(SiteProvisioner::isOperator).isPresent()) {
@@ -86,24 +90,31 @@ record SiteProvisioner(BrokerServices broker, String site) {
           "User " + site + " is an operator, and must not be used for a site",
           "Give the site another name.");
     }
-    if (secret != null) {
-      User user = new User(site, new Secret(secret), User.Type.NORMAL, User.Status.ENABLED);
-      known.ifPresentOrElse(_ -> users.change(user), () -> users.create(user));
-    } else if (known.isEmpty() && broker.authority().enforced()) {
+if (known.isPresent()) { requireUnchanged(known.get(), secret); } else if (secret == null && broker.authority().enforced()) {
       throw new ApiException(
           HttpStatus.BAD_REQUEST,
           "SECRET_REQUIRED",
           "The new site " + site + " needs a secret",
           "Add 'secret' to the request.");
     }
-    return secret != null || known.isPresent();
-  }
+    return known.isPresent(); }
+
+/** An existing user keeps its secret, and an application's user does not become a site. */
+private void requireUnchanged(User user, @Nullable String secret) {
+if (!hasLinkGroup() && broker.authority().acls().find(site).isPresent()) {
+throw ApiException.conflict("USER_EXISTS", "User " + site + " has permissions, but does not belong to a site", "Give the site another name, or remove that user first."); }
+if (secret != null && !user.secret().is(secret)) {
+throw ApiException.conflict("USER_EXISTS", "User " + site + " exists with another secret", "Omit the secret to keep it, or change it with './mq user set " + site + " --secret-file FILE'."); }
+}
+
 
   private static boolean isOperator(User user) {
     return user.type() == User.Type.SUPER || !user.roles().isEmpty();
   }
 
-  private Acl acl() {
+  private boolean hasLinkGroup() { return acl().custom().stream().anyMatch(it -> it.resources().equals(groupResource())); }
+
+private Acl acl() {
     return broker
         .authority()
         .acls()
@@ -147,7 +158,7 @@ record SiteProvisioner(BrokerServices broker, String site) {
     Users users = broker.authority().users();
     boolean ownUser =
         users.find(site).filter(it -> !isOperator(it)).isPresent()
-            && acl().custom().stream().anyMatch(it -> it.resources().equals(groupResource()));
+            && hasLinkGroup();
     if (ownUser) {
       users.delete(site);
     }

@@ -1,5 +1,6 @@
 package io.escrowmq.server.rest.messages;
 
+import io.escrowmq.spi.storage.engine.HeapScaling;
 import io.escrowmq.server.rest.messages.TailController.OffsetJump;
 import io.escrowmq.server.rest.messages.TailController.TailPage;
 import io.escrowmq.spi.protocol.OffsetServices;
@@ -23,7 +24,7 @@ import java.util.TreeMap;
 final class OldestFirstReader {
 
   /** A page ends at this size. Queues that were not read by then are read for a later page. */
-  private static final long MAX_READ_BYTES = 8 << 20;
+  private static final long MAX_READ_BYTES = HeapScaling.scale(8 << 20);
 
   private static final Comparator<QueueHead> OLDEST_FIRST =
       Comparator.comparingLong((QueueHead head) -> head.loaded.getFirst().storeTimeMs())
