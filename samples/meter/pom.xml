@@ -30,6 +30,11 @@
       <artifactId>org.eclipse.paho.client.mqttv3</artifactId>
       <version>${paho.version}</version>
     </dependency>
+    <dependency>
+      <groupId>ch.qos.logback</groupId>
+      <artifactId>logback-classic</artifactId>
+      <scope>runtime</scope>
+    </dependency>
     <!-- Used only by the demo. -->
     <dependency>
       <groupId>io.escrowmq</groupId>
