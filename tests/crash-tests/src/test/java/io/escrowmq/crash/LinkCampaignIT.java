@@ -1,5 +1,8 @@
 package io.escrowmq.crash;
 
+import java.net.ServerSocket;
+import java.net.InetAddress;
+import java.io.IOException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -78,8 +81,7 @@ final class LinkCampaignIT {
         ReplicatedServers.start(directory, ReplicatedServers.MEMBERS)) {
       members.awaitWell();
       run(
-          members.server(0),
-          List.of(),
+          members.server(0), shardedEdge(),
           _ -> {
             members.killServerOf(random.nextInt(ReplicatedServers.MEMBERS));
             members.awaitWell();
@@ -87,7 +89,13 @@ final class LinkCampaignIT {
     }
   }
 
-  private void withSingleCentre(Function<String, List<String>> storage) throws Exception {
+  private static List<String> shardedEdge() throws IOException {
+try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+String member = "127.0.0.1:" + free.getLocalPort();
+return List.of("--escrowmq.storage.type=raft", "--escrowmq.storage.raft.members=" + member, "--escrowmq.storage.raft.address=" + member, "--escrowmq.cluster.shards=2");
+} }
+
+private void withSingleCentre(Function<String, List<String>> storage) throws Exception {
     try (ServerProcess centre =
         ServerProcess.startQuickly(
             ServerProcess.jar(), directory.resolve("centre"), storage.apply("centre"))) {

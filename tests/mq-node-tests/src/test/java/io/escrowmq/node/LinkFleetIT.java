@@ -112,7 +112,8 @@ final class LinkFleetIT {
           SITES, MESSAGES_PER_SECOND, p99, kibPerSite, recovery.toSeconds());
       assertThat(centre.get("/api/v1/topics/sales"))
           .contains("\"maxOffset\":" + SITES * sentPerSite + ",");
-      assertThat(kibPerSite).isLessThanOrEqualTo(100);
+      assertThat(p99).isLessThan(1_000);
+assertThat(kibPerSite).isLessThanOrEqualTo(100);
       assertThat(recovery).isLessThan(Duration.ofMinutes(2));
     }
   }

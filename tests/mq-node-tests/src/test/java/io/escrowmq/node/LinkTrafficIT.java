@@ -160,9 +160,11 @@ final class LinkTrafficIT {
     start(site("shop", address(centre), READINGS, "", 0));
     startNanos = System.nanoTime();
     awaitCount(centre, READINGS, thousands * 1_000L);
-    System.out.printf(
+    double rate = thousands * 1_000 / secondsSince(startNanos);
+System.out.printf(
         "measured: %.0f messages/s copied, %.0f sent locally%n",
-        thousands * 1_000 / secondsSince(startNanos), thousands * 1_000 / sendSeconds);
+        rate, thousands * 1_000 / sendSeconds);
+assertThat(rate).isGreaterThan(50_000);
   }
 
   private static double secondsSince(long startNanos) {

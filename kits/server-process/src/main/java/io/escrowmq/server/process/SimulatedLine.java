@@ -27,7 +27,7 @@ public final class SimulatedLine implements AutoCloseable {
   private static final int CHUNK_BYTES = 1_400;
   private static final int MAX_QUEUED_CHUNKS = 256;
 
-  private final ServerSocket listener = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
+  private final ServerSocket listener;
   private final Supplier<String> target;
   private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
   private final AtomicLong bytes = new AtomicLong();
@@ -43,8 +43,11 @@ public final class SimulatedLine implements AutoCloseable {
   }
 
   /** Forwards each connection to the {@code host:port} that the supplier returns at that time. */
-  public SimulatedLine(Supplier<String> target) throws IOException {
-    this.target = target;
+  public SimulatedLine(Supplier<String> target) throws IOException { this(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), target); }
+
+/** Like {@link #SimulatedLine(Supplier)}, but listens at the given address. */
+public SimulatedLine(InetSocketAddress address, Supplier<String> target) throws IOException {
+this.listener = new ServerSocket(address.getPort(), 0, address.getAddress()); this.target = target;
     start(
         () -> {
           while (!listener.isClosed()) {
@@ -56,7 +59,7 @@ public final class SimulatedLine implements AutoCloseable {
 
   /** Returns the address to connect to, as {@code host:port}. */
   public String address() {
-    return "127.0.0.1:" + listener.getLocalPort();
+    return listener.getInetAddress().getHostAddress() + ":" + listener.getLocalPort();
   }
 
   /** Limits each direction of each connection, and adds a round-trip time. */
