@@ -1,5 +1,6 @@
 package io.escrowmq.commandline;
 
+import picocli.CommandLine.Option;
 import io.escrowmq.commandline.common.ExitCode;
 import io.escrowmq.commandline.common.ParentCommand;
 import io.escrowmq.commandline.rest.AdminApiClient;
@@ -53,10 +54,9 @@ final class ClusterMemberCommand extends ParentCommand {
               + " A server with escrowmq.storage.raft.standby=true is added without a vote.")
   int add(
       @Mixin AdminApiClient adminApiClient,
-      @Parameters(paramLabel = "HOST:PORT", description = ADDRESS) String member,
-      @Mixin ReasonOption reasonOption) {
+      @Parameters(paramLabel = "HOST:PORT", description = ADDRESS) String member, @Option(names = "--standby", description = "Add the server without a vote; refuse it unless it was started as a standby") boolean standby, @Mixin ReasonOption reasonOption) {
     JsonNode begun =
-        adminApiClient.send("POST", PATH + reasonOption.query(), Map.of("member", member));
+        adminApiClient.send("POST", PATH + reasonOption.query(), standby ? Map.of("member", member, "standby", true) : Map.of("member", member));
     return finish(
         adminApiClient,
         begun,

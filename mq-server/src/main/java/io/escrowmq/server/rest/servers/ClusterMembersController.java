@@ -1,5 +1,6 @@
 package io.escrowmq.server.rest.servers;
 
+import org.jspecify.annotations.Nullable;
 import io.escrowmq.node.EscrowCluster;
 import io.escrowmq.server.NodeLifecycle;
 import io.escrowmq.server.rest.AnsweredBy;
@@ -64,8 +65,9 @@ record ClusterMembersController(NodeLifecycle lifecycle) {
 
   /**
    * A server to add as a member. {@code member} is the address at which the other members reach it.
-   */
-  record NewMember(String member) {}
+ *
+ * @param standby true to refuse a server that was not started as a standby
+ */ record NewMember(String member, @Nullable Boolean standby) {}
 
   /** Lists the members of the store. */
   @GetMapping
@@ -84,7 +86,7 @@ record ClusterMembersController(NodeLifecycle lifecycle) {
   @RequiresRole(Role.ADMIN)
   MembersView add(@RequestBody NewMember request) {
     EscrowCluster cluster = require();
-    cluster.members().add(request.member());
+    if (Boolean.TRUE.equals(request.standby())) { cluster.members().addStandby(request.member()); } else { cluster.members().add(request.member()); }
     return view(cluster);
   }
 

@@ -46,7 +46,7 @@ final class StandbyIT {
     voters.forEach(it -> servers.start(it, voters));
     servers.write();
     servers.start(standby, voters, STANDBY);
-    servers.server(servers.awaitServing(0)).members().add(standby.toString());
+    servers.server(servers.awaitServing(0)).members().addStandby(standby.toString());
     awaitCaughtUp(servers);
   }
 
@@ -121,7 +121,15 @@ final class StandbyIT {
     }
   }
 
-  @Test
+  @Test void aServerThatWouldVoteIsNotAddedAsAStandby() throws IOException {
+Endpoint voter = ports.getFirst();
+try (TestServers servers = new TestServers(folder, 1)) {
+servers.start(voter, List.of(voter)); servers.write(); servers.start(standby, List.of(voter, standby));
+assertThatThrownBy(() -> servers.server(voter).members().addStandby(standby.toString())).hasMessageContaining("would get a vote");
+assertThat(servers.server(voter).members().addresses()).containsExactly(voter.toString());
+} }
+
+@Test
   @Tag("campaign")
   void aStandbyFollowsNewLeadersSurvivesALostDiskAndCanBeRemoved() throws IOException {
     List<Endpoint> voters = ports.subList(0, 3);
