@@ -160,10 +160,11 @@ sendAndCopy();
 assertCentreHas("a", "b", "c", "d", "e");
 }
 
-@Test void theOffsetsOfALinkCannotBeReset() {
+@Test void theGroupOfALinkCannotBeResetOrDeleted() {
 sendAndCopy("a");
 
 assertThatThrownBy(() -> shop.broker.operations().groups().progress().move("%LINK%centre", Map.of(FIRST_QUEUE, 0L))).hasMessageContaining("positions of a link");
+assertThatThrownBy(() -> shop.broker.operations().groups().delete("%LINK%centre", true)).hasMessageContaining("link remove");
 }
 
 @Test

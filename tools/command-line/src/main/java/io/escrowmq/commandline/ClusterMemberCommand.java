@@ -62,7 +62,7 @@ final class ClusterMemberCommand extends ParentCommand {
         begun,
         member,
         List.of("VOTES", "STANDBY"),
-        member + " is a member and has caught up.",
+        member + (standby ? " is a standby without a vote," : " is a member") + " and has caught up.",
         member + " is a member and is still catching up.");
   }
 

@@ -1,8 +1,5 @@
 package io.escrowmq.broker.offsets;
 
-import io.escrowmq.spi.protocol.ErrorCode;
-import io.escrowmq.spi.protocol.BrokerException;
-import io.escrowmq.spi.protocol.LinkServices;
 import io.escrowmq.broker.audit.StoredAuditLog;
 import io.escrowmq.broker.runtime.BrokerCounters;
 import io.escrowmq.broker.runtime.BrokerRuntime;
@@ -120,7 +117,7 @@ public final class OffsetTable implements AutoCloseable {
    * Resets a group's offsets for an operator, and returns when they are written together with the
    * audit record. If the store rejects the write, no offset changes.
    */
-  public void reset(String group, Map<QueueId, Long> offsets) { if (group.startsWith(LinkServices.GROUP_PREFIX)) { throw new BrokerException(ErrorCode.ILLEGAL_OPERATION, "the offsets of group " + group + " only mirror the positions of a link, and cannot be reset", "To copy messages again, send them again at the source. To pass a message that stops a queue, use './mq link skip'."); }
+  public void reset(String group, Map<QueueId, Long> offsets) {
     if (offsets.isEmpty()) {
       return;
     }

@@ -1,5 +1,6 @@
 package io.escrowmq.broker.operating;
 
+import io.escrowmq.spi.protocol.LinkServices;
 import io.escrowmq.broker.members.MembershipService;
 import io.escrowmq.broker.offsets.BrokerOffsetService;
 import io.escrowmq.broker.offsets.OffsetTable;
@@ -79,7 +80,7 @@ public record BrokerGroupDirectory(
   }
 
   @Override
-  public void delete(String consumerGroup, boolean withOffsets) {
+  public void delete(String consumerGroup, boolean withOffsets) { requireNoLink(consumerGroup);
     requireOrdinary.accept(consumerGroup);
     if (registry.table().contains(consumerGroup)) {
       registry.table().remove(consumerGroup);
@@ -171,7 +172,8 @@ public record BrokerGroupDirectory(
       requireOrdinary.accept(consumerGroup);
       target.forEach(
           (queue, offset) -> BrokerOffsetService.check(topics, consumerGroup, queue, offset));
-      BrokerExceptions.run(() -> offsets.reset(consumerGroup, target));
+      requireNoLink(consumerGroup);
+BrokerExceptions.run(() -> offsets.reset(consumerGroup, target));
       resetListener.accept(consumerGroup, target);
     }
 
@@ -257,4 +259,8 @@ public record BrokerGroupDirectory(
           "Use " + min + " to " + max + ".");
     }
   }
+
+private static void requireNoLink(String group) {
+if (group.startsWith(LinkServices.GROUP_PREFIX)) { throw new BrokerException(ErrorCode.ILLEGAL_OPERATION, "the group " + group + " mirrors the positions of a link, and cannot be reset or deleted",
+"To copy messages again, send them again at the source. './mq link skip' passes a message that stops a queue, and './mq link remove' deletes the group."); } }
 }

@@ -62,7 +62,7 @@ if (!known && secret != null) { broker.authority().users().create(new User(site,
       throw ApiException.invalid(String.valueOf(e.getMessage()), "Use the site's escrowmq.site.");
     }
     if (up.isEmpty() && down.isEmpty()) {
-      throw ApiException.invalid("The request has no topics", "Specify 'up', 'down' or both.");
+      throw ApiException.invalid("The request has no topics", "Specify 'up', 'down' or both. To change a site's secret, run './mq user set " + site + " --secret-file FILE'.");
     }
     Stream.concat(up.stream(), down.stream()).forEach(this::requireLinkable);
 down.forEach(TopicNames::checkTopic);
