@@ -256,7 +256,9 @@ final class BrokerComponents {
             sendDependencies,
             deviceSupport,
             core.authority(),
-            core.quotas().manager(), core.retentionClock()), RandomBytesSource.system());
+            core.quotas().manager(),
+            core.retentionClock()),
+        RandomBytesSource.system());
   }
 
   private SagaEngine.Dependencies sagaDependencies() {

@@ -1,6 +1,5 @@
 package io.escrowmq.broker;
 
-import io.escrowmq.saga.coordinator.SagaMessages;
 import static io.escrowmq.broker.BrokerFixture.codeOf;
 import static io.escrowmq.broker.BrokerFixture.get;
 import static io.escrowmq.broker.LinkSiteFixture.drain;
@@ -179,7 +178,10 @@ final class LinkMessagesTest {
   void aRetainedMessageIsRetainedUnderItsNewPathAndKeepsItsAge() {
     String retainedWithExpiry = Base64.getEncoder().encodeToString(new byte[] {1, 0x14, 0});
     Requests request =
-        reading("temp").property("EMQ_DEVICE", retainedWithExpiry).property("mq-user", "admin").property("mq-client-id", "till");
+        reading("temp")
+            .property("EMQ_DEVICE", retainedWithExpiry)
+            .property("mq-user", "admin")
+            .property("mq-client-id", "till");
     get(
         shop.broker
             .devices()
@@ -189,7 +191,8 @@ final class LinkMessagesTest {
     Message retained = centre.broker.devices().retained().find("sensors/shop/temp").orElseThrow();
     assertThat(MessageProperties.parse(retained.propertiesText()))
         .containsEntry("EMQ_WAITED", "4000")
-        .containsEntry("mq-user", "shop/admin").containsEntry("mq-client-id", "shop/till");
+        .containsEntry("mq-user", "shop/admin")
+        .containsEntry("mq-client-id", "shop/till");
 
     get(
         shop.broker
@@ -233,16 +236,20 @@ final class LinkMessagesTest {
     Stream.of("a/temp", "a/door", "b/temp", "b/door").forEach(tag -> shop.send(reading(tag)));
     drain(
         LinkSession.open(
-            shop.routeTo(centre, List.of(new TopicMapping(SENSORS, SALES, "", "").withFilter(filter)))));
+            shop.routeTo(
+                centre, List.of(new TopicMapping(SENSORS, SALES, "", "").withFilter(filter)))));
     assertThat(centre.bodies(SALES)).containsExactly("a/temp", "b/temp");
     assertThat(shop.status(centre).queues()).allMatch(it -> it.waiting() == 0);
   }
 
-  @ParameterizedTest @ValueSource(strings = {"eu,us",  "#", "+/temp", "eu || shop/#", "eu*"})
-void aFilterThatWouldOmitEverythingIsRefused(String filter) {
-assertThatThrownBy(() -> TopicMapping.parseAll(SALES).getFirst().withFilter(filter)).hasMessageContaining("compared literally"); }
+  @ParameterizedTest
+  @ValueSource(strings = {"eu,us", "#", "+/temp", "eu || shop/#", "eu*"})
+  void aFilterThatWouldOmitEverythingIsRefused(String filter) {
+    assertThatThrownBy(() -> TopicMapping.parseAll(SALES).getFirst().withFilter(filter))
+        .hasMessageContaining("compared literally");
+  }
 
-@Test
+  @Test
   void aSiteCannotPoseAsAnotherOrLinkWithoutItsGroup() {
     grant("*");
     for (LinkCall call : LinkCall.values()) {
@@ -304,8 +311,10 @@ assertThatThrownBy(() -> TopicMapping.parseAll(SALES).getFirst().withFilter(filt
     centre.copyTo(shop, SALES);
     shop.reportTo(centre);
     assertThat(centre.problems(shop)).containsExactly(LinkStatus.ProblemKind.STOPPED);
-    assertThat(centre.stoppedQueue(shop).stopReason()).contains("link skip").doesNotContain("Split");
-centre.admin().skip("shop", centre.stoppedQueue(shop));
+    assertThat(centre.stoppedQueue(shop).stopReason())
+        .contains("link skip")
+        .doesNotContain("Split");
+    centre.admin().skip("shop", centre.stoppedQueue(shop));
     shop.reportTo(centre);
     centre.copyTo(shop, SALES);
     assertThat(shop.bodies(SALES)).containsExactly("next");
@@ -350,23 +359,28 @@ centre.admin().skip("shop", centre.stoppedQueue(shop));
     assertThat(centre.stoppedQueue(shop).stopReason()).contains("belongs to the system");
   }
 
-  @Test void theCommandsAndEndsOfSagasDoNotCross() {
-shop.send("EMQ_SAGA", "{\"saga\":\"order\",\"key\":\"a\\\"b\",\"steps\":[{\"name\":\"sales\",\"command\":1}]}");
-shop.scheduler.advance(Duration.ofSeconds(1));
-String command = shop.bodies(SALES).getFirst();
-shop.send("EMQ_SAGA", command.replaceFirst(".*(\"token\":\"[^\"]+\").*", "{$1,\"done\":1}"));
-shop.scheduler.advance(Duration.ofSeconds(1));
-String ends = "order-ended";
-assertThat(shop.bodies(ends)).hasSize(1);
-shop.send(Requests.to(SALES).key("FORWARDED").body(command));
+  @Test
+  void theCommandsAndEndsOfSagasDoNotCross() {
+    shop.send(
+        "EMQ_SAGA",
+        "{\"saga\":\"order\",\"key\":\"a\\\"b\",\"steps\":[{\"name\":\"sales\",\"command\":1}]}");
+    shop.scheduler.advance(Duration.ofSeconds(1));
+    String command = shop.bodies(SALES).getFirst();
+    shop.send("EMQ_SAGA", command.replaceFirst(".*(\"token\":\"[^\"]+\").*", "{$1,\"done\":1}"));
+    shop.scheduler.advance(Duration.ofSeconds(1));
+    String ends = "order-ended";
+    assertThat(shop.bodies(ends)).hasSize(1);
+    shop.send(Requests.to(SALES).key("FORWARDED").body(command));
 
-shop.copyTo(centre, "sales," + ends + ">sales");
+    shop.copyTo(centre, "sales," + ends + ">sales");
 
-assertThat(centre.messages(SALES)).map(it -> it.uniqueKey().orElseThrow()).containsExactly("FORWARDED");
-assertThat(shop.status(centre).queues()).allMatch(it -> it.waiting() == 0);
-}
+    assertThat(centre.messages(SALES))
+        .map(it -> it.uniqueKey().orElseThrow())
+        .containsExactly("FORWARDED");
+    assertThat(shop.status(centre).queues()).allMatch(it -> it.waiting() == 0);
+  }
 
-@Test
+  @Test
   void anUrgentMessageSharesTheNextBatchWithABacklog() {
     IntStream.range(0, 100).forEach(it -> shop.send(SALES, "backlog " + it));
     shop.send(reading("shop/alarm"));

@@ -1,7 +1,5 @@
 package io.escrowmq.broker;
 
-import java.time.Instant;
-import io.escrowmq.spi.storage.testkit.SampleMessages;
 import static io.escrowmq.broker.BrokerFixture.codeOf;
 import static io.escrowmq.broker.LinkSiteFixture.drain;
 import static io.escrowmq.broker.LinkSiteFixture.read;
@@ -25,7 +23,9 @@ import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.WriteBatch;
+import io.escrowmq.spi.storage.testkit.SampleMessages;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -125,56 +125,79 @@ final class LinkRecoveryTest {
     assertThat(centre.problems(shop)).containsExactly(ProblemKind.SITE_RESET);
   }
 
-  @Test void aRestoredSourceResumesAfterMessagesThatWereCopiedOrFilteredSinceTheBackup() {
-LinkRoute route = shop.routeTo(centre, List.of(new TopicMapping(SALES, SALES, "", "wanted")));
-Consumer<String> sendWanted = body -> shop.send(Requests.to(SALES).property("TAGS", "wanted").body(body));
-drain(LinkSession.open(route));
-sendWanted.accept("a");
-IntStream.range(0, 300).forEach(_ -> shop.send(SALES, "filtered"));
-Storage backup = shop.backup();
-sendWanted.accept("b");
-drain(LinkSession.open(route));
+  @Test
+  void aRestoredSourceResumesAfterMessagesThatWereCopiedOrFilteredSinceTheBackup() {
+    LinkRoute route = shop.routeTo(centre, List.of(new TopicMapping(SALES, SALES, "", "wanted")));
+    Consumer<String> sendWanted =
+        body -> shop.send(Requests.to(SALES).property("TAGS", "wanted").body(body));
+    drain(LinkSession.open(route));
+    sendWanted.accept("a");
+    IntStream.range(0, 300).forEach(_ -> shop.send(SALES, "filtered"));
+    Storage backup = shop.backup();
+    sendWanted.accept("b");
+    drain(LinkSession.open(route));
 
-shop.startOn(backup);
-sendWanted.accept("c");
-drain(LinkSession.open(route));
+    shop.startOn(backup);
+    sendWanted.accept("c");
+    drain(LinkSession.open(route));
 
-assertCentreHas("a", "b", "c");
-}
+    assertCentreHas("a", "b", "c");
+  }
 
-@Test void aMemorySnapshotThatTakesMessagesAndRestartsStopsTheQueue() {
-sendAndCopy("a");
-Storage snapshot = shop.backup();
-sendAndCopy("b", "c");
-shop.time.advanceMs(10);
-// A resumed process appends without recording an incarnation.
-BrokerFixture.get(snapshot.write(WriteBatch.of(new Mutation.Append(FIRST_QUEUE, SampleMessages.builder(FIRST_QUEUE, "d").propertiesText("UNIQ_KEY\u0001D").build()))));
+  @Test
+  void aMemorySnapshotThatTakesMessagesAndRestartsStopsTheQueue() {
+    sendAndCopy("a");
+    Storage snapshot = shop.backup();
+    sendAndCopy("b", "c");
+    shop.time.advanceMs(10);
+    // A resumed process appends without recording an incarnation.
+    BrokerFixture.get(
+        snapshot.write(
+            WriteBatch.of(
+                new Mutation.Append(
+                    FIRST_QUEUE,
+                    SampleMessages.builder(FIRST_QUEUE, "d")
+                        .propertiesText("UNIQ_KEY\u0001D")
+                        .build()))));
 
-shop.startOn(snapshot);
-sendAndCopy("e");
+    shop.startOn(snapshot);
+    sendAndCopy("e");
 
-assertCentreHas("a", "b", "c");
-assertThat(centre.stoppedQueue(shop).stopReason()).contains("snapshot of its memory");
-assertThat(centre.admin().resume("shop", shop.time.nowMs())).isTrue();
-sendAndCopy();
-assertCentreHas("a", "b", "c", "d", "e");
-}
+    assertCentreHas("a", "b", "c");
+    assertThat(centre.stoppedQueue(shop).stopReason()).contains("snapshot of its memory");
+    assertThat(centre.admin().resume("shop", shop.time.nowMs())).isTrue();
+    sendAndCopy();
+    assertCentreHas("a", "b", "c", "d", "e");
+  }
 
-@Test void theGroupOfALinkCannotBeResetOrDeleted() {
-sendAndCopy("a");
+  @Test
+  void theGroupOfALinkCannotBeResetOrDeleted() {
+    sendAndCopy("a");
 
-assertThatThrownBy(() -> shop.broker.operations().groups().progress().move("%LINK%centre", Map.of(FIRST_QUEUE, 0L))).hasMessageContaining("positions of a link");
-assertThatThrownBy(() -> shop.broker.operations().groups().delete("%LINK%centre", true)).hasMessageContaining("link remove");
-}
+    assertThatThrownBy(() ->
+            shop.broker
+                .operations()
+                .groups()
+                .progress()
+                .move("%LINK%centre", Map.of(FIRST_QUEUE, 0L)))
+        .hasMessageContaining("positions of a link");
+    assertThatThrownBy(() -> shop.broker.operations().groups().delete("%LINK%centre", true))
+        .hasMessageContaining("link remove");
+  }
 
-@Test
+  @Test
   void aReplacedStoreIsRefusedUntilAnOperatorAcceptsIt() {
     sendAndCopy("a");
     try (LinkSiteFixture twin = new LinkSiteFixture("shop", BrokerSettings.DEFAULT, SALES)) {
       twin.send(SALES, "b");
       twin.copyTo(centre, SALES);
       shop.time.advanceMs(10);
-      assertThatThrownBy(() -> sendAndCopy("c")).hasMessageContainingAll("the same escrowmq.site", "link resume shop", centre.connection.remoteAddress().getHostString(), Instant.ofEpochMilli(centre.time.nowMs()).toString());
+      assertThatThrownBy(() -> sendAndCopy("c"))
+          .hasMessageContainingAll(
+              "the same escrowmq.site",
+              "link resume shop",
+              centre.connection.remoteAddress().getHostString(),
+              Instant.ofEpochMilli(centre.time.nowMs()).toString());
       assertThat(centre.problems(shop)).contains(ProblemKind.SITE_TWICE);
 
       assertThat(centre.admin().resume("shop", shop.time.nowMs())).isTrue();
@@ -278,7 +301,7 @@ assertThatThrownBy(() -> shop.broker.operations().groups().delete("%LINK%centre"
 
   @Test
   void aTombstoneOutlivesItsRetentionUntilTheLinkHasCopiedIt() {
-compactSales();
+    compactSales();
     shop.broker.linkEngine().configure("shop", "", Map.of("centre", List.of(SALES)), List.of());
     shop.send(Requests.to(SALES).property("KEYS", "a").body("value"));
     sendAndCopy();
@@ -295,46 +318,54 @@ compactSales();
         .containsExactly(2L);
   }
 
-  private void compactSales() {    Map<String, String> compacted =
+  private void compactSales() {
+    Map<String, String> compacted =
         Map.of("cleanup.policy", "COMPACTION", "delete.retention.ms", "60000");
     shop.broker
         .topics()
         .createOrUpdate(
             new TopicConfig(
-                SALES, 2, 2, TopicConfig.READ | TopicConfig.WRITE, 0, false, compacted));}
+                SALES, 2, 2, TopicConfig.READ | TopicConfig.WRITE, 0, false, compacted));
+  }
 
-private void deleteAKeyAndExpireItsTombstone() {
-shop.send(Requests.to(SALES).property("KEYS", "a").property("TOMBSTONE", "true").body("deletion"));
-shop.send(Requests.to(SALES).property("KEYS", "b").body("other"));
-shop.scheduler.advance(Duration.ofMinutes(70));
-}
+  private void deleteAKeyAndExpireItsTombstone() {
+    shop.send(
+        Requests.to(SALES).property("KEYS", "a").property("TOMBSTONE", "true").body("deletion"));
+    shop.send(Requests.to(SALES).property("KEYS", "b").body("other"));
+    shop.scheduler.advance(Duration.ofMinutes(70));
+  }
 
-@Test void anExpiredTombstoneOfAnAcceptingSiteIsAGap() {
-compactSales();
-shop.send(Requests.to(SALES).property("KEYS", "a").body("value"));
-sendAndCopy();
-shop.send(Requests.to(SALES).property("KEYS", "c").body("kept"));
-deleteAKeyAndExpireItsTombstone();
+  @Test
+  void anExpiredTombstoneOfAnAcceptingSiteIsAGap() {
+    compactSales();
+    shop.send(Requests.to(SALES).property("KEYS", "a").body("value"));
+    sendAndCopy();
+    shop.send(Requests.to(SALES).property("KEYS", "c").body("kept"));
+    deleteAKeyAndExpireItsTombstone();
 
-sendAndCopy();
+    sendAndCopy();
 
-assertCentreHas("value", "kept", "other");
-assertThat(centre.status(shop).problems()).singleElement().asString().contains("GAP", "1 messages of sales");
-}
+    assertCentreHas("value", "kept", "other");
+    assertThat(centre.status(shop).problems())
+        .singleElement()
+        .asString()
+        .contains("GAP", "1 messages of sales");
+  }
 
-@Test void aTombstoneThatExpiredBeforeTheQueueWasLinkedIsNoGap() {
-compactSales();
-shop.send(Requests.to(SALES).property("KEYS", "c").body("kept"));
-deleteAKeyAndExpireItsTombstone();
+  @Test
+  void aTombstoneThatExpiredBeforeTheQueueWasLinkedIsNoGap() {
+    compactSales();
+    shop.send(Requests.to(SALES).property("KEYS", "c").body("kept"));
+    deleteAKeyAndExpireItsTombstone();
 
-sendAndCopy();
+    sendAndCopy();
 
-assertCentreHas("kept", "other");
-assertThat(centre.problems(shop)).isEmpty();
-assertThat(rows(shop, "link-clean-offsets")).isEqualTo("centre@sales@0=0106");
-}
+    assertCentreHas("kept", "other");
+    assertThat(centre.problems(shop)).isEmpty();
+    assertThat(rows(shop, "link-clean-offsets")).isEqualTo("centre@sales@0=0106");
+  }
 
-private void passOneDay() {
+  private void passOneDay() {
     shop.time.advance(Duration.ofDays(1));
     shop.storage.maintenance().retain();
   }

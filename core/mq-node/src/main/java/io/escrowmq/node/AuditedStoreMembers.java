@@ -52,7 +52,10 @@ record AuditedStoreMembers(SharedStore store, ShardLeaseManager leaseManager, Ti
     change("member.add", member, members -> members.add(member));
   }
 
-@Override public void addStandby(String member) { change("member.add", member, members -> members.addStandby(member)); }
+  @Override
+  public void addStandby(String member) {
+    change("member.add", member, members -> members.addStandby(member));
+  }
 
   @Override
   public void remove(String member) {

@@ -39,7 +39,7 @@ record BrokerRequestRejector(
         ErrorCode.ILLEGAL_OPERATION,
         "this listener is the name server of a cluster; the brokers are at " + brokerAddresses(),
         "Send the request to the broker that has the queue: its address is in the topic's"
-            + " route. These are remoting addresses; for HTTP, see the brokers' ports in docs/http.md.");
+            + " route. These are remoting addresses; each broker has its own HTTP port, which the server's log names.");
   }
 
   /** Returns a service that refuses every call. */

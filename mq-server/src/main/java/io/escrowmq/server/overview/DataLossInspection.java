@@ -26,9 +26,11 @@ record DataLossInspection(BrokerServices broker, BrokerInspection inspection) {
       inspection.add(
           Code.STORE_REWOUND,
           new FindingSubject(lost, null, null),
-          lost == 0 ? "The store went back in time, as after the promotion of a standby, and may have lost an unknown number of acknowledged writes. The audit log has the time of the last kept write (keptUntil)" : "The database went back in time and lost acknowledged writes, with at least "
-              + countOf(lost, "message")
-              + ". The audit log lists their topics, queues and offsets",
+          lost == 0
+              ? "The store went back in time, as after the promotion of a standby, and may have lost an unknown number of acknowledged writes. The audit log has the time of the last kept write (keptUntil)"
+              : "The database went back in time and lost acknowledged writes, with at least "
+                  + countOf(lost, "message")
+                  + ". The audit log lists their topics, queues and offsets",
           new DetailsLink("audit", "audit --action storage.rewind"));
     }
   }

@@ -102,12 +102,16 @@ public interface StoreMembers {
    */
   void add(String member);
 
-/**
- * Like {@link #add}, but refuses a server that would get a vote.
- *
- * @throws StorageException.Unavailable as for {@link #add}
- */
-default void addStandby(String member) { throw StorageException.refused("this store has no standby members", "Use the standby of its database, or escrowmq.storage.type=raft."); }
+  /**
+   * Like {@link #add}, but refuses a server that would get a vote.
+   *
+   * @throws StorageException.Unavailable as for {@link #add}
+   */
+  default void addStandby(String member) {
+    throw StorageException.refused(
+        "this store has no standby members",
+        "Use the standby of its database, or escrowmq.storage.type=raft.");
+  }
 
   /**
    * Removes a member. Returns when the members have agreed; the remaining members take over its

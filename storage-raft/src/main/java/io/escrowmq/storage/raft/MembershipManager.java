@@ -142,14 +142,18 @@ final class MembershipManager implements StoreMembers {
     commitList(leading, before.withMembers(members));
   }
 
-  @Override public void addStandby(String member) {
-Endpoint added = address(member);
-if (!list.current().all().contains(added) && !probe.isStandby(added)) {
-throw StorageException.refused(member + " was not started as a standby, and would get a vote", "Start that server with escrowmq.storage.raft.standby=true: docs/operating/second-data-centre.md."); }
-add(member);
-}
+  @Override
+  public void addStandby(String member) {
+    Endpoint added = address(member);
+    if (!list.current().all().contains(added) && !probe.isStandby(added)) {
+      throw StorageException.refused(
+          member + " was not started as a standby, and would get a vote",
+          "Start that server with escrowmq.storage.raft.standby=true: docs/operating/second-data-centre.md.");
+    }
+    add(member);
+  }
 
-private MemberList.VersionedList withStandby(MemberList.VersionedList before, Endpoint added) {
+  private MemberList.VersionedList withStandby(MemberList.VersionedList before, Endpoint added) {
     if (before.standbys().size() >= MAX_STANDBYS) {
       throw StorageException.refused(
           "a store can have at most " + MAX_STANDBYS + " standbys", "Remove a standby first.");

@@ -1,8 +1,5 @@
 package io.escrowmq.crash;
 
-import java.net.ServerSocket;
-import java.net.InetAddress;
-import java.io.IOException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -13,6 +10,9 @@ import io.escrowmq.light.Outgoing;
 import io.escrowmq.light.Received;
 import io.escrowmq.server.process.ServerProcess;
 import io.escrowmq.server.process.SimulatedLine;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -81,7 +81,8 @@ final class LinkCampaignIT {
         ReplicatedServers.start(directory, ReplicatedServers.MEMBERS)) {
       members.awaitWell();
       run(
-          members.server(0), shardedEdge(),
+          members.server(0),
+          shardedEdge(),
           _ -> {
             members.killServerOf(random.nextInt(ReplicatedServers.MEMBERS));
             members.awaitWell();
@@ -90,12 +91,17 @@ final class LinkCampaignIT {
   }
 
   private static List<String> shardedEdge() throws IOException {
-try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-String member = "127.0.0.1:" + free.getLocalPort();
-return List.of("--escrowmq.storage.type=raft", "--escrowmq.storage.raft.members=" + member, "--escrowmq.storage.raft.address=" + member, "--escrowmq.cluster.shards=2");
-} }
+    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      String member = "127.0.0.1:" + free.getLocalPort();
+      return List.of(
+          "--escrowmq.storage.type=raft",
+          "--escrowmq.storage.raft.members=" + member,
+          "--escrowmq.storage.raft.address=" + member,
+          "--escrowmq.cluster.shards=2");
+    }
+  }
 
-private void withSingleCentre(Function<String, List<String>> storage) throws Exception {
+  private void withSingleCentre(Function<String, List<String>> storage) throws Exception {
     try (ServerProcess centre =
         ServerProcess.startQuickly(
             ServerProcess.jar(), directory.resolve("centre"), storage.apply("centre"))) {
@@ -150,7 +156,7 @@ private void withSingleCentre(Function<String, List<String>> storage) throws Exc
         for (Future<?> load : loads) {
           load.get();
         }
-System.out.printf("round %s of %s: %s messages sent%n", round + 1, ROUNDS, numbers);
+        System.out.printf("round %s of %s: %s messages sent%n", round + 1, ROUNDS, numbers);
       }
       System.out.printf(
           "%s kills and cuts: %s messages up and %s down are equal%n",

@@ -113,10 +113,12 @@ final class SmallEdgeIT {
             launcher,
             ServerProcess.jar(),
             directory.resolve("shop"),
-            List.of(System.getProperty("java.home"), "../../tools/packaging/src/main/dist/lib/mq.sh"),
+            List.of(
+                System.getProperty("java.home"), "../../tools/packaging/src/main/dist/lib/mq.sh"),
             List.of(
                 "--escrowmq.site=shop",
-                "--escrowmq.mqtt.port=0","--escrowmq.http.port=0",
+                "--escrowmq.mqtt.port=0",
+                "--escrowmq.http.port=0",
                 "--escrowmq.link.centre.servers=" + line.address(),
                 "--escrowmq.link.centre.tls-authority=" + certificates.authority(),
                 "--escrowmq.link.centre.up=readings"));
@@ -153,7 +155,11 @@ final class SmallEdgeIT {
     for (int i = 0; i < DEVICES; i++) {
       String body =
           "{\"device\":\"sensor-%s\",\"time\":%s,\"temperature\":%s,\"humidity\":%s,\"battery\":87,\"ok\":true}"
-              .formatted(i, System.currentTimeMillis(), random.nextInt(4_000) / 100.0, random.nextInt(1_000) / 10.0)
+              .formatted(
+                  i,
+                  System.currentTimeMillis(),
+                  random.nextInt(4_000) / 100.0,
+                  random.nextInt(1_000) / 10.0)
               .repeat(readingsPerMessage);
       MqttTestClient device = devices.get(i);
       device.send(device.message(QOS_1, 1, "readings/" + i + "/temp", body));

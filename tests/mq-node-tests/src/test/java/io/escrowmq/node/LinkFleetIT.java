@@ -113,7 +113,7 @@ final class LinkFleetIT {
       assertThat(centre.get("/api/v1/topics/sales"))
           .contains("\"maxOffset\":" + SITES * sentPerSite + ",");
       assertThat(p99).isLessThan(1_000);
-assertThat(kibPerSite).isLessThanOrEqualTo(100);
+      assertThat(kibPerSite).isLessThanOrEqualTo(100);
       assertThat(recovery).isLessThan(Duration.ofMinutes(2));
     }
   }

@@ -161,10 +161,10 @@ final class LinkTrafficIT {
     startNanos = System.nanoTime();
     awaitCount(centre, READINGS, thousands * 1_000L);
     double rate = thousands * 1_000 / secondsSince(startNanos);
-System.out.printf(
+    System.out.printf(
         "measured: %.0f messages/s copied, %.0f sent locally%n",
         rate, thousands * 1_000 / sendSeconds);
-assertThat(rate).isGreaterThan(50_000);
+    assertThat(rate).isGreaterThan(50_000);
   }
 
   private static double secondsSince(long startNanos) {

@@ -1,6 +1,5 @@
 package io.escrowmq.server;
 
-import java.io.IOException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -10,6 +9,7 @@ import io.escrowmq.dev.mqtt.ConnectBuilder;
 import io.escrowmq.dev.mqtt.MqttTestClient;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
+import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintWriter;
@@ -91,7 +91,8 @@ final class LinksIT {
                 "link allow shop-17 --up sales/till,sensors/{site} --down commands-shop-17 --secret-file "
                     + secret))
         .contains("created the topics sales, sensors, commands-shop-17");
-    assertThat(mq("link list")).containsPattern("shop-17 +never connected"); assertRefusedSites();
+    assertThat(mq("link list")).containsPattern("shop-17 +never connected");
+    assertRefusedSites();
     edge =
         RunningServer.start(
             directory.resolve("edge"),
@@ -135,23 +136,26 @@ final class LinksIT {
         .contains("No queue waits to be resumed");
     assertThat(mq("link remove shop-17 --yes")).startsWith("0");
     assertThat(mq("user list") + mq("link list") + mq("group list")).doesNotContain("shop-17");
-    assertThat(edge.request("DELETE", "/api/v1/links/centre?preview=true", "").body()).contains("nothing was changed");
-assertThat(edge.node().health().canSend()).isTrue();
+    assertThat(edge.request("DELETE", "/api/v1/links/centre?preview=true", "").body())
+        .contains("nothing was changed");
+    assertThat(edge.node().health().canSend()).isTrue();
   }
 
   private void assertRefusedSites() throws IOException {
-String otherSecret = " --secret-file " + Files.writeString(directory.resolve("other"), "another-secret");
-assertThat(mq("link allow shop-17 --up sales" + otherSecret)).contains("exists with another secret");
-assertThat(mq("link allow centre --up sales" + otherSecret)).contains("own site");
-assertThat(mq("link allow shop-17 --down EMQ_SYS_TX_AUDIT")).contains("belongs to the system");
-assertThat(mq("link allow shop-17 --up a>b")).contains("is a mapping");
-assertThat(mq("link allow shop-17 --up sensors/#")).contains("without wildcards");
-assertThat(mq("user set billing" + otherSecret)).startsWith("0");
-assertThat(mq("acl allow billing Topic:sales sub")).startsWith("0");
-assertThat(mq("link allow billing --up sales")).contains("does not belong to a site");
-}
+    String otherSecret =
+        " --secret-file " + Files.writeString(directory.resolve("other"), "another-secret");
+    assertThat(mq("link allow shop-17 --up sales" + otherSecret))
+        .contains("exists with another secret");
+    assertThat(mq("link allow centre --up sales" + otherSecret)).contains("own site");
+    assertThat(mq("link allow shop-17 --down EMQ_SYS_TX_AUDIT")).contains("belongs to the system");
+    assertThat(mq("link allow shop-17 --up a>b")).contains("is a mapping");
+    assertThat(mq("link allow shop-17 --up sensors/#")).contains("without wildcards");
+    assertThat(mq("user set billing" + otherSecret)).startsWith("0");
+    assertThat(mq("acl allow billing Topic:sales sub")).startsWith("0");
+    assertThat(mq("link allow billing --up sales")).contains("does not belong to a site");
+  }
 
-private void skipTheForbiddenMessage() {
+  private void skipTheForbiddenMessage() {
     await()
         .atMost(TIMEOUT)
         .pollInterval(Duration.ofMillis(500))

@@ -82,7 +82,8 @@ final class StandbyServerIT {
       client.send(Outgoing.to("orders", "replicated"));
       client.begin("t-1").sendAll(List.of(Outgoing.to("orders", "open")));
       try (RunningServer _ = start("second", member, standby)) {
-        assertThat(run("first", "cluster member add --standby " + standby).out()).contains("has caught up");
+        assertThat(run("first", "cluster member add --standby " + standby).out())
+            .contains("has caught up");
         awaitOutput("second", "cluster status", "(?s)standby +up to date.*no failover");
         assertThat(run("second", "cluster promote --yes").err()).contains("is open in process");
       }

@@ -1,6 +1,5 @@
 package io.escrowmq.commandline;
 
-import picocli.CommandLine.Option;
 import io.escrowmq.commandline.common.ExitCode;
 import io.escrowmq.commandline.common.ParentCommand;
 import io.escrowmq.commandline.rest.AdminApiClient;
@@ -12,6 +11,7 @@ import java.util.Locale;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import tools.jackson.databind.JsonNode;
 
@@ -54,15 +54,26 @@ final class ClusterMemberCommand extends ParentCommand {
               + " A server with escrowmq.storage.raft.standby=true is added without a vote.")
   int add(
       @Mixin AdminApiClient adminApiClient,
-      @Parameters(paramLabel = "HOST:PORT", description = ADDRESS) String member, @Option(names = "--standby", description = "Add the server without a vote; refuse it unless it was started as a standby") boolean standby, @Mixin ReasonOption reasonOption) {
+      @Parameters(paramLabel = "HOST:PORT", description = ADDRESS) String member,
+      @Option(
+              names = "--standby",
+              description =
+                  "Add the server without a vote; refuse it unless it was started as a standby")
+          boolean standby,
+      @Mixin ReasonOption reasonOption) {
     JsonNode begun =
-        adminApiClient.send("POST", PATH + reasonOption.query(), standby ? Map.of("member", member, "standby", true) : Map.of("member", member));
+        adminApiClient.send(
+            "POST",
+            PATH + reasonOption.query(),
+            standby ? Map.of("member", member, "standby", true) : Map.of("member", member));
     return finish(
         adminApiClient,
         begun,
         member,
         List.of("VOTES", "STANDBY"),
-        member + (standby ? " is a standby without a vote," : " is a member") + " and has caught up.",
+        member
+            + (standby ? " is a standby without a vote," : " is a member")
+            + " and has caught up.",
         member + " is a member and is still catching up.");
   }
 

@@ -4,19 +4,25 @@ import io.escrowmq.broker.topics.CompactionPolicy;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.RetentionClock;
 import io.escrowmq.spi.storage.Tables;
+
 /**
  * How far a queue is compacted.
  *
  * @param cleanOffset below this offset, every key occurs at most once
- * @param tombstoneHorizon the tombstones below this offset are deleted, or a running round may be deleting them
+ * @param tombstoneHorizon the tombstones below this offset are deleted, or a running round may be
+ *     deleting them
  */
 public record CompactionOffsets(long cleanOffset, long tombstoneHorizon) {
 
-/** The offsets of a queue that is not compacted. */
-public static final CompactionOffsets NONE = new CompactionOffsets(0, 0);
+  /** The offsets of a queue that is not compacted. */
+  public static final CompactionOffsets NONE = new CompactionOffsets(0, 0);
 
-/** Reads the offsets from the store. */
-public static CompactionOffsets of(Tables tables, RetentionClock clock, QueueId queue, CompactionPolicy policy) {
-CompactionProgress progress = CompactionProgress.load(tables, queue, policy.keySource()).expireTombstones(clock.observedMs() - policy.tombstoneRetention().toMillis());
-return new CompactionOffsets(progress.cleanOffset(), progress.tombstoneHorizon());
-} }
+  /** Reads the offsets from the store. */
+  public static CompactionOffsets of(
+      Tables tables, RetentionClock clock, QueueId queue, CompactionPolicy policy) {
+    CompactionProgress progress =
+        CompactionProgress.load(tables, queue, policy.keySource())
+            .expireTombstones(clock.observedMs() - policy.tombstoneRetention().toMillis());
+    return new CompactionOffsets(progress.cleanOffset(), progress.tombstoneHorizon());
+  }
+}

@@ -1,7 +1,5 @@
 package io.escrowmq.broker.links;
 
-import java.util.HashMap;
-import java.util.Map;
 import io.escrowmq.broker.filter.MessageFilter;
 import io.escrowmq.broker.links.protocol.LinkBatch;
 import io.escrowmq.broker.links.protocol.LinkLimits;
@@ -15,7 +13,9 @@ import io.escrowmq.spi.storage.ReadLimits;
 import io.escrowmq.spi.storage.batch.RecordBatch;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Fills one batch with a share for each queue. Short backlogs come first, so that an urgent message
@@ -30,8 +30,8 @@ final class BatchAssembler {
   private final LinkPeer peer;
   private final String brokerProperties;
   private final Map<QueueId, QueueBounds> expiredTombstones = new HashMap<>();
-private final Map<QueueId, Long> compacted = new HashMap<>();
-private int freeBytes;
+  private final Map<QueueId, Long> compacted = new HashMap<>();
+  private int freeBytes;
   private int freeMessages = LinkLimits.MAX_BATCH_MESSAGES;
   private boolean empty = true;
 
@@ -82,8 +82,8 @@ private int freeBytes;
           break;
         }
         long expected = last == null ? start : last.queueOffset() + RecordBatch.messageCount(last);
-countCompacted(backlog, expected, record.queueOffset());
-last = record;
+        countCompacted(backlog, expected, record.queueOffset());
+        last = record;
       }
       count(backlog.queue().topic(), records);
       MessageFingerprint fingerprint =
@@ -100,14 +100,20 @@ last = record;
   }
 
   /** Counts the offsets of a gap that may have had tombstones. */
-private void countCompacted(Backlog backlog, long from, long to) {
-if (from < to) {
-QueueBounds expired = expiredTombstones.computeIfAbsent(backlog.queue(), queue -> new CompactionGaps(dependencies, peer.site()).expiredRange(queue));
-long offsets = Math.min(to, expired.max()) - Math.max(from, expired.min());
-if (offsets > 0) { compacted.merge(backlog.queue(), offsets, Long::sum); }
-} }
+  private void countCompacted(Backlog backlog, long from, long to) {
+    if (from < to) {
+      QueueBounds expired =
+          expiredTombstones.computeIfAbsent(
+              backlog.queue(),
+              queue -> new CompactionGaps(dependencies, peer.site()).expiredRange(queue));
+      long offsets = Math.min(to, expired.max()) - Math.max(from, expired.min());
+      if (offsets > 0) {
+        compacted.merge(backlog.queue(), offsets, Long::sum);
+      }
+    }
+  }
 
-/** Keeps each record batch that can cross as a whole, and unpacks the others. */
+  /** Keeps each record batch that can cross as a whole, and unpacks the others. */
   private List<Message> candidates(
       List<Message> stored, long start, MessageFilter filter, ReadLimits share) {
     List<Message> candidates = new ArrayList<>();

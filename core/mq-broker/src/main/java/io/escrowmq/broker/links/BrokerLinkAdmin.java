@@ -19,7 +19,8 @@ import java.util.stream.Stream;
 /**
  * Carries out operators' requests. A repair for the connecting site travels in a report's response.
  */
-record BrokerLinkAdmin(LinkDependencies dependencies, SiteRegistry sites, LinkInspector inspector, String ownSite)
+record BrokerLinkAdmin(
+    LinkDependencies dependencies, SiteRegistry sites, LinkInspector inspector, String ownSite)
     implements LinkAdmin {
 
   @Override
@@ -35,7 +36,13 @@ record BrokerLinkAdmin(LinkDependencies dependencies, SiteRegistry sites, LinkIn
   }
 
   @Override
-  public void register(String site) { if (site.equals(ownSite)) { throw new BrokerException(ErrorCode.INVALID_PARAMETER, site + " is the name of this server's own site", "Use the escrowmq.site of the other site."); }
+  public void register(String site) {
+    if (site.equals(ownSite)) {
+      throw new BrokerException(
+          ErrorCode.INVALID_PARAMETER,
+          site + " is the name of this server's own site",
+          "Use the escrowmq.site of the other site.");
+    }
     BrokerExceptions.translate(() -> sites.ensure(site), "Choose another name.").register();
   }
 

@@ -1,41 +1,60 @@
 package io.escrowmq.broker.links;
 
-import java.util.List;
+import io.escrowmq.broker.compaction.CompactionOffsets;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
-import io.escrowmq.broker.compaction.CompactionOffsets;
+import java.util.List;
+
 /**
  * Finds the offsets at which a site may have missed tombstones, and would keep deleted keys.
- * Tombstones that were compacted before the site linked the queue do not count, because the site never received those keys.
+ * Tombstones that were compacted before the site linked the queue do not count, because the site
+ * never received those keys.
  */
 record CompactionGaps(LinkDependencies dependencies, String site) {
 
-private static final String TABLE = "link-clean-offsets";
+  private static final String TABLE = "link-clean-offsets";
 
-/** Records how far a newly linked queue is compacted. */
-void onLinked(QueueId queue) {
-long cleanOffset = offsetsOf(queue).cleanOffset();
-if (cleanOffset != cleanOffsetWhenLinked(queue)) {
-dependencies.write(List.of(LinkDependencies.put(TABLE, keyOf(queue), out -> out.number(cleanOffset))));
-} }
+  /** Records how far a newly linked queue is compacted. */
+  void onLinked(QueueId queue) {
+    long cleanOffset = offsetsOf(queue).cleanOffset();
+    if (cleanOffset != cleanOffsetWhenLinked(queue)) {
+      dependencies.write(
+          List.of(LinkDependencies.put(TABLE, keyOf(queue), out -> out.number(cleanOffset))));
+    }
+  }
 
-/** Returns the offsets whose tombstones have expired since the queue was linked. */
-QueueBounds expiredRange(QueueId queue) {
-long horizon = offsetsOf(queue).tombstoneHorizon();
-return new QueueBounds(Math.min(cleanOffsetWhenLinked(queue), horizon), horizon);
-}
+  /** Returns the offsets whose tombstones have expired since the queue was linked. */
+  QueueBounds expiredRange(QueueId queue) {
+    long horizon = offsetsOf(queue).tombstoneHorizon();
+    return new QueueBounds(Math.min(cleanOffsetWhenLinked(queue), horizon), horizon);
+  }
 
-void delete() { dependencies.write(dependencies.deletions(TABLE, site + "@")); }
+  void delete() {
+    dependencies.write(dependencies.deletions(TABLE, site + "@"));
+  }
 
-private long cleanOffsetWhenLinked(QueueId queue) {
-return dependencies.storage().tables().get(TABLE, Bytes.utf8(keyOf(queue))).map(row -> LinkDependencies.valueOf(row).number()).orElse(0L);
-}
+  private long cleanOffsetWhenLinked(QueueId queue) {
+    return dependencies
+        .storage()
+        .tables()
+        .get(TABLE, Bytes.utf8(keyOf(queue)))
+        .map(row -> LinkDependencies.valueOf(row).number())
+        .orElse(0L);
+  }
 
-private CompactionOffsets offsetsOf(QueueId queue) {
-return dependencies.topics().cleanupPolicyOf(queue.topic()).compaction()
-.map(policy -> CompactionOffsets.of(dependencies.storage().tables(), dependencies.retentionClock(), queue, policy)).orElse(CompactionOffsets.NONE);
-}
+  private CompactionOffsets offsetsOf(QueueId queue) {
+    return dependencies
+        .topics()
+        .cleanupPolicyOf(queue.topic())
+        .compaction()
+        .map(policy ->
+            CompactionOffsets.of(
+                dependencies.storage().tables(), dependencies.retentionClock(), queue, policy))
+        .orElse(CompactionOffsets.NONE);
+  }
 
-private String keyOf(QueueId queue) { return site + "@" + queue.topic() + "@" + queue.queue(); }
+  private String keyOf(QueueId queue) {
+    return site + "@" + queue.topic() + "@" + queue.queue();
+  }
 }

@@ -1,57 +1,87 @@
 package io.escrowmq.broker.links;
 
-import java.util.function.Predicate;
-import java.util.Optional;
-import io.escrowmq.spi.storage.ReadLimits;
-import io.escrowmq.spi.storage.QueueId;
-import io.escrowmq.spi.storage.MessageIndex;
-import io.escrowmq.spi.storage.MessageBatch;
-import io.escrowmq.spi.storage.Message;
+import io.escrowmq.broker.links.protocol.ForkMessage;
 import io.escrowmq.broker.links.protocol.LinkPosition;
 import io.escrowmq.broker.links.protocol.SourceDescription;
-import io.escrowmq.broker.links.protocol.ForkMessage;
+import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.MessageBatch;
+import io.escrowmq.spi.storage.MessageIndex;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.ReadLimits;
+import java.util.Optional;
+import java.util.function.Predicate;
+
 /**
- * Verifies that a restarted source has only lost its end. A source that was resumed from a memory snapshot also has
- * new messages below the fork offset, and a link that resumed there would omit them. So the receiver must have the source's last message before the fork.
+ * Verifies that a restarted source has only lost its end. A source that was resumed from a memory
+ * snapshot also has new messages below the fork offset, and a link that resumed there would omit
+ * them. So the receiver must have the source's last message before the fork.
  */
 record ForkVerifier(LinkDependencies dependencies) {
 
-private static final int PAGE_MESSAGES = 256;
-private static final ReadLimits PAGE = new ReadLimits(PAGE_MESSAGES, 256 << 10);
-private static final int MAX_SCANNED_OFFSETS = 100_000;
-private static final int MAX_COPIES = 4;
+  private static final int PAGE_MESSAGES = 256;
+  private static final ReadLimits PAGE = new ReadLimits(PAGE_MESSAGES, 256 << 10);
+  private static final int MAX_SCANNED_OFFSETS = 100_000;
+  private static final int MAX_COPIES = 4;
 
-/** At the source: returns the last unacknowledged message before the fork that crosses the link. */
-Optional<ForkMessage> lastUnacknowledged(SourceDescription.SourceQueue queue, Predicate<Message> crosses) {
-long first = Math.max(queue.startOffset(), queue.bounds().min());
-for (long end = queue.forkOffset(); end > first; end -= PAGE_MESSAGES) {
-if (queue.forkOffset() - end > MAX_SCANNED_OFFSETS) { return Optional.of(ForkMessage.UNKNOWN); }
-Optional<ForkMessage> found = lastBetween(queue.id(), Math.max(first, end - PAGE_MESSAGES), end, crosses);
-if (found.isPresent()) { return found; }
-}
-return Optional.empty();
-}
+  /**
+   * At the source: returns the last unacknowledged message before the fork that crosses the link.
+   */
+  Optional<ForkMessage> lastUnacknowledged(
+      SourceDescription.SourceQueue queue, Predicate<Message> crosses) {
+    long first = Math.max(queue.startOffset(), queue.bounds().min());
+    for (long end = queue.forkOffset(); end > first; end -= PAGE_MESSAGES) {
+      if (queue.forkOffset() - end > MAX_SCANNED_OFFSETS) {
+        return Optional.of(ForkMessage.UNKNOWN);
+      }
+      Optional<ForkMessage> found =
+          lastBetween(queue.id(), Math.max(first, end - PAGE_MESSAGES), end, crosses);
+      if (found.isPresent()) {
+        return found;
+      }
+    }
+    return Optional.empty();
+  }
 
-private Optional<ForkMessage> lastBetween(QueueId queue, long from, long end, Predicate<Message> crosses) {
-ForkMessage last = null;
-for (long next = from; next < end; ) {
-try (MessageBatch page = dependencies.storage().log().read(queue, next, PAGE)) {
-next = end;
-for (Message message : page.messages()) {
-next = message.queueOffset() + 1;
-if (next <= end && crosses.test(message)) { last = ForkMessage.of(message); }
-} } }
-return Optional.ofNullable(last);
-}
+  private Optional<ForkMessage> lastBetween(
+      QueueId queue, long from, long end, Predicate<Message> crosses) {
+    ForkMessage last = null;
+    for (long next = from; next < end; ) {
+      try (MessageBatch page = dependencies.storage().log().read(queue, next, PAGE)) {
+        next = end;
+        for (Message message : page.messages()) {
+          next = message.queueOffset() + 1;
+          if (next <= end && crosses.test(message)) {
+            last = ForkMessage.of(message);
+          }
+        }
+      }
+    }
+    return Optional.ofNullable(last);
+  }
 
-/** At the receiver: returns the resumed position, or stops the queue at its old position. */
-LinkPosition verify(LinkPosition old, LinkPosition resumed, SourceDescription source) {
-ForkMessage expected = source.forkMessages().get(old.source());
-return expected == null || isStored(old.target().queue().topic(), expected) ? resumed
-: old.withState(LinkPosition.State.DIVERGED, "the source has gone back to an earlier state, and has a message before the position that the receiver lacks, for example because a snapshot of its memory was resumed");
-}
+  /** At the receiver: returns the resumed position, or stops the queue at its old position. */
+  LinkPosition verify(LinkPosition old, LinkPosition resumed, SourceDescription source) {
+    ForkMessage expected = source.forkMessages().get(old.source());
+    return expected == null || isStored(old.target().queue().topic(), expected)
+        ? resumed
+        : old.withState(
+            LinkPosition.State.DIVERGED,
+            "the source has gone back to an earlier state, and has a message before the position that the receiver lacks, for example because a snapshot of its memory was resumed");
+  }
 
-private boolean isStored(String topic, ForkMessage expected) {
-MessageIndex.Query query = new MessageIndex.Query(topic, MessageIndex.Field.UNIQUE_ID, expected.uniqueKey(), 0, Long.MAX_VALUE, MAX_COPIES, Optional.empty());
-return !expected.uniqueKey().isEmpty() && dependencies.storage().index().find(query).messages().stream().map(ForkMessage::of).anyMatch(expected::equals);
-} }
+  private boolean isStored(String topic, ForkMessage expected) {
+    MessageIndex.Query query =
+        new MessageIndex.Query(
+            topic,
+            MessageIndex.Field.UNIQUE_ID,
+            expected.uniqueKey(),
+            0,
+            Long.MAX_VALUE,
+            MAX_COPIES,
+            Optional.empty());
+    return !expected.uniqueKey().isEmpty()
+        && dependencies.storage().index().find(query).messages().stream()
+            .map(ForkMessage::of)
+            .anyMatch(expected::equals);
+  }
+}

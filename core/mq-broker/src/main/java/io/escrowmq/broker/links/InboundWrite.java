@@ -106,12 +106,17 @@ final class InboundWrite implements AutoCloseable {
         : position.withState(LinkPosition.State.REFUSED, part.failure());
   }
 
-  /** The usual remedy for an invalid message is meant for its producer, which has had its response. */
-private static String stopReason(BrokerException refusal) {
-return refusal.code() == ErrorCode.MESSAGE_ILLEGAL  ? refusal.getMessage() + ". Change the receiver's limit or topic if possible, or skip the message with './mq link skip'." : refusal.describe();
-}
+  /**
+   * The usual remedy for an invalid message is meant for its producer, which has had its response.
+   */
+  private static String stopReason(BrokerException refusal) {
+    return refusal.code() == ErrorCode.MESSAGE_ILLEGAL
+        ? refusal.getMessage()
+            + ". Change the receiver's limit or topic if possible, or skip the message with './mq link skip'."
+        : refusal.describe();
+  }
 
-private LinkPosition atCurrentRecord(LinkPosition position) {
+  private LinkPosition atCurrentRecord(LinkPosition position) {
     return position.movedTo(
         offset, lastAdded == null ? position.last() : MessageFingerprint.of(lastAdded));
   }

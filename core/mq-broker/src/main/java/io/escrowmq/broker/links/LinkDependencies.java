@@ -1,6 +1,5 @@
 package io.escrowmq.broker.links;
 
-import io.escrowmq.spi.storage.RetentionClock;
 import io.escrowmq.broker.devices.DeviceSupport;
 import io.escrowmq.broker.pop.ReadContext;
 import io.escrowmq.broker.runtime.ChunkedWrite;
@@ -19,6 +18,7 @@ import io.escrowmq.spi.protocol.messages.MessageOrigin;
 import io.escrowmq.spi.protocol.security.Authority;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.RetentionClock;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.TableRow;
 import java.util.List;
@@ -32,7 +32,8 @@ public record LinkDependencies(
     SendService.Dependencies sending,
     DeviceSupport devices,
     Authority authority,
-    QuotaLimiter quotas, RetentionClock retentionClock) {
+    QuotaLimiter quotas,
+    RetentionClock retentionClock) {
 
   private static final int ROW_VERSION = 1;
 

@@ -94,7 +94,8 @@ public final class LinkEngine {
   public LinkEndpoint connect(String site, ConnectorState connector) {
     LinkedSite linked = sites.ensure(site);
     linked.setConnector(connector);
-    return new LocalEndpoint(source, linked, new LinkPeer(site, "the link's address", LinkPermissions.ALL), randomIds);
+    return new LocalEndpoint(
+        source, linked, new LinkPeer(site, "the link's address", LinkPermissions.ALL), randomIds);
   }
 
   LocalEndpoint accept(LinkPeer peer, ClientConnection from) {

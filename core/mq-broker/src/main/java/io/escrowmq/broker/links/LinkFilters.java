@@ -1,11 +1,11 @@
 package io.escrowmq.broker.links;
 
-import io.escrowmq.spi.protocol.ErrorCode;
-import io.escrowmq.spi.protocol.BrokerException;
-import io.escrowmq.saga.coordinator.SagaMessages;
 import io.escrowmq.broker.filter.MessageFilter;
-import io.escrowmq.spi.storage.Message;
+import io.escrowmq.saga.coordinator.SagaMessages;
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.Subscription;
+import io.escrowmq.spi.storage.Message;
 import java.util.regex.Pattern;
 
 /** Interprets the filter setting of a link. Stateless. */
@@ -16,7 +16,7 @@ public final class LinkFilters {
 
   private static final Pattern TAG_PATTERN = Pattern.compile("[,;*]|(^|[/|\\s])[+#]($|[/|\\s])");
 
-private LinkFilters() {}
+  private LinkFilters() {}
 
   /** Returns a tag subscription for words that are separated by {@code ||}, and otherwise SQL92. */
   public static Subscription subscription(String topic, String filter) {
@@ -25,19 +25,33 @@ private LinkFilters() {}
         topic, TAGS.matcher(text).matches() ? Subscription.TAG : Subscription.SQL92, text, 0);
   }
 
-/** Whether a source copies the record to the site. */
-static boolean crosses(Message record, MessageFilter filter, String site) {
-return filter.matches(record) && !LinkProperties.wouldLoop(record.propertiesText(), site) && !isFromSaga(record);
-}
+  /** Whether a source copies the record to the site. */
+  static boolean crosses(Message record, MessageFilter filter, String site) {
+    return filter.matches(record)
+        && !LinkProperties.wouldLoop(record.propertiesText(), site)
+        && !isFromSaga(record);
+  }
 
-/** A service at another site could carry out a saga's command, but could not reply. */
-private static boolean isFromSaga(Message record) {
-return !record.isRecordBatch() && SagaMessages.isCommandOrEnd(record.body()) && record.bornHost().equals(record.storeHost());
-}
+  /** A service at another site could carry out a saga's command, but could not reply. */
+  private static boolean isFromSaga(Message record) {
+    return !record.isRecordBatch()
+        && SagaMessages.isCommandOrEnd(record.body())
+        && record.bornHost().equals(record.storeHost());
+  }
 
-/** Rejects tags with separators or wildcards, which would match nothing and omit every message. */
-public static void rejectTagPatterns(String expression) {
-if (TAGS.matcher(expression.strip()).matches() && !expression.strip().equals("*") && TAG_PATTERN.matcher(expression).find()) {
-throw new BrokerException(ErrorCode.INVALID_PARAMETER, "the filter '" + expression + "' would be compared literally: tags have no wildcards, and only || separates them",
-"Write tags like eu || us, or SQL92 like TAGS ENDSWITH '/temp' or TAGS = 'a,b'."); } }
+  /**
+   * Rejects tags with separators or wildcards, which would match nothing and omit every message.
+   */
+  public static void rejectTagPatterns(String expression) {
+    if (TAGS.matcher(expression.strip()).matches()
+        && !expression.strip().equals("*")
+        && TAG_PATTERN.matcher(expression).find()) {
+      throw new BrokerException(
+          ErrorCode.INVALID_PARAMETER,
+          "the filter '"
+              + expression
+              + "' would be compared literally: tags have no wildcards, and only || separates them",
+          "Write tags like eu || us, or SQL92 like TAGS ENDSWITH '/temp' or TAGS = 'a,b'.");
+    }
+  }
 }

@@ -1,8 +1,5 @@
 package io.escrowmq.broker.links;
 
-import java.time.Instant;
-import java.util.stream.Collectors;
-import java.util.TreeSet;
 import io.escrowmq.broker.links.protocol.LinkPosition;
 import io.escrowmq.broker.links.protocol.SiteReport;
 import io.escrowmq.spi.protocol.links.LinkStatus;
@@ -15,11 +12,14 @@ import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.ReadLimits;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /**
  * Derives the status of a link. Only the source knows the backlog, and only the receiver knows why
@@ -168,11 +168,18 @@ record LinkInspector(LinkDependencies dependencies, OutboundTopics outbound, lon
         problems.add(
             new Problem(
                 ProblemKind.SITE_RESET,
-                ("At %s the link from site %s found that one of its two stores was wiped, restored or renamed, or had lost its last writes." + " The link has resumed. Any message that existed only in a lost store is gone.") .formatted(Instant.ofEpochMilli(state.history().resetAtMs()), site.name())));
+                ("At %s the link from site %s found that one of its two stores was wiped, restored or renamed, or had lost its last writes."
+                        + " The link has resumed. Any message that existed only in a lost store is gone.")
+                    .formatted(Instant.ofEpochMilli(state.history().resetAtMs()), site.name())));
       }
       addQueueProblems(site.name(), state.positions().values(), problems);
     }
-    addGap(site.name(), connectorQueues(site).stream().filter(it -> it.missed() > 0).collect(Collectors.toMap(it -> it.source().topic(), QueueStatus::missed, Long::sum)), problems);
+    addGap(
+        site.name(),
+        connectorQueues(site).stream()
+            .filter(it -> it.missed() > 0)
+            .collect(Collectors.toMap(it -> it.source().topic(), QueueStatus::missed, Long::sum)),
+        problems);
     site.connector()
         .ifPresent(it ->
             it.obstacles().forEach(text -> problems.add(new Problem(ProblemKind.STOPPED, text))));
@@ -196,19 +203,25 @@ record LinkInspector(LinkDependencies dependencies, OutboundTopics outbound, lon
                       first.next(),
                       first.reason())));
     }
-    Map<String, Long> missed = positions.stream()
+    Map<String, Long> missed =
+        positions.stream()
             .filter(it -> isRecent(it.missedAtMs()))
             .collect(Collectors.toMap(it -> it.source().topic(), LinkPosition::missed, Long::sum));
     addGap(site, missed, problems);
   }
 
-  private static void addGap(String site, Map<String, Long> missedByTopic, List<Problem> problems) { if (!missedByTopic.isEmpty()) {
+  private static void addGap(String site, Map<String, Long> missedByTopic, List<Problem> problems) {
+    if (!missedByTopic.isEmpty()) {
       problems.add(
           new Problem(
               ProblemKind.GAP,
               ("Site %s deleted %s messages of %s before the link had copied them. Unless an operator deleted them,"
-+ " give that site a longer retention or a larger disk. If a topic is compacted, raise its tombstone"
-+ " retention, and repeat the deletions of keys.").formatted(site, missedByTopic.values().stream().mapToLong(it -> it).sum(), String.join(", ", new TreeSet<>(missedByTopic.keySet())))));
+                      + " give that site a longer retention or a larger disk. If a topic is compacted, raise its tombstone"
+                      + " retention, and repeat the deletions of keys.")
+                  .formatted(
+                      site,
+                      missedByTopic.values().stream().mapToLong(it -> it).sum(),
+                      String.join(", ", new TreeSet<>(missedByTopic.keySet())))));
     }
   }
 

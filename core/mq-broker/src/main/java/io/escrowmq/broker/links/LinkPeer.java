@@ -2,5 +2,7 @@ package io.escrowmq.broker.links;
 
 import io.escrowmq.spi.protocol.access.LinkPermissions;
 
-/** The other site of a request, with its address for diagnostics and its permissions on this broker. */
+/**
+ * The other site of a request, with its address for diagnostics and its permissions on this broker.
+ */
 record LinkPeer(String site, String address, LinkPermissions permissions) {}

@@ -15,7 +15,8 @@ final class LinkProperties {
 
   private static final int HAS_EXPIRY = 0x10;
   private static final int ENVELOPE_HEAD_CHARS = 4;
-private static final List<String> SENDER_PROPERTIES = List.of(PropertyNames.SENDER_USER, PropertyNames.SENDER_CLIENT_ID);
+  private static final List<String> SENDER_PROPERTIES =
+      List.of(PropertyNames.SENDER_USER, PropertyNames.SENDER_CLIENT_ID);
 
   private LinkProperties() {}
 
@@ -35,7 +36,8 @@ private static final List<String> SENDER_PROPERTIES = List.of(PropertyNames.SEND
   }
 
   /**
-   * Returns the properties as the receiver stores them. The device's user and client id get the site as a prefix, because a site can vouch only for its own devices.
+   * Returns the properties as the receiver stores them. The device's user and client id get the
+   * site as a prefix, because a site can vouch only for its own devices.
    */
   static String received(String properties, String site, String tagPrefix) {
     String text = properties;
@@ -47,8 +49,12 @@ private static final List<String> SENDER_PROPERTIES = List.of(PropertyNames.SEND
               MessageProperties.TAGS,
               tag.isEmpty() ? tagPrefix : tagPrefix + "/" + (tag.equals("+") ? "" : tag));
     }
-    for (String name : SENDER_PROPERTIES) { Optional<String> sender = MessageProperties.find(text, name);
-if (sender.isPresent()) { text = MessageProperties.set(text, name, site + "/" + sender.get()); } }
+    for (String name : SENDER_PROPERTIES) {
+      Optional<String> sender = MessageProperties.find(text, name);
+      if (sender.isPresent()) {
+        text = MessageProperties.set(text, name, site + "/" + sender.get());
+      }
+    }
     return MessageProperties.set(text, PropertyNames.LINK_VIA, via(text, site));
   }
 

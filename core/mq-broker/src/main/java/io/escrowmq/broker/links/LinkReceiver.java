@@ -88,7 +88,8 @@ final class LinkReceiver {
     List<Incarnation> incarnations = request.source().incarnations();
     ResumeRules rules = new ResumeRules(before.history(), incarnations);
     if (rules.isConflict()) {
-      refused = new RefusedSource(incarnations, peer.address(), dependencies.reading().time().steadyMs());
+      refused =
+          new RefusedSource(incarnations, peer.address(), dependencies.reading().time().steadyMs());
       throw new BrokerException(ErrorCode.ILLEGAL_OPERATION, conflictText(), "");
     }
     Map<QueueId, LinkPosition> positions = resumed(before.positions(), rules, request);
@@ -97,19 +98,24 @@ final class LinkReceiver {
         || request.source().queues().stream()
             .anyMatch(it -> isReset(before.positions().get(it.id()), positions.get(it.id()), it))) {
       LOG.warn(
-          "the store of site {} or of this broker was wiped or restored, or has lost writes; the link resumes with the server at {}", site, peer.address());
+          "the store of site {} or of this broker was wiped or restored, or has lost writes; the link resumes with the server at {}",
+          site,
+          peer.address());
       history = history.withResetAt(dependencies.nowMs());
     }
     store.write(request.sessionId(), history, positions.values(), List.of());
     return List.copyOf(positions.values());
   }
 
-String conflictText() {
-RefusedSource last = refused;
-return ("The server of site %1$s at %2$s is refused, because another store replaced its store at %3$s: two servers have the same"
-+ " escrowmq.site, or a backup was restored after a different store had connected. Rename one server, or stop the other one and"
-+ " run './mq link resume %1$s --from TIME' at the receiver. If the refused server had no backlog, TIME is that time.")
-.formatted(site, last == null ? "an unknown address" : last.address(), Instant.ofEpochMilli(lastKnown().history().resetAtMs()));
+  String conflictText() {
+    RefusedSource last = refused;
+    return ("The server of site %1$s at %2$s is refused, because another store replaced its store at %3$s: two servers have the same"
+            + " escrowmq.site, or a backup was restored after a different store had connected. Rename one server, or stop the other one and"
+            + " run './mq link resume %1$s --from TIME' at the receiver. If the refused server had no backlog, TIME is that time.")
+        .formatted(
+            site,
+            last == null ? "an unknown address" : last.address(),
+            Instant.ofEpochMilli(lastKnown().history().resetAtMs()));
   }
 
   private Map<QueueId, LinkPosition> resumed(
@@ -122,7 +128,9 @@ return ("The server of site %1$s at %2$s is refused, because another store repla
       if (old != null) {
         positions.put(
             queue.id(),
-            new ForkVerifier(dependencies).verify(old, rules.resume(old, queue), request.source()).withTarget(Objects.requireNonNullElse(target, old.target())));
+            new ForkVerifier(dependencies)
+                .verify(old, rules.resume(old, queue), request.source())
+                .withTarget(Objects.requireNonNullElse(target, old.target())));
       } else if (target != null) {
         positions.put(queue.id(), LinkPosition.initial(queue.id(), target, queue.startOffset()));
       }
@@ -159,9 +167,11 @@ return ("The server of site %1$s at %2$s is refused, because another store repla
               "the batch does not begin at the position of " + part.source());
         }
         LinkPosition after = write.add(position, part);
-long compacted = request.batch().compacted().getOrDefault(part.source(), 0L);
-// A stopped queue gets the same part at each retry.
-changed.add(after.withMissed(Math.min(compacted, after.next() - part.from()), dependencies.nowMs()));
+        long compacted = request.batch().compacted().getOrDefault(part.source(), 0L);
+        // A stopped queue gets the same part at each retry.
+        changed.add(
+            after.withMissed(
+                Math.min(compacted, after.next() - part.from()), dependencies.nowMs()));
       }
       store.write(before.sessionId(), before.history(), changed, write.mutations());
       write.onStored();

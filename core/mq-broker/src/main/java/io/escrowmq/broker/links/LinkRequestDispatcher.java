@@ -29,7 +29,9 @@ record LinkRequestDispatcher(LinkEngine engine, LinkPermissions permissions)
     return BrokerExceptions.translate(
         () -> {
           int sizeBytes = LinkCodec.uncompressedSize(body);
-          LocalEndpoint endpoint = engine.accept(new LinkPeer(site, from.remoteAddress().getHostString(), permissions), from);
+          LocalEndpoint endpoint =
+              engine.accept(
+                  new LinkPeer(site, from.remoteAddress().getHostString(), permissions), from);
           // A read must not hold memory permits while it waits.
           return call == LinkCall.READ && sizeBytes <= SiteReport.MAX_BYTES
               ? LinkCodec.encode(endpoint.read(LinkCodec.decode(body, ReadRequest::read))::write)

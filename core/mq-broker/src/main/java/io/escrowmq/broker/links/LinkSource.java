@@ -1,8 +1,8 @@
 package io.escrowmq.broker.links;
 
-import io.escrowmq.broker.links.protocol.ForkMessage;
 import io.escrowmq.broker.filter.MessageFilter;
 import io.escrowmq.broker.links.protocol.DescribeRequest;
+import io.escrowmq.broker.links.protocol.ForkMessage;
 import io.escrowmq.broker.links.protocol.Incarnation;
 import io.escrowmq.broker.links.protocol.LinkBatch;
 import io.escrowmq.broker.links.protocol.LinkEndpoint;
@@ -67,16 +67,22 @@ record LinkSource(
                 describe(peer, queue, positions.get(queue), forkOffset(forkOffsets, queue)))
             .toList();
     Map<QueueId, ForkMessage> forkMessages = new HashMap<>();
-for (SourceQueue queue : queues) {
-LinkPosition position = positions.get(queue.id());
-if (position != null && position.isVerified() && queue.forkOffset() < position.next()) {
-String topic = queue.id().topic();
-MessageFilter filter = filterOf(topic, request.filters().getOrDefault(topic, ""));
-new ForkVerifier(dependencies).lastUnacknowledged(queue, it -> LinkFilters.crosses(it, filter, peer.site())).ifPresent(it -> forkMessages.put(queue.id(), it));
-} }
-return new SourceDescription(history, queues, refusals, forkMessages); }
+    for (SourceQueue queue : queues) {
+      LinkPosition position = positions.get(queue.id());
+      if (position != null && position.isVerified() && queue.forkOffset() < position.next()) {
+        String topic = queue.id().topic();
+        MessageFilter filter = filterOf(topic, request.filters().getOrDefault(topic, ""));
+        new ForkVerifier(dependencies)
+            .lastUnacknowledged(queue, it -> LinkFilters.crosses(it, filter, peer.site()))
+            .ifPresent(it -> forkMessages.put(queue.id(), it));
+      }
+    }
+    return new SourceDescription(history, queues, refusals, forkMessages);
+  }
 
-private MessageFilter filterOf(String topic, String expression) { return dependencies.reading().filters().of(LinkFilters.subscription(topic, expression)); }
+  private MessageFilter filterOf(String topic, String expression) {
+    return dependencies.reading().filters().of(LinkFilters.subscription(topic, expression));
+  }
 
   private SourceQueue describe(
       LinkPeer peer, QueueId queue, @Nullable LinkPosition position, long forkOffset) {
@@ -189,8 +195,7 @@ private MessageFilter filterOf(String topic, String expression) { return depende
     List<BatchAssembler.Backlog> backlogs = new ArrayList<>();
     for (ReadRequest.TopicCursors topic : request.topics()) {
       requireUnchanged(peer, topic);
-      MessageFilter filter =
-          filterOf(topic.topic(), topic.filter());
+      MessageFilter filter = filterOf(topic.topic(), topic.filter());
       for (ReadRequest.Cursor cursor : topic.cursors()) {
         QueueId queue = new QueueId(topic.topic(), cursor.queue());
         QueueBounds bounds = dependencies.storage().log().bounds(queue);

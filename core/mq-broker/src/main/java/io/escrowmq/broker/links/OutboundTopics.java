@@ -146,7 +146,9 @@ final class OutboundTopics {
     }
     acknowledged.remove(site);
     Map<QueueId, Long> offsets = offsetsOf(site);
-    queues.stream().filter(queue -> !offsets.containsKey(queue)).forEach(new CompactionGaps(dependencies, site)::onLinked);
+    queues.stream()
+        .filter(queue -> !offsets.containsKey(queue))
+        .forEach(new CompactionGaps(dependencies, site)::onLinked);
     queues.stream()
         .filter(queue -> !offsets.containsKey(queue))
         .forEach(queue ->
@@ -224,7 +226,7 @@ final class OutboundTopics {
     if (forget) {
       dependencies.write(dependencies.deletions(TABLE, site + "@"));
       new CompactionGaps(dependencies, site).delete();
-bySite.remove(site);
+      bySite.remove(site);
     }
     acknowledged.remove(site);
   }

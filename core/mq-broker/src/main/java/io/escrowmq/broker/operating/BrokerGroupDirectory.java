@@ -1,6 +1,5 @@
 package io.escrowmq.broker.operating;
 
-import io.escrowmq.spi.protocol.LinkServices;
 import io.escrowmq.broker.members.MembershipService;
 import io.escrowmq.broker.offsets.BrokerOffsetService;
 import io.escrowmq.broker.offsets.OffsetTable;
@@ -14,6 +13,7 @@ import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.GroupConfig;
 import io.escrowmq.spi.protocol.GroupDirectory;
 import io.escrowmq.spi.protocol.GroupProgress;
+import io.escrowmq.spi.protocol.LinkServices;
 import io.escrowmq.spi.protocol.OffsetServices;
 import io.escrowmq.spi.protocol.ReadRules;
 import io.escrowmq.spi.protocol.RetryPolicy;
@@ -80,7 +80,8 @@ public record BrokerGroupDirectory(
   }
 
   @Override
-  public void delete(String consumerGroup, boolean withOffsets) { requireNoLink(consumerGroup);
+  public void delete(String consumerGroup, boolean withOffsets) {
+    requireNoLink(consumerGroup);
     requireOrdinary.accept(consumerGroup);
     if (registry.table().contains(consumerGroup)) {
       registry.table().remove(consumerGroup);
@@ -173,7 +174,7 @@ public record BrokerGroupDirectory(
       target.forEach(
           (queue, offset) -> BrokerOffsetService.check(topics, consumerGroup, queue, offset));
       requireNoLink(consumerGroup);
-BrokerExceptions.run(() -> offsets.reset(consumerGroup, target));
+      BrokerExceptions.run(() -> offsets.reset(consumerGroup, target));
       resetListener.accept(consumerGroup, target);
     }
 
@@ -260,7 +261,12 @@ BrokerExceptions.run(() -> offsets.reset(consumerGroup, target));
     }
   }
 
-private static void requireNoLink(String group) {
-if (group.startsWith(LinkServices.GROUP_PREFIX)) { throw new BrokerException(ErrorCode.ILLEGAL_OPERATION, "the group " + group + " mirrors the positions of a link, and cannot be reset or deleted",
-"To copy messages again, send them again at the source. './mq link skip' passes a message that stops a queue, and './mq link remove' deletes the group."); } }
+  private static void requireNoLink(String group) {
+    if (group.startsWith(LinkServices.GROUP_PREFIX)) {
+      throw new BrokerException(
+          ErrorCode.ILLEGAL_OPERATION,
+          "the group " + group + " mirrors the positions of a link, and cannot be reset or deleted",
+          "To copy messages again, send them again at the source. './mq link skip' passes a message that stops a queue, and './mq link remove' deletes the group.");
+    }
+  }
 }

@@ -1,15 +1,15 @@
 package io.escrowmq.node.links;
 
-import java.util.stream.Collectors;
-import java.util.ArrayList;
-import java.util.List;
 import io.escrowmq.light.internal.OutboundRequest;
 import io.escrowmq.light.internal.ProtocolCodes;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,16 +23,30 @@ import org.jspecify.annotations.Nullable;
 record SiteDirectory(SortedMap<String, String> brokers, @Nullable LinkConnection connection) {
 
   /** Tries each name server. The error names all causes, so that a dead server hides no refusal. */
-static SiteDirectory query(LinkContext link, int attempt) {
-int servers = link.settings().remote().addresses().size();
-List<BrokerException> failures = new ArrayList<>();
-for (int server = 0; server < servers; server++) {
-try { return queryServer(link, attempt * servers + (attempt + server) % servers); } catch (BrokerException e) { failures.add(e); } }
-BrokerException main = failures.stream().filter(BrokerChannel::isRefusal).findFirst().orElse(failures.getFirst());
-throw new BrokerException(main.code(), failures.stream().map(BrokerException::describe).distinct().sorted().collect(Collectors.joining("; ")), "", main);
-}
+  static SiteDirectory query(LinkContext link, int attempt) {
+    int servers = link.settings().remote().addresses().size();
+    List<BrokerException> failures = new ArrayList<>();
+    for (int server = 0; server < servers; server++) {
+      try {
+        return queryServer(link, attempt * servers + (attempt + server) % servers);
+      } catch (BrokerException e) {
+        failures.add(e);
+      }
+    }
+    BrokerException main =
+        failures.stream().filter(BrokerChannel::isRefusal).findFirst().orElse(failures.getFirst());
+    throw new BrokerException(
+        main.code(),
+        failures.stream()
+            .map(BrokerException::describe)
+            .distinct()
+            .sorted()
+            .collect(Collectors.joining("; ")),
+        "",
+        main);
+  }
 
-private static SiteDirectory queryServer(LinkContext link, int attempt) {
+  private static SiteDirectory queryServer(LinkContext link, int attempt) {
     LinkConnection nameServer = link.connectToNameServer(attempt);
     boolean kept = false;
     try {

@@ -1,21 +1,23 @@
 package io.escrowmq.saga.coordinator;
 
-import java.util.regex.Pattern;
-import java.nio.ByteBuffer;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.escrowmq.spi.protocol.sagas.StepState;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Locale;
 import java.util.StringJoiner;
+import java.util.regex.Pattern;
 
 /** Builds the messages that sagas send ({@code docs/formats/sagas.md}). Stateless. */
 public final class SagaMessages {
 
-private static final String BODY_START = "{\"saga\":";
-private static final Pattern COMMAND_OR_END = Pattern.compile(
-"\\{'saga':TEXT,'key':TEXT,('step':TEXT,'id':TEXT,'action':|'complete':\\w+,'step':TEXT,'reason':)"
-.replace("TEXT", "'(?:[^'\\\\]++|\\\\.)*+'").replace('\'', '"'));
+  private static final String BODY_START = "{\"saga\":";
+  private static final Pattern COMMAND_OR_END =
+      Pattern.compile(
+          "\\{'saga':TEXT,'key':TEXT,('step':TEXT,'id':TEXT,'action':|'complete':\\w+,'step':TEXT,'reason':)"
+              .replace("TEXT", "'(?:[^'\\\\]++|\\\\.)*+'")
+              .replace('\'', '"'));
 
   /** The maximum total size of the replies in a compose request or an end. */
   private static final int MAX_ANSWER_BYTES = 512 << 10;
@@ -174,13 +176,16 @@ private static final Pattern COMMAND_OR_END = Pattern.compile(
   }
 
   /** Whether a body begins like a command or an end. Does not move the buffer's position. */
-public static boolean isCommandOrEnd(ByteBuffer body) {
-for (int i = 0; i < BODY_START.length(); i++) {
-if (i >= body.remaining() || body.get(body.position() + i) != BODY_START.charAt(i)) { return false; } }
-return COMMAND_OR_END.matcher(UTF_8.decode(body.duplicate())).lookingAt();
-}
+  public static boolean isCommandOrEnd(ByteBuffer body) {
+    for (int i = 0; i < BODY_START.length(); i++) {
+      if (i >= body.remaining() || body.get(body.position() + i) != BODY_START.charAt(i)) {
+        return false;
+      }
+    }
+    return COMMAND_OR_END.matcher(UTF_8.decode(body.duplicate())).lookingAt();
+  }
 
-private static String wireName(Enum<?> constant) {
+  private static String wireName(Enum<?> constant) {
     return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 

@@ -43,11 +43,14 @@ public final class SimulatedLine implements AutoCloseable {
   }
 
   /** Forwards each connection to the {@code host:port} that the supplier returns at that time. */
-  public SimulatedLine(Supplier<String> target) throws IOException { this(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), target); }
+  public SimulatedLine(Supplier<String> target) throws IOException {
+    this(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), target);
+  }
 
-/** Like {@link #SimulatedLine(Supplier)}, but listens at the given address. */
-public SimulatedLine(InetSocketAddress address, Supplier<String> target) throws IOException {
-this.listener = new ServerSocket(address.getPort(), 0, address.getAddress()); this.target = target;
+  /** Like {@link #SimulatedLine(Supplier)}, but listens at the given address. */
+  public SimulatedLine(InetSocketAddress address, Supplier<String> target) throws IOException {
+    this.listener = new ServerSocket(address.getPort(), 0, address.getAddress());
+    this.target = target;
     start(
         () -> {
           while (!listener.isClosed()) {

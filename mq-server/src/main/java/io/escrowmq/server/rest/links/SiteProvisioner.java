@@ -32,8 +32,13 @@ record SiteProvisioner(BrokerServices broker, String site) {
   LinkController.SiteAllowed allow(List<String> up, List<String> down, @Nullable String secret) {
     validate(up, down);
     boolean known = checkUser(secret);
-broker.links().admin().register(site);
-if (!known && secret != null) { broker.authority().users().create(new User(site, new Secret(secret), User.Type.NORMAL, User.Status.ENABLED)); }
+    broker.links().admin().register(site);
+    if (!known && secret != null) {
+      broker
+          .authority()
+          .users()
+          .create(new User(site, new Secret(secret), User.Type.NORMAL, User.Status.ENABLED));
+    }
     List<String> created =
         Stream.concat(up.stream(), down.stream())
             .map(SiteProvisioner::topicOf)
@@ -51,7 +56,7 @@ if (!known && secret != null) { broker.authority().users().create(new User(site,
       }
       broker.authority().acls().put(acl);
     }
-    
+
     return new LinkController.SiteAllowed(site, created, broker.authority().enforced());
   }
 
@@ -62,27 +67,40 @@ if (!known && secret != null) { broker.authority().users().create(new User(site,
       throw ApiException.invalid(String.valueOf(e.getMessage()), "Use the site's escrowmq.site.");
     }
     if (up.isEmpty() && down.isEmpty()) {
-      throw ApiException.invalid("The request has no topics", "Specify 'up', 'down' or both. To change a site's secret, run './mq user set " + site + " --secret-file FILE'.");
+      throw ApiException.invalid(
+          "The request has no topics",
+          "Specify 'up', 'down' or both. To change a site's secret, run './mq user set "
+              + site
+              + " --secret-file FILE'.");
     }
     Stream.concat(up.stream(), down.stream()).forEach(this::requireLinkable);
-down.forEach(TopicNames::checkTopic);
+    down.forEach(TopicNames::checkTopic);
     for (String path : up) {
       TopicNames.checkTopic(topicOf(path));
       DevicePaths.checkPath(path);
-      } }
+    }
+  }
 
-private void requireLinkable(String path) {
-if (path.contains(">")) { throw ApiException.invalid("'" + path + "' is a mapping, which belongs in the settings of the other site", "Name only the topic or path at this server."); }
-if (path.matches(".*([*#+].*|/)")) { throw ApiException.invalid("'" + path + "' is not a topic or path", "Write a topic or a path like sensors/shop-17, without wildcards; it includes all paths below."); }
-LinkLimits.checkApplicationTopic(topicOf(path));
-}
+  private void requireLinkable(String path) {
+    if (path.contains(">")) {
+      throw ApiException.invalid(
+          "'" + path + "' is a mapping, which belongs in the settings of the other site",
+          "Name only the topic or path at this server.");
+    }
+    if (path.matches(".*([*#+].*|/)")) {
+      throw ApiException.invalid(
+          "'" + path + "' is not a topic or path",
+          "Write a topic or a path like sensors/shop-17, without wildcards; it includes all paths below.");
+    }
+    LinkLimits.checkApplicationTopic(topicOf(path));
+  }
 
   private static String topicOf(String path) {
     return path.split("/", 2)[0];
   }
 
   /** Returns whether the user exists. */
-private boolean checkUser(@Nullable String secret) {
+  private boolean checkUser(@Nullable String secret) {
     Users users = broker.authority().users();
     Optional<User> known = users.find(site);
     if (known.filter(SiteProvisioner::isOperator).isPresent()) {
@@ -90,31 +108,45 @@ private boolean checkUser(@Nullable String secret) {
           "User " + site + " is an operator, and must not be used for a site",
           "Give the site another name.");
     }
-if (known.isPresent()) { requireUnchanged(known.get(), secret); } else if (secret == null && broker.authority().enforced()) {
+    if (known.isPresent()) {
+      requireUnchanged(known.get(), secret);
+    } else if (secret == null && broker.authority().enforced()) {
       throw new ApiException(
           HttpStatus.BAD_REQUEST,
           "SECRET_REQUIRED",
           "The new site " + site + " needs a secret",
           "Add 'secret' to the request.");
     }
-    return known.isPresent(); }
+    return known.isPresent();
+  }
 
-/** An existing user keeps its secret, and an application's user does not become a site. */
-private void requireUnchanged(User user, @Nullable String secret) {
-if (!hasLinkGroup() && broker.authority().acls().find(site).isPresent()) {
-throw ApiException.conflict("USER_EXISTS", "User " + site + " has permissions, but does not belong to a site", "Give the site another name, or remove that user first."); }
-if (secret != null && !user.secret().is(secret)) {
-throw ApiException.conflict("USER_EXISTS", "User " + site + " exists with another secret", "Omit the secret to keep it, or change it with './mq user set " + site + " --secret-file FILE'."); }
-}
-
+  /** An existing user keeps its secret, and an application's user does not become a site. */
+  private void requireUnchanged(User user, @Nullable String secret) {
+    if (!hasLinkGroup() && broker.authority().acls().find(site).isPresent()) {
+      throw ApiException.conflict(
+          "USER_EXISTS",
+          "User " + site + " has permissions, but does not belong to a site",
+          "Give the site another name, or remove that user first.");
+    }
+    if (secret != null && !user.secret().is(secret)) {
+      throw ApiException.conflict(
+          "USER_EXISTS",
+          "User " + site + " exists with another secret",
+          "Omit the secret to keep it, or change it with './mq user set "
+              + site
+              + " --secret-file FILE'.");
+    }
+  }
 
   private static boolean isOperator(User user) {
     return user.type() == User.Type.SUPER || !user.roles().isEmpty();
   }
 
-  private boolean hasLinkGroup() { return acl().custom().stream().anyMatch(it -> it.resources().equals(groupResource())); }
+  private boolean hasLinkGroup() {
+    return acl().custom().stream().anyMatch(it -> it.resources().equals(groupResource()));
+  }
 
-private Acl acl() {
+  private Acl acl() {
     return broker
         .authority()
         .acls()
@@ -156,9 +188,7 @@ private Acl acl() {
    */
   boolean remove(boolean forget) {
     Users users = broker.authority().users();
-    boolean ownUser =
-        users.find(site).filter(it -> !isOperator(it)).isPresent()
-            && hasLinkGroup();
+    boolean ownUser = users.find(site).filter(it -> !isOperator(it)).isPresent() && hasLinkGroup();
     if (ownUser) {
       users.delete(site);
     }

@@ -1,6 +1,5 @@
 package io.escrowmq.server.rest.messages;
 
-import io.escrowmq.spi.storage.engine.HeapScaling;
 import io.escrowmq.server.rest.messages.TailController.OffsetJump;
 import io.escrowmq.server.rest.messages.TailController.TailPage;
 import io.escrowmq.spi.protocol.OffsetServices;
@@ -8,6 +7,7 @@ import io.escrowmq.spi.protocol.messages.Withheld;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.engine.HeapScaling;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;

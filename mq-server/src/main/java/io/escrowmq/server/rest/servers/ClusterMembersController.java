@@ -1,6 +1,5 @@
 package io.escrowmq.server.rest.servers;
 
-import org.jspecify.annotations.Nullable;
 import io.escrowmq.node.EscrowCluster;
 import io.escrowmq.server.NodeLifecycle;
 import io.escrowmq.server.rest.AnsweredBy;
@@ -12,6 +11,7 @@ import io.escrowmq.spi.storage.ShardReplicas.Replica;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.springframework.web.bind.annotation.DeleteMapping;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
@@ -65,9 +65,10 @@ record ClusterMembersController(NodeLifecycle lifecycle) {
 
   /**
    * A server to add as a member. {@code member} is the address at which the other members reach it.
- *
- * @param standby true to refuse a server that was not started as a standby
- */ record NewMember(String member, @Nullable Boolean standby) {}
+   *
+   * @param standby true to refuse a server that was not started as a standby
+   */
+  record NewMember(String member, @Nullable Boolean standby) {}
 
   /** Lists the members of the store. */
   @GetMapping
@@ -86,7 +87,11 @@ record ClusterMembersController(NodeLifecycle lifecycle) {
   @RequiresRole(Role.ADMIN)
   MembersView add(@RequestBody NewMember request) {
     EscrowCluster cluster = require();
-    if (Boolean.TRUE.equals(request.standby())) { cluster.members().addStandby(request.member()); } else { cluster.members().add(request.member()); }
+    if (Boolean.TRUE.equals(request.standby())) {
+      cluster.members().addStandby(request.member());
+    } else {
+      cluster.members().add(request.member());
+    }
     return view(cluster);
   }
 

@@ -20,7 +20,8 @@ record SegmentFactory(Disk disk, Path directory, SegmentAccess access) {
   private static final int ZERO_CHUNK_BYTES = 256 * 1024;
 
   /** Shared, because a buffer that lives as long as a paced creation is freed only by a full GC. */
-  private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(ZERO_CHUNK_BYTES).asReadOnlyBuffer();
+  private static final ByteBuffer ZEROS =
+      ByteBuffer.allocateDirect(ZERO_CHUNK_BYTES).asReadOnlyBuffer();
 
   /**
    * The bytes per sync while the segment is needed urgently, because a slow disk manages only a few

@@ -121,15 +121,20 @@ final class StandbyIT {
     }
   }
 
-  @Test void aServerThatWouldVoteIsNotAddedAsAStandby() throws IOException {
-Endpoint voter = ports.getFirst();
-try (TestServers servers = new TestServers(folder, 1)) {
-servers.start(voter, List.of(voter)); servers.write(); servers.start(standby, List.of(voter, standby));
-assertThatThrownBy(() -> servers.server(voter).members().addStandby(standby.toString())).hasMessageContaining("would get a vote");
-assertThat(servers.server(voter).members().addresses()).containsExactly(voter.toString());
-} }
+  @Test
+  void aServerThatWouldVoteIsNotAddedAsAStandby() throws IOException {
+    Endpoint voter = ports.getFirst();
+    try (TestServers servers = new TestServers(folder, 1)) {
+      servers.start(voter, List.of(voter));
+      servers.write();
+      servers.start(standby, List.of(voter, standby));
+      assertThatThrownBy(() -> servers.server(voter).members().addStandby(standby.toString()))
+          .hasMessageContaining("would get a vote");
+      assertThat(servers.server(voter).members().addresses()).containsExactly(voter.toString());
+    }
+  }
 
-@Test
+  @Test
   @Tag("campaign")
   void aStandbyFollowsNewLeadersSurvivesALostDiskAndCanBeRemoved() throws IOException {
     List<Endpoint> voters = ports.subList(0, 3);

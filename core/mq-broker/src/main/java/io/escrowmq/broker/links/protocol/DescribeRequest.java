@@ -1,9 +1,9 @@
 package io.escrowmq.broker.links.protocol;
 
-import java.util.Map;
 import io.escrowmq.codec.ByteReader;
 import io.escrowmq.codec.ByteWriter;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Requests a source's queues, compared with the incarnations and positions that the receiver has.
@@ -11,16 +11,21 @@ import java.util.List;
  * @param filters by topic, for the topics that have one
  */
 public record DescribeRequest(
-    List<String> topics, List<Incarnation> incarnations, List<LinkPosition> positions, Map<String, String> filters) {
+    List<String> topics,
+    List<Incarnation> incarnations,
+    List<LinkPosition> positions,
+    Map<String, String> filters) {
 
   public void write(ByteWriter out) {
-    out.texts(topics).list(incarnations, Incarnation::write).list(positions, LinkPosition::write); LinkCodec.writeOptional(filters, out, (it, to) -> to.text(it.getKey()).text(it.getValue()));
+    out.texts(topics).list(incarnations, Incarnation::write).list(positions, LinkPosition::write);
+    LinkCodec.writeOptional(filters, out, (it, to) -> to.text(it.getKey()).text(it.getValue()));
   }
 
   public static DescribeRequest read(ByteReader in) {
     return new DescribeRequest(
         LinkCodec.list(in, LinkLimits.MAX_QUEUES, LinkCodec::name),
         Incarnation.readAll(in),
-        LinkPosition.readAll(in), LinkCodec.readOptional(in, LinkCodec::name, ByteReader::text));
+        LinkPosition.readAll(in),
+        LinkCodec.readOptional(in, LinkCodec::name, ByteReader::text));
   }
 }

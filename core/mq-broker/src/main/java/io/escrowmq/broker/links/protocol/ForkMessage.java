@@ -3,6 +3,7 @@ package io.escrowmq.broker.links.protocol;
 import io.escrowmq.codec.ByteReader;
 import io.escrowmq.codec.ByteWriter;
 import io.escrowmq.spi.storage.Message;
+
 /**
  * Identifies a message that the receiver must have before its position goes back to a fork offset.
  *
@@ -10,14 +11,18 @@ import io.escrowmq.spi.storage.Message;
  */
 public record ForkMessage(String uniqueKey, int hash) {
 
-/** Matches no message. */
-public static final ForkMessage UNKNOWN = new ForkMessage("", 0);
+  /** Matches no message. */
+  public static final ForkMessage UNKNOWN = new ForkMessage("", 0);
 
-public static ForkMessage of(Message message) {
-return new ForkMessage(message.uniqueKey().orElse(""), MessageFingerprint.of(message).hash());
-}
+  public static ForkMessage of(Message message) {
+    return new ForkMessage(message.uniqueKey().orElse(""), MessageFingerprint.of(message).hash());
+  }
 
-void write(ByteWriter out) { out.text(uniqueKey).int32(hash); }
+  void write(ByteWriter out) {
+    out.text(uniqueKey).int32(hash);
+  }
 
-static ForkMessage read(ByteReader in) { return new ForkMessage(in.text(), in.int32()); }
+  static ForkMessage read(ByteReader in) {
+    return new ForkMessage(in.text(), in.int32());
+  }
 }

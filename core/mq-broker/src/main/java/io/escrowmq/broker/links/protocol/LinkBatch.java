@@ -1,6 +1,5 @@
 package io.escrowmq.broker.links.protocol;
 
-import java.util.Map;
 import io.escrowmq.codec.ByteReader;
 import io.escrowmq.codec.ByteWriter;
 import io.escrowmq.spi.storage.Message;
@@ -9,13 +8,15 @@ import io.escrowmq.spi.storage.batch.RecordBatch;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /**
  * The messages that cross a link in one request.
  *
  * @param hasMore whether the source had more messages than fit into the batch
- * @param compacted for each queue, the number of offsets without a record that may have had tombstones
+ * @param compacted for each queue, the number of offsets without a record that may have had
+ *     tombstones
  */
 public record LinkBatch(List<QueuePart> parts, boolean hasMore, Map<QueueId, Long> compacted) {
 
@@ -81,16 +82,22 @@ public record LinkBatch(List<QueuePart> parts, boolean hasMore, Map<QueueId, Lon
     require(messages <= LinkLimits.MAX_BATCH_MESSAGES, "there are too many messages");
   }
 
-  public LinkBatch(List<QueuePart> parts, boolean hasMore) { this(parts, hasMore, Map.of()); }
+  public LinkBatch(List<QueuePart> parts, boolean hasMore) {
+    this(parts, hasMore, Map.of());
+  }
 
-public void write(ByteWriter out) {
-    out.list(parts, QueuePart::write).flag(hasMore); LinkCodec.writeOptional(compacted, out, (it, to) -> LinkCodec.write(it.getKey(), to).number(it.getValue()));
+  public void write(ByteWriter out) {
+    out.list(parts, QueuePart::write).flag(hasMore);
+    LinkCodec.writeOptional(
+        compacted, out, (it, to) -> LinkCodec.write(it.getKey(), to).number(it.getValue()));
   }
 
   /** Reads a batch, and verifies its offsets and checksums. */
   public static LinkBatch read(ByteReader in) {
     return new LinkBatch(
-        LinkCodec.list(in, LinkLimits.MAX_BATCH_QUEUES, QueuePart::read), in.flag(), LinkCodec.readOptional(in, LinkCodec::queue, LinkCodec::offset));
+        LinkCodec.list(in, LinkLimits.MAX_BATCH_QUEUES, QueuePart::read),
+        in.flag(),
+        LinkCodec.readOptional(in, LinkCodec::queue, LinkCodec::offset));
   }
 
   private static void writeRecord(Message record, ByteWriter out) {

@@ -1,8 +1,5 @@
 package io.escrowmq.broker.links.protocol;
 
-import java.util.function.BiConsumer;
-import java.util.HashMap;
-import java.util.Map;
 import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.codec.ByteReader;
 import io.escrowmq.codec.ByteWriter;
@@ -12,7 +9,10 @@ import io.escrowmq.spi.storage.QueueId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -78,17 +78,24 @@ public final class LinkCodec {
   }
 
   /** Writes a map as the last field of a body. An empty map takes no bytes. */
-static <K, V> void writeOptional(Map<K, V> map, ByteWriter out, BiConsumer<Map.Entry<K, V>, ByteWriter> entry) {
-if (!map.isEmpty()) { out.list(map.entrySet(), entry); } }
+  static <K, V> void writeOptional(
+      Map<K, V> map, ByteWriter out, BiConsumer<Map.Entry<K, V>, ByteWriter> entry) {
+    if (!map.isEmpty()) {
+      out.list(map.entrySet(), entry);
+    }
+  }
 
-/** Reads the result of {@link #writeOptional}. */
-static <K, V> Map<K, V> readOptional(ByteReader in, Function<ByteReader, K> key, Function<ByteReader, V> value) {
-Map<K, V> map = new HashMap<>();
-for (int left = in.hasMore() ? in.between(0, LinkLimits.MAX_QUEUES) : 0; left > 0; left--) { map.put(key.apply(in), value.apply(in)); }
-return map;
-}
+  /** Reads the result of {@link #writeOptional}. */
+  static <K, V> Map<K, V> readOptional(
+      ByteReader in, Function<ByteReader, K> key, Function<ByteReader, V> value) {
+    Map<K, V> map = new HashMap<>();
+    for (int left = in.hasMore() ? in.between(0, LinkLimits.MAX_QUEUES) : 0; left > 0; left--) {
+      map.put(key.apply(in), value.apply(in));
+    }
+    return map;
+  }
 
-static <T> T oneOf(ByteReader in, T[] values) {
+  static <T> T oneOf(ByteReader in, T[] values) {
     return values[in.between(0, values.length - 1)];
   }
 

@@ -1,10 +1,10 @@
 package io.escrowmq.broker.links.protocol;
 
-import io.escrowmq.spi.protocol.messages.MessageOrigin;
 import io.escrowmq.broker.settings.TopicNames;
-import io.escrowmq.spi.protocol.sagas.SagaDesk;
-import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.ErrorCode;
+import io.escrowmq.spi.protocol.messages.MessageOrigin;
+import io.escrowmq.spi.protocol.sagas.SagaDesk;
 import java.util.regex.Pattern;
 
 /** The limits of links, and the rule for site names. */
@@ -50,11 +50,20 @@ public final class LinkLimits {
   }
 
   /** Rejects the names of system, retry and dead-letter topics. */
-public static void checkApplicationTopic(String topic) {
-if (TopicNames.isReserved(topic) || topic.startsWith("EMQ_SYS_") || topic.equals(SagaDesk.TOPIC) || topic.equals(TopicNames.TRACE) || MessageOrigin.holdsFailed(topic)) {
-throw new BrokerException(ErrorCode.INVALID_PARAMETER, "the topic " + topic + " belongs to the system or to a consumer group", "Link only application topics."); } }
+  public static void checkApplicationTopic(String topic) {
+    if (TopicNames.isReserved(topic)
+        || topic.startsWith("EMQ_SYS_")
+        || topic.equals(SagaDesk.TOPIC)
+        || topic.equals(TopicNames.TRACE)
+        || MessageOrigin.holdsFailed(topic)) {
+      throw new BrokerException(
+          ErrorCode.INVALID_PARAMETER,
+          "the topic " + topic + " belongs to the system or to a consumer group",
+          "Link only application topics.");
+    }
+  }
 
-/** Shortens a text and replaces its control characters, for logs and reports. */
+  /** Shortens a text and replaces its control characters, for logs and reports. */
   public static String printable(String text) {
     StringBuilder result = new StringBuilder();
     text.codePoints()

@@ -94,11 +94,14 @@ public record LinkPosition(
   }
 
   /** Counts messages that the source had deleted within a copied range. */
-public LinkPosition withMissed(long messages, long nowMs) {
-return messages == 0 ? this : new LinkPosition(source, target, next, last, state, reason, resumeFromMs, missed + messages, nowMs);
-}
+  public LinkPosition withMissed(long messages, long nowMs) {
+    return messages == 0
+        ? this
+        : new LinkPosition(
+            source, target, next, last, state, reason, resumeFromMs, missed + messages, nowMs);
+  }
 
-public void write(ByteWriter out) {
+  public void write(ByteWriter out) {
     target.write(LinkCodec.write(source, out));
     last.write(out.number(next));
     out.number(LinkCodec.indexOf(state, State.values()))

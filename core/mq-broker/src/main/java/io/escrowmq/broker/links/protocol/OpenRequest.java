@@ -19,13 +19,16 @@ public record OpenRequest(
 
   public void write(ByteWriter out) {
     source.writeRequired(out.text(sourceBroker).int64(sessionId));
-    out.list(targets.entrySet(), (it, to) -> it.getValue().write(LinkCodec.write(it.getKey(), to))); source.writeOptional(out);
+    out.list(targets.entrySet(), (it, to) -> it.getValue().write(LinkCodec.write(it.getKey(), to)));
+    source.writeOptional(out);
   }
 
   public static OpenRequest read(ByteReader in) {
-    String sourceBroker = LinkCodec.name(in); long sessionId = in.int64(); SourceDescription source = SourceDescription.readRequired(in);
-Map<QueueId, LinkPosition.Target> targets = readTargets(in);
-return new OpenRequest(sourceBroker, sessionId, source.withOptional(in), targets);
+    String sourceBroker = LinkCodec.name(in);
+    long sessionId = in.int64();
+    SourceDescription source = SourceDescription.readRequired(in);
+    Map<QueueId, LinkPosition.Target> targets = readTargets(in);
+    return new OpenRequest(sourceBroker, sessionId, source.withOptional(in), targets);
   }
 
   private static Map<QueueId, LinkPosition.Target> readTargets(ByteReader in) {

@@ -16,7 +16,10 @@ import java.util.TreeMap;
  * @param forkMessages for the queues whose position is beyond the fork offset
  */
 public record SourceDescription(
-    List<Incarnation> incarnations, List<SourceQueue> queues, Map<String, String> refusals, Map<QueueId, ForkMessage> forkMessages) {
+    List<Incarnation> incarnations,
+    List<SourceQueue> queues,
+    Map<String, String> refusals,
+    Map<QueueId, ForkMessage> forkMessages) {
 
   /** The result of comparing a position's fingerprint. The order is part of the wire format. */
   public enum Comparison {
@@ -60,22 +63,36 @@ public record SourceDescription(
     }
   }
 
-  public void write(ByteWriter out) { writeRequired(out); writeOptional(out); }
+  public void write(ByteWriter out) {
+    writeRequired(out);
+    writeOptional(out);
+  }
 
-/** The optional field ends a body, so an {@link OpenRequest} has its own fields before it. */
-void writeOptional(ByteWriter out) { LinkCodec.writeOptional(forkMessages, out, (it, to) -> it.getValue().write(LinkCodec.write(it.getKey(), to))); }
+  /** The optional field ends a body, so an {@link OpenRequest} has its own fields before it. */
+  void writeOptional(ByteWriter out) {
+    LinkCodec.writeOptional(
+        forkMessages, out, (it, to) -> it.getValue().write(LinkCodec.write(it.getKey(), to)));
+  }
 
-void writeRequired(ByteWriter out) {
+  void writeRequired(ByteWriter out) {
     out.list(incarnations, Incarnation::write)
         .list(queues, SourceQueue::write)
         .list(refusals.entrySet(), (it, to) -> to.text(it.getKey()).text(it.getValue()));
   }
 
-  public static SourceDescription read(ByteReader in) { return readRequired(in).withOptional(in); }
+  public static SourceDescription read(ByteReader in) {
+    return readRequired(in).withOptional(in);
+  }
 
-SourceDescription withOptional(ByteReader in) { return new SourceDescription(incarnations, queues, refusals, LinkCodec.readOptional(in, LinkCodec::queue, ForkMessage::read)); }
+  SourceDescription withOptional(ByteReader in) {
+    return new SourceDescription(
+        incarnations,
+        queues,
+        refusals,
+        LinkCodec.readOptional(in, LinkCodec::queue, ForkMessage::read));
+  }
 
-static SourceDescription readRequired(ByteReader in) {
+  static SourceDescription readRequired(ByteReader in) {
     List<Incarnation> incarnations = Incarnation.readAll(in);
     List<SourceQueue> queues = LinkCodec.list(in, LinkLimits.MAX_QUEUES, SourceQueue::read);
     Map<String, String> refusals = new TreeMap<>();

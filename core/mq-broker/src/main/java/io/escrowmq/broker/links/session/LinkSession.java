@@ -59,7 +59,10 @@ public final class LinkSession {
                 new DescribeRequest(
                     route.topics().stream().map(TopicMapping::source).toList(),
                     known.incarnations(),
-                    known.positions(), route.topics().stream().filter(it -> !it.filter().isEmpty()).collect(Collectors.toMap(TopicMapping::source, TopicMapping::filter))));
+                    known.positions(),
+                    route.topics().stream()
+                        .filter(it -> !it.filter().isEmpty())
+                        .collect(Collectors.toMap(TopicMapping::source, TopicMapping::filter))));
     TargetAssigner assigner = new TargetAssigner(route, known);
     Map<QueueId, LinkPosition.Target> targets =
         assigner.assign(source.queues().stream().map(SourceDescription.SourceQueue::id).toList());

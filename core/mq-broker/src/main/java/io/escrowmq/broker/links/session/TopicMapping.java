@@ -59,7 +59,7 @@ public record TopicMapping(String source, String target, String tagPrefix, Strin
   /** Returns a mapping with a filter. Throws a {@code BrokerException} if the filter is invalid. */
   public TopicMapping withFilter(String expression) {
     LinkFilters.rejectTagPatterns(expression);
-MessageFilter _ = new FilterCompiler().of(LinkFilters.subscription(source, expression));
+    MessageFilter _ = new FilterCompiler().of(LinkFilters.subscription(source, expression));
     return new TopicMapping(source, target, tagPrefix, expression);
   }
 }

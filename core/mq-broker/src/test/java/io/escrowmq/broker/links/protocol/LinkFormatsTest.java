@@ -73,7 +73,8 @@ final class LinkFormatsTest {
             List.of(
                 new SourceDescription.SourceQueue(
                     QUEUE, new QueueBounds(1, 2), -1, SourceDescription.Comparison.UNAVAILABLE, 1)),
-            Map.of("u", "r"), Map.of());
+            Map.of("u", "r"),
+            Map.of());
     assertFormat(
         new OpenRequest("b", 7, source, Map.of(QUEUE, TARGET)),
         OpenRequest::write,
@@ -105,11 +106,30 @@ final class LinkFormatsTest {
         .isEqualTo("020A000262020274");
   }
 
-@Test void optionalFields() {
-SourceDescription source = new SourceDescription(INCARNATIONS, List.of(), Map.of(), Map.of(QUEUE, new ForkMessage("k", 9)));
-assertFormat(source, SourceDescription::write, SourceDescription::read, "02 02 0000000000000002 06 00 00 02 027402 026b 00000009");
-assertFormat(new OpenRequest("b", 7, source, Map.of()), OpenRequest::write, OpenRequest::read, "0262 0000000000000007 02 02 0000000000000002 06 00 00 00 02 027402 026b 00000009");
-assertFormat(new DescribeRequest(List.of("t"), List.of(), List.of(), Map.of("t", "f")), DescribeRequest::write, DescribeRequest::read, "02 0274 00 00 02 0274 0266");
-assertFormat(new LinkBatch(List.of(), false, Map.of(QUEUE, 3L)), LinkBatch::write, LinkBatch::read, "00 00 02 027402 06");
-}
+  @Test
+  void optionalFields() {
+    SourceDescription source =
+        new SourceDescription(
+            INCARNATIONS, List.of(), Map.of(), Map.of(QUEUE, new ForkMessage("k", 9)));
+    assertFormat(
+        source,
+        SourceDescription::write,
+        SourceDescription::read,
+        "02 02 0000000000000002 06 00 00 02 027402 026b 00000009");
+    assertFormat(
+        new OpenRequest("b", 7, source, Map.of()),
+        OpenRequest::write,
+        OpenRequest::read,
+        "0262 0000000000000007 02 02 0000000000000002 06 00 00 00 02 027402 026b 00000009");
+    assertFormat(
+        new DescribeRequest(List.of("t"), List.of(), List.of(), Map.of("t", "f")),
+        DescribeRequest::write,
+        DescribeRequest::read,
+        "02 0274 00 00 02 0274 0266");
+    assertFormat(
+        new LinkBatch(List.of(), false, Map.of(QUEUE, 3L)),
+        LinkBatch::write,
+        LinkBatch::read,
+        "00 00 02 027402 06");
+  }
 }
