@@ -340,7 +340,7 @@ public final class TopicManager implements TopicServices {
       throw new BrokerException(
           ErrorCode.NO_PERMISSION,
           "topic " + topic.name() + " does not accept messages",
-          "Add write permission (2) to the topic's configuration, or send to another topic.");
+          "Add write permission (2) to the topic's configuration, or send to another topic. If a link copies the topic from RocketMQ, use './mq link release' instead.");
     }
   }
 

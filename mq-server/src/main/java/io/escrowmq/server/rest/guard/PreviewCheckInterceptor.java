@@ -4,6 +4,7 @@ import io.escrowmq.server.rest.ApiException;
 import jakarta.servlet.DispatcherType;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
+import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.MethodParameter;
@@ -15,12 +16,13 @@ import org.springframework.web.servlet.config.annotation.InterceptorRegistry;
 import org.springframework.web.servlet.config.annotation.WebMvcConfigurer;
 
 /**
- * Rejects the query parameter {@code preview} on a route that would ignore it and make the change.
+ * Rejects the query parameters {@code preview} and {@code expected} on a route that would ignore
+ * them and make the change.
  */
 @Component
 record PreviewCheckInterceptor() implements HandlerInterceptor, WebMvcConfigurer {
 
-  private static final String PREVIEW = "preview";
+  private static final List<String> SAFEGUARDS = List.of("preview", "expected");
 
   @Override
   public void addInterceptors(InterceptorRegistry registry) {
@@ -33,29 +35,31 @@ record PreviewCheckInterceptor() implements HandlerInterceptor, WebMvcConfigurer
       HttpServletRequest request, HttpServletResponse response, Object handler) {
     if (request.getDispatcherType() == DispatcherType.REQUEST
         && !request.getMethod().equals("GET")
-        && asksForPreview(request.getQueryString())
-        && handler instanceof HandlerMethod method
-        && Stream.of(method.getMethodParameters())
-            .noneMatch(PreviewCheckInterceptor::bindsPreview)) {
-      throw ApiException.invalid(
-          "This route has no query parameter 'preview'; nothing was changed",
-          "Some routes take 'preview' in the body, and the others have no preview: see GET /api/v1/openapi.json.");
+        && handler instanceof HandlerMethod method) {
+      for (String name : SAFEGUARDS) {
+        if (isRequested(request.getQueryString(), name)
+            && Stream.of(method.getMethodParameters()).noneMatch(it -> binds(it, name))) {
+          throw ApiException.invalid(
+              "This route has no query parameter '" + name + "'; nothing was changed",
+              "Some routes take it in the body, and the others have no preview: see GET /api/v1/openapi.json.");
+        }
+      }
     }
     return true;
   }
 
   /** Reads the query string, because {@code getParameter} would consume a form-encoded body. */
-  private static boolean asksForPreview(@Nullable String query) {
+  private static boolean isRequested(@Nullable String query, String name) {
     return query != null
         && Stream.of(query.split("&", -1))
-            .anyMatch(it -> it.split("=", 2)[0].equals(PREVIEW) && !it.equals(PREVIEW + "=false"));
+            .anyMatch(it -> it.split("=", 2)[0].equals(name) && !it.equals(name + "=false"));
   }
 
-  private static boolean bindsPreview(MethodParameter parameter) {
+  private static boolean binds(MethodParameter parameter, String name) {
     Class<?> type = parameter.getParameterType();
-    return parameter.getParameter().getName().equals(PREVIEW)
+    return parameter.getParameter().getName().equals(name)
         || (!parameter.hasParameterAnnotation(RequestBody.class)
             && type.isRecord()
-            && Stream.of(type.getRecordComponents()).anyMatch(it -> it.getName().equals(PREVIEW)));
+            && Stream.of(type.getRecordComponents()).anyMatch(it -> it.getName().equals(name)));
   }
 }
