@@ -26,10 +26,23 @@
   </properties>
 
   <dependencies>
-    <!-- Only for the build order: the tests start mq-server.jar as a child process and never see its classes. -->
+    <!-- Only for the build order: the tests start mq-server.jar and its SQL worker as child processes and never see their classes. -->
     <dependency>
       <groupId>io.escrowmq</groupId>
       <artifactId>mq-server</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.escrowmq</groupId>
+      <artifactId>job-worker</artifactId>
       <version>${project.version}</version>
       <type>pom</type>
       <exclusions>

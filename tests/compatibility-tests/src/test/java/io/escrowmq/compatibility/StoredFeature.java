@@ -41,6 +41,7 @@ interface StoredFeature {
         new StoredSagas(door),
         new StoredBatch(door),
         new StoredDevices(server, door),
-        new StoredStreams(server, door));
+        new StoredStreams(server, door),
+        new StoredJobs(server, door));
   }
 }
