@@ -41,7 +41,7 @@ public final class Bench {
         saga     three-step sagas on PostgreSQL, compared with Seata, whose server listens on all addresses during the run;
                  then a restart with many open sagas (--turns 0 measures only the restart)
         streams  the streams library, then Kafka Streams, exactly once: events per second, latency, and the time to the first result after a kill
-        sql      the same SQL queries here and on Flink with Kafka, exactly once: events per second, and the latency of a filter
+        sql      the same SQL queries here and on Flink with Kafka, exactly once: events per second, and latency
         archive  sends with and without an archive, uploads, and reads with 20 ms to the bucket; needs SeaweedFS (weed); takes --turns and --seconds
         soak     the jdbc engine for --minutes N while a session stays idle in a transaction, figures per minute
         growth   how time, CPU and memory of the server scale with the number of topics, groups and messages; exits with 1 if a cost grows too fast
@@ -90,7 +90,8 @@ public final class Bench {
         --set 'K=V K=V'      settings of the EscrowMQ server; --kafka-set: of Kafka Streams; --kafka-broker-set: of its broker
 
       sql has the options of streams, with these differences:
-        --what PARTS         backlog, latency (always of the filter)
+        --what PARTS         backlog, latency (from the event that completes a result)
+        --rate N             default 10000, at which event time advances like the clock
         --topology NAMES     filter, window, join, pattern
         --side NAMES         escrowmq, flink
         --events N           default 5000000, so that the wait for Flink's last checkpoint is a small part of a pass

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 
 /** The EscrowMQ side of the comparison: a server and the light client. */
@@ -32,6 +33,9 @@ final class EscrowContender implements Contender {
   private final List<String> settings = new ArrayList<>();
   private final ServerProcess server;
   private final EscrowClient client;
+
+  /** Makes a sender wait, like Kafka's producer, before the client would refuse a message. */
+  private final Semaphore sendPermits = new Semaphore(8_000);
 
   /** Caches window start times by their text in a key, which is slow to parse. */
   private final Map<String, Long> windowStarts = new ConcurrentHashMap<>();
@@ -125,10 +129,12 @@ final class EscrowContender implements Contender {
 
   @Override
   public void send(String topic, Message message, Consumer<Throwable> failed) {
+    sendPermits.acquireUninterruptibly();
     var _ =
         client
             .sendAsync(outgoing(topic, message))
             .whenComplete((_, failure) -> {
+              sendPermits.release();
               if (failure != null) {
                 failed.accept(failure);
               }

@@ -12,7 +12,10 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntConsumer;
+import java.util.function.IntPredicate;
 import java.util.function.LongConsumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +32,7 @@ final class ResultVerifier implements Results {
   private final int[] seen;
   private final int[] feeHashes;
   private final Map<Integer, Queue<Awaited>> awaited = new HashMap<>();
+  private IntConsumer feeListener = _ -> {};
   private long missing;
   private long results;
   private @Nullable Throwable failure;
@@ -89,6 +93,16 @@ final class ResultVerifier implements Results {
     return payment.costsFee() ? addFee(payment.fee()) : -1;
   }
 
+  /** Passes the id of each later fee to the listener. */
+  synchronized void onFee(IntConsumer listener) {
+    feeListener = listener;
+  }
+
+  /** Returns the number of expected fees whose ids pass a test. */
+  synchronized long countFees(IntPredicate ids) {
+    return IntStream.range(0, expected.length).filter(id -> expected[id] > 0).filter(ids).count();
+  }
+
   private int addFee(Payment.Fee fee) {
     feeHashes[(int) fee.id()] = Arrays.hashCode(fee.json());
     return addTo((int) fee.id());
@@ -118,6 +132,8 @@ final class ResultVerifier implements Results {
       reportWrongResult("a fee matches no payment: " + new String(json, UTF_8));
     } else if (!raise(id, 1)) {
       reportWrongResult("a fee was received twice: " + new String(json, UTF_8));
+    } else {
+      feeListener.accept(id);
     }
   }
 

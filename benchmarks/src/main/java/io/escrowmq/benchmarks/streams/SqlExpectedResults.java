@@ -18,6 +18,9 @@ final class SqlExpectedResults {
   /** Enough keys to reach every queue. */
   private static final int CLOSING_EVENTS = 2_000;
 
+  /** The events in a second of event time, which is the delay of the watermark. */
+  static final int EVENTS_PER_SECOND = 1_000 * PaymentGenerator.EVENTS_PER_MS;
+
   private SqlExpectedResults() {}
 
   /** Returns events that move the watermark past a backlog, and have no results of their own. */
@@ -28,6 +31,19 @@ final class SqlExpectedResults {
             new Contender.Message(
                 "end-" + i, new Payment(2L * (events + i), "end-" + i, "", 0, atMs)))
         .toList();
+  }
+
+  /**
+   * Returns the number of the event that completes a result. For a window or a pattern, that event
+   * moves the watermark past the result.
+   */
+  static int completingEvent(Job.Shape shape, int resultId) {
+    int window = (int) Job.WINDOW.toMillis() * PaymentGenerator.EVENTS_PER_MS;
+    return switch (shape) {
+      case WINDOW -> (resultId / window + 1) * window + EVENTS_PER_SECOND;
+      case PATTERN -> resultId + EVENTS_PER_SECOND;
+      default -> resultId;
+    };
   }
 
   static void forEach(

@@ -72,7 +72,7 @@ public final class StreamsBenchmark {
             new PaymentGenerator(atLeast(1, "keys", 10_000), first.toEpochMilli(), rekey),
             atLeast(100, "events", sql ? 5_000_000 : 2_000_000),
             atLeast(1, "state-keys", 1_000_000),
-            atLeast(1, "rate", 1_000),
+            atLeast(1, "rate", sql ? SqlExpectedResults.EVENTS_PER_SECOND : 1_000),
             Duration.ofSeconds(atLeast(0, "warm-seconds", 8)),
             Duration.ofSeconds(atLeast(1, "seconds", 16)));
   }
@@ -180,7 +180,12 @@ public final class StreamsBenchmark {
     }
     for (String topology : parts.contains("latency") ? pacedTopologies() : List.<String>of()) {
       for (Side side : all) {
-        recordFigures(side, "latency, " + topology, side.measurements().latency(shape(topology)));
+        recordFigures(
+            side,
+            "latency, " + topology,
+            sql
+                ? side.measurements().sqlLatency(shape(topology))
+                : side.measurements().latency(shape(topology)));
       }
     }
     for (Side side : parts.contains("kill") ? all : List.<Side>of()) {
@@ -213,11 +218,7 @@ public final class StreamsBenchmark {
   }
 
   private List<String> pacedTopologies() {
-    if (sql) {
-      // The results of the other queries wait for the watermark.
-      return List.of("filter");
-    }
-    return setup.options().containsKey("topology") ? topologies : List.of("count");
+    return sql || setup.options().containsKey("topology") ? topologies : List.of("count");
   }
 
   private static Job.Shape shape(String topology) {

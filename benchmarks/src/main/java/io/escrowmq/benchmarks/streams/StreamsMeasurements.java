@@ -27,6 +27,8 @@ final class StreamsMeasurements {
    */
   private static final int MAX_WARM_UP_EVENTS = 200_000;
 
+  private static final int MAX_SQL_WARM_UP_EVENTS = 1_000_000;
+
   private static final int SECONDS_BEFORE_KILL = 2;
 
   /**
@@ -223,13 +225,61 @@ final class StreamsMeasurements {
         pacedSender.send(readNanos -> nanos.recordValue(readNanos - dueNanos));
       }
       awaitAll(resultVerifier, application);
-      List<Figure> figures = new ArrayList<>();
-      figures.add(new Figure("p50 ms", nanos.getValueAtPercentile(50) / 1e6));
-      figures.add(new Figure("p99 ms", nanos.getValueAtPercentile(99) / 1e6));
+      List<Figure> figures = new ArrayList<>(percentiles(nanos));
       figures.addAll(TimeUsage.ZERO.plus(before, spent(application)).perEvent(measured));
       finish(resultVerifier, application);
       return figures;
     }
+  }
+
+  /** Like {@link #latency}, from the event that completes each result of an SQL query. */
+  List<Figure> sqlLatency(Job.Shape shape) throws Exception {
+    int backlog = Math.min(sizes.events(), MAX_SQL_WARM_UP_EVENTS);
+    int from = backlog + eventsIn(sizes.warming().dividedBy(2));
+    int to = from + eventsIn(sizes.length());
+    // A watermark needs a later event in every queue.
+    int total = to + SqlExpectedResults.EVENTS_PER_SECOND / 2;
+    Job job = job("paced-" + jobs, shape, Job.Part.LATENCY);
+    fill(job.input(), sizes.paymentGenerator(), backlog);
+    ResultVerifier verifier =
+        new ResultVerifier(sizes.paymentGenerator(), shape, total).expectFirst(total);
+    Histogram nanos = new SynchronizedHistogram(3);
+    try (ApplicationProcess application = launch();
+        AutoCloseable _ = side.read(job, verifier)) {
+      application.start(job);
+      awaitAllBut(
+          verifier.countFees(
+              id -> SqlExpectedResults.completingEvent(shape, id) >= backlog - SEND_BATCH_SIZE),
+          verifier,
+          application);
+      awaitIdle(application);
+      PacedSender sender = new PacedSender(job, sizes.paymentGenerator(), verifier, backlog);
+      verifier.onFee(id -> {
+        int event = SqlExpectedResults.completingEvent(shape, id);
+        if (event >= from && event < to) {
+          nanos.recordValue(Math.max(0, System.nanoTime() - sender.dueNanos(event)));
+        }
+      });
+      IntStream.range(backlog, total).forEach(_ -> sender.sendExpected());
+      awaitAllBut(
+          verifier.countFees(id -> SqlExpectedResults.completingEvent(shape, id) >= to),
+          verifier,
+          application);
+      finish(verifier, application);
+    }
+    if (nanos.getTotalCount() == 0) {
+      throw new IllegalStateException(
+          "no result of "
+              + job.name()
+              + " was due during the measurement; raise --seconds or --rate");
+    }
+    return percentiles(nanos);
+  }
+
+  private static List<Figure> percentiles(Histogram nanos) {
+    return List.of(
+        new Figure("p50 ms", nanos.getValueAtPercentile(50) / 1e6),
+        new Figure("p99 ms", nanos.getValueAtPercentile(99) / 1e6));
   }
 
   /**
@@ -292,15 +342,25 @@ final class StreamsMeasurements {
 
     /** Returns the due time of the next event. */
     long dueNanos() {
-      return beginNanos + sent * 1_000_000_000L / sizes.rate();
+      return dueNanos(first + sent);
+    }
+
+    long dueNanos(int number) {
+      return beginNanos + (number - first) * 1_000_000_000L / sizes.rate();
     }
 
     void send(LongConsumer readAtNanos) {
+      resultVerifier.expect(first + sent, readAtNanos);
+      sendExpected();
+    }
+
+    /** Sends the next event, which the verifier already expects. */
+    void sendExpected() {
       while (dueNanos() - System.nanoTime() > 0) {
         LockSupport.parkNanos(dueNanos() - System.nanoTime());
       }
       int number = first + sent++;
-      resultVerifier.expect(number, readAtNanos);
+
       side.send(job.input(), paymentGenerator.message(number), resultVerifier::failed);
     }
   }
@@ -333,10 +393,16 @@ final class StreamsMeasurements {
 
   private static void awaitAll(ResultVerifier resultVerifier, ApplicationProcess application)
       throws InterruptedException {
+    awaitAllBut(0, resultVerifier, application);
+  }
+
+  private static void awaitAllBut(
+      long later, ResultVerifier resultVerifier, ApplicationProcess application)
+      throws InterruptedException {
     long progressNanos = System.nanoTime();
     long before = Long.MAX_VALUE;
     for (long missing = resultVerifier.await(POLL_INTERVAL);
-        missing > 0;
+        missing > later;
         missing = resultVerifier.await(POLL_INTERVAL)) {
       if (missing < before) {
         before = missing;
