@@ -392,7 +392,7 @@
 
 # Keys and values that one stream application may keep on one broker. Beyond it, its commits are refused and its events wait; others are not affected.
 #escrowmq.streams.max-state-size: 2GB
-# The same in rows: one for each key, open window, kept event and timer.
+# The same in rows: up to one for each key, open window, kept event and timer.
 #escrowmq.streams.max-state-rows: 20000000
 # How many stream applications a broker keeps.
 #escrowmq.streams.max-applications: 100

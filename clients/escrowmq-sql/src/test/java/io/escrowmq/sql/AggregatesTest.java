@@ -27,6 +27,16 @@ class AggregatesTest {
   }
 
   @Test
+  void textsWithHalfOfASurrogatePairEqualTheirStoredForm() {
+    ScriptRun run =
+        run(
+            "INSERT INTO o (n) SELECT COUNT(DISTINCT k)" + TUMBLE + BY_KEY.replace("k,", ""),
+            "'\\ud83d' 1 1",
+            "'\\ud83d' 1 2");
+    assertThat(run.closeWindows().read("o")).containsExactly("{'n':1}");
+  }
+
+  @Test
   void aWindowGivesOneRowWhenItCloses() {
     ScriptRun run =
         run(

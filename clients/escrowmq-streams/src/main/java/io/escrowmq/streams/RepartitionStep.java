@@ -111,7 +111,9 @@ final class RepartitionStep<V> {
     context.repartition(
         name,
         new StateKey(key == null ? NULL_KEY : key),
-        values instanceof LosslessFormat ? value : encoded(value, input));
+        values instanceof LosslessFormat format && format.preserves(value)
+            ? value
+            : encoded(value, input));
   }
 
   private Encoded encoded(V value, byte @Nullable [] input) {

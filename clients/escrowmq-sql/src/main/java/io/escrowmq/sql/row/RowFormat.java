@@ -52,6 +52,25 @@ public final class RowFormat implements Format<Row>, LosslessFormat {
     return readRow(new ByteReader(bytes).version(VERSION));
   }
 
+  /** UTF-8 cannot encode half of a surrogate pair. Arrays and maps are not examined. */
+  @Override
+  public boolean preserves(Object value) {
+    boolean preserved = true;
+    if (value instanceof String text) {
+      for (int i = 0; i < text.length(); i++) {
+        preserved &= !Character.isSurrogate(text.charAt(i));
+      }
+    } else if (value instanceof Row row) {
+      for (int i = 0; i < row.size(); i++) {
+        Object column = row.get(i);
+        preserved &= column == null || preserves(column);
+      }
+    } else {
+      preserved = value instanceof Number || value instanceof Boolean;
+    }
+    return preserved;
+  }
+
   private static ByteWriter writeRow(Row row, ByteWriter out) {
     out.number(row.size());
     for (int i = 0; i < row.size(); i++) {

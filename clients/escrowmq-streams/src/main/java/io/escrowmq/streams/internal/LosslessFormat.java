@@ -1,7 +1,10 @@
 package io.escrowmq.streams.internal;
 
 /**
- * Marks a format of immutable values that are equal after encoding and decoding. An event that is
- * repartitioned in memory then skips both.
+ * A format of immutable values. An event that the format preserves is repartitioned in memory
+ * without encoding.
  */
-public interface LosslessFormat {}
+public interface LosslessFormat {
+  /** Whether the value is known to be equal after encoding and decoding. */
+  boolean preserves(Object value);
+}

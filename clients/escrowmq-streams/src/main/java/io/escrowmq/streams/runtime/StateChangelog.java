@@ -10,6 +10,7 @@ import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,7 +43,7 @@ final class StateChangelog {
   /** One row of the changelog. */
   static final class Segment {
     private final long number;
-    private final List<KeyState> keys = new ArrayList<>();
+    private final List<StateKey> keys = new ArrayList<>();
     private long writtenIn = -1;
     private int sizeBytes;
 
@@ -53,8 +54,13 @@ final class StateChangelog {
       this.number = number;
     }
 
-    private List<KeyState> live() {
-      return liveKeys == 0 ? List.of() : keys.stream().filter(it -> it.segment == this).toList();
+    private List<KeyState> live(StorePartition part) {
+      return liveKeys == 0
+          ? List.of()
+          : keys.stream()
+              .flatMap(key -> Stream.ofNullable(part.find(key)))
+              .filter(it -> it.segment == this)
+              .toList();
     }
   }
 
@@ -91,7 +97,7 @@ final class StateChangelog {
   /** Offers the timers of all keys to the timer cache, because these timers have no rows. */
   void offerTimers() {
     for (Segment segment : segments) {
-      segment.live().forEach(it -> part.timerCache.move(it.key, StateStore.NEVER, it.dueMs));
+      segment.live(part).forEach(it -> part.timerCache.move(it.key, StateStore.NEVER, it.dueMs));
     }
   }
 
@@ -146,7 +152,7 @@ final class StateChangelog {
     state.segment = segment;
     if (segment != null) {
       segment.liveKeys++;
-      segment.keys.add(state);
+      segment.keys.add(state.key);
     }
   }
 
@@ -171,7 +177,7 @@ final class StateChangelog {
     // A commit may change a row only once.
     while (needsTruncation() && segments.element().writtenIn != rows.batchNumber) {
       Segment oldest = segments.element();
-      List<KeyState> live = oldest.live();
+      List<KeyState> live = oldest.live(part);
       List<Commit.Change> changes = new ArrayList<>();
       changes.add(CommitRows.deletion(rowKey(oldest), oldest.sizeBytes));
       live.forEach(state -> changes.addAll(CommitRows.rowsOf(part, state)));

@@ -115,7 +115,13 @@ final class StateChanges {
   }
 
   @SuppressWarnings("ArrayRecordComponent")
-  private record Undo(ChangedKey key, StateSlot slot, byte @Nullable [] before, boolean first) {}
+  private record Undo(
+      ChangedKey key,
+      StateSlot slot,
+      byte @Nullable [] before,
+      boolean first,
+      int reservedRows,
+      int reservedBytes) {}
 
   StateChanges(long batchNumber) {
     this.batchNumber = batchNumber;
@@ -152,25 +158,34 @@ final class StateChanges {
       inOrder.add(key);
       state.changedIn = batchNumber;
     }
-    if (key.first == null && part.store.hasChangelog()) {
-      reserve(0, rowBytes(key, null) + Math.min(state.packedLength(), PackedSlots.MAX_BYTES));
-    }
+    int recordBytes = changelogRecordBytes(key);
     byte[] before = change(key, slot, value);
     boolean first = key.save(slot, before);
     if (first) {
       count(key, before, 1);
     }
-    undoLog.add(new Undo(key, slot, before, first));
-    if (key.needsRowsReserved()) {
-      key.rowsReserved = true;
-      reserve(MOVED_KEY_ROWS, MOVED_KEY_ROWS * rowBytes(key, null));
-    }
+    int movedRows = key.needsRowsReserved() ? MOVED_KEY_ROWS : 0;
+    key.rowsReserved |= movedRows > 0;
+    Undo undo =
+        new Undo(
+            key, slot, before, first, movedRows, recordBytes + movedRows * rowBytes(key, null));
+    undoLog.add(undo);
+    reserve(undo.reservedRows(), undo.reservedBytes());
     eventRows++;
     eventBytes += rowBytes(key, value);
     if (value != null && state.sizeBytes() > MAX_KEY_STATE_BYTES) {
       throw new IllegalStateException(
           "one key in " + part.store.name() + " would take more than 16 MiB");
     }
+  }
+
+  /**
+   * Returns the size of the key's record before the batch's first change, and 0 for later changes.
+   */
+  private static int changelogRecordBytes(ChangedKey key) {
+    return key.first == null && key.part.store.hasChangelog()
+        ? rowBytes(key, null) + Math.min(key.state.packedLength(), PackedSlots.MAX_BYTES)
+        : 0;
   }
 
   /** Counts capacity that a changelog may need in addition to that of the changed slots. */
@@ -224,6 +239,8 @@ final class StateChanges {
     for (int i = undoLog.size() - 1; i >= 0; i--) {
       Undo undo = undoLog.get(i);
       change(undo.key(), undo.slot(), undo.before());
+      reserve(-undo.reservedRows(), -undo.reservedBytes());
+      undo.key().rowsReserved &= undo.reservedRows() == 0;
       if (undo.first()) {
         undo.key().forget(undo.slot());
         count(undo.key(), undo.before(), -1);
