@@ -37,7 +37,8 @@ final class ArchiveCampaignIT {
   private static final int ROUNDS = Integer.getInteger("escrowmq.rounds", 200);
   private static final List<Fault> FAULTS =
       List.of(Fault.HANG, Fault.STATUS_503, Fault.CHANGED_UPLOAD, Fault.CHANGED_DOWNLOAD);
-  private static final long LOCAL_BYTES = 4 << 20;
+  private static final int KILL_PERCENT = Integer.getInteger("escrowmq.kill-percent", 33);
+private static final long LOCAL_BYTES = 4 << 20;
   private static final Duration REPLAY_PACE = Duration.ofMillis(5);
 
   /** Longer than an election, and than a read waits for the bucket. */
@@ -128,7 +129,7 @@ final class ArchiveCampaignIT {
     ServerProcess leader = servers.leader();
     assertThat(proxy.awaitUpload(TIMEOUT)).as("uploads resume").isTrue();
     Thread.sleep(random.nextInt(40));
-    if (random.nextInt(3) == 0) {
+    if (random.nextInt(100) < KILL_PERCENT) {
       leader.kill();
       servers.restart(leader, true);
       return "kill";
