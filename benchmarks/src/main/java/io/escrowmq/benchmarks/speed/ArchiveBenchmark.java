@@ -252,6 +252,9 @@ public final class ArchiveBenchmark {
           messages * BODY_BYTES * 1e3 / (System.nanoTime() - startNanos),
           (double) (target.fetchedBytes() - fetchedBefore) / target.archived(BACKLOG, "bytes"));
     }
+    if (target.fetchedBytes() == fetchedBefore) {
+      throw new IllegalStateException("the backlog was still local; raise --seconds or --turns");
+    }
     // No object of the other topic has been read yet. Its newest message is local, and loads the
     // route's code.
     String path = "/api/v1/messages?limit=1&queue=0&topic=" + LIVE;

@@ -9,7 +9,7 @@ import java.util.concurrent.Semaphore;
 
 /**
  * Runs the uploads of one round, two at a time. The caller's thread compresses, so that archiving
- * takes about one processor at most, and virtual threads wait for the bucket. An object is
+ * takes about one processor at most, and other threads wait for the bucket. An object is
  * transferred only after the previous object of its topic has its row. Single-use.
  */
 final class UploadPipeline implements AutoCloseable {
@@ -37,7 +37,7 @@ final class UploadPipeline implements AutoCloseable {
             .getOrDefault(backlog.topic(), CompletableFuture.completedFuture(true))
             .thenApplyAsync(
                 continued -> continued && !failed && uploader.upload(object),
-                Thread::startVirtualThread)
+                UploadPipeline::startThread)
             .whenComplete((_, failure) -> {
               if (failure != null) {
                 failed = true;
@@ -45,6 +45,11 @@ final class UploadPipeline implements AutoCloseable {
               slots.release();
             }));
     return object;
+  }
+
+  /** On a virtual thread, the digests of an object would keep a carrier from serving requests. */
+  private static void startThread(Runnable transfer) {
+    Thread.ofPlatform().daemon().name("archive-upload").start(transfer);
   }
 
   boolean hasFailed() {

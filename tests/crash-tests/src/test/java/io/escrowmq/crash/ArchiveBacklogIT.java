@@ -19,6 +19,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -32,7 +33,8 @@ final class ArchiveBacklogIT {
   private static final long KEPT_BYTES = BACKLOG_BYTES / 20;
   private static final int MESSAGES_PER_CALL = 4096;
 
-  @TempDir Path directory;
+  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+  Path directory;
 
   /** Needs root for the mount. */
   @Test
@@ -49,7 +51,7 @@ final class ArchiveBacklogIT {
           mq("backup", "--to-archive", "--server", server.http());
         } finally {
           server.kill();
-          System.out.println(server.logTail());
+          Files.copy(server.log(), directory.resolve("lost.log"));
           DiskFullIT.run("umount", "-l", disk.toString());
         }
         assertThat(disk).isEmptyDirectory();

@@ -38,7 +38,7 @@ final class ArchiveCampaignIT {
   private static final List<Fault> FAULTS =
       List.of(Fault.HANG, Fault.STATUS_503, Fault.CHANGED_UPLOAD, Fault.CHANGED_DOWNLOAD);
   private static final int KILL_PERCENT = Integer.getInteger("escrowmq.kill-percent", 33);
-private static final long LOCAL_BYTES = 4 << 20;
+  private static final long LOCAL_BYTES = 4 << 20;
   private static final Duration REPLAY_PACE = Duration.ofMillis(5);
 
   /** Longer than an election, and than a read waits for the bucket. */

@@ -111,6 +111,13 @@ final class ArchiveIT {
   }
 
   private static void destructiveRequestsAreRefused(RunningServer server) throws Exception {
+    assertThat(server.request("POST", "/api/v1/archive/take?preview=true", "").statusCode())
+        .isEqualTo(400);
+    assertThat(
+            server
+                .request("DELETE", "/api/v1/archive/topics/payments?preview=true", "")
+                .statusCode())
+        .isEqualTo(400);
 
     assertThat(
             server
