@@ -182,7 +182,7 @@ final class LinkRecoveryTest {
                 .move("%LINK%centre", Map.of(FIRST_QUEUE, 0L)))
         .hasMessageContaining("positions of a link");
     assertThatThrownBy(() -> shop.broker.operations().groups().delete("%LINK%centre", true))
-        .hasMessageContaining("link remove");
+        .hasMessageContaining("or deleted");
   }
 
   @Test
