@@ -127,7 +127,7 @@ final class StandbyIT {
     try (TestServers servers = new TestServers(folder, 1)) {
       servers.start(voter, List.of(voter));
       servers.write();
-      servers.start(standby, List.of(voter, standby));
+      servers.start(standby, List.of(voter, standby, ports.get(1)));
       assertThatThrownBy(() -> servers.server(voter).members().addStandby(standby.toString()))
           .hasMessageContaining("would get a vote");
       assertThat(servers.server(voter).members().addresses()).containsExactly(voter.toString());
