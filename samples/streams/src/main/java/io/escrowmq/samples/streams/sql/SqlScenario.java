@@ -21,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
@@ -134,8 +135,18 @@ final class SqlScenario implements AutoCloseable {
 
   /** The destinations drop repeated ids and keys, so they would hide some duplicates in a topic. */
   private boolean hasMessages(String topic, int expected) {
+    List<String> queries =
+        servers.size() == 1
+            ? List.of("")
+            : get("cluster/status")
+                .path("shards")
+                .valueStream()
+                .map(it -> "?broker=" + it.path("broker").asString())
+                .toList();
     long actual =
-        JSON.readTree(servers.get(0).get("/api/v1/topics/" + topic)).path("messages").asLong(-1);
+        queries.stream()
+            .mapToLong(it -> get("topics/" + topic + it).required("messages").asLong())
+            .sum();
     out.printf(
         Locale.ROOT,
         "%6d messages in the topic %s, %d in the recount: %s%n",
@@ -144,6 +155,10 @@ final class SqlScenario implements AutoCloseable {
         expected,
         actual == expected ? "equal" : "DIFFERENT");
     return actual == expected;
+  }
+
+  private JsonNode get(String path) {
+    return JSON.readTree(servers.get(0).get("/api/v1/" + path));
   }
 
   private boolean hasNoLag() {
