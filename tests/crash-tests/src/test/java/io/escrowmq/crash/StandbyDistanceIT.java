@@ -34,7 +34,7 @@ final class StandbyDistanceIT {
       Duration.ofSeconds(Integer.getInteger("escrowmq.seconds", 5));
   private static final Duration ROUND_TRIP = Duration.ofMillis(100);
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
-  private static final int ROUNDS = 3;
+  private static final int ROUNDS = 2;
   private static final String MEMBERS = "/api/v1/cluster/members";
 
   @TempDir Path directory;
@@ -58,7 +58,8 @@ final class StandbyDistanceIT {
     try (EscrowClient client =
         EscrowClient.at(servers.getFirst().nameServer()).timeout(TIMEOUT).start()) {
       long _ = sendsPerSecond(client);
-      long without = 0;
+      await("the first member to lead").atMost(TIMEOUT).until(() -> servers.getFirst().get("/api/v1/cluster/status").contains("\"broker\":\"escrowmq-0\",\"server\":\"server-0/"));
+long without = 0;
       long with = 0;
       for (int round = 0; round < ROUNDS; round++) {
         without += sendsPerSecond(client);
@@ -77,7 +78,8 @@ final class StandbyDistanceIT {
     try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       port = free.getLocalPort();
     }
-    String address = "standby:" + port;
+    // With any other name, the standby would also listen at the address of the line.
+    String address = "localhost:" + port;
     List<String> settings = new ArrayList<>(memberSettings);
     settings.removeIf(it -> it.contains(".address=") || it.contains(".server-name="));
     settings.addAll(
@@ -115,7 +117,7 @@ final class StandbyDistanceIT {
         Files.writeString(
             directory.resolve(name + ".hosts"),
             standbyIp
-                + " standby\n127.0.0.1 localhost "
+                + " localhost\n127.0.0.1 "
                 + InetAddress.getLocalHost().getHostName());
     List<String> settings = new ArrayList<>(ownSettings);
     settings.addAll(

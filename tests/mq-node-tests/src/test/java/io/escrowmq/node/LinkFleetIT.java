@@ -72,7 +72,7 @@ final class LinkFleetIT {
   @Test
   void allSitesAreCurrentAfterARestartOfTheCentre() throws Exception {
     List<String> settings =
-        new ArrayList<>(List.of("--escrowmq.remoting.max-connections-per-address=5000"));
+        List.of("--escrowmq.remoting.max-connections-per-address=5000");
     try (ServerProcess centre =
             ServerProcess.start(
                 ServerProcess.jar(), directory.resolve("centre"), List.of("-Xmx768m"), settings);
@@ -98,10 +98,10 @@ final class LinkFleetIT {
               .findFirst()
               .orElseThrow();
 
-      settings.add("--escrowmq.remoting.name-server-port=" + centre.nameServer().split(":", -1)[1]);
+      
       centre.kill();
       sendFor(1);
-      centre.restart(settings);
+      centre.restart();
       long restartedNanos = System.nanoTime();
       client.send(Outgoing.to("prices", "second"));
       awaitPrices(2);

@@ -17,6 +17,9 @@ final class BatchSizer {
   private static final int MIN_BYTES = 2 << 10;
   private static final int MAX_GROWTH = 8;
 
+/** A full batch is smaller than the limit, which also counts properties that are not sent. */
+private static final double MIN_FULL_FRACTION = 0.6;
+
   private int maxBytes = INITIAL_BYTES;
 
   /** Returns the limit for the next batch, before compression. */
@@ -41,9 +44,8 @@ final class BatchSizer {
     List<Message> records = batch.parts().stream().flatMap(it -> it.records().stream()).toList();
     long bytes = records.stream().mapToLong(Message::size).sum();
     long messages = records.stream().mapToLong(RecordBatch::messageCount).sum();
-    return messages == 0
-        ? maxBytes
-        : Math.max(bytes, (long) Math.min(maxBytes, (double) bytes * offsets / messages));
+    double scanned = messages == 0 ? maxBytes : (double) bytes * offsets / messages;
+return Math.max(bytes, scanned >= maxBytes * MIN_FULL_FRACTION ? maxBytes : (long) scanned);
   }
 
   void onFailure() {
