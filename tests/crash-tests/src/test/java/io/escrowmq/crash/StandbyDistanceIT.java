@@ -58,8 +58,14 @@ final class StandbyDistanceIT {
     try (EscrowClient client =
         EscrowClient.at(servers.getFirst().nameServer()).timeout(TIMEOUT).start()) {
       long _ = sendsPerSecond(client);
-      await("the first member to lead").atMost(TIMEOUT).until(() -> servers.getFirst().get("/api/v1/cluster/status").contains("\"broker\":\"escrowmq-0\",\"server\":\"server-0/"));
-long without = 0;
+      await("the first member to lead")
+          .atMost(TIMEOUT)
+          .until(() ->
+              servers
+                  .getFirst()
+                  .get("/api/v1/cluster/status")
+                  .contains("\"broker\":\"escrowmq-0\",\"server\":\"server-0/"));
+      long without = 0;
       long with = 0;
       for (int round = 0; round < ROUNDS; round++) {
         without += sendsPerSecond(client);
@@ -116,9 +122,7 @@ long without = 0;
     Path hosts =
         Files.writeString(
             directory.resolve(name + ".hosts"),
-            standbyIp
-                + " localhost\n127.0.0.1 "
-                + InetAddress.getLocalHost().getHostName());
+            standbyIp + " localhost\n127.0.0.1 " + InetAddress.getLocalHost().getHostName());
     List<String> settings = new ArrayList<>(ownSettings);
     settings.addAll(
         List.of(

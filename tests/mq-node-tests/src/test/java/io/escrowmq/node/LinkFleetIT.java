@@ -71,8 +71,7 @@ final class LinkFleetIT {
 
   @Test
   void allSitesAreCurrentAfterARestartOfTheCentre() throws Exception {
-    List<String> settings =
-        List.of("--escrowmq.remoting.max-connections-per-address=5000");
+    List<String> settings = List.of("--escrowmq.remoting.max-connections-per-address=5000");
     try (ServerProcess centre =
             ServerProcess.start(
                 ServerProcess.jar(), directory.resolve("centre"), List.of("-Xmx768m"), settings);
@@ -98,7 +97,6 @@ final class LinkFleetIT {
               .findFirst()
               .orElseThrow();
 
-      
       centre.kill();
       sendFor(1);
       centre.restart();

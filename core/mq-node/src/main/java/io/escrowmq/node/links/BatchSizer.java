@@ -17,8 +17,8 @@ final class BatchSizer {
   private static final int MIN_BYTES = 2 << 10;
   private static final int MAX_GROWTH = 8;
 
-/** A full batch is smaller than the limit, which also counts properties that are not sent. */
-private static final double MIN_FULL_FRACTION = 0.6;
+  /** A full batch is smaller than the limit, which also counts properties that are not sent. */
+  private static final double MIN_FULL_FRACTION = 0.6;
 
   private int maxBytes = INITIAL_BYTES;
 
@@ -45,7 +45,7 @@ private static final double MIN_FULL_FRACTION = 0.6;
     long bytes = records.stream().mapToLong(Message::size).sum();
     long messages = records.stream().mapToLong(RecordBatch::messageCount).sum();
     double scanned = messages == 0 ? maxBytes : (double) bytes * offsets / messages;
-return Math.max(bytes, scanned >= maxBytes * MIN_FULL_FRACTION ? maxBytes : (long) scanned);
+    return Math.max(bytes, scanned >= maxBytes * MIN_FULL_FRACTION ? maxBytes : (long) scanned);
   }
 
   void onFailure() {
