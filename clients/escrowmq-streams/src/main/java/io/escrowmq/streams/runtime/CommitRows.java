@@ -90,8 +90,9 @@ final class CommitRows {
   }
 
   boolean hasRoomFor(List<Commit.Change> changes) {
-    return changes.size() <= rowsLeft
-        && changes.stream().mapToLong(CommitRows::sizeOf).sum() <= bytesLeft;
+    return hasRoomFor(changes.size(), changes.stream().mapToLong(CommitRows::sizeOf).sum()); }
+
+boolean hasRoomFor(int rows, long bytes) { return rows <= rowsLeft && bytes <= bytesLeft;
   }
 
   private static int sizeOf(Commit.Change change) {
