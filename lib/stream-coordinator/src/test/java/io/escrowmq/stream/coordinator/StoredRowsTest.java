@@ -90,7 +90,7 @@ final class StoredRowsTest {
     assertThat(row.retired()).containsExactly(StoreDeletion.marked(new Plan.Step("r", "c", false)));
     assertThat(StoreDeletion.prefixes(row, 3))
         .map(HexFormat.of()::formatHex)
-        .containsExactly("03723d", "03723a", "037240");
+        .containsExactly("03723d", "03723a", "037240", "037223");
     assertThat(HexFormat.of().formatHex(row.bytes())).isEqualTo(stored);
   }
 }
