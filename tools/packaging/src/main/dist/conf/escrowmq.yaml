@@ -488,8 +488,10 @@
 #escrowmq.archive.path-style:
 # PEM file with the authorities that may sign the object store's certificate. Default: the authorities of the JVM.
 #escrowmq.archive.tls-authority:
-# Retention of an archived topic that has none of its own. Default: 90d, or storage.retention.max-age if that is longer.
+# Retention of an archived topic that has none of its own. At most 36500d. Default: 90d, or storage.retention.max-age if that is longer.
 #escrowmq.archive.max-age:
+# Confirms a max-age that is lower than at the previous start, by repeating its value. Without it, a server with archived messages refuses to start. Default: .
+#escrowmq.archive.confirm-max-age:
 # Topics that are archived, with commas between them. A final * matches any suffix, and a leading ! excludes. Compacted topics are never archived.
 #escrowmq.archive.topics: '*,!RMQ_SYS_TRACE_TOPIC'
 # Object lock of new objects, for their topic's retention. compliance locks only topics with a retention of their own.

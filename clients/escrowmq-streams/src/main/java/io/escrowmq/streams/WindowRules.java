@@ -74,7 +74,11 @@ record WindowRules(Kind kind, long sizeMs, long advanceMs, ZoneId zone, long gra
       LocalDate day = LocalDate.ofInstant(Instant.ofEpochMilli(timeMs), zone);
       return List.of(new StateSlot(0, startOf(day.plusDays(1)), startOf(day)));
     }
-    if (advanceMs == sizeMs) { long start = timeMs - Math.floorMod(timeMs, sizeMs); return List.of(new StateSlot(0, start + sizeMs, start)); } List<StateSlot> windows = new ArrayList<>();
+    if (advanceMs == sizeMs) {
+      long start = timeMs - Math.floorMod(timeMs, sizeMs);
+      return List.of(new StateSlot(0, start + sizeMs, start));
+    }
+    List<StateSlot> windows = new ArrayList<>();
     for (long start = (Math.floorDiv(timeMs - sizeMs, advanceMs) + 1) * advanceMs;
         start <= timeMs;
         start += advanceMs) {

@@ -128,15 +128,25 @@ final class StateChangelogTest {
   }
 
   @Test
-  void smallCommitsAreMergedAndSurviveRestarts() { lab.memoryBytes = 64 << 20; Random random = new Random(1);
-for (int commit = 0; commit < 600; commit++) {
-if (commit % 170 == 0) { lab.killAll(); lab.start(numbering(), OnPoison.STOP); }
-random.ints(10, 0, 1_000).forEach(key -> send((key % 4 == 0 ? "t" : "k") + key));
-IntStream.range(0, 3).forEach(it -> lab.workers().forEach(lab::step)); }
-assertThat(lab.broker(0).size().rows()).as("the segments of four partitions").isBetween(4L * 100, 4L * 128);
-assertExactAfterAnHour(); }
+  void smallCommitsAreMergedAndSurviveRestarts() {
+    lab.memoryBytes = 64 << 20;
+    Random random = new Random(1);
+    for (int commit = 0; commit < 600; commit++) {
+      if (commit % 170 == 0) {
+        lab.killAll();
+        lab.start(numbering(), OnPoison.STOP);
+      }
+      random.ints(10, 0, 1_000).forEach(key -> send((key % 4 == 0 ? "t" : "k") + key));
+      IntStream.range(0, 3).forEach(it -> lab.workers().forEach(lab::step));
+    }
+    assertThat(lab.broker(0).size().rows())
+        .as("the segments of four partitions")
+        .isBetween(4L * 100, 4L * 128);
+    assertExactAfterAnHour();
+  }
 
-@Test void anIdleInstanceWithoutMemoryMovesAllKeysToRows() {
+  @Test
+  void anIdleInstanceWithoutMemoryMovesAllKeysToRows() {
     lab.memoryBytes = 64 << 20;
     lab.start(numbering(), OnPoison.STOP);
     IntStream.range(0, 9_000).forEach(it -> send("k" + it));

@@ -90,9 +90,11 @@ final class CommitRows {
   }
 
   boolean hasRoomFor(List<Commit.Change> changes) {
-    return hasRoomFor(changes.size(), changes.stream().mapToLong(CommitRows::sizeOf).sum()); }
+    return hasRoomFor(changes.size(), changes.stream().mapToLong(CommitRows::sizeOf).sum());
+  }
 
-boolean hasRoomFor(int rows, long bytes) { return rows <= rowsLeft && bytes <= bytesLeft;
+  boolean hasRoomFor(int rows, long bytes) {
+    return rows <= rowsLeft && bytes <= bytesLeft;
   }
 
   private static int sizeOf(Commit.Change change) {

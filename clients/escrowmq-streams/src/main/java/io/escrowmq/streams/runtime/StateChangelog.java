@@ -28,7 +28,7 @@ final class StateChangelog {
 
   private static final int FORMAT = 1;
   private static final int MAX_SEGMENTS = 128;
- private static final int MERGED_SEGMENTS = 16;
+  private static final int MERGED_SEGMENTS = 16;
 
   /** Keeps the rows of a segment's keys within the spare capacity of a commit. */
   private static final int SEGMENT_BYTES = 6 << 10;
@@ -174,7 +174,10 @@ final class StateChangelog {
    * Deletes segments while the commit has room, and moves their live keys to rows. The oldest goes
    * first, so a tombstone outlives the records that it hides.
    */
-  void truncate(CommitRows rows) { if (segments.size() > MAX_SEGMENTS && sizeBytes <= limitBytes / 2) { mergeOldest(rows); }
+  void truncate(CommitRows rows) {
+    if (segments.size() > MAX_SEGMENTS && sizeBytes <= limitBytes / 2) {
+      mergeOldest(rows);
+    }
     // A commit may change a row only once.
     while (needsTruncation() && segments.element().writtenIn != rows.batchNumber) {
       Segment oldest = segments.element();
@@ -194,17 +197,23 @@ final class StateChangelog {
     }
   }
 
-  /** Appends the live keys of the oldest segments again. Frequent small commits would otherwise move keys to rows within a second. */
-private void mergeOldest(CommitRows rows) {
-List<Segment> oldest = segments.stream().limit(MERGED_SEGMENTS).toList();
-List<Commit.Change> deletions = oldest.stream().map(it -> CommitRows.deletion(rowKey(it), it.sizeBytes)).toList();
-if (rows.hasRoomFor(4 * MERGED_SEGMENTS, MAX_BYTES)) {
-oldest.forEach(segment -> segment.live(part).forEach(state -> put(state, rows)));
-flush(rows);
-rows.addAll(part, deletions);
-oldest.forEach(segment -> sizeBytes -= segments.remove().sizeBytes); } }
+  /**
+   * Appends the live keys of the oldest segments again. Frequent small commits would otherwise move
+   * keys to rows within a second.
+   */
+  private void mergeOldest(CommitRows rows) {
+    List<Segment> oldest = segments.stream().limit(MERGED_SEGMENTS).toList();
+    List<Commit.Change> deletions =
+        oldest.stream().map(it -> CommitRows.deletion(rowKey(it), it.sizeBytes)).toList();
+    if (rows.hasRoomFor(4 * MERGED_SEGMENTS, MAX_BYTES)) {
+      oldest.forEach(segment -> segment.live(part).forEach(state -> put(state, rows)));
+      flush(rows);
+      rows.addAll(part, deletions);
+      oldest.forEach(segment -> sizeBytes -= segments.remove().sizeBytes);
+    }
+  }
 
-private byte[] rowKey(Segment segment) {
+  private byte[] rowKey(Segment segment) {
     return part.store.segmentRow(part.partition(), segment.number);
   }
 }

@@ -91,18 +91,30 @@ record TimerProcessor(
   }
 
   private void loadDueKeys(StepGraph.Timers timers, List<StepGraph.Timers> group, int maxTimers) {
-int requested = 0;
-for (ActiveTask task : partitions) {
-if (task.isParked() || isCached(task, group)) { continue; }
-StorePartition part = task.storePartition(timers.step().store());
-for (TimerCache.Timer timer : part.timerCache.earliest()) { if (timer.dueMs() > part.dueUntilMs || requested++ >= maxTimers) { break; } request(task, group, timer.key()); } }
-stateCache.load(!commitBatch.single); }
+    int requested = 0;
+    for (ActiveTask task : partitions) {
+      if (task.isParked() || isCached(task, group)) {
+        continue;
+      }
+      StorePartition part = task.storePartition(timers.step().store());
+      for (TimerCache.Timer timer : part.timerCache.earliest()) {
+        if (timer.dueMs() > part.dueUntilMs || requested++ >= maxTimers) {
+          break;
+        }
+        request(task, group, timer.key());
+      }
+    }
+    stateCache.load(!commitBatch.single);
+  }
 
-/** Whether the timers access a single store whose keys are all in memory. */
-private static boolean isCached(ActiveTask task, List<StepGraph.Timers> group) {
-return group.size() == 1 && group.get(0).step().otherStores().isEmpty() && task.storePartition(group.get(0).step().store()).isComplete(); }
+  /** Whether the timers access a single store whose keys are all in memory. */
+  private static boolean isCached(ActiveTask task, List<StepGraph.Timers> group) {
+    return group.size() == 1
+        && group.get(0).step().otherStores().isEmpty()
+        && task.storePartition(group.get(0).step().store()).isComplete();
+  }
 
-private boolean fireNext(ActiveTask task, StepGraph.Timers timers, List<StepGraph.Timers> group) {
+  private boolean fireNext(ActiveTask task, StepGraph.Timers timers, List<StepGraph.Timers> group) {
     StorePartition part = task.storePartition(timers.step().store());
     if (task.isParked() || part.timerCache.earliest().isEmpty() || !commitBatch.hasRoom()) {
       return false;
