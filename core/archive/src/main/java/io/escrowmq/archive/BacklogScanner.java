@@ -16,7 +16,6 @@ import java.util.stream.Collectors;
 /** Finds the messages that wait for their upload. Thread-safe; reads only the store. */
 final class BacklogScanner {
 
-  private static final int QUEUE_PAGE_SIZE = 1000;
   private static final ReadLimits FIRST_MESSAGE = new ReadLimits(1, 1);
 
   private final ArchiveContext context;
@@ -30,13 +29,13 @@ final class BacklogScanner {
 
   /** Returns the backlogs, oldest first. */
   synchronized List<UploadBacklog> scan() {
-    MessageLog log = context.engine().log();
+
     Map<QueueId, PendingQueue> found = new HashMap<>();
-    List<QueueId> page = log.queues(Optional.empty(), QUEUE_PAGE_SIZE);
-    while (!page.isEmpty()) {
-      page.forEach(queue -> pending(queue).ifPresent(it -> found.put(queue, it)));
-      page = log.queues(Optional.of(page.getLast()), QUEUE_PAGE_SIZE);
-    }
+    context
+        .engine()
+        .log()
+        .allQueues()
+        .forEach(queue -> pending(queue).ifPresent(it -> found.put(queue, it)));
     previous = found;
     List<UploadBacklog> backlogs =
         found.values().stream()

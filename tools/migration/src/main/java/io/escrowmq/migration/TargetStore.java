@@ -32,7 +32,7 @@ import java.util.function.Consumer;
 record TargetStore(Storage storage, StoreLocation location) implements AutoCloseable {
 
   private static final int PAGE = 256;
-  private static final int QUEUES_PAGE = 1000;
+
   private static final Set<String> OWN_TABLES =
       Set.of(QueueProgress.TABLE, TargetState.TABLE, CopyMark.TABLE);
 
@@ -99,20 +99,14 @@ record TargetStore(Storage storage, StoreLocation location) implements AutoClose
   }
 
   private boolean sameEnds(Map<QueueId, QueueProgress> progress) {
-    Optional<QueueId> after = Optional.empty();
-    List<QueueId> page;
-    do {
-      page = storage.log().queues(after, QUEUES_PAGE);
-      for (QueueId queue : page) {
-        QueueProgress known = progress.get(queue);
-        QueueBounds bounds = storage.log().bounds(queue);
-        if (known == null || bounds.min() != known.first() || bounds.max() != known.next()) {
-          return false;
-        }
-        after = Optional.of(queue);
-      }
-    } while (page.size() == QUEUES_PAGE);
-    return true;
+    return storage
+        .log()
+        .allQueues()
+        .allMatch(queue -> {
+          QueueProgress known = progress.get(queue);
+          return known != null
+              && storage.log().bounds(queue).equals(new QueueBounds(known.first(), known.next()));
+        });
   }
 
   /** Blocks servers from opening the store until {@link #release}, and records the source. */

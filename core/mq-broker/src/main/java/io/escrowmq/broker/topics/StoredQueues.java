@@ -2,19 +2,17 @@ package io.escrowmq.broker.topics;
 
 import io.escrowmq.spi.storage.MessageLog;
 import io.escrowmq.spi.storage.QueueId;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Lists the queues that ever had a message. A topic whose number of queues was reduced has messages
  * beyond its configured queues. Each call scans all queues of the store, and blocks.
  */
 public final class StoredQueues {
-  private static final int PAGE_SIZE = 1000;
 
   private StoredQueues() {}
 
@@ -25,16 +23,12 @@ public final class StoredQueues {
   /** Returns an entry for each given topic. */
   public static Map<String, List<QueueId>> byTopic(MessageLog log, Set<String> topics) {
     Map<String, List<QueueId>> found = new HashMap<>();
-    topics.forEach(topic -> found.put(topic, new ArrayList<>()));
-    List<QueueId> page = topics.isEmpty() ? List.of() : log.queues(Optional.empty(), PAGE_SIZE);
-    while (!page.isEmpty()) {
-      for (QueueId queue : page) {
-        List<QueueId> ofTopic = found.get(queue.topic());
-        if (ofTopic != null) {
-          ofTopic.add(queue);
-        }
-      }
-      page = log.queues(Optional.of(page.getLast()), PAGE_SIZE);
+    topics.forEach(topic -> found.put(topic, List.of()));
+    if (!topics.isEmpty()) {
+      found.putAll(
+          log.allQueues()
+              .filter(it -> topics.contains(it.topic()))
+              .collect(Collectors.groupingBy(QueueId::topic)));
     }
     return found;
   }

@@ -4,7 +4,6 @@ import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.DecidedHold;
 import io.escrowmq.spi.storage.HoldEntry;
 import io.escrowmq.spi.storage.HoldKind;
-import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.StoreReads;
 import io.escrowmq.spi.storage.TableRow;
 import java.util.List;
@@ -12,7 +11,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** Streams all queues, holds, decisions or rows of a store, reading pages lazily. Stateless. */
+/** Streams all holds, decisions or rows of a store, reading pages lazily. Stateless. */
 final class PagedScans {
 
   private static final int PAGE_SIZE = 1000;
@@ -21,10 +20,6 @@ final class PagedScans {
   private static final int ROW_PAGE_SIZE = 64;
 
   private PagedScans() {}
-
-  static Stream<QueueId> queues(StoreReads storage) {
-    return all(PAGE_SIZE, after -> storage.log().queues(after, PAGE_SIZE));
-  }
 
   static Stream<HoldEntry> holds(StoreReads storage, HoldKind kind) {
     return all(

@@ -74,8 +74,8 @@ public final class StoreComparison {
   }
 
   private List<QueueId> sameQueues() {
-    List<QueueId> expected = PagedScans.queues(source).sorted().toList();
-    List<QueueId> actual = PagedScans.queues(target).sorted().toList();
+    List<QueueId> expected = source.log().allQueues().sorted().toList();
+    List<QueueId> actual = target.log().allQueues().sorted().toList();
     same("the number of queues", expected.size(), actual.size());
     for (int i = 0; i < expected.size(); i++) {
       same("queue", expected.get(i), actual.get(i));

@@ -69,7 +69,7 @@ public final class StoreCopy {
 
   /** Whether a read-only view is completely empty. */
   public static boolean isEmpty(StoreReads storage) {
-    return PagedScans.queues(storage).findFirst().isEmpty()
+    return storage.log().allQueues().findFirst().isEmpty()
         && storage.escrow().counts().isEmpty()
         && PagedScans.decisions(storage).findFirst().isEmpty()
         && storage.tables().names().isEmpty();
@@ -100,7 +100,7 @@ public final class StoreCopy {
 
   /** Sets the first offset of each queue and returns a cursor for each. */
   private List<QueueCursor> begin() {
-    List<QueueId> names = PagedScans.queues(source).toList();
+    List<QueueId> names = source.log().allQueues().toList();
     ReadLimits page = pageFor(names.size());
     List<QueueCursor> queues = new ArrayList<>(names.size());
     for (QueueId name : names) {
@@ -225,7 +225,7 @@ public final class StoreCopy {
   }
 
   static long totalMessages(StoreReads storage) {
-    return PagedScans.queues(storage).mapToLong(queue -> storage.log().bounds(queue).size()).sum();
+    return storage.log().allQueues().mapToLong(queue -> storage.log().bounds(queue).size()).sum();
   }
 
   static long totalHolds(StoreReads storage) {

@@ -10,8 +10,6 @@ import io.escrowmq.spi.storage.ReadLimits;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.rewind.RewindRows;
 import io.escrowmq.spi.storage.rewind.StoreRewind;
-import java.util.List;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -20,7 +18,6 @@ import java.util.TreeMap;
  * positions lie among the lost messages, and fences stream tasks. Blocks.
  */
 public final class PromotionRewind {
-  private static final int PAGE_SIZE = 1_000;
 
   private PromotionRewind() {}
 
@@ -28,18 +25,15 @@ public final class PromotionRewind {
   public static StoreRewind of(MessageLog log, long nowMs) {
     SortedMap<QueueId, QueueBounds> ends = new TreeMap<>();
     long newestMs = 0;
-    List<QueueId> page = log.queues(Optional.empty(), PAGE_SIZE);
-    while (!page.isEmpty()) {
-      for (QueueId queue : page) {
-        long end = log.bounds(queue).max();
-        ends.put(queue, new QueueBounds(end, end));
-        try (MessageBatch last = log.read(queue, end - 1, new ReadLimits(1, 1))) {
-          newestMs =
-              last.messages().stream().mapToLong(Message::storeTimeMs).reduce(newestMs, Math::max);
-        }
+    for (QueueId queue : log.allQueues().toList()) {
+      long end = log.bounds(queue).max();
+      ends.put(queue, new QueueBounds(end, end));
+      try (MessageBatch last = log.read(queue, end - 1, new ReadLimits(1, 1))) {
+        newestMs =
+            last.messages().stream().mapToLong(Message::storeTimeMs).reduce(newestMs, Math::max);
       }
-      page = log.queues(Optional.of(page.getLast()), PAGE_SIZE);
     }
+
     return new StoreRewind(Math.max(nowMs, newestMs), newestMs, newestMs, false, ends);
   }
 
