@@ -32,6 +32,15 @@ record AssignedTasks(
         List.copyOf(tasks), partitions, inputsOf(sources), inputsOf(partitions));
   }
 
+  /** Returns the changelogs of the stores that the partitions have used so far. */
+  List<StateChangelog> changelogs() {
+    return partitions.stream()
+        .flatMap(it -> it.stores.stream())
+        .filter(it -> it.store.hasChangelog())
+        .map(it -> it.changelog)
+        .toList();
+  }
+
   private static List<InputQueue> inputsOf(List<ActiveTask> tasks) {
     return tasks.stream().flatMap(it -> it.inputs.values().stream()).flatMap(List::stream).toList();
   }

@@ -3,7 +3,6 @@ package io.escrowmq.streams.runtime;
 import io.escrowmq.stream.coordinator.Commit;
 import io.escrowmq.stream.coordinator.StreamLimits;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -257,15 +256,10 @@ final class CommitBatch {
         (double) inMemoryEvents / MAX_IN_MEMORY_EVENTS);
   }
 
-  private CommitRows stateRows(Collection<ActiveTask> tasks) {
-    List<StorePartition> logged = new ArrayList<>();
+  private CommitRows stateRows(AssignedTasks assigned) {
     int taskChanges = 0;
-    for (ActiveTask task : tasks) {
-      for (StorePartition part : task.stores) {
-        if (part.store.hasChangelog()) {
-          logged.add(part);
-        }
-      }
+    for (ActiveTask task : assigned.tasks()) {
+
       taskChanges +=
           task.current.changed || task.name().isPartition() ? Commit.CHANGES_PER_TASK : 0;
     }
@@ -275,16 +269,17 @@ final class CommitBatch {
             (long) runnerContext.limits().mostChanges() - taskChanges - outputBuffer.count(),
             StreamLimits.COMMIT_BYTES - outputBuffer.bytes());
     state.writeTo(rows);
-    logged.forEach(part -> part.changelog.flush(rows));
-    logged.forEach(part -> part.changelog.truncate(rows));
+    List<StateChangelog> changelogs = assigned.changelogs();
+    changelogs.forEach(it -> it.flush(rows));
+    changelogs.forEach(it -> it.truncate(rows));
     return rows;
   }
 
   /** Ends the batch and returns its commit, or empty if nothing changed. */
-  Optional<Commit> seal(Collection<ActiveTask> tasks) {
-    CommitRows rows = stateRows(tasks);
+  Optional<Commit> seal(AssignedTasks assigned) {
+    CommitRows rows = stateRows(assigned);
     List<Commit.Task> changed = new ArrayList<>();
-    for (ActiveTask task : tasks) {
+    for (ActiveTask task : assigned.tasks()) {
       if (task.current.changed || rows.includes(task)) {
         changed.add(new Commit.Task(task.nextRow(), rows.of(task)));
       }

@@ -130,7 +130,7 @@ final class CommitBatchBuilder {
       UpstreamWatermarks newest, Supplier<UpstreamWatermarks> refill, long committedBatch) {
     UpstreamWatermarks home = newest;
     while (true) {
-      stateCache.shrink(assigned.partitions(), committedBatch);
+      stateCache.shrink(assigned, committedBatch);
       CommitBatch commitBatch =
           new CommitBatch(
               ++number,
@@ -187,7 +187,7 @@ final class CommitBatchBuilder {
     long unusedLimit = trimHistories(commitBatch);
     finish(commitBatch, assigned.sources());
     finish(commitBatch, assigned.queues());
-    Optional<Commit> commit = commitBatch.seal(assigned.tasks());
+    Optional<Commit> commit = commitBatch.seal(assigned);
     commit.ifPresent(unused -> batchSizer.committed());
     PartitionMerger merger = partitionMerger;
     if (merger != null) {

@@ -4,7 +4,6 @@ import io.escrowmq.stream.coordinator.Layout;
 import io.escrowmq.stream.coordinator.ReadState;
 import io.escrowmq.stream.coordinator.Take;
 import io.escrowmq.streams.runtime.resources.ResourceShare;
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -78,18 +77,18 @@ final class StateCache {
 
   private void scan(StorePartition part) {
     ReadState.Page page =
-        stored(Stream.of(part)).pages(List.of(rangeOf(part.store.prefix(part.partition())))).get(0);
+        stored(Stream.of(part))
+            .pages(List.of(StateStore.rangeOf(part.store.prefix(part.partition()))))
+            .get(0);
     part.onScanned(page, limitBytes / Layout.PARTITIONS / StateChangelog.HEAP_FACTOR);
-  }
-
-  private static ReadState.Range rangeOf(byte[] prefix) {
-    return new ReadState.Range(prefix, new byte[0], ReadState.MAX_ROWS);
   }
 
   private void restoreChangelogs(List<StorePartition> parts) {
     StoredState stored = stored(parts.stream());
     List<ReadState.Range> ranges =
-        parts.stream().map(it -> rangeOf(it.store.segmentPrefix(it.partition()))).toList();
+        parts.stream()
+            .map(it -> StateStore.rangeOf(it.store.segmentPrefix(it.partition())))
+            .toList();
     List<ReadState.Page> pages = stored.pages(ranges);
     for (int i = 0; i < parts.size(); i++) {
       parts.get(i).changelog.restore(stored.allRows(ranges.get(i), pages.get(i)));
@@ -125,16 +124,13 @@ final class StateCache {
   }
 
   /** Evicts keys if the limit is exceeded. Called between two batches. */
-  void shrink(List<ActiveTask> partitions, long committedBatch) {
+  void shrink(AssignedTasks assigned, long committedBatch) {
     long usedBytes = 0;
-    List<StateChangelog> changelogs = new ArrayList<>();
-    for (ActiveTask task : partitions) {
+    List<StateChangelog> changelogs = assigned.changelogs();
+    for (ActiveTask task : assigned.partitions()) {
       for (StorePartition part : task.stores) {
         part.dropEmptied(committedBatch);
         usedBytes += part.sizeBytes();
-        if (part.store.hasChangelog()) {
-          changelogs.add(part.changelog);
-        }
       }
     }
     limitBytes = resources.stateLimitBytes(usedBytes);
@@ -143,7 +139,7 @@ final class StateCache {
         it -> it.limitTo(limitBytes / 2 / StateChangelog.HEAP_FACTOR / changelogs.size()));
     if (usedBytes > limitBytes) {
       double kept = 0.9 * (double) limitBytes / (double) usedBytes;
-      for (ActiveTask task : partitions) {
+      for (ActiveTask task : assigned.partitions()) {
         task.stores.forEach(
             part -> part.shrinkTo((long) ((double) part.sizeBytes() * kept), committedBatch));
       }

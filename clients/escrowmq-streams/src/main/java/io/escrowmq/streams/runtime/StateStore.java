@@ -87,8 +87,13 @@ public final class StateStore {
   /** Returns the range of all values of a key. */
   ReadState.Range range(int partition, StateKey key) {
     return hasSlots()
-        ? new ReadState.Range(slots(partition, key, 0).array(), new byte[0], ReadState.MAX_ROWS)
+        ? rangeOf(slots(partition, key, 0).array())
         : ReadState.Range.only(row(partition, key, StateSlot.ONLY));
+  }
+
+  /** Returns the range of all rows with a prefix. */
+  static ReadState.Range rangeOf(byte[] prefix) {
+    return new ReadState.Range(prefix, new byte[0], ReadState.MAX_ROWS);
   }
 
   byte[] row(int partition, StateKey key, StateSlot slot) {
