@@ -55,17 +55,7 @@ final class LinkIT {
   }
 
   private NodeSettings settings(String name) {
-    return LinkedNodes.settings(
-        directory.resolve(name),
-        Map.of(
-            "ring-bytes",
-            "8388608",
-            "segment-bytes",
-            "1048576",
-            "first-segment-bytes",
-            "1048576",
-            "retention-interval-ms",
-            "200"));
+    return LinkedNodes.settings(directory.resolve(name), LinkedNodes.SMALL_SEGMENTS);
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.escrowmq.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.escrowmq.archive.ArchiveOptions;
 import io.escrowmq.broker.links.session.TopicMapping;
 import io.escrowmq.node.links.LinkSettings;
 import io.escrowmq.node.links.RemoteServers;
@@ -33,9 +34,26 @@ final class LinkedNodes implements AutoCloseable {
 
   static final Duration TIMEOUT = Duration.ofMinutes(5);
 
+  /** Storage options with which retention deletes messages soon. */
+  static final Map<String, String> SMALL_SEGMENTS =
+      Map.of(
+          "ring-bytes",
+          "8388608",
+          "segment-bytes",
+          "1048576",
+          "first-segment-bytes",
+          "1048576",
+          "retention-interval-ms",
+          "200");
+
   private final Deque<EscrowNode> nodes = new ConcurrentLinkedDeque<>();
 
   static NodeSettings settings(Path directory, Map<String, String> storageOptions) {
+    return settings(directory, storageOptions, Optional.empty());
+  }
+
+  static NodeSettings settings(
+      Path directory, Map<String, String> storageOptions, Optional<ArchiveOptions> archive) {
     NodeSettings usual = NodeSettings.defaults(directory);
     return new NodeSettings(
         usual.bindAddress(),
@@ -48,7 +66,7 @@ final class LinkedNodes implements AutoCloseable {
         usual.shutdownGrace(),
         Map.of(),
         SiteSettings.DEFAULT,
-        Optional.empty());
+        archive);
   }
 
   static SiteSettings site(
