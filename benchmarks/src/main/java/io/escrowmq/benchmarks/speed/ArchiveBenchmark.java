@@ -68,6 +68,11 @@ public final class ArchiveBenchmark {
       return number("/api/v1/archive/topics?search=" + topic, "\"" + field + "\":(\\d+)");
     }
 
+    void awaitNextUpload(String topic) throws InterruptedException, TimeoutException {
+      long pending = archived(topic, "pendingMessages");
+      awaitUntil("an upload", () -> pending == 0 || archived(topic, "pendingMessages") < pending);
+    }
+
     long fetchedBytes() {
       return number(
           "/actuator/prometheus", "(?m)^escrowmq_storage_archive_fetched_bytes_total\\S* (\\S+)");
@@ -155,7 +160,7 @@ public final class ArchiveBenchmark {
 
   private void measureSends(Target plain, Target archiving) throws Exception {
     long seconds = setup.length().toSeconds();
-    int turns = setup.number("turns", 2);
+    int turns = setup.number("turns", 4);
     Load burst =
         (sender, _) ->
             new PipelinedLoad(sender, BODY_BYTES).run(TIMEOUT, seconds * BURST_MESSAGES_PER_SECOND);
@@ -213,8 +218,19 @@ public final class ArchiveBenchmark {
     Total without = new Total();
     Total with = new Total();
     for (int turn = 0; turn < turns; turn++) {
-      without.add(load, new LightSender(plain.client(), topic, this::anyBody));
-      with.add(load, new LightSender(archiving.client(), topic, this::anyBody));
+      MessageSender plainSender = new LightSender(plain.client(), topic, this::anyBody);
+      MessageSender archivingSender = new LightSender(archiving.client(), topic, this::anyBody);
+      // A burst would end before its first upload, so an unmeasured burst precedes it on each side.
+      boolean isBurst = topic.equals(BACKLOG);
+      if (isBurst) {
+        new Total().add(load, plainSender);
+      }
+      without.add(load, plainSender);
+      if (isBurst) {
+        new Total().add(load, archivingSender);
+        archiving.awaitNextUpload(topic);
+      }
+      with.add(load, archivingSender);
       long startNanos = System.nanoTime();
       drainedMessages += archiving.archived(topic, "pendingMessages");
       awaitUntil("the uploads", () -> archiving.archived(topic, "pendingMessages") == 0);
