@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  */
 final class ScriptedServer implements AutoCloseable {
 
-  private static final long PATIENCE_SECONDS = 30;
+  private static final long AWAIT_TIMEOUT_SECONDS = 30;
 
   private final ServerSocket port;
   private final List<Socket> connections = new CopyOnWriteArrayList<>();
@@ -119,7 +119,7 @@ final class ScriptedServer implements AutoCloseable {
   /** The next request that is no greeting and no question for a route. */
   Asked next() throws InterruptedException {
     return Objects.requireNonNull(
-        asked.poll(PATIENCE_SECONDS, TimeUnit.SECONDS), "nothing was asked");
+        asked.poll(AWAIT_TIMEOUT_SECONDS, TimeUnit.SECONDS), "nothing was asked");
   }
 
   Asked next(int code) throws InterruptedException {
@@ -130,7 +130,7 @@ final class ScriptedServer implements AutoCloseable {
 
   /** Waits until a greeting or a route request has arrived while this server is silent. */
   void awaitIgnoredRequest() throws InterruptedException {
-    assertThat(ignored.tryAcquire(PATIENCE_SECONDS, TimeUnit.SECONDS)).isTrue();
+    assertThat(ignored.tryAcquire(AWAIT_TIMEOUT_SECONDS, TimeUnit.SECONDS)).isTrue();
   }
 
   /** Requests that the test has not taken yet. */

@@ -26,7 +26,7 @@ import java.util.function.Function;
  */
 final class SagaSimulation {
   private static final int ROUGH_MOVES = 60;
-  private static final int MOST_MOVES = 2_000;
+  private static final int MAX_MOVES = 2_000;
 
   private final Random random;
   private final Connection database;
@@ -98,7 +98,7 @@ final class SagaSimulation {
   List<String> run() throws Exception {
     server.start(definition.startOf("k", "input", new Jackson())).forEach(this::send);
     for (int move = 0; server.end() == null; move++) {
-      if (move == MOST_MOVES) {
+      if (move == MAX_MOVES) {
         return List.of("it does not end: " + server);
       }
       rough = move < ROUGH_MOVES;

@@ -29,7 +29,7 @@ final class RandomTopology {
           RandomTopology::parse);
 
   private static final Format<String> KEYS = Format.text();
-  private static final int MOST_EVENTS = 400;
+  private static final int MAX_EVENTS = 400;
 
   final Topology topology = Topology.of("random");
 
@@ -93,7 +93,7 @@ final class RandomTopology {
     for (int steps = 1 + random.nextInt(6); steps > 0; steps--) {
       Flow next = next(pick());
       streams.put(name(), next);
-      if (next.expected().size() <= MOST_EVENTS) {
+      if (next.expected().size() <= MAX_EVENTS) {
         flows.add(next);
       }
     }

@@ -40,7 +40,7 @@ final class PopConcurrencyTest {
   private static final int QUEUES = 4;
   private static final int MESSAGES_PER_QUEUE = 1_500;
   private static final int MEMBERS = 6;
-  private static final Duration PATIENCE = Duration.ofSeconds(50);
+  private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(50);
   private static final long WAIT_MS = 60_000;
 
   private final InMemoryStorage storage =
@@ -75,15 +75,15 @@ final class PopConcurrencyTest {
       producers.add(threads.submit(() -> produce(mine)));
     }
     for (Future<?> producer : producers) {
-      producer.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+      producer.get(AWAIT_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
     int total = QUEUES * MESSAGES_PER_QUEUE;
-    await().atMost(PATIENCE).until(() -> received.size() == total);
+    await().atMost(AWAIT_TIMEOUT).until(() -> received.size() == total);
     assertThat(received.values()).containsOnly(1);
-    await().atMost(PATIENCE).until(() -> committed() == total);
+    await().atMost(AWAIT_TIMEOUT).until(() -> committed() == total);
     // A round is counted after its answers are given.
     await()
-        .atMost(PATIENCE)
+        .atMost(AWAIT_TIMEOUT)
         .untilAsserted(() ->
             assertThat(broker.statistics())
                 .containsEntry("pop-in-flight-messages", 0L)

@@ -22,7 +22,7 @@ final class QueueHandoversTest {
 
   private static final QueueId QUEUE = new QueueId("orders", 0);
   private static final QueueId OTHER = new QueueId("orders", 1);
-  private static final Duration PATIENCE = QueueHandovers.HANDOVER_TIMEOUT;
+  private static final Duration AWAIT_TIMEOUT = QueueHandovers.HANDOVER_TIMEOUT;
 
   private final BrokerFixture fixture = BrokerFixture.withDefaults();
   private final FakeConnection one = new FakeConnection("one");
@@ -92,7 +92,7 @@ final class QueueHandoversTest {
     join(two, "new");
     fixture.pass(Duration.ofMillis(500));
     CompletableFuture<Void> turn = ask("new", QUEUE);
-    fixture.pass(PATIENCE.minusMillis(501));
+    fixture.pass(AWAIT_TIMEOUT.minusMillis(501));
     assertThat(turn).isNotDone();
     fixture.pass(Duration.ofMillis(1));
     assertThat(turn).isCompleted();
@@ -110,7 +110,7 @@ final class QueueHandoversTest {
   @Test
   void asksLaterThanThatAreAnsweredAtOnce() {
     join(two, "new");
-    fixture.pass(PATIENCE);
+    fixture.pass(AWAIT_TIMEOUT);
     assertThat(ask("new", QUEUE)).isCompleted();
   }
 

@@ -38,7 +38,7 @@ final class ShardLeaseManagerTest {
 
   private static final int SHARDS = 4;
   private static final Duration LEASE = Duration.ofSeconds(1);
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(2);
 
   @TempDir private Path directory;
 
@@ -73,7 +73,7 @@ final class ShardLeaseManagerTest {
     awaitShares(Map.of("a", 2, "b", 2));
     start("c");
     Awaitility.await()
-        .atMost(PATIENCE)
+        .atMost(AWAIT_TIMEOUT)
         .untilAsserted(() -> {
           assertThat(shares()).hasSize(3);
           assertThat(shares().values()).allMatch(share -> share >= 1 && share <= 2);
@@ -102,7 +102,7 @@ final class ShardLeaseManagerTest {
     assertThat(shares()).containsExactly(Map.entry("a", SHARDS));
 
     long before = store.announcements();
-    Awaitility.await().atMost(PATIENCE).until(() -> store.announcements() > before + 20);
+    Awaitility.await().atMost(AWAIT_TIMEOUT).until(() -> store.announcements() > before + 20);
     assertThat(a.owned()).hasSize(SHARDS);
   }
 
@@ -114,7 +114,7 @@ final class ShardLeaseManagerTest {
     a.drain(true);
     awaitShares(Map.of("b", SHARDS));
     long before = store.announcements();
-    Awaitility.await().atMost(PATIENCE).until(() -> store.announcements() > before + 20);
+    Awaitility.await().atMost(AWAIT_TIMEOUT).until(() -> store.announcements() > before + 20);
     assertThat(shares()).containsExactly(Map.entry("b", SHARDS));
 
     a.drain(false);
@@ -125,7 +125,7 @@ final class ShardLeaseManagerTest {
   void aDrainedServerServesWhatNobodyElseCan() {
     start("a").drain(true);
     long before = store.announcements();
-    Awaitility.await().atMost(PATIENCE).until(() -> store.announcements() > before + 20);
+    Awaitility.await().atMost(AWAIT_TIMEOUT).until(() -> store.announcements() > before + 20);
     assertThat(shares()).containsExactly(Map.entry("a", SHARDS));
   }
 
@@ -146,17 +146,17 @@ final class ShardLeaseManagerTest {
     ShardLeaseManager a = start("a");
     OwnedShard shard = a.owned(0);
     EscrowNode node = shard.node();
-    assertThat(SampleSend.send(node.broker())).succeedsWithin(PATIENCE);
+    assertThat(SampleSend.send(node.broker())).succeedsWithin(AWAIT_TIMEOUT);
 
     // Its owner may renew the lease in between.
     Awaitility.await()
-        .atMost(PATIENCE)
+        .atMost(AWAIT_TIMEOUT)
         .until(() -> {
           store.expire(0);
           return store.acquire(0, "thief", Duration.ofMinutes(5)).isPresent();
         });
 
-    Awaitility.await().atMost(PATIENCE).until(() -> a.owned(0) == null);
+    Awaitility.await().atMost(AWAIT_TIMEOUT).until(() -> a.owned(0) == null);
     assertThat(node.health().canSend()).isFalse();
   }
 
@@ -179,12 +179,12 @@ final class ShardLeaseManagerTest {
                     }));
     a.start("a:9876");
     EscrowNode former = a.owned(0).node();
-    assertThat(SampleSend.send(former.broker())).succeedsWithin(PATIENCE);
+    assertThat(SampleSend.send(former.broker())).succeedsWithin(AWAIT_TIMEOUT);
     opened.getFirst().hang();
     QueueId queue = new QueueId(SampleSend.TOPIC, 0);
     Thread _ =
         Thread.ofVirtual().start(() -> former.broker().offsets().commit("consumers", queue, 1));
-    Awaitility.await().atMost(PATIENCE).until(() -> opened.getFirst().waiting() > 0);
+    Awaitility.await().atMost(AWAIT_TIMEOUT).until(() -> opened.getFirst().waiting() > 0);
 
     store.lose(0);
 
@@ -193,8 +193,8 @@ final class ShardLeaseManagerTest {
         .until(
             () -> a.owned(0) != null && a.owned(0).node() != null && a.owned(0).node() != former);
     assertThat(opened.getFirst().isClosed()).as("the former broker has ended").isFalse();
-    assertThat(SampleSend.send(a.owned(0).node().broker())).succeedsWithin(PATIENCE);
-    assertThat(SampleSend.send(former.broker())).failsWithin(PATIENCE);
+    assertThat(SampleSend.send(a.owned(0).node().broker())).succeedsWithin(AWAIT_TIMEOUT);
+    assertThat(SampleSend.send(former.broker())).failsWithin(AWAIT_TIMEOUT);
   }
 
   @Test
@@ -204,7 +204,7 @@ final class ShardLeaseManagerTest {
     store.away(true);
     time.advance(LEASE);
     Awaitility.await()
-        .atMost(PATIENCE)
+        .atMost(AWAIT_TIMEOUT)
         .untilAsserted(() ->
             assertThatThrownBy(() -> SampleSend.send(node.broker()).get(30, TimeUnit.SECONDS))
                 .isInstanceOf(ExecutionException.class)
@@ -216,12 +216,12 @@ final class ShardLeaseManagerTest {
                       assertThat(e.getMessage()).contains("lease");
                     }));
     Awaitility.await()
-        .atMost(PATIENCE)
+        .atMost(AWAIT_TIMEOUT)
         .untilAsserted(() -> assertThat(a.view().trouble()).contains("the store is away"));
 
     store.away(false);
     Awaitility.await()
-        .atMost(PATIENCE)
+        .atMost(AWAIT_TIMEOUT)
         .ignoreExceptions()
         .until(() -> SampleSend.send(node.broker()).get(30, TimeUnit.SECONDS) != null);
   }
@@ -240,7 +240,7 @@ final class ShardLeaseManagerTest {
     assertThat(broken.openFailure()).hasMessageContaining("it is broken");
     assertThat(attempts).hasValue(SHARDS);
     time.advance(LEASE);
-    Awaitility.await().atMost(PATIENCE).until(() -> attempts.get() == 2 * SHARDS);
+    Awaitility.await().atMost(AWAIT_TIMEOUT).until(() -> attempts.get() == 2 * SHARDS);
 
     start("sound");
     awaitShares(Map.of("sound", SHARDS));
@@ -276,7 +276,7 @@ final class ShardLeaseManagerTest {
   }
 
   private void awaitShares(Map<String, Integer> wanted) {
-    Awaitility.await().atMost(PATIENCE).until(() -> shares().equals(wanted));
+    Awaitility.await().atMost(AWAIT_TIMEOUT).until(() -> shares().equals(wanted));
   }
 
   /** Served shards by server. */

@@ -36,7 +36,7 @@ class ManyHoldsTest {
   private static final QueueId QUEUE = new QueueId("orders", 0);
   private static final List<HoldKind> KINDS = List.of(HoldKind.TRANSACTION, HoldKind.DELAY);
   private static final int ROUNDS = 60;
-  private static final int MOST_A_ROUND = 500;
+  private static final int MAX_PER_ROUND = 500;
   private static final int PAGE = 700;
 
   @TempDir Path directory;
@@ -52,7 +52,7 @@ class ManyHoldsTest {
         new StorageFixture(new CommitLogEngine(), directory.resolve("store"))) {
       Storage storage = fixture.open();
       for (int round = 0; round < ROUNDS; round++) {
-        write(storage, holds(random, round * MOST_A_ROUND));
+        write(storage, holds(random, round * MAX_PER_ROUND));
         write(storage, changes(random));
         if (round % 20 == 19) {
           check(storage);
@@ -66,7 +66,7 @@ class ManyHoldsTest {
 
   private List<Mutation> holds(Random random, int first) {
     List<Mutation> mutations = new ArrayList<>();
-    int count = 1 + random.nextInt(MOST_A_ROUND);
+    int count = 1 + random.nextInt(MAX_PER_ROUND);
     for (int i = first; i < first + count; i++) {
       HoldId id = new HoldId(random.nextLong(), i);
       HoldKind kind = KINDS.get(random.nextInt(KINDS.size()));
@@ -85,7 +85,7 @@ class ManyHoldsTest {
         expected.keySet().stream().sorted(Comparator.comparingLong(HoldId::low)).toList();
     List<Mutation> mutations = new ArrayList<>();
     Set<HoldId> touched = new HashSet<>();
-    for (int i = 0; i < MOST_A_ROUND / 4; i++) {
+    for (int i = 0; i < MAX_PER_ROUND / 4; i++) {
       int newest = random.nextBoolean() ? Math.min(ids.size(), 50) : ids.size();
       HoldId id = ids.get(ids.size() - 1 - random.nextInt(newest));
       if (touched.add(id)) {

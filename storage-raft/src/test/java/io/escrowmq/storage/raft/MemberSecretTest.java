@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Who gets through the port of a member without certificates. */
 final class MemberSecretTest {
 
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(1);
   private static final MemberCall CALL = new MemberCall.GetHistory(7);
 
   @TempDir private Path folder;
@@ -65,8 +65,8 @@ final class MemberSecretTest {
   void membersThatMayReadEachOthersSecretsTalk() throws Exception {
     try (MemberTransport one = open(0, 1);
         MemberTransport other = open(1, 0)) {
-      assertThat(one.request(other.self(), CALL, PATIENCE)).containsExactly(4, 2);
-      assertThat(other.request(one.self(), CALL, PATIENCE)).containsExactly(4, 2);
+      assertThat(one.request(other.self(), CALL, AWAIT_TIMEOUT)).containsExactly(4, 2);
+      assertThat(other.request(one.self(), CALL, AWAIT_TIMEOUT)).containsExactly(4, 2);
     }
     assertThat(Files.getPosixFilePermissions(secretOf(0)))
         .isEqualTo(PosixFilePermissions.fromString("rw-------"));
@@ -79,7 +79,7 @@ final class MemberSecretTest {
   void whoShowsNothingIsNotHeard() throws Exception {
     try (MemberTransport member = open(0);
         MemberTransport stranger = earlier(1)) {
-      assertThatThrownBy(() -> stranger.request(member.self(), CALL, PATIENCE))
+      assertThatThrownBy(() -> stranger.request(member.self(), CALL, AWAIT_TIMEOUT))
           .isInstanceOf(IOException.class);
     }
     assertThat(calls).hasValue(0);
@@ -90,7 +90,7 @@ final class MemberSecretTest {
     try (MemberTransport one = open(0, 1);
         MemberTransport other = open(1, 0)) {
       Files.setPosixFilePermissions(secretOf(0), PosixFilePermissions.fromString("rw-r--r--"));
-      assertThatThrownBy(() -> other.request(one.self(), CALL, PATIENCE))
+      assertThatThrownBy(() -> other.request(one.self(), CALL, AWAIT_TIMEOUT))
           .isInstanceOf(IOException.class);
     }
     assertThat(calls).hasValue(0);
@@ -104,15 +104,15 @@ final class MemberSecretTest {
   void membersOfEarlierVersionsTakePartUntilAllAreUpdated() throws Exception {
     try (MemberTransport updated = open(0, 1)) {
       try (MemberTransport former = earlier(1)) {
-        assertThat(updated.request(former.self(), CALL, PATIENCE)).containsExactly(4, 2);
-        assertThat(former.request(updated.self(), CALL, PATIENCE)).containsExactly(4, 2);
+        assertThat(updated.request(former.self(), CALL, AWAIT_TIMEOUT)).containsExactly(4, 2);
+        assertThat(former.request(updated.self(), CALL, AWAIT_TIMEOUT)).containsExactly(4, 2);
       }
       try (MemberTransport other = open(1, 0)) {
-        assertThat(other.request(updated.self(), CALL, PATIENCE)).containsExactly(4, 2);
+        assertThat(other.request(updated.self(), CALL, AWAIT_TIMEOUT)).containsExactly(4, 2);
       }
       int before = calls.get();
       try (MemberTransport former = earlier(1)) {
-        assertThatThrownBy(() -> former.request(updated.self(), CALL, PATIENCE))
+        assertThatThrownBy(() -> former.request(updated.self(), CALL, AWAIT_TIMEOUT))
             .isInstanceOf(IOException.class);
       }
       assertThat(calls).hasValue(before);

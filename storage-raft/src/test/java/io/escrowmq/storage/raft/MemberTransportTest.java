@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Who gets through a member's port, and what becomes of what it does not know. */
 final class MemberTransportTest {
 
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(1);
   private static final MemberCall CALL = new MemberCall.GetHistory(7);
 
   @TempDir private Path folder;
@@ -67,9 +67,10 @@ final class MemberTransportTest {
   @Test
   void membersTalk() throws Exception {
     try (MemberTransport other = open(1, Optional.of(bank.member("b")))) {
-      assertThat(other.request(member.self(), CALL, PATIENCE)).containsExactly(4, 2);
-      assertThat(member.request(other.self(), CALL, PATIENCE)).containsExactly(4, 2);
-      assertThatThrownBy(() -> other.request(member.self(), new MemberCall.GetHistory(8), PATIENCE))
+      assertThat(other.request(member.self(), CALL, AWAIT_TIMEOUT)).containsExactly(4, 2);
+      assertThat(member.request(other.self(), CALL, AWAIT_TIMEOUT)).containsExactly(4, 2);
+      assertThatThrownBy(
+              () -> other.request(member.self(), new MemberCall.GetHistory(8), AWAIT_TIMEOUT))
           .isInstanceOf(IOException.class)
           .hasMessageContaining("not this one");
     }
@@ -96,7 +97,7 @@ final class MemberTransportTest {
   void renewedCertificatesAreForNewConnectionsAndLoseNone() throws Exception {
     MemberTls renewed = bank.member("b");
     try (MemberTransport early = open(1, Optional.of(renewed))) {
-      assertThat(early.request(member.self(), CALL, PATIENCE)).containsExactly(4, 2);
+      assertThat(early.request(member.self(), CALL, AWAIT_TIMEOUT)).containsExactly(4, 2);
       TestAuthority next = new TestAuthority(folder, "next");
       next.member("b");
       Files.copy(next.certificate("b"), bank.certificate("b"), StandardCopyOption.REPLACE_EXISTING);
@@ -109,13 +110,13 @@ final class MemberTransportTest {
       Files.copy(next.authority(), bank.authority(), StandardCopyOption.REPLACE_EXISTING);
       renewed.refresh();
       assertThat(asksAnew(renewed)).as("the other member knows the old authority").isFalse();
-      assertThat(early.request(member.self(), CALL, PATIENCE)).containsExactly(4, 2);
+      assertThat(early.request(member.self(), CALL, AWAIT_TIMEOUT)).containsExactly(4, 2);
     }
   }
 
   private boolean asksAnew(MemberTls tls) {
     try (MemberTransport anew = new MemberTransport(addresses.get(2), Optional.of(tls))) {
-      return anew.request(member.self(), CALL, PATIENCE).length == 2;
+      return anew.request(member.self(), CALL, AWAIT_TIMEOUT).length == 2;
     } catch (IOException e) {
       return false;
     }
@@ -137,7 +138,7 @@ final class MemberTransportTest {
     byte[] content = {'O', (byte) 0x90, 'C', 1, 'x'};
     try (MemberTransport _ = open(1, Optional.empty());
         Socket socket = new Socket(at.getIp(), at.getPort())) {
-      socket.setSoTimeout((int) PATIENCE.toMillis());
+      socket.setSoTimeout((int) AWAIT_TIMEOUT.toMillis());
       OutputStream out = socket.getOutputStream();
       out.write(request(Foreign.class.getName(), content));
       out.flush();

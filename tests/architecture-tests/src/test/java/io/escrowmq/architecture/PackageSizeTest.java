@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 /** Who looks for a class finds it among few others. */
 final class PackageSizeTest {
 
-  private static final int MOST_FILES = 45;
+  private static final int MAX_FILES = 45;
   private static final String SOURCES = "/src/main/java/";
 
   /**
@@ -32,13 +32,13 @@ final class PackageSizeTest {
     assertThat(files).containsKey("io.escrowmq.spi.storage");
 
     files.keySet().removeAll(PROMISED);
-    files.values().removeIf(count -> count <= MOST_FILES);
+    files.values().removeIf(count -> count <= MAX_FILES);
 
     assertThat(files)
         .as(
             "packages with more than %s files: move what belongs together into a package of its"
                 + " own, or put into one file what is one job",
-            MOST_FILES)
+            MAX_FILES)
         .isEmpty();
   }
 

@@ -33,7 +33,7 @@ final class StoreReport {
   /** Properties that the sender set; servers add others when they deliver. */
   private static final Set<String> SENDERS = Set.of("KEYS", "TAGS", "UNIQ_KEY", "customer");
 
-  private static final int LONGEST_BODY = 200;
+  private static final int MAX_BODY_LENGTH = 200;
 
   private final Door door;
   private final Set<String> lines = new TreeSet<>();
@@ -91,7 +91,7 @@ final class StoreReport {
 
   private static String body(MessageExt message) {
     byte[] body = message.getBody();
-    if (body.length <= LONGEST_BODY) {
+    if (body.length <= MAX_BODY_LENGTH) {
       return "'" + new String(body, StandardCharsets.UTF_8) + "'";
     }
     CRC32 sum = new CRC32();

@@ -38,7 +38,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 final class StoredDataIT {
   private static final Path STORES = Path.of("src", "test", "resources", "stores");
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(60);
 
   /** A packed folder with a backup in place of the store. */
   static final String BACKUP = "backup.zip";
@@ -175,7 +175,7 @@ final class StoredDataIT {
         Map.of(StoreContent.DELAYED, 1, StoreContent.ENQUEUED, 2, "%25RETRY%25" + Door.GROUP, 1)
             .entrySet()) {
       await(due.getKey())
-          .atMost(PATIENCE)
+          .atMost(AWAIT_TIMEOUT)
           .until(() -> messages(door, due.getKey()), due.getValue()::equals);
     }
     assertThat(door.bodies(StoreContent.DELAYED)).containsExactly("delayed");

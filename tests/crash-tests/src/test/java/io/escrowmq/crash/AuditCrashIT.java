@@ -32,7 +32,7 @@ final class AuditCrashIT {
 
   private static final int OPERATORS = 4;
   private static final int CHANGES_BEFORE_THE_KILL = 100;
-  private static final int PATIENCE_SECONDS = 180;
+  private static final int AWAIT_TIMEOUT_SECONDS = 180;
   private static final Pattern TOPIC = Pattern.compile("\"name\":\"(made-[0-9-]+)\"");
   private static final Pattern ENTRY =
       Pattern.compile("\"action\":\"topic\\.(create|delete)\",\"subject\":\"(made-[0-9-]+)\"");
@@ -65,7 +65,7 @@ final class AuditCrashIT {
           int operator = i;
           operators.execute(() -> change(client, server.http(), operator, acknowledged, enough));
         }
-        assertThat(enough.await(PATIENCE_SECONDS, TimeUnit.SECONDS))
+        assertThat(enough.await(AWAIT_TIMEOUT_SECONDS, TimeUnit.SECONDS))
             .as("changes before the kill")
             .isTrue();
         server.kill();

@@ -10,19 +10,19 @@ import org.apache.rocketmq.client.producer.DefaultMQProducer;
  */
 public final class CallTimeouts {
 
-  private static final int PATIENCE_MS = 20_000;
+  private static final int AWAIT_TIMEOUT_MS = 20_000;
 
   private CallTimeouts() {}
 
   /** For all calls of a client that has not started. */
   @SuppressWarnings("deprecation") // The classic pull consumer has a time-out of its own.
   public static void lengthen(ClientConfig client) {
-    client.setMqClientApiTimeout(PATIENCE_MS);
+    client.setMqClientApiTimeout(AWAIT_TIMEOUT_MS);
     if (client instanceof DefaultMQProducer producer) {
-      producer.setSendMsgTimeout(PATIENCE_MS);
+      producer.setSendMsgTimeout(AWAIT_TIMEOUT_MS);
     }
     if (client instanceof DefaultMQPullConsumer consumer) {
-      consumer.setConsumerPullTimeoutMillis(PATIENCE_MS);
+      consumer.setConsumerPullTimeoutMillis(AWAIT_TIMEOUT_MS);
     }
   }
 }

@@ -21,7 +21,7 @@ import org.awaitility.core.ConditionTimeoutException;
 final class ClusterCampaign {
 
   static final int SHARDS = 2;
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(60);
 
   private final Path directory;
   private final int rounds;
@@ -140,7 +140,7 @@ final class ClusterCampaign {
     long sinceNanos = System.nanoTime();
     try {
       Awaitility.await("consumers to go on after " + what)
-          .atMost(PATIENCE)
+          .atMost(AWAIT_TIMEOUT)
           .pollInterval(Duration.ofMillis(20))
           .until(() -> consumer.brokersSince(sinceMs) == SHARDS);
     } catch (ConditionTimeoutException e) {

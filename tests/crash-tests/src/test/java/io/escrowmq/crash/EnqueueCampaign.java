@@ -30,7 +30,7 @@ final class EnqueueCampaign {
 
   private static final String TOPIC = "enqueued";
   private static final int APPLICATIONS = 4;
-  private static final Duration PATIENCE = Duration.ofSeconds(90);
+  private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(90);
 
   private final Path directory;
   private final Layout layout;
@@ -124,7 +124,7 @@ final class EnqueueCampaign {
       case 1 ->
           // It may still be recovering from the last one.
           Awaitility.await("the database to be there to be killed")
-              .atMost(PATIENCE)
+              .atMost(AWAIT_TIMEOUT)
               .ignoreExceptions()
               .untilAsserted(database::crash);
       default -> {
@@ -180,7 +180,7 @@ final class EnqueueCampaign {
 
   private static List<String> compare(List<ServerProcess> servers, String bank) throws Exception {
     Awaitility.await("every row to be moved")
-        .atMost(PATIENCE)
+        .atMost(AWAIT_TIMEOUT)
         .ignoreExceptions()
         .until(() -> keys(bank, "select message_keys from escrow_intake").isEmpty());
     String nameServers =
@@ -188,7 +188,7 @@ final class EnqueueCampaign {
     Set<String> committed = keys(bank, "select key from journal");
     try (VisibleLog log = new VisibleLog(nameServers, "enqueue")) {
       Awaitility.await("the messages to be readable")
-          .atMost(PATIENCE)
+          .atMost(AWAIT_TIMEOUT)
           .ignoreExceptions()
           .until(() -> log.readMore(TOPIC) == 0 && log.copies().size() >= committed.size());
       List<String> wrong = new ArrayList<>(log.violations());

@@ -23,8 +23,8 @@ import org.awaitility.core.ConditionTimeoutException;
  */
 final class GrpcLoad implements Load {
 
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
-  private static final int MOST_SHOWN = 20;
+  private static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(2);
+  private static final int MAX_SHOWN = 20;
 
   /** Ordered messages between two kills, at least. */
   private static final int WORK = 10;
@@ -109,7 +109,7 @@ final class GrpcLoad implements Load {
     long ordered = count(Event.ORDERED);
     long took = count(Event.TAKEN);
     Awaitility.await("clients to go on")
-        .atMost(PATIENCE)
+        .atMost(AWAIT_TIMEOUT)
         .pollInterval(Duration.ofMillis(20))
         .until(() -> {
           report();
@@ -137,7 +137,7 @@ final class GrpcLoad implements Load {
     }
     // What is on its way counts too.
     Awaitility.await("senders to be quiet")
-        .atMost(PATIENCE)
+        .atMost(AWAIT_TIMEOUT)
         .until(() -> {
           report();
           return count(Event.QUIET) == roles.stream().filter(Role.SENDER::equals).count();
@@ -172,7 +172,7 @@ final class GrpcLoad implements Load {
   public List<String> violations(VisibleLog live) {
     try {
       Awaitility.await("consumers to get the rest")
-          .atMost(PATIENCE)
+          .atMost(AWAIT_TIMEOUT)
           .pollInterval(Duration.ofMillis(250))
           .until(() -> {
             report();
@@ -183,7 +183,7 @@ final class GrpcLoad implements Load {
       violations.add(
           left.size()
               + " were never given to a consumer: "
-              + left.subList(0, Math.min(MOST_SHOWN, left.size())));
+              + left.subList(0, Math.min(MAX_SHOWN, left.size())));
     }
     MessageGroups groups = groups(live);
     List<String> _ = groups.consumed(taken);

@@ -23,7 +23,7 @@ import org.apache.rocketmq.shaded.io.grpc.StatusRuntimeException;
  */
 final class GrpcSender {
 
-  private static final int MOST_PAUSE_MS = 30;
+  private static final int MAX_PAUSE_MS = 30;
   private static final int MESSAGE_GROUPS = 3;
 
   /** Answers that no repetition changes: decided otherwise, and not known. */
@@ -79,7 +79,7 @@ final class GrpcSender {
         .daemon()
         .start(() -> {
           try {
-            while (!quiet.await(random.nextInt(MOST_PAUSE_MS), TimeUnit.MILLISECONDS)) {
+            while (!quiet.await(random.nextInt(MAX_PAUSE_MS), TimeUnit.MILLISECONDS)) {
               attempt(producer, step, random);
             }
           } catch (InterruptedException e) {

@@ -36,7 +36,7 @@ final class KeyedCampaign {
   private static final int FORGOTTEN = 20;
 
   private static final int TOO_MANY_REQUESTS = 429;
-  private static final Duration PATIENCE = Duration.ofMinutes(5);
+  private static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(5);
   private static final Duration PAUSE = Duration.ofMillis(10);
 
   private final Path data;
@@ -74,7 +74,7 @@ final class KeyedCampaign {
       for (int kill = 1; kill <= kills; kill++) {
         long reached = (long) messages * kill / (kills + 1);
         Awaitility.await("messages between two kills")
-            .atMost(PATIENCE)
+            .atMost(AWAIT_TIMEOUT)
             .pollInterval(Duration.ofMillis(5))
             .until(() -> next.get() >= reached);
         server.kill();
@@ -163,7 +163,7 @@ final class KeyedCampaign {
   private void compare(String nameServer) throws Exception {
     try (VisibleLog log = new VisibleLog(nameServer, "keyed")) {
       Awaitility.await("every message to be read")
-          .atMost(PATIENCE)
+          .atMost(AWAIT_TIMEOUT)
           .ignoreExceptions()
           .until(() -> log.readMore(TOPIC) == 0);
       wrong.addAll(log.violations());

@@ -39,7 +39,7 @@ final class LightCampaign {
   static final Duration PAUSE = Duration.ofMillis(20);
 
   private static final Duration SLOW = Duration.ofMillis(100);
-  private static final Duration PATIENCE = Duration.ofMinutes(5);
+  private static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(5);
   private static final int SENDERS = 16;
 
   /** Further senders send bursts, which become record batches; every second one in order. */
@@ -99,7 +99,7 @@ final class LightCampaign {
           .mapToObj(LightSenderMain::keyOf)
           .forEach(promised::add);
       Awaitility.await("the listener to have all")
-          .atMost(PATIENCE)
+          .atMost(AWAIT_TIMEOUT)
           .until(() -> heard.containsAll(promised) && heardByQueue.containsAll(promised));
       compare();
     }
@@ -125,7 +125,7 @@ final class LightCampaign {
           }
         };
     return EscrowClient.at(nameServers)
-        .timeout(PATIENCE)
+        .timeout(AWAIT_TIMEOUT)
         .events(events)
         .transactions("light", key -> journal.getOrDefault(key, Outcome.UNKNOWN))
         .start();
@@ -164,7 +164,7 @@ final class LightCampaign {
     int ofProcess = storedByProcess.get();
     int ofThreads = promised.size();
     Awaitility.await("senders to go on")
-        .atMost(PATIENCE)
+        .atMost(AWAIT_TIMEOUT)
         .pollInterval(Duration.ofMillis(7))
         .until(() -> storedByProcess.get() > ofProcess + 24 && promised.size() > ofThreads + 50);
   }
@@ -266,7 +266,7 @@ final class LightCampaign {
     try (VisibleLog log = new VisibleLog(nameServers, "light")) {
       for (String topic : TOPICS) {
         Awaitility.await("every message to be read")
-            .atMost(PATIENCE)
+            .atMost(AWAIT_TIMEOUT)
             .ignoreExceptions()
             .until(() -> log.readMore(topic) == 0);
       }

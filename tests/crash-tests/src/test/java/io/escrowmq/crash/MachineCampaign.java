@@ -24,7 +24,7 @@ final class MachineCampaign {
   private static final Duration BACK_IN_STEP = Duration.ofMinutes(4);
   private static final Duration START = Duration.ofMinutes(5);
   private static final int LEAST_FAULT_MS = Integer.getInteger("escrowmq.fault-least-ms", 3_000);
-  private static final int MOST_FAULT_MS = Integer.getInteger("escrowmq.fault-most-ms", 12_000);
+  private static final int MAX_FAULT_MS = Integer.getInteger("escrowmq.fault-most-ms", 12_000);
   private static final int SEND_PAUSE_MS = 150;
   private static final int BURST_PAUSE_MS = 2_000;
 
@@ -155,7 +155,7 @@ final class MachineCampaign {
     if (strike.fault() == Fault.ROLLING_UPDATE) {
       return;
     }
-    int left = LEAST_FAULT_MS + random.nextInt(MOST_FAULT_MS - LEAST_FAULT_MS);
+    int left = LEAST_FAULT_MS + random.nextInt(MAX_FAULT_MS - LEAST_FAULT_MS);
     boolean off = true;
     while (left > 0) {
       int part = Math.min(left, 200 + random.nextInt(2_000));

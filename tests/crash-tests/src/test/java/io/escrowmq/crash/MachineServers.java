@@ -25,7 +25,7 @@ final class MachineServers implements AutoCloseable {
 
   private static final int NAME_SERVER_PORT = 9876;
   private static final int HTTP_PORT = 8080;
-  private static final long PATIENCE_SECONDS = 90;
+  private static final long AWAIT_TIMEOUT_SECONDS = 90;
   private static final Duration ANSWER = Duration.ofSeconds(2);
 
   /** Clients have to know where the other shards are before each one moves. */
@@ -56,7 +56,7 @@ final class MachineServers implements AutoCloseable {
     Path log = startCache().resolveSibling("rehearsal.log");
     Process rehearsal =
         new ProcessBuilder(java).redirectErrorStream(true).redirectOutput(log.toFile()).start();
-    boolean ended = rehearsal.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS);
+    boolean ended = rehearsal.waitFor(AWAIT_TIMEOUT_SECONDS, TimeUnit.SECONDS);
     if (!ended || rehearsal.exitValue() != 0 || !Files.exists(startCache())) {
       rehearsal.destroyForcibly();
       throw new IllegalStateException("no cache for fast starts; see " + log);
@@ -144,7 +144,7 @@ final class MachineServers implements AutoCloseable {
         .atMost(GOING_AWAY)
         .until(() -> served(machine).isEmpty());
     running[machine].destroy();
-    if (!running[machine].waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
+    if (!running[machine].waitFor(AWAIT_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
       kill(machine);
       throw new IllegalStateException("server " + machine + " did not stop; see " + log(machine));
     }

@@ -22,7 +22,7 @@ final class Machines implements AutoCloseable {
   /** Of the disks. */
   private static final int DISK_MB = 3_000;
 
-  private static final long PATIENCE_SECONDS = 60;
+  private static final long AWAIT_TIMEOUT_SECONDS = 60;
 
   private final Path folder;
   private final Path script;
@@ -111,7 +111,7 @@ final class Machines implements AutoCloseable {
     try {
       Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
       String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-      if (!process.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS) || process.exitValue() != 0) {
+      if (!process.waitFor(AWAIT_TIMEOUT_SECONDS, TimeUnit.SECONDS) || process.exitValue() != 0) {
         throw new IllegalStateException(String.join(" ", command) + ": " + output);
       }
     } catch (IOException e) {

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class PromotionIT {
 
   private static final int PROMOTIONS = Integer.getInteger("escrowmq.promotions", 20);
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(1);
 
   private final Ledger ledger = new Ledger();
   private final Verdict verdict = new Verdict(ledger);
@@ -95,7 +95,7 @@ final class PromotionIT {
   private void awaitSends() {
     int before = ledger.plainAcknowledged.size();
     Awaitility.await("an acknowledged message")
-        .atMost(PATIENCE)
+        .atMost(AWAIT_TIMEOUT)
         .pollInterval(Duration.ofMillis(20))
         .until(() -> ledger.plainAcknowledged.size() > before + 2);
   }

@@ -27,7 +27,7 @@ import org.awaitility.Awaitility;
 final class ReplicatedPostgres implements AutoCloseable {
 
   private static final Path VERSIONS = Path.of("/usr/lib/postgresql");
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(2);
 
   private final Path programs;
   private final Path home;
@@ -84,7 +84,7 @@ final class ReplicatedPostgres implements AutoCloseable {
     sql(1 - primary, "alter system set primary_conninfo = ''");
     sql(1 - primary, "select pg_reload_conf()");
     Awaitility.await("the standby to disconnect")
-        .atMost(PATIENCE)
+        .atMost(AWAIT_TIMEOUT)
         .until(() -> sql("select count(*) from pg_stat_replication").equals("0"));
   }
 
@@ -96,7 +96,7 @@ final class ReplicatedPostgres implements AutoCloseable {
     server.descendants().forEach(all::add);
     all.forEach(ProcessHandle::destroyForcibly);
     Awaitility.await("the end of the primary")
-        .atMost(PATIENCE)
+        .atMost(AWAIT_TIMEOUT)
         .until(() -> all.stream().noneMatch(ProcessHandle::isAlive));
     Files.delete(pidFile(primary));
     primary = 1 - primary;
@@ -129,7 +129,7 @@ final class ReplicatedPostgres implements AutoCloseable {
     }
     String state = "select sync_state from pg_stat_replication where state = 'streaming'";
     Awaitility.await("a standby")
-        .atMost(PATIENCE)
+        .atMost(AWAIT_TIMEOUT)
         .until(() -> sql(state).equals(synchronous ? "sync" : "async"));
   }
 

@@ -24,7 +24,7 @@ final class ReplicatedServers implements AutoCloseable {
 
   static final int MEMBERS = 3;
 
-  private static final Duration PATIENCE = Duration.ofMinutes(3);
+  private static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(3);
 
   private final List<ServerProcess> servers;
 
@@ -83,7 +83,7 @@ final class ReplicatedServers implements AutoCloseable {
     assertThat(servers.get(member).request("POST", "/api/v1/cluster/drain", ""))
         .contains("\"drained\":true");
     Awaitility.await("server " + member + " to serve nothing")
-        .atMost(PATIENCE)
+        .atMost(AWAIT_TIMEOUT)
         .until(() -> {
           String status = status(member);
           return isWell(status) && served(status, member) == 0;
@@ -93,13 +93,13 @@ final class ReplicatedServers implements AutoCloseable {
   /** Until any of them may be stopped. */
   void awaitWell() {
     Awaitility.await("all members to be well")
-        .atMost(PATIENCE)
+        .atMost(AWAIT_TIMEOUT)
         .until(() -> isWell(status(0)) && isWell(status(1)) && isWell(status(2)));
   }
 
   void awaitEachAtItsMember() {
     Awaitility.await("each server to serve a shard")
-        .atMost(PATIENCE)
+        .atMost(AWAIT_TIMEOUT)
         .until(() -> {
           String status = status(0);
           return isWell(status)
@@ -130,7 +130,7 @@ final class ReplicatedServers implements AutoCloseable {
         Pattern.compile("\"broker\":\"escrowmq-" + shard + "\",\"server\":\"server-(\\d)/");
     Matcher found =
         Awaitility.await("a server of shard " + shard)
-            .atMost(PATIENCE)
+            .atMost(AWAIT_TIMEOUT)
             .until(() -> serving.matcher(status(0)), Matcher::find);
     return Integer.parseInt(found.group(1));
   }
@@ -141,7 +141,7 @@ final class ReplicatedServers implements AutoCloseable {
       String name = "\"name\":\"" + topic + "\"";
       String response =
           Awaitility.await("all brokers to create " + topic)
-              .atMost(PATIENCE)
+              .atMost(AWAIT_TIMEOUT)
               .until(
                   () -> server(0).request("POST", "/api/v1/topics", "{" + name + ",\"queues\":2}"),
                   it -> !it.contains("\"status\":503"));
@@ -165,7 +165,7 @@ final class ReplicatedServers implements AutoCloseable {
     int one = (member + 1) % MEMBERS;
     int two = (member + 2) % MEMBERS;
     Awaitility.await("the others to serve all shards")
-        .atMost(PATIENCE)
+        .atMost(AWAIT_TIMEOUT)
         .pollInterval(Duration.ofMillis(25))
         .until(() ->
             Stream.of(one, two)

@@ -35,7 +35,7 @@ import org.awaitility.Awaitility;
  * committed has ended once, whole or undone, and no other has left a trace.
  */
 final class SagaCampaign {
-  private static final Duration PATIENCE = Duration.ofMinutes(8);
+  private static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(8);
   private static final String TABLES =
       """
       create table trip (id text primary key, booked boolean);
@@ -66,7 +66,7 @@ final class SagaCampaign {
   /** So many kills of each of the four; what was wrong. */
   List<String> run(int rounds, LightCampaign.Killer server) throws Exception {
     execute(TABLES + Fence.ddl("PostgreSQL"));
-    try (EscrowClient client = EscrowClient.at(nameServers).timeout(PATIENCE).start()) {
+    try (EscrowClient client = EscrowClient.at(nameServers).timeout(AWAIT_TIMEOUT).start()) {
       client.listen(
           Listening.to(SagaServiceMain.TRAVEL.endTopic(), "audit").byQueue(), this::ended);
       SagaServiceMain.STEPS.forEach(step ->
@@ -86,7 +86,7 @@ final class SagaCampaign {
       awaitProgress();
       execute("insert into closed values (1)");
       Awaitility.await("every trip to end")
-          .atMost(PATIENCE)
+          .atMost(AWAIT_TIMEOUT)
           .pollInterval(Duration.ofMillis(500))
           .during(Duration.ofSeconds(7))
           .until(() -> ends.keySet().containsAll(booked()));
@@ -127,7 +127,7 @@ final class SagaCampaign {
   private void awaitProgress() {
     int before = complete.get();
     Awaitility.await("sagas to go on")
-        .atMost(PATIENCE)
+        .atMost(AWAIT_TIMEOUT)
         .pollInterval(Duration.ofMillis(13))
         .until(() -> complete.get() >= before + 3);
   }

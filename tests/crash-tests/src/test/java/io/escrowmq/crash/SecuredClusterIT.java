@@ -57,7 +57,7 @@ final class SecuredClusterIT {
   private static final int CREATE_ACL = 3006;
   private static final int NO_PERMISSION = 16;
   private static final long TIMEOUT_MS = 20_000;
-  private static final Duration PATIENCE = Duration.ofMinutes(3);
+  private static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(3);
   private static final String ADMIN = "admin:admin-secret";
   private static final List<String> BROKERS = List.of("escrowmq-0", "escrowmq-1");
   private static final List<DefaultMQPushConsumer> CONSUMERS = new CopyOnWriteArrayList<>();
@@ -89,7 +89,7 @@ final class SecuredClusterIT {
     one = ClusterServers.start(directory.resolve("one"), database, 2, settings);
     two = ClusterServers.start(directory.resolve("two"), database, 2, settings);
     Awaitility.await("each server to serve a shard")
-        .atMost(PATIENCE)
+        .atMost(AWAIT_TIMEOUT)
         .until(() ->
             ClusterServers.knowsBoth(ask(one, ADMIN, "GET", "/api/v1/cluster", "").body())
                 && ClusterServers.knowsBoth(ask(two, ADMIN, "GET", "/api/v1/cluster", "").body()));
@@ -187,7 +187,7 @@ final class SecuredClusterIT {
       }
       assertThat(sent).hasSize(4);
       Set<String> seen = consume(server, "app-group-" + COUNTER.incrementAndGet());
-      Awaitility.await().atMost(PATIENCE).until(() -> seen.containsAll(sent));
+      Awaitility.await().atMost(AWAIT_TIMEOUT).until(() -> seen.containsAll(sent));
       Shutdown.start(app::shutdown);
     }
 
@@ -270,7 +270,7 @@ final class SecuredClusterIT {
     two.kill();
     DefaultMQProducer app = producer(one, "app", "app-secret");
     Awaitility.await("the survivor to serve both brokers with the users of both")
-        .atMost(PATIENCE)
+        .atMost(AWAIT_TIMEOUT)
         .ignoreExceptions()
         .until(() -> {
           for (MessageQueue queue : app.fetchPublishMessageQueues("shared")) {

@@ -21,7 +21,7 @@ final class ShardPulse implements AutoCloseable {
 
   private static final String TOPIC = "crash-pulse";
   private static final int ASK_EVERY_MS = 200;
-  private static final int PATIENCE_MS = 500;
+  private static final int AWAIT_TIMEOUT_MS = 500;
   private static final int PAUSE_MS = 20;
 
   private final DefaultMQProducer producer;
@@ -55,7 +55,8 @@ final class ShardPulse implements AutoCloseable {
     try {
       while (!over.await(PAUSE_MS, TimeUnit.MILLISECONDS)) {
         try {
-          var _ = producer.send(new Message(TOPIC, "pulse".getBytes(UTF_8)), queue, PATIENCE_MS);
+          var _ =
+              producer.send(new Message(TOPIC, "pulse".getBytes(UTF_8)), queue, AWAIT_TIMEOUT_MS);
           acknowledged();
           answered.run();
         } catch (MQClientException | RemotingException | MQBrokerException e) {

@@ -31,7 +31,7 @@ import org.awaitility.Awaitility;
  * leases, and servers die and hang too. In the end its results are those of a recount of the input.
  */
 final class StreamsCampaign {
-  private static final Duration PATIENCE = Duration.ofMinutes(5);
+  private static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(5);
   private static final int KEYS = 500;
 
   /** Each key has a queue, and each burst an event for every queue: so all watermarks go on. */
@@ -69,7 +69,7 @@ final class StreamsCampaign {
         .any(0)
         .request(
             "POST", "/api/v1/topics", "{\"name\":\"" + StreamsMain.EVENTS + "\",\"queues\":2}");
-    try (EscrowClient client = EscrowClient.at(nameServers).timeout(PATIENCE).start()) {
+    try (EscrowClient client = EscrowClient.at(nameServers).timeout(AWAIT_TIMEOUT).start()) {
       for (String topic : List.of(StreamsMain.EVENTS, StreamsMain.COUNTED, StreamsMain.WINDOWS)) {
         if (!topic.equals(StreamsMain.EVENTS)) {
           servers
@@ -124,7 +124,7 @@ final class StreamsCampaign {
     awaitProgress();
     Process leaving = instances.removeFirst();
     leaving.getOutputStream().close();
-    assertThat(leaving.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS))
+    assertThat(leaving.waitFor(AWAIT_TIMEOUT.toSeconds(), TimeUnit.SECONDS))
         .as("an instance ends when it is closed")
         .isTrue();
   }
@@ -156,7 +156,7 @@ final class StreamsCampaign {
   private void awaitProgress() {
     long wanted = sent.get() + BURST;
     Awaitility.await("counts to catch up; see " + log)
-        .atMost(PATIENCE)
+        .atMost(AWAIT_TIMEOUT)
         .pollInterval(Duration.ofMillis(7))
         .until(() -> heard.get(StreamsMain.COUNTED).size() >= wanted);
   }
@@ -170,7 +170,7 @@ final class StreamsCampaign {
     while (sending) {
       burst(client, second++);
       Awaitility.await()
-          .atMost(PATIENCE)
+          .atMost(AWAIT_TIMEOUT)
           .pollDelay(Duration.ofMillis(10))
           .pollInterval(Duration.ofMillis(11))
           .until(() -> !sending || sent.get() - heard.get(StreamsMain.COUNTED).size() < 20 * BURST);
@@ -193,7 +193,7 @@ final class StreamsCampaign {
 
   private List<String> compare(long lastSecond) {
     Awaitility.await("the input to be read")
-        .atMost(PATIENCE)
+        .atMost(AWAIT_TIMEOUT)
         .until(() -> heard.get(StreamsMain.EVENTS).size() >= sent.get());
     Map<String, Long> perKey = new HashMap<>();
     Map<List<Object>, Long> perWindow = new HashMap<>();
@@ -212,7 +212,7 @@ final class StreamsCampaign {
         (window, count) -> sums.merge(window.getFirst() + " " + count % 2, count, Long::sum));
     sums.forEach((window, sum) -> expected.add(window + " " + sum));
     Awaitility.await("all results; see " + log)
-        .atMost(PATIENCE)
+        .atMost(AWAIT_TIMEOUT)
         .during(Duration.ofSeconds(1))
         .until(() -> results().count() >= expected.size());
     Map<String, Long> surplus =

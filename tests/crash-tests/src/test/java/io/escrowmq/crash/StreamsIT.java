@@ -42,7 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class StreamsIT {
   private static final Format<String> TEXT = Format.text();
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(2);
 
   private ServerProcess server;
   private EscrowClient client;
@@ -55,7 +55,7 @@ final class StreamsIT {
             ServerProcess.jar(),
             directory.resolve("data"),
             List.of("--escrowmq.cluster.more-broker-names=second"));
-    client = EscrowClient.at(server.nameServer()).timeout(PATIENCE).start();
+    client = EscrowClient.at(server.nameServer()).timeout(AWAIT_TIMEOUT).start();
   }
 
   @AfterAll
@@ -66,7 +66,10 @@ final class StreamsIT {
   }
 
   private static void eventually(ThrowingRunnable holds) {
-    Awaitility.await().atMost(PATIENCE).pollInterval(Duration.ofMillis(20)).untilAsserted(holds);
+    Awaitility.await()
+        .atMost(AWAIT_TIMEOUT)
+        .pollInterval(Duration.ofMillis(20))
+        .untilAsserted(holds);
   }
 
   private void send(String topic, int events) {

@@ -27,7 +27,7 @@ final class WitnessCampaignIT {
   private static final int TURNS = Integer.getInteger("escrowmq.witness.turns", 10);
   private static final long BURST_PAUSE_MS = 100;
   private static final int STORES = ReplicatedServers.MEMBERS - 1;
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(2);
 
   @TempDir Path directory;
 
@@ -107,7 +107,9 @@ final class WitnessCampaignIT {
     lost.kill();
     for (ShardPulse pulse : pulses) {
       long before = pulse.count() + 1; // one answer may have been on its way
-      Awaitility.await("a shard to go on").atMost(PATIENCE).until(() -> pulse.count() > before);
+      Awaitility.await("a shard to go on")
+          .atMost(AWAIT_TIMEOUT)
+          .until(() -> pulse.count() > before);
     }
     List<Long> silencesMs = pulses.stream().map(ShardPulse::noteMs).toList();
     if (wiped) {

@@ -47,7 +47,7 @@ final class DeniedTopic {
   /** In every body, key and unique id. */
   private static final String SECRET = "SALARY";
 
-  private static final int MOST_BYTES = 1 << 20;
+  private static final int MAX_BYTES = 1 << 20;
 
   /** Answers without end. */
   private static final String STREAM = "GET /api/v1/live";
@@ -171,7 +171,7 @@ final class DeniedTopic {
             .build();
     HttpResponse<InputStream> response = client.send(request, BodyHandlers.ofInputStream());
     try (InputStream answer = response.body()) {
-      return new String(answer.readNBytes(MOST_BYTES), StandardCharsets.UTF_8);
+      return new String(answer.readNBytes(MAX_BYTES), StandardCharsets.UTF_8);
     }
   }
 

@@ -40,7 +40,7 @@ final class ManyLettersIT {
   private static final int IN_FLIGHT = 2_000;
   private static final int REQUESTS = 60;
   private static final int WARM_UP = 100;
-  private static final double MOST_MS = 300;
+  private static final double MAX_MS = 300;
 
   /** Of both processors, the client's part included; as long as the machine has nothing else. */
   private static final OperatingSystemMXBean PROCESS =
@@ -75,7 +75,7 @@ final class ManyLettersIT {
               "/api/v1/messages/%25DLQ%25crowd/0/" + middle + "/life")) {
         slowest.put(path, percentile95(server, path));
       }
-      assertThat(slowest).allSatisfy((path, ms) -> assertThat(ms).as(path).isLessThan(MOST_MS));
+      assertThat(slowest).allSatisfy((path, ms) -> assertThat(ms).as(path).isLessThan(MAX_MS));
     }
   }
 

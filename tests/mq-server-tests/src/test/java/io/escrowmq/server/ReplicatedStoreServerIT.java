@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class ReplicatedStoreServerIT {
 
   private static final QueueId QUEUE = new QueueId("orders", 0);
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(2);
 
   @TempDir private Path directory;
   private String member = "";
@@ -52,13 +52,14 @@ final class ReplicatedStoreServerIT {
     EscrowCluster cluster = (EscrowCluster) server.context().getBean(NodeLifecycle.class).require();
     return (MessageBroker)
         Awaitility.await()
-            .atMost(PATIENCE)
+            .atMost(AWAIT_TIMEOUT)
             .until(() -> cluster.localBroker(name), found -> found.isPresent())
             .orElseThrow();
   }
 
   private static void send(MessageBroker broker, String key) throws Exception {
-    SampleSend.send(broker, QUEUE.topic(), key, "b").get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+    SampleSend.send(broker, QUEUE.topic(), key, "b")
+        .get(AWAIT_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
   }
 
   private static CliRun run(String... command) {

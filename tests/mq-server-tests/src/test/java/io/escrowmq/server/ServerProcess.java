@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 /** A server as a process of its own, run from the test's class path. */
 final class ServerProcess implements AutoCloseable {
 
-  private static final long PATIENCE_S = 300;
+  private static final long AWAIT_TIMEOUT_SECONDS = 300;
 
   private final Process process;
   private final Path errors;
@@ -72,7 +72,7 @@ final class ServerProcess implements AutoCloseable {
   }
 
   int awaitExit() throws InterruptedException, IOException {
-    if (!process.waitFor(PATIENCE_S, TimeUnit.SECONDS)) {
+    if (!process.waitFor(AWAIT_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
       throw new IllegalStateException("the process goes on: " + lines + errors());
     }
     return process.exitValue();

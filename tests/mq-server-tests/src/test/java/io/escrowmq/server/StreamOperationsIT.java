@@ -36,7 +36,7 @@ import tools.jackson.databind.JsonNode;
 final class StreamOperationsIT {
   private static final String FIRST = "escrowmq-0";
   private static final String SECOND = "escrowmq-1";
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(2);
 
   @TempDir private static Path directory;
   private static RunningServer server;
@@ -77,7 +77,7 @@ final class StreamOperationsIT {
   }
 
   private static void soon(ThrowingRunnable assertion) {
-    await().atMost(PATIENCE).untilAsserted(assertion);
+    await().atMost(AWAIT_TIMEOUT).untilAsserted(assertion);
   }
 
   private static CliRun mq(String words) {

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class TlsServerIT {
 
   private static final String PASSWORD = "a-password";
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(1);
 
   @TempDir private Path directory;
 
@@ -57,13 +57,13 @@ final class TlsServerIT {
 
       CertificateWatcher watch = server.context().getBean(CertificateWatcher.class);
       Files.writeString(keys, "half of it");
-      await().atMost(PATIENCE).until(() -> warnings(watch) == 2);
+      await().atMost(AWAIT_TIMEOUT).until(() -> warnings(watch) == 2);
       assertThat(byDirectory(data)).as("the old one is still shown").isZero();
 
       Files.copy(other, keys, StandardCopyOption.REPLACE_EXISTING);
-      await().atMost(PATIENCE).until(() -> CliRun.of(byOther).code() == 0);
-      await().atMost(PATIENCE).until(() -> byDirectory(data) == 0);
-      await().atMost(PATIENCE).until(() -> warnings(watch) == 0);
+      await().atMost(AWAIT_TIMEOUT).until(() -> CliRun.of(byOther).code() == 0);
+      await().atMost(AWAIT_TIMEOUT).until(() -> byDirectory(data) == 0);
+      await().atMost(AWAIT_TIMEOUT).until(() -> warnings(watch) == 0);
       assertThat(watch.states())
           .extracting(CertificateState::port)
           .containsExactly("the REST API", "the port for health and metrics");

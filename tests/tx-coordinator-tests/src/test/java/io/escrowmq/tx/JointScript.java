@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
  */
 final class JointScript {
 
-  private static final int MOST_MESSAGES = 5;
+  private static final int MAX_MESSAGES = 5;
 
   private final JointScene joint;
   private final String key;
@@ -36,7 +36,7 @@ final class JointScript {
     this.queues = queues;
     this.transaction = joint.opened(key);
     this.commits = random.nextInt(4) > 0;
-    int messages = 1 + random.nextInt(MOST_MESSAGES);
+    int messages = 1 + random.nextInt(MAX_MESSAGES);
     List<Runnable> additions = new ArrayList<>();
     for (int i = 0; i < messages; i++) {
       int sequence = i;

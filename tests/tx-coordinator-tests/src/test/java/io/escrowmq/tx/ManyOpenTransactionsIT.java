@@ -28,9 +28,9 @@ final class ManyOpenTransactionsIT {
   private static final int IN_FLIGHT = 1_000;
   private static final int SENDS = 2_000;
   private static final int LOOK_UPS = 100;
-  private static final long MOST_FOR_LOOK_UP_NS = 100_000_000;
+  private static final long MAX_LOOKUP_NS = 100_000_000;
   private static final Duration LATEST = Duration.ofSeconds(2);
-  private static final Duration LONGEST_WALK = Duration.ofMinutes(3);
+  private static final Duration MAX_SCAN_TIME = Duration.ofMinutes(3);
   private static final QueueId PLAIN = new QueueId("plain", 0);
 
   /** The heap that a million open transactions may take, with what the engine itself has. */
@@ -79,7 +79,7 @@ final class ManyOpenTransactionsIT {
       start = clock.nanos();
       while (scene.producers.deliveredFor(other) < 4) {
         scene.pass(Duration.ofMillis(100));
-        assertThat(clock.nanos() - start).isLessThan(LONGEST_WALK.toNanos());
+        assertThat(clock.nanos() - start).isLessThan(MAX_SCAN_TIME.toNanos());
       }
       report("asked about the other one, which was due before the restart", start, clock);
     }
@@ -113,7 +113,7 @@ final class ManyOpenTransactionsIT {
     double worstMs = 0;
     while (!over.get()) {
       worstMs = Math.max(worstMs, plainSendMs(scene, clock));
-      assertThat(clock.nanos() - start).isLessThan(LONGEST_WALK.toNanos());
+      assertThat(clock.nanos() - start).isLessThan(MAX_SCAN_TIME.toNanos());
     }
     report("walked through all", start, clock);
     System.out.println("longest median of " + SENDS + " plain sends meanwhile: " + worstMs + " ms");
@@ -172,7 +172,7 @@ final class ManyOpenTransactionsIT {
       assertThat(page.cursor()).isEmpty();
     }
     report(LOOK_UPS + " look-ups by key", start, clock);
-    assertThat(clock.nanos() - start).isLessThan(LOOK_UPS * MOST_FOR_LOOK_UP_NS);
+    assertThat(clock.nanos() - start).isLessThan(LOOK_UPS * MAX_LOOKUP_NS);
   }
 
   /** Median time of one durable send after the other. */

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
  */
 final class DeliveryTest {
 
-  private static final long MOST_BYTES = 300_000;
+  private static final long MAX_BYTES = 300_000;
   private static final Pattern REFERENCE = Pattern.compile("\"@version@/([^\"]+)\"");
   private static final Pattern IMPORT = Pattern.compile("from '(\\.[^']+)'");
   private static final Pattern LIBRARY =
@@ -36,7 +36,7 @@ final class DeliveryTest {
     Set<String> files = firstLoad();
     assertThat(files)
         .contains("main.js", "vendor/htm-preact.js", "vendor/uplot.js", "app/frame.js");
-    assertThat(files.stream().mapToLong(ConsoleSource::bytes).sum()).isLessThan(MOST_BYTES);
+    assertThat(files.stream().mapToLong(ConsoleSource::bytes).sum()).isLessThan(MAX_BYTES);
   }
 
   /** The page, what it names, what that imports, and the texts of one language. */

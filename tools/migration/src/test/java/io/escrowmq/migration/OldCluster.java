@@ -36,7 +36,7 @@ final class OldCluster implements AutoCloseable {
   private static final int CALL_TIMEOUT_MS = 30_000;
 
   /** Its brokers register every 10 s, and again if that failed. */
-  private static final Duration PATIENCE = Duration.ofMinutes(3);
+  private static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(3);
 
   private static final String TEMPLATE = "TBW102";
 
@@ -71,7 +71,7 @@ final class OldCluster implements AutoCloseable {
     factory().getMQAdminImpl().setTimeoutMillis(CALL_TIMEOUT_MS);
     // A broker accepts connections before it is registered.
     await("all brokers in the routes of the name server")
-        .atMost(PATIENCE)
+        .atMost(AWAIT_TIMEOUT)
         .ignoreExceptions()
         .until(() -> brokersOf(TEMPLATE) == this.brokers);
   }
@@ -92,7 +92,7 @@ final class OldCluster implements AutoCloseable {
   void createTopic(String topic, int queues) throws Exception {
     producer.createTopic(TEMPLATE, topic, queues, Map.of());
     await("the queues of " + topic + " in the routes of the name server")
-        .atMost(PATIENCE)
+        .atMost(AWAIT_TIMEOUT)
         .ignoreExceptions()
         .until(() -> queues(topic).size() == queues * brokers);
   }

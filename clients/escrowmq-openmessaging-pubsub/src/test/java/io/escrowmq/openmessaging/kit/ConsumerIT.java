@@ -297,7 +297,7 @@ final class ConsumerIT {
     other.get();
 
     org.awaitility.Awaitility.await()
-        .atMost(Kit.PATIENCE)
+        .atMost(Kit.AWAIT_TIMEOUT)
         .untilAsserted(() -> assertThat(received).hasSize(200));
     assertThat(received).doesNotHaveDuplicates();
   }

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** What users meet: each failure says what happened and what to do, and says it in time. */
 final class FailuresIT {
 
-  private static final int LONGEST_BODY = 4 * 1024 * 1024;
+  private static final int MAX_BODY_LENGTH = 4 * 1024 * 1024;
 
   /** Detects a call that hangs. A request timeout is reported with an exception type of its own. */
   private static final Duration DEADLINE = Duration.ofMinutes(1);
@@ -108,9 +108,9 @@ final class FailuresIT {
     Producer producer = kit.producer();
     String topic = kit.topic(1);
 
-    assertFails(() -> producer.send(new Message(topic, "", new byte[LONGEST_BODY + 1])))
+    assertFails(() -> producer.send(new Message(topic, "", new byte[MAX_BODY_LENGTH + 1])))
         .isInstanceOf(OMSMessageFormatException.class)
-        .hasMessageContaining("" + LONGEST_BODY);
+        .hasMessageContaining("" + MAX_BODY_LENGTH);
     assertFails(() -> producer.send(new Message(topic, "", new byte[0])))
         .isInstanceOf(OMSMessageFormatException.class)
         .hasMessageContaining("no body");

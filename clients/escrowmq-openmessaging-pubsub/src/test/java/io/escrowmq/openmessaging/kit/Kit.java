@@ -33,7 +33,7 @@ import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
 final class Kit implements BeforeEachCallback, AfterEachCallback {
 
   /** For what has to happen. */
-  static final Duration PATIENCE = Duration.ofSeconds(60);
+  static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(60);
 
   /** For what must not happen. */
   static final Duration A_WHILE = Duration.ofMillis(1_500);
@@ -178,7 +178,7 @@ final class Kit implements BeforeEachCallback, AfterEachCallback {
   /** Waits until these are received, in any order, and nothing else. */
   static void awaitReceived(Collection<String> received, String... bodies) {
     await()
-        .atMost(PATIENCE)
+        .atMost(AWAIT_TIMEOUT)
         .untilAsserted(() -> assertThat(received).containsExactlyInAnyOrder(bodies));
   }
 
@@ -186,7 +186,7 @@ final class Kit implements BeforeEachCallback, AfterEachCallback {
   static void assertStays(Collection<String> received, String... bodies) {
     await()
         .during(A_WHILE)
-        .atMost(PATIENCE)
+        .atMost(AWAIT_TIMEOUT)
         .untilAsserted(() -> assertThat(received).containsExactlyInAnyOrder(bodies));
   }
 }

@@ -51,7 +51,7 @@ final class OrderIT {
 
   private void awaitInOrder(String... accounts) {
     await()
-        .atMost(Kit.PATIENCE)
+        .atMost(Kit.AWAIT_TIMEOUT)
         .untilAsserted(() -> assertThat(received).hasSize(accounts.length * EACH));
     for (String account : accounts) {
       assertThat(received).containsSubsequence(numbered(account));

@@ -47,7 +47,7 @@ final class ProducerIT {
   }
 
   private Message next() throws InterruptedException {
-    Message next = received.poll(Kit.PATIENCE.toSeconds(), TimeUnit.SECONDS);
+    Message next = received.poll(Kit.AWAIT_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     assertThat(next).isNotNull();
     return next;
   }
@@ -152,7 +152,7 @@ final class ProducerIT {
 
     producer.sendAsync(Kit.message(topic, "later"), heard);
 
-    SendResult result = heard.result.get(Kit.PATIENCE.toSeconds(), TimeUnit.SECONDS);
+    SendResult result = heard.result.get(Kit.AWAIT_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     assertThat(result.getMessageId()).isEqualTo(next().getMsgID());
     assertThat(heard.thread).isEqualTo("callbacks");
     executor.shutdown();
@@ -164,7 +164,7 @@ final class ProducerIT {
 
     kit.producer().sendAsync(Kit.message("nowhere", "lost"), heard);
 
-    OnExceptionContext context = heard.failure.get(Kit.PATIENCE.toSeconds(), TimeUnit.SECONDS);
+    OnExceptionContext context = heard.failure.get(Kit.AWAIT_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     assertThat(context.getTopic()).isEqualTo("nowhere");
     assertThat(context.getException()).hasMessageContaining("nowhere");
   }

@@ -34,7 +34,7 @@ final class PullConsumerIT {
   private static List<String> poll(PullConsumer consumer, int count) {
     List<String> all = new ArrayList<>();
     await()
-        .atMost(Kit.PATIENCE)
+        .atMost(Kit.AWAIT_TIMEOUT)
         .until(() -> {
           consumer.poll(SLICE_MS).stream().map(Kit::text).forEach(all::add);
           return all.size() >= count;
@@ -138,7 +138,7 @@ final class PullConsumerIT {
     consumer.assign(List.of(partition));
     poll(consumer, 1);
     long between = System.currentTimeMillis() + 5;
-    await().atMost(Kit.PATIENCE).until(() -> System.currentTimeMillis() > between + 5);
+    await().atMost(Kit.AWAIT_TIMEOUT).until(() -> System.currentTimeMillis() > between + 5);
     Kit.send(producer, topic, "new");
 
     assertThat(consumer.offsetForTimestamp(partition, 0L)).isZero();
@@ -184,7 +184,7 @@ final class PullConsumerIT {
     kit.partitions(topic, 3);
 
     await()
-        .atMost(Kit.PATIENCE)
+        .atMost(Kit.AWAIT_TIMEOUT)
         .untilAsserted(
             () -> assertThat(changes).last().satisfies(all -> assertThat(all).hasSize(3)));
   }

@@ -52,7 +52,7 @@ final class TransactionIT {
   /** Sends a marker to the topic's only queue, and checks the messages that came before it. */
   private void assertNothingElse(String topic, String... bodies) {
     Kit.send(kit.producer(), topic, "marker");
-    await().atMost(Kit.PATIENCE).until(() -> received.remove("marker"));
+    await().atMost(Kit.AWAIT_TIMEOUT).until(() -> received.remove("marker"));
     assertThat(received).containsExactlyInAnyOrder(bodies);
   }
 

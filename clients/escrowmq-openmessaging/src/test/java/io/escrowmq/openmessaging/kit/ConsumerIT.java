@@ -34,7 +34,7 @@ final class ConsumerIT {
 
   private void awaitReceived(String... bodies) {
     await()
-        .atMost(Kit.PATIENCE)
+        .atMost(Kit.AWAIT_TIMEOUT)
         .untilAsserted(() -> assertThat(received).containsExactlyInAnyOrder(bodies));
   }
 
@@ -60,7 +60,7 @@ final class ConsumerIT {
     Consumer consumer = kit.consumer(kit.queue());
     CompletableFuture<Message> asked =
         CompletableFuture.supplyAsync(() -> consumer.receive(Kit.SOON));
-    await().atMost(Kit.PATIENCE).until(consumer::isBindQueue);
+    await().atMost(Kit.AWAIT_TIMEOUT).until(consumer::isBindQueue);
 
     consumer.stop();
 
@@ -199,7 +199,7 @@ final class ConsumerIT {
     Kit.send(producer, queue, "held back");
     await()
         .during(Kit.A_WHILE, TimeUnit.MILLISECONDS)
-        .atMost(Kit.PATIENCE)
+        .atMost(Kit.AWAIT_TIMEOUT)
         .until(received::isEmpty);
 
     consumer.resume();

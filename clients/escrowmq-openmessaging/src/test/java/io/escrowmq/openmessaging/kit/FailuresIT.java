@@ -25,7 +25,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** What users meet: each failure says what happened and what to do, and says it in time. */
 final class FailuresIT {
 
-  private static final int LONGEST_BODY = 4 * 1024 * 1024;
+  private static final int MAX_BODY_LENGTH = 4 * 1024 * 1024;
 
   /** Detects a call that hangs. A request timeout is reported with an exception type of its own. */
   private static final Duration DEADLINE = Duration.ofMinutes(1);
@@ -123,14 +123,14 @@ final class FailuresIT {
     Producer producer = kit.producer();
     String queue = kit.queue();
 
-    assertFails(() -> producer.createMessage(queue, new byte[LONGEST_BODY + 1]))
+    assertFails(() -> producer.createMessage(queue, new byte[MAX_BODY_LENGTH + 1]))
         .isInstanceOf(OMSMessageFormatException.class)
-        .hasMessageContaining("" + LONGEST_BODY);
+        .hasMessageContaining("" + MAX_BODY_LENGTH);
     Message message = producer.createMessage(queue, new byte[1]);
-    message.setData(new byte[LONGEST_BODY + 1]);
+    message.setData(new byte[MAX_BODY_LENGTH + 1]);
     assertFails(() -> producer.send(message))
         .isInstanceOf(OMSMessageFormatException.class)
-        .hasMessageContaining("" + LONGEST_BODY);
+        .hasMessageContaining("" + MAX_BODY_LENGTH);
   }
 
   @Test

@@ -25,10 +25,10 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 final class Kit implements BeforeEachCallback, AfterEachCallback {
 
   /** For what has to happen. */
-  static final Duration PATIENCE = Duration.ofSeconds(90);
+  static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(90);
 
   /** In milliseconds, for messages that have to come. */
-  static final long SOON = PATIENCE.toMillis();
+  static final long SOON = AWAIT_TIMEOUT.toMillis();
 
   /**
    * In milliseconds, for each of several messages; shorter than anybody keeps one unacknowledged.

@@ -119,17 +119,17 @@ final class ManyAtOnceIT {
               received.add(Kit.text(message));
             });
     Kit.send(producer, queue, "before");
-    await().atMost(Kit.PATIENCE).until(() -> received.contains("before"));
+    await().atMost(Kit.AWAIT_TIMEOUT).until(() -> received.contains("before"));
 
     kit.restartServer();
 
     await()
-        .atMost(Kit.PATIENCE)
+        .atMost(Kit.AWAIT_TIMEOUT)
         .ignoreExceptions()
         .until(() -> {
           Kit.send(producer, queue, "after");
           return true;
         });
-    await().atMost(Kit.PATIENCE).until(() -> received.contains("after"));
+    await().atMost(Kit.AWAIT_TIMEOUT).until(() -> received.contains("after"));
   }
 }

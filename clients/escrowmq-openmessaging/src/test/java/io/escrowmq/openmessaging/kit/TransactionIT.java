@@ -156,7 +156,7 @@ final class TransactionIT {
             producer(kit.name("shop"), (message, context) -> contexts.add(context)),
             queue,
             "too late");
-    await().atMost(Kit.PATIENCE).until(() -> contexts.size() > 1);
+    await().atMost(Kit.AWAIT_TIMEOUT).until(() -> contexts.size() > 1);
 
     assertThatThrownBy(contexts.get(0)::commit)
         .isInstanceOf(OMSTransactionException.class)

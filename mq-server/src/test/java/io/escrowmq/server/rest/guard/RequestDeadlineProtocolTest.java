@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Senders that begin a request and do not end it, with a clock that hurries. */
 final class RequestDeadlineProtocolTest {
 
-  private static final int PATIENCE_MS = 20_000;
+  private static final int AWAIT_TIMEOUT_MS = 20_000;
 
   @TempDir private Path directory;
   private final Tomcat tomcat = new Tomcat();
@@ -75,7 +75,7 @@ final class RequestDeadlineProtocolTest {
   private String answer(String begun) throws IOException {
     try (Socket socket =
         new Socket(InetAddress.getLoopbackAddress(), tomcat.getConnector().getLocalPort())) {
-      socket.setSoTimeout(PATIENCE_MS);
+      socket.setSoTimeout(AWAIT_TIMEOUT_MS);
       socket.getOutputStream().write(begun.getBytes(StandardCharsets.US_ASCII));
       InputStream in = socket.getInputStream();
       return new String(in.readAllBytes(), StandardCharsets.US_ASCII);

@@ -68,7 +68,7 @@ final class LimitsIT {
         assertThat(in.read()).isEqualTo(-1);
       }
       await()
-          .atMost(WireClient.PATIENCE)
+          .atMost(WireClient.AWAIT_TIMEOUT)
           .untilAsserted(
               () -> assertThat(fixture.server.statistics()).containsEntry("connections", 1L));
       assertThat(fixture.server.statistics()).containsEntry("connections-refused-total", 1L);
@@ -179,7 +179,7 @@ final class LimitsIT {
         Iterator<ReceiveMessageResponse> _ = client.calls().receiveMessage(receive.build());
       });
       await()
-          .atMost(WireClient.PATIENCE)
+          .atMost(WireClient.AWAIT_TIMEOUT)
           .until(() -> fixture.broker.consuming().popping().waiting("g", "t2", -1) == 1);
       assertThat(client.send(large).getStatus().getCode()).isEqualTo(Code.TOO_MANY_REQUESTS);
       MessagingServiceBlockingStub packed = client.calls().withCompression("gzip");
@@ -192,7 +192,7 @@ final class LimitsIT {
       waiting.cancel(null);
       assertThat(client.send(client.message("t", "x")).getStatus().getCode()).isEqualTo(Code.OK);
       await()
-          .atMost(WireClient.PATIENCE)
+          .atMost(WireClient.AWAIT_TIMEOUT)
           .untilAsserted(() ->
               assertThat(fixture.server.statistics()).containsEntry("frames-unfinished-bytes", 0L));
     }
@@ -207,7 +207,7 @@ final class LimitsIT {
       Iterator<ReceiveMessageResponse> answer =
           client.calls().receiveMessage(client.receiving("g", "t").build());
       await()
-          .atMost(WireClient.PATIENCE)
+          .atMost(WireClient.AWAIT_TIMEOUT)
           .untilAsserted(
               () -> assertThat(fixture.broker.consuming().popping().waiting("g", "t", -1)).isOne());
       fixture.server.drain(Duration.ofSeconds(30));
@@ -215,7 +215,7 @@ final class LimitsIT {
       assertThat(stream.end()).contains("UNAVAILABLE");
       assertThat(fixture.server.endpoints()).isEmpty();
       await()
-          .atMost(WireClient.PATIENCE)
+          .atMost(WireClient.AWAIT_TIMEOUT)
           .untilAsserted(() ->
               assertThat(fixture.server.statistics())
                   .containsEntry("clients", 0L)
@@ -236,7 +236,7 @@ final class LimitsIT {
               .mapToObj(_ -> threads.submit(() -> askUntilTheEnd(client)))
               .toList();
       await()
-          .atMost(WireClient.PATIENCE)
+          .atMost(WireClient.AWAIT_TIMEOUT)
           .untilAsserted(() ->
               assertThat(fixture.broker.consuming().popping().waiting("g", "t", -1))
                   .isEqualTo(asking));
@@ -311,11 +311,11 @@ final class LimitsIT {
       deaf.sendMessage(QueryRouteRequest.newBuilder().setTopic(WireClient.named("wide")).build());
       deaf.halfClose();
       await()
-          .atMost(WireClient.PATIENCE)
+          .atMost(WireClient.AWAIT_TIMEOUT)
           .until(() -> fixture.server.statistics().get("answers-unsent-bytes") > 100_000);
       deaf.cancel("enough", null);
       await()
-          .atMost(WireClient.PATIENCE)
+          .atMost(WireClient.AWAIT_TIMEOUT)
           .until(() -> fixture.server.statistics().get("answers-unsent-bytes") == 0);
       channel.shutdownNow();
     }
@@ -333,7 +333,7 @@ final class LimitsIT {
           client.calls().receiveMessage(client.receiving("g", "t").setAutoRenew(true).build());
       assertThat(answer.next().getStatus().getCode()).isEqualTo(Code.OK);
       await()
-          .atMost(WireClient.PATIENCE)
+          .atMost(WireClient.AWAIT_TIMEOUT)
           .until(() -> fixture.server.statistics().get("answers-unsent-bytes") > 0);
       int messages = 0;
       while (answer.hasNext()) {
@@ -341,7 +341,7 @@ final class LimitsIT {
       }
       assertThat(messages).isPositive();
       await()
-          .atMost(WireClient.PATIENCE)
+          .atMost(WireClient.AWAIT_TIMEOUT)
           .untilAsserted(() ->
               assertThat(fixture.server.statistics()).containsEntry("answers-unsent-bytes", 0L));
     }

@@ -46,13 +46,13 @@ import org.junit.jupiter.api.Test;
 /** Requests mean what the library makes of them, packed or not; broken ones are refused. */
 final class RawGrpcRequestTest {
 
-  private static final int MOST_BYTES = 64 * 1024;
+  private static final int MAX_BYTES = 64 * 1024;
   private static final List<Message> KINDS = kinds();
 
   private final CallMemoryTracker memory = new CallMemoryTracker(node());
 
   private static GrpcListenerContext node() {
-    Map<String, String> options = Map.of("max-frame-size", Integer.toString(MOST_BYTES));
+    Map<String, String> options = Map.of("max-frame-size", Integer.toString(MAX_BYTES));
     return new GrpcListenerContext(
         GrpcSettings.parse(new ProtocolSettings("127.0.0.1", "127.0.0.1", options)),
         new ProtocolContext(
@@ -190,8 +190,8 @@ final class RawGrpcRequestTest {
   /** A stream is ended by another thread, which may come after the one that reads. */
   @Test
   void aRequestThatWasRefusedOnItsWayIsNotRead() {
-    memory.inboundWireSize(MOST_BYTES + 1);
-    memory.inboundMessageRead(0, MOST_BYTES + 1, MOST_BYTES + 1);
+    memory.inboundWireSize(MAX_BYTES + 1);
+    memory.inboundMessageRead(0, MAX_BYTES + 1, MAX_BYTES + 1);
     assertThatThrownBy(
             () -> new RawGrpcRequest<>(KINDS.getFirst(), new byte[0], false).read(memory))
         .isInstanceOfSatisfying(

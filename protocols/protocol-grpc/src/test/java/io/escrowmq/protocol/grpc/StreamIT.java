@@ -176,7 +176,7 @@ final class StreamIT {
       assertThat(got.getFirst().getSystemProperties().getDeliveryAttempt()).isEqualTo(2);
     }
     await()
-        .atMost(WireClient.PATIENCE)
+        .atMost(WireClient.AWAIT_TIMEOUT)
         .untilAsserted(() -> assertThat(fixture.broker.groups().members("g")).isEmpty());
   }
 
@@ -189,7 +189,9 @@ final class StreamIT {
     client.send(client.message("t", "x"));
     var got = client.receive(client.receiving("g", "t").setAutoRenew(true));
     stream.lose();
-    await().atMost(WireClient.PATIENCE).until(() -> fixture.broker.groups().members("g").isEmpty());
+    await()
+        .atMost(WireClient.AWAIT_TIMEOUT)
+        .until(() -> fixture.broker.groups().members("g").isEmpty());
     assertThat(client.calls().heartbeat(beat).getStatus().getCode()).isEqualTo(Code.OK);
     assertThat(fixture.broker.groups().members("g")).containsExactly("c");
     assertThat(fixture.server.statistics())
@@ -226,7 +228,7 @@ final class StreamIT {
                       .setInvisibleDuration(ProtobufTimes.duration(2_000))
                       .build());
       await()
-          .atMost(WireClient.PATIENCE)
+          .atMost(WireClient.AWAIT_TIMEOUT)
           .untilAsserted(
               () -> assertThat(fixture.broker.consuming().popping().waiting("g", "t", -1)).isOne());
       lost.close();

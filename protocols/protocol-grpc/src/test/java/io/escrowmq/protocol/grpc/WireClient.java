@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
 final class WireClient implements AutoCloseable {
 
   /** How long anything may take that should happen at once. */
-  static final Duration PATIENCE = Duration.ofMinutes(1);
+  static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(1);
 
   final ManagedChannel channel;
   final Metadata headers = new Metadata();
@@ -65,7 +65,7 @@ final class WireClient implements AutoCloseable {
   MessagingServiceBlockingStub calls() {
     return MessagingServiceGrpc.newBlockingStub(channel)
         .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers))
-        .withDeadlineAfter(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        .withDeadlineAfter(AWAIT_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
   }
 
   static Resource named(String name) {
@@ -206,7 +206,7 @@ final class WireClient implements AutoCloseable {
     }
 
     TelemetryCommand next() throws InterruptedException {
-      TelemetryCommand command = commands.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+      TelemetryCommand command = commands.poll(AWAIT_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
       if (command == null) {
         throw new AssertionError("the server said nothing; the stream ended with " + ends);
       }
@@ -215,7 +215,7 @@ final class WireClient implements AutoCloseable {
 
     /** How the stream ended. */
     String end() throws InterruptedException {
-      return "" + ends.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+      return "" + ends.poll(AWAIT_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
     @Override

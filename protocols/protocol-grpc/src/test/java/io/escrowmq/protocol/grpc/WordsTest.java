@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 /** What clients give back as they got it, and what they pack: read as it was meant, or refused. */
 final class WordsTest {
 
-  private static final int MOST_BYTES = 10_000;
+  private static final int MAX_BYTES = 10_000;
 
   @Test
   void receiptsAndTransactionsAreReadAsTheyWereWritten() {
@@ -49,14 +49,14 @@ final class WordsTest {
     for (int i = 0; i < 200; i++) {
       CompressionFormat how =
           random.nextBoolean() ? CompressionFormat.GZIP : CompressionFormat.ZLIB;
-      byte[] plain = new byte[random.nextInt(2 * MOST_BYTES)];
+      byte[] plain = new byte[random.nextInt(2 * MAX_BYTES)];
       // Half of it packs well.
       random.nextBytes(plain);
       Arrays.fill(plain, 0, plain.length / 2, (byte) 7);
       ByteBuffer packed = ByteBuffer.wrap(packed(how, plain));
-      long length = how.length(packed, MOST_BYTES);
-      if (plain.length > MOST_BYTES) {
-        assertThat(length).isGreaterThan(MOST_BYTES);
+      long length = how.length(packed, MAX_BYTES);
+      if (plain.length > MAX_BYTES) {
+        assertThat(length).isGreaterThan(MAX_BYTES);
       } else {
         assertThat(length).isEqualTo(plain.length);
         assertThat(how.decompress(packed, (int) length)).isEqualTo(plain);
@@ -91,8 +91,8 @@ final class WordsTest {
     for (CompressionFormat how : CompressionFormat.values()) {
       try {
         ByteBuffer packed = ByteBuffer.wrap(bytes);
-        long length = how.length(packed, MOST_BYTES);
-        if (length <= MOST_BYTES) {
+        long length = how.length(packed, MAX_BYTES);
+        if (length <= MAX_BYTES) {
           Assertions.assertEquals(length, how.decompress(packed, (int) length).length);
         }
       } catch (IOException expected) {

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.TestInstance;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class AlibabaSdkIT {
 
-  private static final int PATIENCE_SECONDS = 30;
+  private static final int AWAIT_TIMEOUT_SECONDS = 30;
 
   private final HttpFixture fixture = HttpFixture.withUsers();
   private final MQClient client = client("secret-of-ann");
@@ -60,7 +60,7 @@ final class AlibabaSdkIT {
     message.getProperties().put("shop", "7");
     TopicMessage sent = client.getProducer("instance", "paid").publishMessage(message);
     MQConsumer consumer = client.getConsumer("instance", "paid", "billing", "eu || us");
-    Message received = consumer.consumeMessage(3, PATIENCE_SECONDS).getFirst();
+    Message received = consumer.consumeMessage(3, AWAIT_TIMEOUT_SECONDS).getFirst();
     assertThat(received.getMessageBodyString()).isEqualTo("17 € & <b>\r\n");
     assertThat(received.getMessageBodyMD5()).isEqualTo(sent.getMessageBodyMD5());
     assertThat(received.getMessageId()).isEqualTo(sent.getMessageId()).isNotEmpty();
@@ -85,12 +85,12 @@ final class AlibabaSdkIT {
       assertThat(producer.publishMessage(message).getMessageId()).isNotEmpty();
     }
     MQConsumer consumer = client.getConsumer("ordered", "g");
-    List<Message> first = consumer.consumeMessageOrderly(2, PATIENCE_SECONDS);
+    List<Message> first = consumer.consumeMessageOrderly(2, AWAIT_TIMEOUT_SECONDS);
     assertThat(first).extracting(Message::getMessageBodyString).containsExactly("1", "2");
     assertThat(first.getFirst().getShardingKey()).isEqualTo("customer");
     assertThat(consumer.consumeMessageOrderly(1, 0)).as("before they are done").isNull();
     consumer.ackMessage(first.stream().map(Message::getReceiptHandle).toList());
-    assertThat(consumer.consumeMessageOrderly(2, PATIENCE_SECONDS))
+    assertThat(consumer.consumeMessageOrderly(2, AWAIT_TIMEOUT_SECONDS))
         .extracting(Message::getMessageBodyString)
         .containsExactly("3");
   }
@@ -102,7 +102,7 @@ final class AlibabaSdkIT {
     message.setStartDeliverTime(time);
     assertThat(client.getProducer("later").publishMessage(message).getMessageId()).isNotEmpty();
     Message received =
-        client.getConsumer("later", "g").consumeMessage(1, PATIENCE_SECONDS).getFirst();
+        client.getConsumer("later", "g").consumeMessage(1, AWAIT_TIMEOUT_SECONDS).getFirst();
     assertThat(System.currentTimeMillis()).isGreaterThanOrEqualTo(time);
     assertThat(received.getStartDeliverTime()).isEqualTo(time);
   }
@@ -115,7 +115,7 @@ final class AlibabaSdkIT {
     for (Map.Entry<String, byte[]> body : bodies.entrySet()) {
       assertThat(other.raw("messages?topic=bytes", body.getValue()).status()).isEqualTo(201);
       MQConsumer consumer = client.getConsumer("bytes", "g");
-      Message received = consumer.consumeMessage(1, PATIENCE_SECONDS).getFirst();
+      Message received = consumer.consumeMessage(1, AWAIT_TIMEOUT_SECONDS).getFirst();
       assertThat(received.getMessageBodyString()).isEqualTo(body.getKey());
       assertThat(received.getProperties()).containsEntry("EMQ_BODY", "base64");
     }
@@ -139,13 +139,13 @@ final class AlibabaSdkIT {
         forgotten,
         "ReceiptHandleError",
         () -> client.getTransProducer("others", "shop").rollback(forgotten));
-    Message asked = producer.consumeHalfMessage(16, PATIENCE_SECONDS).getFirst();
+    Message asked = producer.consumeHalfMessage(16, AWAIT_TIMEOUT_SECONDS).getFirst();
     assertThat(asked.getMessageBodyString()).isEqualTo("forgotten");
     assertThat(asked.getReceiptHandle()).isEqualTo(forgotten);
     assertThat(asked.getConsumedTimes()).isEqualTo(1);
     assertThat(producer.consumeHalfMessage(16, 1)).as("for ten seconds").isNull();
     producer.rollback(asked.getReceiptHandle());
-    assertThat(client.getConsumer("transfers", "books").consumeMessage(16, PATIENCE_SECONDS))
+    assertThat(client.getConsumer("transfers", "books").consumeMessage(16, AWAIT_TIMEOUT_SECONDS))
         .extracting(Message::getMessageBodyString)
         .containsExactly("committed");
   }

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class ConnectionIT {
 
-  private static final int PATIENCE_MS = 30_000;
+  private static final int AWAIT_TIMEOUT_MS = 30_000;
   private static final Map<String, String> SHORT_TIMEOUT = Map.of("request-timeout", "200");
   private static final String UNFINISHED = send("t") + "Content-Length: 9\r\n\r\nx";
 
@@ -51,7 +51,7 @@ final class ConnectionIT {
 
   private static String say(HttpFixture server, String text, boolean last) throws IOException {
     try (Socket socket = new Socket(server.address().getAddress(), server.address().getPort())) {
-      socket.setSoTimeout(PATIENCE_MS);
+      socket.setSoTimeout(AWAIT_TIMEOUT_MS);
       socket.getOutputStream().write(text.getBytes(ISO_8859_1));
       if (last) {
         socket.shutdownOutput();
@@ -293,7 +293,7 @@ final class ConnectionIT {
         Socket socket = new Socket()) {
       careful.store("heap", 16, "x".repeat(1_000_000));
       socket.setReceiveBufferSize(4_096);
-      socket.setSoTimeout(PATIENCE_MS);
+      socket.setSoTimeout(AWAIT_TIMEOUT_MS);
       socket.connect(careful.address());
       for (int i = 0; i < 16; i++) {
         socket.getOutputStream().write(receive("{\"topic\":\"heap\",\"max\":1}"));

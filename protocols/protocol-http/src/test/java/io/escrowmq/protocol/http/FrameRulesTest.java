@@ -7,7 +7,7 @@ import static io.escrowmq.protocol.http.FrameSocket.END_HEADERS;
 import static io.escrowmq.protocol.http.FrameSocket.END_STREAM;
 import static io.escrowmq.protocol.http.FrameSocket.GOAWAY;
 import static io.escrowmq.protocol.http.FrameSocket.HEADERS;
-import static io.escrowmq.protocol.http.FrameSocket.MOST_BYTES;
+import static io.escrowmq.protocol.http.FrameSocket.MAX_BYTES;
 import static io.escrowmq.protocol.http.FrameSocket.PADDED;
 import static io.escrowmq.protocol.http.FrameSocket.PING;
 import static io.escrowmq.protocol.http.FrameSocket.PRIORITY;
@@ -140,8 +140,8 @@ final class FrameRulesTest {
           new Rule("4.1", "an unknown frame", NOTHING, frame(0x16, 0, 0, EIGHT)),
           new Rule("4.1", "flags without a meaning", NOTHING, frame(PING, 0x16, 0, EIGHT)),
           new Rule("4.1", "a reserved bit", NOTHING, frame(PING, 0, 1 << 31, EIGHT)),
-          new Rule("4.2", "the longest body", ANSWER, longest(MOST_BYTES)),
-          new Rule("4.2", "a longer one", WRONG_SIZE, longest(MOST_BYTES + 1)),
+          new Rule("4.2", "the longest body", ANSWER, longest(MAX_BYTES)),
+          new Rule("4.2", "a longer one", WRONG_SIZE, longest(MAX_BYTES + 1)),
           new Rule("5.5", "an unknown frame among headers", BROKEN, among(frame(0x16, 0, 0))),
           new Rule("6.1", "a body of the connection", BROKEN, frame(DATA, 0, 0, BODY)),
           new Rule("6.1", "too much padding", BROKEN, begun(1), frame(DATA, PADDED, 1, raw(2, 0))),
@@ -170,7 +170,7 @@ final class FrameRulesTest {
           new Rule("6.5", "half a setting", WRONG_SIZE, frame(SETTINGS, 0, 0, raw(0, 3, 0))),
           new Rule("6.5.2", "push that is neither on nor off", BROKEN, setting(2, 2)),
           new Rule("6.5.2", "too large a window", "GOAWAY FLOW_CONTROL_ERROR", setting(4, 1 << 31)),
-          new Rule("6.5.2", "too short frames", BROKEN, setting(5, MOST_BYTES - 1)),
+          new Rule("6.5.2", "too short frames", BROKEN, setting(5, MAX_BYTES - 1)),
           new Rule("6.5.2", "too long frames", BROKEN, setting(5, 1 << 24)),
           new Rule("6.5.2", "an unknown setting", NOTHING, setting(0xFF, 1)),
           new Rule("6.7", "a ping of a stream", BROKEN, frame(PING, 0, 1, EIGHT)),

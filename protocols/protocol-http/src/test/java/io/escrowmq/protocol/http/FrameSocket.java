@@ -35,11 +35,11 @@ final class FrameSocket implements AutoCloseable {
   static final int WITH_PRIORITY = 0x20;
 
   /** What no frame may be longer than, if nobody has said anything else. */
-  static final int MOST_BYTES = 16_384;
+  static final int MAX_BYTES = 16_384;
 
   static final byte[] PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(US_ASCII);
 
-  private static final int PATIENCE_MS = 30_000;
+  private static final int AWAIT_TIMEOUT_MS = 30_000;
   private static final int SHORT_LENGTH = 0x7F;
 
   private final Socket socket;
@@ -48,7 +48,7 @@ final class FrameSocket implements AutoCloseable {
 
   private FrameSocket(InetSocketAddress address) throws IOException {
     socket = new Socket(address.getAddress(), address.getPort());
-    socket.setSoTimeout(PATIENCE_MS);
+    socket.setSoTimeout(AWAIT_TIMEOUT_MS);
     in = new DataInputStream(socket.getInputStream());
   }
 
@@ -141,7 +141,7 @@ final class FrameSocket implements AutoCloseable {
     int type = HEADERS;
     int from = 0;
     do {
-      int to = Math.min(block.length, from + MOST_BYTES);
+      int to = Math.min(block.length, from + MAX_BYTES);
       int end = to == block.length ? END_HEADERS : 0;
       int own = type == HEADERS ? flags : 0;
       frames.writeBytes(frame(type, own | end, stream, Arrays.copyOfRange(block, from, to)));

@@ -23,7 +23,7 @@ import tools.jackson.databind.JsonNode;
 record HttpUnderTest() implements ProtocolUnderTest {
 
   private static final String GROUP = "http-senders";
-  private static final int LONGEST_ADDRESS = 4_000;
+  private static final int MAX_URL_LENGTH = 4_000;
 
   @Override
   public String id() {
@@ -57,7 +57,7 @@ record HttpUnderTest() implements ProtocolUnderTest {
     public void send(PlainMessage message) throws Exception {
       String address = "messages?" + parameters(message);
       JsonNode _ =
-          address.length() < LONGEST_ADDRESS
+          address.length() < MAX_URL_LENGTH
               ? ApiClient.accepted(client.raw(address, bytes(message.body())))
               : client.done("messages", json(message));
     }

@@ -23,7 +23,7 @@ import tools.jackson.databind.JsonNode;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class ServerSentEventsTest {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(30);
 
   private final HttpFixture fixture = HttpFixture.with(Map.of());
   private final ApiClient client = fixture.client();
@@ -95,12 +95,12 @@ final class ServerSentEventsTest {
   void aWordAboutAMessageMakesRoomForTheNext() throws Exception {
     send("pushed", 5);
     try (Listener listener = new Listener(fixture, "groups/g/events?topic=pushed&credits=2")) {
-      await().atMost(PATIENCE).until(() -> listener.messages.size() == 2);
+      await().atMost(AWAIT_TIMEOUT).until(() -> listener.messages.size() == 2);
       word("g", "ack", listener.messages.get(0));
-      await().atMost(PATIENCE).until(() -> listener.messages.size() == 3);
+      await().atMost(AWAIT_TIMEOUT).until(() -> listener.messages.size() == 3);
       word("g", "ack", listener.messages.get(1));
       word("g", "ack", listener.messages.get(2));
-      await().atMost(PATIENCE).until(() -> listener.messages.size() == 5);
+      await().atMost(AWAIT_TIMEOUT).until(() -> listener.messages.size() == 5);
       assertThat(listener.messages.stream().map(it -> it.path("body").asString()).distinct())
           .hasSize(5);
     }
@@ -136,7 +136,7 @@ final class ServerSentEventsTest {
     send("slow", 1);
     String path = "groups/g/events?topic=slow&credits=1&leaseMs=1000";
     try (Listener listener = new Listener(fixture, path)) {
-      await().atMost(PATIENCE).until(() -> listener.messages.size() >= 2);
+      await().atMost(AWAIT_TIMEOUT).until(() -> listener.messages.size() >= 2);
       assertThat(listener.messages.get(1).path("attempt").asInt()).isEqualTo(2);
     }
   }
@@ -156,9 +156,9 @@ final class ServerSentEventsTest {
     try (HttpFixture stopping = HttpFixture.with(Map.of())) {
       assertThat(stopping.client().raw("messages?topic=t", new byte[1]).status()).isEqualTo(201);
       try (Listener listener = new Listener(stopping, "groups/g/events?topic=t")) {
-        await().atMost(PATIENCE).until(() -> listener.messages.size() == 1);
-        stopping.server.drain(PATIENCE);
-        await().atMost(PATIENCE).until(listener::hasEnded);
+        await().atMost(AWAIT_TIMEOUT).until(() -> listener.messages.size() == 1);
+        stopping.server.drain(AWAIT_TIMEOUT);
+        await().atMost(AWAIT_TIMEOUT).until(listener::hasEnded);
       }
     }
   }

@@ -29,7 +29,7 @@ import tools.jackson.databind.JsonNode;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class SocketIT {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(30);
 
   private final HttpClient http = HttpClient.newHttpClient();
   private final HttpFixture fixture = HttpFixture.with(Map.of());
@@ -95,22 +95,22 @@ final class SocketIT {
     }
     Ear ear = new Ear();
     WebSocket socket = open("groups/g/socket?topic=talk&credits=1", ear, "").join();
-    await().atMost(PATIENCE).until(() -> ear.messages().size() == 1);
+    await().atMost(AWAIT_TIMEOUT).until(() -> ear.messages().size() == 1);
     say(socket, "{\"ack\":" + receipt(ear.messages().get(0)) + "}");
-    await().atMost(PATIENCE).until(() -> ear.messages().size() == 2);
+    await().atMost(AWAIT_TIMEOUT).until(() -> ear.messages().size() == 2);
     say(socket, "{\"credits\":1}");
-    await().atMost(PATIENCE).until(() -> ear.messages().size() == 3);
+    await().atMost(AWAIT_TIMEOUT).until(() -> ear.messages().size() == 3);
     say(socket, "{\"dead\":" + receipt(ear.messages().get(1)) + "}");
-    await().atMost(PATIENCE).until(() -> ear.messages().size() == 4);
+    await().atMost(AWAIT_TIMEOUT).until(() -> ear.messages().size() == 4);
     say(socket, "{\"extend\":" + receipt(ear.messages().get(2)) + ",\"leaseMs\":120000}");
     say(socket, "{\"forget\":1}");
     say(socket, "nonsense");
-    await().atMost(PATIENCE).until(() -> ear.heard.size() == 10);
+    await().atMost(AWAIT_TIMEOUT).until(() -> ear.heard.size() == 10);
     assertThat(ear.heard.stream().filter(it -> !it.has("receipt")).map(SocketIT::gist))
         .containsExactly(
             "[\"DONE\"]", "1", "[\"DONE\"]", "[\"DONE\"]", "INVALID_PARAMETER", "INVALID_REQUEST");
     WebSocket _ = socket.sendClose(WebSocket.NORMAL_CLOSURE, "").join();
-    assertThat(ear.closed.get(PATIENCE.toSeconds(), TimeUnit.SECONDS))
+    assertThat(ear.closed.get(AWAIT_TIMEOUT.toSeconds(), TimeUnit.SECONDS))
         .isEqualTo(WebSocket.NORMAL_CLOSURE);
   }
 
@@ -142,7 +142,7 @@ final class SocketIT {
       ByteBuffer pings = pings(1_000);
       // StreamingResponseTest shows that the server stops reading for as long as pongs are unread.
       await()
-          .atMost(PATIENCE)
+          .atMost(AWAIT_TIMEOUT)
           .until(
               () -> pour(pings, socket) == 0 && fixture.statistic("answers-unsent-bytes") > 30_000);
       assertThat(fixture.statistic("answers-unsent-bytes")).isLessThan(2_000_000);

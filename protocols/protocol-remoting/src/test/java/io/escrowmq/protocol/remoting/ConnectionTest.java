@@ -119,7 +119,9 @@ final class ConnectionTest {
         asked.add(client.tell(310, false, send("T"), new byte[100]));
       }
       assertThat(answered.get()).isEqualTo(asked).hasSize(count);
-      await().atMost(WireClient.PATIENCE).until(() -> fixture.statistic("requests-in-flight") == 0);
+      await()
+          .atMost(WireClient.AWAIT_TIMEOUT)
+          .until(() -> fixture.statistic("requests-in-flight") == 0);
     }
   }
 
@@ -161,7 +163,7 @@ final class ConnectionTest {
             }
           });
       await()
-          .atMost(WireClient.PATIENCE)
+          .atMost(WireClient.AWAIT_TIMEOUT)
           .until(() -> fixture.statistic("reading-pauses-total") > 0);
       assertThat(fixture.statistic("requests-in-flight")).isBetween(10L, 40L);
       serves(fixture);
@@ -201,7 +203,7 @@ final class ConnectionTest {
         assertThat(third.closedByServer()).isTrue();
       }
       first.close();
-      await().atMost(WireClient.PATIENCE).until(() -> fixture.statistic("connections") == 1);
+      await().atMost(WireClient.AWAIT_TIMEOUT).until(() -> fixture.statistic("connections") == 1);
       serves(fixture);
       assertThat(fixture.statistic("connections-refused-total")).isEqualTo(1);
     }
@@ -212,7 +214,7 @@ final class ConnectionTest {
     try (ServerFixture fixture = new ServerFixture(Map.of("idle-timeout", "200ms"));
         WireClient client = fixture.client()) {
       assertThat(client.closedByServer()).isTrue();
-      await().atMost(WireClient.PATIENCE).until(() -> !fixture.broker.left.isEmpty());
+      await().atMost(WireClient.AWAIT_TIMEOUT).until(() -> !fixture.broker.left.isEmpty());
       assertThat(fixture.statistic("connections-idle-closed-total")).isEqualTo(1);
     }
   }
@@ -227,10 +229,10 @@ final class ConnectionTest {
       assertThat(connection.clientDescription())
           .isEqualTo("RocketMQ remoting, JAVA, version 5.5.0");
       client.close();
-      await().atMost(WireClient.PATIENCE).until(() -> !connection.isOpen());
+      await().atMost(WireClient.AWAIT_TIMEOUT).until(() -> !connection.isOpen());
       assertThat(connection.push(new io.escrowmq.spi.protocol.ServerPush.MembersChanged("cg")))
           .isFalse();
-      await().atMost(WireClient.PATIENCE).until(() -> fixture.broker.clients.isEmpty());
+      await().atMost(WireClient.AWAIT_TIMEOUT).until(() -> fixture.broker.clients.isEmpty());
     }
   }
 
@@ -303,20 +305,22 @@ final class ConnectionTest {
         WireClient late = fixture.client()) {
       late.call(4711, Map.of());
       int accepted = client.tell(310, false, send("slow"), new byte[1]);
-      await().atMost(WireClient.PATIENCE).until(() -> fixture.statistic("requests-in-flight") == 1);
+      await()
+          .atMost(WireClient.AWAIT_TIMEOUT)
+          .until(() -> fixture.statistic("requests-in-flight") == 1);
       Thread draining = Thread.ofVirtual().start(() -> fixture.server.drain(Duration.ofMinutes(2)));
-      await().atMost(WireClient.PATIENCE).until(() -> refused(late));
+      await().atMost(WireClient.AWAIT_TIMEOUT).until(() -> refused(late));
       assertThat(draining.isAlive()).isTrue();
       assertThatThrownBy(fixture::client).isInstanceOf(IOException.class);
       assertThat(fixture.server.endpoints()).isEmpty();
       fixture.broker.gate.complete(null);
-      assertThat(draining.join(WireClient.PATIENCE)).isTrue();
+      assertThat(draining.join(WireClient.AWAIT_TIMEOUT)).isTrue();
       fixture.server.close();
       Received answer = client.receive();
       assertThat(answer.command().opaque()).isEqualTo(accepted);
       assertThat(answer.code()).isZero();
       assertThat(client.closedByServer()).isTrue();
-      await().atMost(WireClient.PATIENCE).until(() -> fixture.broker.left.size() == 2);
+      await().atMost(WireClient.AWAIT_TIMEOUT).until(() -> fixture.broker.left.size() == 2);
     }
   }
 
@@ -334,7 +338,9 @@ final class ConnectionTest {
     try (ServerFixture fixture = new ServerFixture();
         WireClient client = fixture.client()) {
       client.tell(310, false, send("slow"), new byte[1]);
-      await().atMost(WireClient.PATIENCE).until(() -> fixture.statistic("requests-in-flight") == 1);
+      await()
+          .atMost(WireClient.AWAIT_TIMEOUT)
+          .until(() -> fixture.statistic("requests-in-flight") == 1);
       fixture.server.drain(Duration.ofMillis(100));
       fixture.server.close();
       assertThat(client.closedByServer()).isTrue();
@@ -452,7 +458,7 @@ final class ConnectionTest {
         WireClient other = fixture.client()) {
       one.raw(unfinished());
       await()
-          .atMost(WireClient.PATIENCE)
+          .atMost(WireClient.AWAIT_TIMEOUT)
           .until(() -> fixture.statistic("frames-unfinished-bytes") > 1 << 20);
       other.tell(310, false, send("T"), new byte[3 << 20]);
       Received busy = other.receive();
@@ -460,7 +466,7 @@ final class ConnectionTest {
       assertThat(busy.command().remark()).startsWith("[OVERLOAD]").contains("max-unfinished-size");
       one.close();
       await()
-          .atMost(WireClient.PATIENCE)
+          .atMost(WireClient.AWAIT_TIMEOUT)
           .until(() -> fixture.statistic("frames-unfinished-bytes") == 0);
       assertThat(other.call(310, send("T"), new byte[3 << 20]).code()).isZero();
     }
@@ -473,7 +479,7 @@ final class ConnectionTest {
       client.raw(unfinished());
       assertThat(client.closedByServer()).isTrue();
       await()
-          .atMost(WireClient.PATIENCE)
+          .atMost(WireClient.AWAIT_TIMEOUT)
           .until(() -> fixture.statistic("frames-unfinished-bytes") == 0);
     }
   }
@@ -511,7 +517,7 @@ final class ConnectionTest {
       socket.setSoLinger(true, 0);
       socket.close();
       serves(fixture);
-      await().atMost(WireClient.PATIENCE).until(() -> fixture.statistic("connections") == 0);
+      await().atMost(WireClient.AWAIT_TIMEOUT).until(() -> fixture.statistic("connections") == 0);
     }
   }
 

@@ -245,7 +245,9 @@ final class PopRequestHandlerTest {
       for (String id : List.of("one", "two", "three", "four")) {
         members.tell(34, false, Map.of(), heartbeat(id));
       }
-      await().atMost(WireClient.PATIENCE).until(() -> fixture.broker.members("cg").size() == 4);
+      await()
+          .atMost(WireClient.AWAIT_TIMEOUT)
+          .until(() -> fixture.broker.members("cg").size() == 4);
       checkShares();
     }
   }

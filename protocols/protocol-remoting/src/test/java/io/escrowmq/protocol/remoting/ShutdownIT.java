@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @ExtendWith(LeakWatch.class)
 final class ShutdownIT {
   private static final int FIRST_NUMBER = 100;
-  private static final int MOST_REQUESTS = 1_000_000;
+  private static final int MAX_REQUESTS = 1_000_000;
 
   /** Small, so that most answers are still the server's to send when it closes. */
   private static final int RECEIVE_BUFFER_BYTES = 32 * 1024;
@@ -43,7 +43,9 @@ final class ShutdownIT {
     try (ServerFixture fixture = new ServerFixture(Map.of("transport", transport));
         WireClient client = slowReader(fixture)) {
       Thread sender = Thread.ofPlatform().start(() -> sendUntilRefused(client));
-      await().atMost(WireClient.PATIENCE).until(() -> carriedOut(fixture.broker).size() > 3_000);
+      await()
+          .atMost(WireClient.AWAIT_TIMEOUT)
+          .until(() -> carriedOut(fixture.broker).size() > 3_000);
       Thread closing =
           Thread.ofPlatform()
               .start(() -> {
@@ -82,7 +84,7 @@ final class ShutdownIT {
     Map<String, String> fields = new HashMap<>();
     fields.putAll(Map.of("a", "pg", "b", "T", "e", "0", "f", "0", "g", "5"));
     try {
-      for (int i = 0; i < MOST_REQUESTS; i++) {
+      for (int i = 0; i < MAX_REQUESTS; i++) {
         byte[] number = ByteBuffer.allocate(4).putInt(FIRST_NUMBER + i).array();
         assertThat(client.tell(310, false, fields, number)).isEqualTo(FIRST_NUMBER + i);
       }

@@ -43,7 +43,7 @@ final class TlsTest {
         WireClient early = secure(fixture, first);
         WireClient plain = fixture.client()) {
       install(second);
-      await().atMost(WireClient.PATIENCE).until(() -> accepts(fixture, second));
+      await().atMost(WireClient.AWAIT_TIMEOUT).until(() -> accepts(fixture, second));
       assertThat(accepts(fixture, first)).isFalse();
       assertThat(early.call(310, send("T")).code()).isZero();
       assertThat(plain.call(310, send("T")).code()).isZero();

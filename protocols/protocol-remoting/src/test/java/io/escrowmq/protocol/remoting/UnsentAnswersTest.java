@@ -23,16 +23,16 @@ final class UnsentAnswersTest {
         deaf.tell(11, false, Fields.pull("cg", "T"), new byte[0]);
       }
       await()
-          .atMost(WireClient.PATIENCE)
+          .atMost(WireClient.AWAIT_TIMEOUT)
           .until(() -> fixture.statistic("connections-unread-closed-total") == 1);
       for (int i = 0; i < 5; i++) {
         Received answer = reader.call(11, Fields.pull("cg", "T"));
         assertThat(answer.body()).hasSizeGreaterThan(BODY_BYTES);
       }
       await()
-          .atMost(WireClient.PATIENCE)
+          .atMost(WireClient.AWAIT_TIMEOUT)
           .until(() -> fixture.statistic("answers-unsent-bytes") == 0);
-      await().atMost(WireClient.PATIENCE).until(() -> fixture.statistic("connections") == 1);
+      await().atMost(WireClient.AWAIT_TIMEOUT).until(() -> fixture.statistic("connections") == 1);
     }
   }
 }

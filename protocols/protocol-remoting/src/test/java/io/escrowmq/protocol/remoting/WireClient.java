@@ -24,7 +24,7 @@ import java.util.Map;
 /** A blocking client that shows the wire as it is. */
 final class WireClient implements AutoCloseable {
   /** How long anything may take that should happen at once. */
-  static final Duration PATIENCE = Duration.ofMinutes(1);
+  static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(1);
 
   private final Socket socket;
   private final DataInputStream in;
@@ -46,7 +46,7 @@ final class WireClient implements AutoCloseable {
   WireClient(Socket socket, HeaderEncoding encoding) throws IOException {
     this.socket = socket;
     this.encoding = encoding;
-    socket.setSoTimeout((int) PATIENCE.toMillis());
+    socket.setSoTimeout((int) AWAIT_TIMEOUT.toMillis());
     this.in = new DataInputStream(socket.getInputStream());
   }
 

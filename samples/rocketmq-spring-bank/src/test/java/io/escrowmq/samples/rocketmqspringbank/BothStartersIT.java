@@ -27,7 +27,7 @@ import org.springframework.jdbc.core.simple.JdbcClient;
 /** An application that changes over has both starters, and the other bank may have either. */
 class BothStartersIT {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(60);
 
   private static ServerProcess server;
   private static ConfigurableApplicationContext debitBank;
@@ -93,7 +93,9 @@ class BothStartersIT {
   }
 
   private static void awaitArrival(String... ids) {
-    await().atMost(PATIENCE).untilAsserted(() -> assertThat(transfersAt(creditBank)).contains(ids));
+    await()
+        .atMost(AWAIT_TIMEOUT)
+        .untilAsserted(() -> assertThat(transfersAt(creditBank)).contains(ids));
   }
 
   @Test
@@ -123,17 +125,17 @@ class BothStartersIT {
       old = CompletableFuture.runAsync(() -> payByRocketMqSpring("lost"));
       fresh = CompletableFuture.runAsync(() -> payByEscrowMq("kept"));
       await()
-          .atMost(PATIENCE)
+          .atMost(AWAIT_TIMEOUT)
           .until(() -> server.get("/api/v1/transactions?state=rolled-back").contains("payments"));
       other.rollback();
     }
-    assertThat(old).succeedsWithin(PATIENCE);
-    assertThat(fresh).succeedsWithin(PATIENCE);
+    assertThat(old).succeedsWithin(AWAIT_TIMEOUT);
+    assertThat(fresh).succeedsWithin(AWAIT_TIMEOUT);
 
     awaitArrival("kept");
     assertThat(transfersAt(debitBank)).contains("lost", "kept");
     await()
-        .atMost(PATIENCE)
+        .atMost(AWAIT_TIMEOUT)
         .until(() -> server.get("/api/v1/transactions/conflicts").contains("payments"));
     assertThat(transfersAt(creditBank)).doesNotContain("lost");
   }

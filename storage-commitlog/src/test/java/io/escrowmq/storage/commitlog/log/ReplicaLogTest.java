@@ -26,7 +26,7 @@ class ReplicaLogTest {
   private static final long STORE_ID = 77;
   private static final long OWN_SEGMENT_BYTES = 64 * 1024;
   private static final long AGREED_SEGMENT_BYTES = 192 * 1024;
-  private static final long MOST_UNSYNCED_BYTES = 50_000;
+  private static final long MAX_UNSYNCED_BYTES = 50_000;
   private static final QueueId QUEUE = new QueueId("orders", 0);
 
   @TempDir Path directory;
@@ -48,7 +48,7 @@ class ReplicaLogTest {
     opened.addAll(List.of(segments, mark, supply));
     segments.add(supply.createNow(0, OWN_SEGMENT_BYTES));
     device = new LogDevice(mark, 0, () -> {});
-    log = new ReplicaLog(segments, supply, device, OWN_SEGMENT_BYTES, MOST_UNSYNCED_BYTES);
+    log = new ReplicaLog(segments, supply, device, OWN_SEGMENT_BYTES, MAX_UNSYNCED_BYTES);
   }
 
   @AfterEach
@@ -80,7 +80,7 @@ class ReplicaLogTest {
     long position = log.begin(STORE_ID, 0, AGREED_SEGMENT_BYTES);
     while (position < AGREED_SEGMENT_BYTES - 20_000) {
       position = log.write(frame(position, 10_000), position);
-      assertThat(device.written() - device.durable()).isLessThanOrEqualTo(MOST_UNSYNCED_BYTES);
+      assertThat(device.written() - device.durable()).isLessThanOrEqualTo(MAX_UNSYNCED_BYTES);
     }
     assertThat(device.syncs()).isBetween(2L, 5L);
   }

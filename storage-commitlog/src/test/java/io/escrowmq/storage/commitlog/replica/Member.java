@@ -22,7 +22,7 @@ import java.util.function.Consumer;
 /** A member and its state machine: one thread that applies entries in their order. */
 final class Member implements AutoCloseable {
 
-  private static final long PATIENCE_SECONDS = 60;
+  private static final long AWAIT_TIMEOUT_SECONDS = 60;
 
   private final AgreedEntries entries;
   private final Consumer<Member> onEntry;
@@ -130,7 +130,7 @@ final class Member implements AutoCloseable {
   /** Does something on the state machine's thread. */
   void run(Runnable action) {
     CompletableFuture.runAsync(action, machine)
-        .orTimeout(PATIENCE_SECONDS, TimeUnit.SECONDS)
+        .orTimeout(AWAIT_TIMEOUT_SECONDS, TimeUnit.SECONDS)
         .join();
   }
 
@@ -138,7 +138,7 @@ final class Member implements AutoCloseable {
   public void close() {
     stop();
     try {
-      if (!machine.awaitTermination(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
+      if (!machine.awaitTermination(AWAIT_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
         throw new IllegalStateException("the state machine does not end");
       }
     } catch (InterruptedException e) {

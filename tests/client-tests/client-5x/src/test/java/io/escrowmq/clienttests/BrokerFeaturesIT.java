@@ -210,7 +210,7 @@ final class BrokerFeaturesIT {
   private static long moment() {
     long sent = System.currentTimeMillis();
     await()
-        .atMost(Inbox.PATIENCE)
+        .atMost(Inbox.AWAIT_TIMEOUT)
         .pollInterval(Duration.ofMillis(1))
         .until(() -> System.currentTimeMillis() > sent);
     return sent + 1;
@@ -218,7 +218,7 @@ final class BrokerFeaturesIT {
 
   private static void awaitOffset(String group, String topic, long consumed) {
     await()
-        .atMost(Inbox.PATIENCE)
+        .atMost(Inbox.AWAIT_TIMEOUT)
         .ignoreExceptionsInstanceOf(MQClientException.class)
         .ignoreExceptionsInstanceOf(MQBrokerException.class)
         .until(() ->

@@ -190,7 +190,7 @@ final class DashboardCallsIT {
     awaitNoBacklog(group, topic);
     consumer.shutdown();
     await()
-        .atMost(Inbox.PATIENCE)
+        .atMost(Inbox.AWAIT_TIMEOUT)
         .untilAsserted(() ->
             assertThat(codeOf(() -> admin.examineConsumerConnectionInfo(group))).isEqualTo(206));
 
@@ -305,7 +305,7 @@ final class DashboardCallsIT {
     clients.producer().send(message(topic, "poison"));
 
     await()
-        .atMost(Inbox.PATIENCE)
+        .atMost(Inbox.AWAIT_TIMEOUT)
         .ignoreExceptionsInstanceOf(MQClientException.class)
         .until(() -> between("%DLQ%" + group, 0, Long.MAX_VALUE).equals(List.of("poison")));
     String member =
@@ -333,7 +333,7 @@ final class DashboardCallsIT {
     inbox.awaitAtLeast(1);
 
     await()
-        .atMost(Inbox.PATIENCE)
+        .atMost(Inbox.AWAIT_TIMEOUT)
         .ignoreExceptionsInstanceOf(MQClientException.class)
         .until(() ->
             admin.viewBrokerStatsData(address, "TOPIC_PUT_NUMS", topic).getStatsDay().getSum() == 1
@@ -390,7 +390,7 @@ final class DashboardCallsIT {
 
   private static void awaitNoBacklog(String group, String topic) {
     await()
-        .atMost(Inbox.PATIENCE)
+        .atMost(Inbox.AWAIT_TIMEOUT)
         .ignoreExceptionsInstanceOf(MQClientException.class)
         .until(() -> {
           ConsumeStats stats = admin.examineConsumeStats(group, topic);

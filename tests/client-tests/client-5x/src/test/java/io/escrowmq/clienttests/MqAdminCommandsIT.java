@@ -90,7 +90,7 @@ final class MqAdminCommandsIT {
     traced.setTraceMsgBatchNum(1);
     String id = clients.start(traced).send(message(clients.topic(1), "traced")).getMsgId();
     await()
-        .atMost(Inbox.PATIENCE)
+        .atMost(Inbox.AWAIT_TIMEOUT)
         .untilAsserted(
             () -> assertThat(admin.run("queryMsgTraceById", "-i", id)).contains("Pub", "success"));
     assertThat(
@@ -118,7 +118,7 @@ final class MqAdminCommandsIT {
     List<String> sent = new ArrayList<>();
     // Each time anew: the rates are those of the last minute.
     await()
-        .atMost(Inbox.PATIENCE.multipliedBy(2))
+        .atMost(Inbox.AWAIT_TIMEOUT.multipliedBy(2))
         .untilAsserted(() -> {
           for (int i = 0; i < 7; i++) {
             sent.add("m" + sent.size());
@@ -132,7 +132,7 @@ final class MqAdminCommandsIT {
         });
     String all = Integer.toString(sent.size());
     await()
-        .atMost(Inbox.PATIENCE)
+        .atMost(Inbox.AWAIT_TIMEOUT)
         .untilAsserted(() ->
             assertThat(stats(topic)).as("in and out in 24 hours").hasSize(7).endsWith(all, all));
     assertThat(
@@ -316,7 +316,7 @@ final class MqAdminCommandsIT {
     requests.awaitRefusal(Remoting.PULL_MESSAGE);
     assertThat(inbox.bodies()).isEmpty();
     admin.run("updateSubGroup", "-c", cluster(), "-g", group, "-d", "true");
-    await().atMost(Inbox.PATIENCE).until(() -> inbox.bodies().contains("for-all"));
+    await().atMost(Inbox.AWAIT_TIMEOUT).until(() -> inbox.bodies().contains("for-all"));
   }
 
   @Test
@@ -352,12 +352,12 @@ final class MqAdminCommandsIT {
     inbox.awaitAtLeast(1);
     MessageQueue queue = new MessageQueue(topic, broker(), 0);
     await()
-        .atMost(Inbox.PATIENCE)
+        .atMost(Inbox.AWAIT_TIMEOUT)
         .untilAsserted(() ->
             assertThat(api.getConsumeStatus(topic, group, "").values())
                 .containsExactly(Map.of(queue, 1L)));
     await()
-        .atMost(Inbox.PATIENCE)
+        .atMost(Inbox.AWAIT_TIMEOUT)
         .until(() ->
             api.updateAndGetGroupReadForbidden(brokerAddress(), group, topic, null).getReadable());
     assertThat(

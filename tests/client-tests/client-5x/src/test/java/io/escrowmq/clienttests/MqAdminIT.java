@@ -102,7 +102,7 @@ final class MqAdminIT {
     requests.awaitRefusal(Remoting.PULL_MESSAGE);
     assertThat(inbox.bodies()).isEmpty();
     admin.run("updateSubGroup", "-c", cluster(), "-g", group, "-s", "true");
-    await().atMost(Inbox.PATIENCE).until(() -> inbox.bodies().contains("later"));
+    await().atMost(Inbox.AWAIT_TIMEOUT).until(() -> inbox.bodies().contains("later"));
   }
 
   @Test
@@ -111,11 +111,11 @@ final class MqAdminIT {
     String group = clients.name("progress");
     Inbox inbox = clients.inbox(group, topic, "*");
     clients.producer().send(message(topic, "one"));
-    await().atMost(Inbox.PATIENCE).until(() -> inbox.bodies().contains("one"));
+    await().atMost(Inbox.AWAIT_TIMEOUT).until(() -> inbox.bodies().contains("one"));
     assertThat(admin.run("consumerConnection", "-g", group))
         .contains("JAVA", topic, "CLUSTERING", "CONSUME_FROM_FIRST_OFFSET");
     await()
-        .atMost(Inbox.PATIENCE)
+        .atMost(Inbox.AWAIT_TIMEOUT)
         .untilAsserted(() ->
             assertThat(admin.run("consumerProgress", "-g", group))
                 .contains(topic, "Consume Diff Total: 0"));
@@ -157,12 +157,12 @@ final class MqAdminIT {
     clients.start(consumer);
     clients.producer().send(message(topic, "one"));
     inbox.awaitAtLeast(1);
-    await().atMost(Inbox.PATIENCE).until(() -> offset(group, topic) == 1);
+    await().atMost(Inbox.AWAIT_TIMEOUT).until(() -> offset(group, topic) == 1);
     assertThat(admin.run("consumerConnection", "-g", group)).contains("JAVA", topic);
     admin.run("resetOffsetByTime", "-g", group, "-t", topic, "-s", "0");
     inbox.awaitAtLeast(2);
     assertThat(inbox.bodies()).containsExactly("one", "one");
-    await().atMost(Inbox.PATIENCE).until(() -> offset(group, topic) == 1);
+    await().atMost(Inbox.AWAIT_TIMEOUT).until(() -> offset(group, topic) == 1);
     assertThat(admin.run("setConsumeMode", "-c", cluster(), "-t", topic, "-g", group, "-m", "PULL"))
         .contains("success", "consume mode[PULL]");
   }
@@ -175,7 +175,7 @@ final class MqAdminIT {
     Message message = message(topic, "findable");
     message.setKeys("the-key-of-" + topic);
     SendResult sent = clients.producer().send(message);
-    await().atMost(Inbox.PATIENCE).until(() -> inbox.bodies().contains("findable"));
+    await().atMost(Inbox.AWAIT_TIMEOUT).until(() -> inbox.bodies().contains("findable"));
     assertThat(admin.run("queryMsgById", "-t", topic, "-i", sent.getOffsetMsgId()))
         .contains(topic, sent.getMsgId());
     assertThat(admin.run("queryMsgByKey", "-t", topic, "-k", "the-key-of-" + topic))
@@ -235,12 +235,12 @@ final class MqAdminIT {
     Inbox inbox = clients.inbox(group, topic, "*");
     clients.producer().send(message(topic, "one"));
     inbox.awaitAtLeast(1);
-    await().atMost(Inbox.PATIENCE).until(() -> offset(group, topic) == 1);
+    await().atMost(Inbox.AWAIT_TIMEOUT).until(() -> offset(group, topic) == 1);
     assertThat(admin.run("resetOffsetByTime", "-g", group, "-t", topic, "-s", "0"))
         .contains(broker());
     inbox.awaitAtLeast(2);
     assertThat(inbox.bodies()).containsExactly("one", "one");
-    await().atMost(Inbox.PATIENCE).until(() -> offset(group, topic) == 1);
+    await().atMost(Inbox.AWAIT_TIMEOUT).until(() -> offset(group, topic) == 1);
   }
 
   @Test
@@ -250,7 +250,7 @@ final class MqAdminIT {
     String to = clients.name("to");
     clients.inbox(from, topic, "*");
     clients.producer().send(message(topic, "one"));
-    await().atMost(Inbox.PATIENCE).until(() -> offset(from, topic) == 1);
+    await().atMost(Inbox.AWAIT_TIMEOUT).until(() -> offset(from, topic) == 1);
     admin.run("updateSubGroup", "-c", cluster(), "-g", to);
     assertThat(admin.run("cloneGroupOffset", "-s", from, "-d", to, "-t", topic))
         .contains("clone group offset success");

@@ -107,7 +107,7 @@ final class MqAdminNamesIT {
             });
     clients.start(consumer);
     await()
-        .atMost(Inbox.PATIENCE)
+        .atMost(Inbox.AWAIT_TIMEOUT)
         .until(() ->
             consumer
                     .getDefaultMQPushConsumerImpl()
@@ -129,7 +129,7 @@ final class MqAdminNamesIT {
           .isEqualTo(Inbox.body(message));
     }
     await()
-        .atMost(Inbox.PATIENCE)
+        .atMost(Inbox.AWAIT_TIMEOUT)
         .untilAsserted(() ->
             assertThat(
                     admin
@@ -160,7 +160,7 @@ final class MqAdminNamesIT {
   /** Waits until the group is at the end of the one queue of either name. */
   private static void awaitProgress(String group, String topic) {
     await()
-        .atMost(Inbox.PATIENCE)
+        .atMost(Inbox.AWAIT_TIMEOUT)
         .untilAsserted(() ->
             assertThat(
                     admin

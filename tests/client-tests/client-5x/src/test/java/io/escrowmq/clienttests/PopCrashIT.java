@@ -43,7 +43,7 @@ final class PopCrashIT {
 
     List<String> again = new ArrayList<>();
     await()
-        .atMost(Inbox.PATIENCE)
+        .atMost(Inbox.AWAIT_TIMEOUT)
         .ignoreExceptions()
         .until(() -> {
           member.pop(32, 10 * MINUTE, 0).forEach(message -> again.add(Inbox.body(message)));

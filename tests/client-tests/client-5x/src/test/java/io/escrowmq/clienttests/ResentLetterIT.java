@@ -46,7 +46,7 @@ final class ResentLetterIT {
     clients.start(consumer);
     SendResult sent = clients.producer().send(message(topic, "poison"));
     String letters = "/api/v1/dead-letters/" + group;
-    await().atMost(Inbox.PATIENCE).until(() -> ask("GET", letters, "").contains("poison"));
+    await().atMost(Inbox.AWAIT_TIMEOUT).until(() -> ask("GET", letters, "").contains("poison"));
 
     repaired.set(true);
     assertThat(ask("POST", letters + "/resends", "{\"all\":{}}"))
@@ -58,7 +58,7 @@ final class ResentLetterIT {
     assertThat(deliveries.get(1).getMsgId()).isEqualTo(sent.getMsgId());
     String life = "/api/v1/messages/" + topic + "/0/0/life";
     await()
-        .atMost(Inbox.PATIENCE)
+        .atMost(Inbox.AWAIT_TIMEOUT)
         .until(() ->
             ask("GET", life, "")
                 .contains("{\"group\":\"" + group + "\",\"state\":\"CONSUMED\",\"attempts\":0}"));

@@ -68,8 +68,8 @@ final class ResumedChecksIT {
     producer.setTransactionListener(checks);
     clients.start(producer);
     producer.sendMessageInTransaction(message(topic, "late"), null);
-    await().atMost(Inbox.PATIENCE).until(() -> checks.id.get() != null);
-    await().atMost(Inbox.PATIENCE).until(() -> resumes(operator, topic, checks.id.get()));
+    await().atMost(Inbox.AWAIT_TIMEOUT).until(() -> checks.id.get() != null);
+    await().atMost(Inbox.AWAIT_TIMEOUT).until(() -> resumes(operator, topic, checks.id.get()));
     int before = checks.asked.get();
     assertThat(before).isPositive();
 
@@ -81,7 +81,7 @@ final class ResumedChecksIT {
 
     checks.known.set(LocalTransactionState.COMMIT_MESSAGE);
     await()
-        .atMost(Inbox.PATIENCE)
+        .atMost(Inbox.AWAIT_TIMEOUT)
         .until(() -> {
           resumes(operator, topic, checks.id.get());
           return inbox.bodies().equals(List.of("late"));

@@ -135,7 +135,7 @@ final class RightsIT {
           return Outcome.UNKNOWN;
         };
     try (EscrowClient next = light.transactions("tellers", unknown).start()) {
-      await().atMost(Inbox.PATIENCE).until(() -> asked.contains("light: left open"));
+      await().atMost(Inbox.AWAIT_TIMEOUT).until(() -> asked.contains("light: left open"));
     }
     CheckListener rollback =
         key -> {
@@ -148,7 +148,7 @@ final class RightsIT {
             .instanceName(clients.name("teller"))
             .checkListener(rollback)
             .start()) {
-      await().atMost(Inbox.PATIENCE).until(() -> asked.contains("left open"));
+      await().atMost(Inbox.AWAIT_TIMEOUT).until(() -> asked.contains("left open"));
     }
   }
 
@@ -266,14 +266,14 @@ final class RightsIT {
     consumer.subscribe(NEWS, "*");
     consumer.registerMessageListener(inbox);
     clients.start(consumer);
-    await().atMost(Inbox.PATIENCE).until(() -> inbox.bodies().contains("true news"));
+    await().atMost(Inbox.AWAIT_TIMEOUT).until(() -> inbox.bodies().contains("true news"));
 
     Message forged = back("forged payment", "no such id", PAYMENTS);
     assertThat(refusal(as("reader"), forged)).contains("may not Sub Topic:" + PAYMENTS);
 
     as("reader").send(back("forged news", id, NEWS));
     await()
-        .atMost(Inbox.PATIENCE)
+        .atMost(Inbox.AWAIT_TIMEOUT)
         .until(() -> inbox.bodies().stream().filter("true news"::equals).count() == 2);
     assertThat(inbox.bodies()).doesNotContain("forged news");
   }
@@ -315,7 +315,7 @@ final class RightsIT {
     String id = payer.getDefaultMQProducerImpl().getMqClientFactory().getClientId();
     String beat = "{\"clientID\":\"" + id + "\",\"producerDataSet\":[{\"groupName\":\"p\"}]}";
     await()
-        .atMost(Inbox.PATIENCE)
+        .atMost(Inbox.AWAIT_TIMEOUT)
         .until(() -> call("sender", HEART_BEAT, Map.of(), beat).getCode() == NO_PERMISSION);
     assertThat(call("payer", HEART_BEAT, Map.of(), beat).getCode()).isZero();
 
@@ -345,7 +345,7 @@ final class RightsIT {
             },
             Thread::startVirtualThread);
     await()
-        .atMost(Inbox.PATIENCE)
+        .atMost(Inbox.AWAIT_TIMEOUT)
         .until(() -> !rest("admin", "/api/v1/cluster").contains("\"broker-waiting-pulls\":0"));
     call("admin", DELETE_USER, Map.of("username", "leaver"), "");
     as("admin").send(message(QUIET, "after hours"));

@@ -68,12 +68,12 @@ final class SeveralMessagesCrashIT {
       senders.forEach(Thread::start);
       for (int kill = 0; kill < 2; kill++) {
         int before = journal.size();
-        await().atMost(Inbox.PATIENCE).until(() -> journal.size() > before + 15);
+        await().atMost(Inbox.AWAIT_TIMEOUT).until(() -> journal.size() > before + 15);
         SERVER.kill();
         SERVER.restart();
       }
       int before = journal.size();
-      await().atMost(Inbox.PATIENCE).until(() -> journal.size() > before + 15);
+      await().atMost(Inbox.AWAIT_TIMEOUT).until(() -> journal.size() > before + 15);
       stop.countDown();
       for (Thread sender : senders) {
         sender.join();
@@ -86,7 +86,7 @@ final class SeveralMessagesCrashIT {
       });
       // Those whose end was lost are asked about; consumers may see what they had before a kill.
       await()
-          .atMost(Inbox.PATIENCE)
+          .atMost(Inbox.AWAIT_TIMEOUT)
           .untilAsserted(() ->
               assertThat(inbox.bodies().stream().distinct())
                   .containsExactlyInAnyOrderElementsOf(expected));

@@ -130,7 +130,7 @@ final class SeveralMessagesIT {
               return key.equals(committed) ? LocalOutcome.COMMIT : LocalOutcome.ROLLBACK;
             })) {
       inbox.awaitExactly(IntStream.range(0, 5).mapToObj(i -> committed + i).toList());
-      await().atMost(Inbox.PATIENCE).until(() -> asked.contains(rolledBack));
+      await().atMost(Inbox.AWAIT_TIMEOUT).until(() -> asked.contains(rolledBack));
     }
     // Again if an answer takes longer than the server waits for it, but not for each message.
     for (String key : List.of(committed, rolledBack)) {

@@ -127,7 +127,7 @@ final class TlsIT {
         .as("refused, not left waiting for the time-out")
         .isNotInstanceOf(RemotingTimeoutException.class);
     await()
-        .atMost(Inbox.PATIENCE)
+        .atMost(Inbox.AWAIT_TIMEOUT)
         .untilAsserted(() ->
             assertThat(SERVER.logTail())
                 .contains("does not use TLS, which escrowmq.remoting.tls=enforced requires"));
@@ -144,12 +144,12 @@ final class TlsIT {
     try (EscrowClient client = settings.tls(trusting(trusted())).start()) {
       client.send(Outgoing.to(topic, large));
       client.listen(Listening.to(topic, clients.name("light")), it -> received.complete(it.text()));
-      assertThat(received).succeedsWithin(Inbox.PATIENCE).isEqualTo(large);
+      assertThat(received).succeedsWithin(Inbox.AWAIT_TIMEOUT).isEqualTo(large);
     }
     try (EscrowClient client =
         settings.tls(SSLContext.getDefault()).timeout(Duration.ofSeconds(1)).start()) {
       await()
-          .atMost(Inbox.PATIENCE)
+          .atMost(Inbox.AWAIT_TIMEOUT)
           .untilAsserted(() ->
               assertThatThrownBy(() -> client.send(Outgoing.to(topic, "secret")))
                   .hasCauseInstanceOf(SSLException.class));
@@ -178,7 +178,7 @@ final class TlsIT {
     for (String name : List.of("second", "third")) {
       X509Certificate installed = CERTIFICATES.install(name);
       await()
-          .atMost(Inbox.PATIENCE)
+          .atMost(Inbox.AWAIT_TIMEOUT)
           .ignoreExceptionsInstanceOf(SSLException.class)
           .until(() -> presented(trusted()).equals(installed));
       int seen = inbox.bodies().size();

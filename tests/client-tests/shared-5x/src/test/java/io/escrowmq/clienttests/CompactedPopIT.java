@@ -28,7 +28,7 @@ final class CompactedPopIT {
     inbox.awaitExactly(CompactedTopic.REMAINING);
     assertThat(inbox.messages()).allMatch(it -> it.getProperty("POP_CK") != null);
     await()
-        .atMost(Inbox.PATIENCE)
+        .atMost(Inbox.AWAIT_TIMEOUT)
         .untilAsserted(() ->
             assertThat(
                     Remoting.toBrokerOf(topic, clients.producer())

@@ -49,7 +49,7 @@ final class PopIT {
 
   private void awaitProgress(String group, String topic, int messages) {
     await()
-        .atMost(Inbox.PATIENCE)
+        .atMost(Inbox.AWAIT_TIMEOUT)
         .untilAsserted(() -> {
           long committed = 0;
           for (MessageQueue queue : clients.producer().fetchPublishMessageQueues(topic)) {
@@ -86,7 +86,7 @@ final class PopIT {
               });
       members.add(clients.start(consumer));
     }
-    await().atMost(Inbox.PATIENCE).until(() -> members.stream().allMatch(PopIT::pops));
+    await().atMost(Inbox.AWAIT_TIMEOUT).until(() -> members.stream().allMatch(PopIT::pops));
     List<String> expected = numbered("m", 200);
     for (String body : expected) {
       clients.producer().send(message(topic, body));
@@ -203,7 +203,7 @@ final class PopIT {
     assertThat(member.ack(same.get(0))).isTrue();
     List<MessageExt> next =
         await()
-            .atMost(Inbox.PATIENCE)
+            .atMost(Inbox.AWAIT_TIMEOUT)
             .until(() -> member.popInOrder(2, MINUTE, "three"), got -> !got.isEmpty());
     assertThat(next).extracting(Inbox::body).containsExactly("m1", "m2");
     assertThat(next).extracting(MessageExt::getReconsumeTimes).containsExactly(1, 0);
@@ -222,7 +222,7 @@ final class PopIT {
     DefaultMQPullConsumer reader = clients.start(new DefaultMQPullConsumer(clients.name("reader")));
     MessageExt letter =
         await()
-            .atMost(Inbox.PATIENCE)
+            .atMost(Inbox.AWAIT_TIMEOUT)
             .ignoreExceptions()
             .until(
                 () -> {

@@ -67,7 +67,7 @@ final class RawPop {
   /** Waits for the next message. */
   MessageExt next(long invisibleMs) {
     return await()
-        .atMost(Inbox.PATIENCE)
+        .atMost(Inbox.AWAIT_TIMEOUT)
         .until(() -> pop(1, invisibleMs, 10_000), got -> !got.isEmpty())
         .get(0);
   }

@@ -69,7 +69,7 @@ final class BrokerNamesIT {
     String topic = clients.name("auto");
     clients.producer().send(message(topic, "first"));
     await()
-        .atMost(Inbox.PATIENCE)
+        .atMost(Inbox.AWAIT_TIMEOUT)
         .untilAsserted(() ->
             assertThat(
                     clients.producer().fetchPublishMessageQueues(topic).stream()
@@ -118,7 +118,7 @@ final class BrokerNamesIT {
               key);
     }
     await()
-        .atMost(Inbox.PATIENCE)
+        .atMost(Inbox.AWAIT_TIMEOUT)
         .untilAsserted(
             () -> assertThat(received.values().stream().mapToInt(Set::size).sum()).isEqualTo(180));
     sent.forEach(
@@ -189,7 +189,7 @@ final class BrokerNamesIT {
       clients.start(consumer);
     }
     await()
-        .atMost(Inbox.PATIENCE)
+        .atMost(Inbox.AWAIT_TIMEOUT)
         .untilAsserted(() -> {
           for (MessageQueue queue : clients.producer().fetchPublishMessageQueues(topic)) {
             clients.producer().send(message(topic, "m"), queue);

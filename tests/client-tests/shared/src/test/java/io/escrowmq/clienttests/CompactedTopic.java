@@ -35,7 +35,7 @@ final class CompactedTopic {
     clients.producer().send(messages);
     server.sendCommand("advance", "65000");
     await()
-        .atMost(Inbox.PATIENCE.multipliedBy(2))
+        .atMost(Inbox.AWAIT_TIMEOUT.multipliedBy(2))
         .untilAsserted(
             () -> assertThat(server.sendCommand("messages", topic)).hasSameSizeAs(REMAINING));
     return topic;

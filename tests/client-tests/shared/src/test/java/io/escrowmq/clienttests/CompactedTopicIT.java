@@ -33,7 +33,7 @@ final class CompactedTopicIT {
 
     List<String> offsets = new ArrayList<>();
     await()
-        .atMost(Inbox.PATIENCE)
+        .atMost(Inbox.AWAIT_TIMEOUT)
         .until(() -> {
           lite.poll(500).forEach(it -> offsets.add(Long.toString(it.getQueueOffset())));
           return offsets.contains("99");

@@ -80,7 +80,7 @@ final class CrashIT {
 
   private static int awaitEnd(HalfMessage half) {
     return await()
-        .atMost(Inbox.PATIENCE)
+        .atMost(Inbox.AWAIT_TIMEOUT)
         .ignoreExceptions()
         .until(() -> half.end(Remoting.COMMIT).getCode(), code -> true);
   }
@@ -119,19 +119,19 @@ final class CrashIT {
     }
     for (int kill = 0; kill < 3; kill++) {
       int before = acknowledged.size();
-      await().atMost(Inbox.PATIENCE).until(() -> acknowledged.size() > before + 200);
+      await().atMost(Inbox.AWAIT_TIMEOUT).until(() -> acknowledged.size() > before + 200);
       SERVER.kill();
       SERVER.restart();
     }
     int before = acknowledged.size();
-    await().atMost(Inbox.PATIENCE).until(() -> acknowledged.size() > before + 200);
+    await().atMost(Inbox.AWAIT_TIMEOUT).until(() -> acknowledged.size() > before + 200);
     stop.countDown();
     for (Thread sender : senders) {
       sender.join();
     }
 
     await()
-        .atMost(Inbox.PATIENCE)
+        .atMost(Inbox.AWAIT_TIMEOUT)
         .untilAsserted(() -> {
           // Not containsAll, which compares each of ten thousands with each.
           Set<String> missing = new HashSet<>(acknowledged);
@@ -185,7 +185,7 @@ final class CrashIT {
     Map<String, ?> place = Map.of("consumerGroup", group, "topic", topic, "queueId", 0);
     Remoting remoting = Remoting.toBrokerOf(topic, clients.producer());
     await()
-        .atMost(Inbox.PATIENCE)
+        .atMost(Inbox.AWAIT_TIMEOUT)
         .untilAsserted(() ->
             assertThat(
                     remoting
@@ -201,7 +201,7 @@ final class CrashIT {
     SERVER.restart();
 
     await()
-        .atMost(Inbox.PATIENCE)
+        .atMost(Inbox.AWAIT_TIMEOUT)
         .ignoreExceptions()
         .until(() ->
             clients.producer().send(message(topic, "new")).getSendStatus() == SendStatus.SEND_OK);

@@ -18,7 +18,7 @@ final class Inbox implements MessageListenerConcurrently {
   /**
    * How long anything may take that should happen at once, on a machine that does other things too.
    */
-  static final Duration PATIENCE = Duration.ofSeconds(60);
+  static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(60);
 
   private final List<MessageExt> messages = new ArrayList<>();
 
@@ -48,20 +48,20 @@ final class Inbox implements MessageListenerConcurrently {
   /** Waits until these bodies, and no others, have arrived, each once, in any order. */
   void awaitExactly(Collection<String> bodies) {
     await()
-        .atMost(PATIENCE)
+        .atMost(AWAIT_TIMEOUT)
         .untilAsserted(() -> assertThat(bodies()).containsExactlyInAnyOrderElementsOf(bodies));
   }
 
   /** Waits for the only message and gives it. */
   MessageExt awaitOne() {
-    await().atMost(PATIENCE).untilAsserted(() -> assertThat(messages()).hasSize(1));
+    await().atMost(AWAIT_TIMEOUT).untilAsserted(() -> assertThat(messages()).hasSize(1));
     return messages().get(0);
   }
 
   /** Waits until at least this many messages have arrived. */
   List<MessageExt> awaitAtLeast(int count) {
     await()
-        .atMost(PATIENCE)
+        .atMost(AWAIT_TIMEOUT)
         .untilAsserted(() -> assertThat(messages()).hasSizeGreaterThanOrEqualTo(count));
     return messages();
   }

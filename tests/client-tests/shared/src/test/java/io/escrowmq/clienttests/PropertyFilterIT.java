@@ -80,7 +80,7 @@ final class PropertyFilterIT {
     clients.start(lite);
     List<String> polled = new ArrayList<>();
     await()
-        .atMost(Inbox.PATIENCE)
+        .atMost(Inbox.AWAIT_TIMEOUT)
         .until(() -> {
           lite.poll(500).forEach(message -> polled.add(Inbox.body(message)));
           return polled.size() >= 3;
@@ -92,7 +92,7 @@ final class PropertyFilterIT {
     // The client refuses by itself until its first heartbeat told it what the server can do.
     PullResult some =
         await()
-            .atMost(Inbox.PATIENCE)
+            .atMost(Inbox.AWAIT_TIMEOUT)
             .ignoreExceptionsInstanceOf(MQClientException.class)
             .until(() -> classic.pull(queue, last, 0, 2), result -> true);
     assertThat(some.getMsgFoundList().stream().map(Inbox::body)).containsExactly("m7", "m8");
@@ -139,7 +139,7 @@ final class PropertyFilterIT {
     List<String> wanted = new ArrayList<>(List.of("first", "last"));
     // The server hears of it with the next heartbeat: until then it may skip what comes.
     await()
-        .atMost(Inbox.PATIENCE)
+        .atMost(Inbox.AWAIT_TIMEOUT)
         .until(() -> {
           send(topic, "probe", "any", "a", "2");
           return inbox.bodies().contains("probe");
@@ -149,7 +149,7 @@ final class PropertyFilterIT {
 
     wanted.add("second");
     await()
-        .atMost(Inbox.PATIENCE)
+        .atMost(Inbox.AWAIT_TIMEOUT)
         .untilAsserted(() ->
             assertThat(inbox.bodies().stream().filter(body -> !body.equals("probe")))
                 .containsExactlyInAnyOrderElementsOf(wanted));

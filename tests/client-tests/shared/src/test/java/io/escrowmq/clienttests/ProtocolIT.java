@@ -133,14 +133,14 @@ final class ProtocolIT {
       second.registerMessageListener(new Inbox());
 
       clients.start(second);
-      await().atMost(Inbox.PATIENCE).untilAsserted(() -> assertThat(notices).contains(group));
+      await().atMost(Inbox.AWAIT_TIMEOUT).untilAsserted(() -> assertThat(notices).contains(group));
       assertThat(members(topic, group))
           .contains(first.buildMQClientId())
           .contains(second.buildMQClientId());
 
       notices.clear();
       second.shutdown();
-      await().atMost(Inbox.PATIENCE).untilAsserted(() -> assertThat(notices).contains(group));
+      await().atMost(Inbox.AWAIT_TIMEOUT).untilAsserted(() -> assertThat(notices).contains(group));
       assertThat(members(topic, group))
           .contains(first.buildMQClientId())
           .doesNotContain(second.buildMQClientId());

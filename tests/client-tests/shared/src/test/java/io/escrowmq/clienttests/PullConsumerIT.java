@@ -63,7 +63,7 @@ final class PullConsumerIT {
     clients.start(second);
 
     await()
-        .atMost(Inbox.PATIENCE)
+        .atMost(Inbox.AWAIT_TIMEOUT)
         .untilAsserted(() -> {
           assertThat(second.assignment()).hasSize(2);
           assertThat(first.assignment())
@@ -110,7 +110,7 @@ final class PullConsumerIT {
     MessageQueue queue = before.assignment().iterator().next();
     before.commitSync();
     await()
-        .atMost(Inbox.PATIENCE)
+        .atMost(Inbox.AWAIT_TIMEOUT)
         .untilAsserted(() -> assertThat(before.committed(queue)).isEqualTo(4));
     before.shutdown();
 
@@ -155,7 +155,7 @@ final class PullConsumerIT {
 
     // Again and again, because the client forgets offsets of queues that it was not assigned.
     await()
-        .atMost(Inbox.PATIENCE)
+        .atMost(Inbox.AWAIT_TIMEOUT)
         .untilAsserted(() -> {
           consumer.updateConsumeOffset(queue, 3);
           consumer.getOffsetStore().persist(queue);
@@ -202,7 +202,7 @@ final class PullConsumerIT {
   private static List<String> poll(DefaultLitePullConsumer consumer, int count) {
     List<String> bodies = new ArrayList<>();
     await()
-        .atMost(Inbox.PATIENCE)
+        .atMost(Inbox.AWAIT_TIMEOUT)
         .until(() -> {
           consumer.poll(500).forEach(message -> bodies.add(Inbox.body(message)));
           return bodies.size() >= count;

@@ -180,12 +180,12 @@ final class PushConsumerIT {
     // Membership spreads in moments: send in rounds until a round is shared half and half.
     AtomicInteger round = new AtomicInteger();
     await()
-        .atMost(Inbox.PATIENCE)
+        .atMost(Inbox.AWAIT_TIMEOUT)
         .until(() -> {
           int number = round.incrementAndGet();
           sendToEachQueue(topic, "shared" + number);
           await()
-              .atMost(Inbox.PATIENCE)
+              .atMost(Inbox.AWAIT_TIMEOUT)
               .until(() -> received("shared" + number, first, second).size() == 4);
           return queues("shared" + number, first).size() == 2
               && queues("shared" + number, second).size() == 2;
@@ -197,7 +197,7 @@ final class PushConsumerIT {
     sendToEachQueue(topic, "alone");
 
     await()
-        .atMost(Inbox.PATIENCE)
+        .atMost(Inbox.AWAIT_TIMEOUT)
         .untilAsserted(
             () -> assertThat(queues("alone", first)).containsExactlyInAnyOrder(0, 1, 2, 3));
     assertThat(queues("alone", second)).isEmpty();

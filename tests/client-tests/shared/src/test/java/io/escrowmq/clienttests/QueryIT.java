@@ -50,7 +50,7 @@ final class QueryIT {
   private List<String> awaitByKey(String topic, String key, int count) {
     List<String> found = new ArrayList<>();
     await()
-        .atMost(Inbox.PATIENCE)
+        .atMost(Inbox.AWAIT_TIMEOUT)
         .ignoreExceptions()
         .until(() -> {
           found.clear();
@@ -78,7 +78,7 @@ final class QueryIT {
 
     MessageExt found =
         await()
-            .atMost(Inbox.PATIENCE)
+            .atMost(Inbox.AWAIT_TIMEOUT)
             .ignoreExceptions()
             .until(
                 () -> clients.producer().viewMessage(topic, sent.getMsgId()),
@@ -104,7 +104,7 @@ final class QueryIT {
 
     MessageExt found =
         await()
-            .atMost(Inbox.PATIENCE)
+            .atMost(Inbox.AWAIT_TIMEOUT)
             .ignoreExceptions()
             .until(() -> clients.producer().viewMessage(topic, id), message -> message != null);
 
@@ -161,7 +161,7 @@ final class QueryIT {
           producer.viewMessage(
               topic, producer.send(message(topic, "m" + i), queue).getOffsetMsgId()));
       long before = stored.get(i).getStoreTimestamp();
-      await().atMost(Inbox.PATIENCE).until(() -> storeTimeOfNewMessage() > before + 1);
+      await().atMost(Inbox.AWAIT_TIMEOUT).until(() -> storeTimeOfNewMessage() > before + 1);
     }
 
     for (int i = 0; i < 3; i++) {

@@ -36,7 +36,7 @@ final class RebalanceIT {
   @RegisterExtension static final ServerFixture SERVER = ServerFixture.shared();
 
   private static final int QUEUES = 8;
-  private static final int MOST_MEMBERS = 4;
+  private static final int MAX_MEMBERS = 4;
 
   @RegisterExtension final TestClients clients = new TestClients(SERVER);
 
@@ -78,7 +78,7 @@ final class RebalanceIT {
       load.stop();
       for (Ledger ledger : ledgers) {
         await()
-            .atMost(Inbox.PATIENCE)
+            .atMost(Inbox.AWAIT_TIMEOUT)
             .untilAsserted(() -> assertThat(ledger.missing(load.sent)).as("missing").isZero());
       }
     }
@@ -94,7 +94,7 @@ final class RebalanceIT {
     for (Ledger ledger : ledgers) {
       int[] before = ledger.counts();
       await()
-          .atMost(Inbox.PATIENCE)
+          .atMost(Inbox.AWAIT_TIMEOUT)
           .until(() -> {
             int[] now = ledger.counts();
             for (int queue = 0; queue < QUEUES; queue++) {
@@ -120,7 +120,7 @@ final class RebalanceIT {
     }
 
     private void change(boolean preferJoin) throws MQClientException {
-      boolean join = members.size() == 1 || (preferJoin && members.size() < MOST_MEMBERS);
+      boolean join = members.size() == 1 || (preferJoin && members.size() < MAX_MEMBERS);
       if (join) {
         join();
       } else {

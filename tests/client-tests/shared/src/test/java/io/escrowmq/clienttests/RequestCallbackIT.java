@@ -50,7 +50,7 @@ final class RequestCallbackIT {
                 }
               },
               TIMEOUT_MS);
-      await().atMost(Inbox.PATIENCE).until(() -> !answers.isEmpty());
+      await().atMost(Inbox.AWAIT_TIMEOUT).until(() -> !answers.isEmpty());
       if (tellsQuickAnswersTwice()) {
         assertThat(answers).containsOnly("answer to " + question);
       } else {

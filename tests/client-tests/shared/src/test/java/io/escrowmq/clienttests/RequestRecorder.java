@@ -38,13 +38,13 @@ final class RequestRecorder implements RPCHook {
 
   /** Waits until the client has started a request with this code. */
   void awaitRequest(int code) {
-    await("request " + code).atMost(Inbox.PATIENCE).until(() -> sent.contains(code));
+    await("request " + code).atMost(Inbox.AWAIT_TIMEOUT).until(() -> sent.contains(code));
   }
 
   /** Waits for a refusal of a request with this code that no earlier call has waited for. */
   void awaitRefusal(int code) {
     await("refusal of request " + code)
-        .atMost(Inbox.PATIENCE)
+        .atMost(Inbox.AWAIT_TIMEOUT)
         .until(() -> refused.remove(Integer.valueOf(code)));
   }
 }

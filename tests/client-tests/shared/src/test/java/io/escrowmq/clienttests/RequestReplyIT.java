@@ -70,7 +70,7 @@ final class RequestReplyIT {
 
     // On a busy machine the time may be over before the question is sent: that is another failure.
     await()
-        .atMost(Inbox.PATIENCE)
+        .atMost(Inbox.AWAIT_TIMEOUT)
         .untilAsserted(() ->
             assertThatThrownBy(() -> clients.producer().request(message(topic, "anybody?"), 2_000))
                 .isInstanceOf(RequestTimeoutException.class));

@@ -109,7 +109,9 @@ final class RetryIT {
     clients.producer().send(message(topic, "poison"));
     clients.producer().send(message(topic, "good"));
 
-    await().atMost(Inbox.PATIENCE).untilAsserted(() -> assertThat(inbox.bodies()).contains("good"));
+    await()
+        .atMost(Inbox.AWAIT_TIMEOUT)
+        .untilAsserted(() -> assertThat(inbox.bodies()).contains("good"));
     assertThat(inbox.bodies()).containsExactly("poison", "poison", "poison", "good");
     assertThat(Inbox.body(awaitDeadLetter(group))).isEqualTo("poison");
   }
@@ -118,7 +120,7 @@ final class RetryIT {
     DefaultMQPullConsumer reader = clients.start(new DefaultMQPullConsumer(clients.name("reader")));
     MessageQueue[] queue = new MessageQueue[1];
     await()
-        .atMost(Inbox.PATIENCE)
+        .atMost(Inbox.AWAIT_TIMEOUT)
         .ignoreExceptions()
         .until(() -> {
           queue[0] = reader.fetchSubscribeMessageQueues("%DLQ%" + group).iterator().next();

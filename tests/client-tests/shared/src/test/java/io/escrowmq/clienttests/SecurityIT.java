@@ -101,7 +101,7 @@ final class SecurityIT {
     assertThat(producer(hook("app", "app-secret")).send(message(OPEN, "mine")).getSendStatus())
         .isEqualTo(SendStatus.SEND_OK);
     Inbox inbox = consume(GROUP, hook("app", "app-secret"), OPEN);
-    await().atMost(Inbox.PATIENCE).until(() -> inbox.bodies().contains("mine"));
+    await().atMost(Inbox.AWAIT_TIMEOUT).until(() -> inbox.bodies().contains("mine"));
   }
 
   @Test

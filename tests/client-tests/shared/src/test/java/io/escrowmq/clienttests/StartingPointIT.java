@@ -77,7 +77,7 @@ final class StartingPointIT {
     new Random(SEED).nextBytes(body);
     // Pauses, because an engine deletes what lies together when the last of it is old.
     await()
-        .atMost(Inbox.PATIENCE)
+        .atMost(Inbox.AWAIT_TIMEOUT)
         .pollDelay(Duration.ZERO)
         .pollInterval(Duration.ofMillis(2_500))
         .until(() -> {
@@ -119,7 +119,7 @@ final class StartingPointIT {
     Map<String, String> question =
         Map.of("consumerGroup", group, "topic", queue.getTopic(), "queueId", "0");
     await()
-        .atMost(Inbox.PATIENCE)
+        .atMost(Inbox.AWAIT_TIMEOUT)
         .until(() -> {
           Map<String, String> answer = broker.call(QUERY_CONSUMER_OFFSET, question).getExtFields();
           return answer != null && Long.toString(offset).equals(answer.get("offset"));
@@ -130,7 +130,7 @@ final class StartingPointIT {
   private static Instant nextSecond() {
     long next = Instant.now().getEpochSecond() + 1;
     await()
-        .atMost(Inbox.PATIENCE)
+        .atMost(Inbox.AWAIT_TIMEOUT)
         .pollInterval(Duration.ofMillis(10))
         .until(() -> Instant.now().getEpochSecond() >= next);
     return Instant.ofEpochSecond(next);

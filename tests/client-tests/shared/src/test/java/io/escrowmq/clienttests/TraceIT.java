@@ -41,7 +41,7 @@ final class TraceIT {
     inbox.awaitOne();
 
     await()
-        .atMost(Inbox.PATIENCE)
+        .atMost(Inbox.AWAIT_TIMEOUT)
         .ignoreExceptionsInstanceOf(MQClientException.class)
         .untilAsserted(() ->
             assertThat(records(sent.getMsgId()))

@@ -121,7 +121,7 @@ final class TransactionIT {
 
     inbox.awaitExactly(visible);
     await()
-        .atMost(Inbox.PATIENCE)
+        .atMost(Inbox.AWAIT_TIMEOUT)
         .untilAsserted(() -> assertThat(other.checked.keySet()).containsAll(ids));
     // On a busy machine the server asks about that one too, before it hears of its commit.
     ids.add(hello);

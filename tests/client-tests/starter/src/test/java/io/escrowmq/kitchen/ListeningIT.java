@@ -29,7 +29,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 @ExtendWith(TestServer.class)
 class ListeningIT {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(60);
 
   private static String server;
   private static ConfigurableApplicationContext application;
@@ -61,7 +61,7 @@ class ListeningIT {
   }
 
   private static void soon(ThrowingRunnable assertion) {
-    await().atMost(PATIENCE).untilAsserted(assertion);
+    await().atMost(AWAIT_TIMEOUT).untilAsserted(assertion);
   }
 
   @Test

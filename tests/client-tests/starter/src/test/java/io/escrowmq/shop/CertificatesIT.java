@@ -28,7 +28,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 @ExtendWith(OutputCaptureExtension.class)
 final class CertificatesIT {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(60);
 
   @TempDir private Path directory;
 
@@ -59,7 +59,7 @@ final class CertificatesIT {
           .doesNotContain("no server answers");
       awaitHealth(application, Status.DOWN, "CN=forgotten", "expired on 20");
       await()
-          .atMost(PATIENCE)
+          .atMost(AWAIT_TIMEOUT)
           .untilAsserted(() ->
               assertThat(output)
                   .contains("No connection to a server: the certificate CN=forgotten")
@@ -80,7 +80,7 @@ final class CertificatesIT {
       awaitHealth(application, Status.UP, "CN=old");
       application.getBean(EscrowTemplate.class).send("seed", "barley");
       await()
-          .atMost(PATIENCE)
+          .atMost(AWAIT_TIMEOUT)
           .until(() -> application.getBean(Early.class).heard().contains("barley"));
     }
   }
@@ -88,7 +88,7 @@ final class CertificatesIT {
   private static void awaitHealth(
       ConfigurableApplicationContext application, Status status, String... words) {
     await()
-        .atMost(PATIENCE)
+        .atMost(AWAIT_TIMEOUT)
         .untilAsserted(() -> {
           Health health =
               application.getBean("escrowmqHealthIndicator", HealthIndicator.class).health();

@@ -40,7 +40,7 @@ import org.postgresql.ds.PGSimpleDataSource;
  */
 final class BankCampaign {
 
-  private static final int MOST_BETWEEN_FAULTS_MS = 1500;
+  private static final int MAX_BETWEEN_FAULTS_MS = 1500;
   private static final int SLICE_MS = 100;
   private static final int SETTLING_MS = 20_000;
   private static final int FIRST_TRANSFERS = 10;
@@ -206,7 +206,7 @@ final class BankCampaign {
 
   /** Lets everybody work for a random while; who halted is started again at once. */
   private void goOn(int leastMs) throws InterruptedException {
-    int slices = (leastMs + random.nextInt(MOST_BETWEEN_FAULTS_MS)) / SLICE_MS;
+    int slices = (leastMs + random.nextInt(MAX_BETWEEN_FAULTS_MS)) / SLICE_MS;
     for (int slice = 0; slice <= slices; slice++) {
       restartEnded();
       never.await(SLICE_MS, TimeUnit.MILLISECONDS);

@@ -31,24 +31,24 @@ record BankPlan(
 
   private static final Set<Sort> KILLS_AND_PAUSES = Set.of(Sort.KILL, Sort.PAUSE);
   private static final int LIES_PERCENT = 15;
-  private static final Duration PATIENCE = Duration.ofMinutes(4);
+  private static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(4);
 
   /** Dense enough for a test that everybody runs: only kills, and services halt often. */
   static BankPlan quick(long seed, int faults) {
     return new BankPlan(
-        seed, faults, Set.of(Sort.KILL), 1, 400, LIES_PERCENT, 0, Sabotage.NONE, PATIENCE);
+        seed, faults, Set.of(Sort.KILL), 1, 400, LIES_PERCENT, 0, Sabotage.NONE, AWAIT_TIMEOUT);
   }
 
   /** Several instances of each service: who is asked is not who sent. */
   static BankPlan wide(long seed, int faults) {
     return new BankPlan(
-        seed, faults, KILLS_AND_PAUSES, 2, 150, LIES_PERCENT, 0, Sabotage.NONE, PATIENCE);
+        seed, faults, KILLS_AND_PAUSES, 2, 150, LIES_PERCENT, 0, Sabotage.NONE, AWAIT_TIMEOUT);
   }
 
   /** The same while the network between them and the server is spoilt. */
   static BankPlan rough(long seed, int faults) {
     return new BankPlan(
-        seed, faults, Set.of(Sort.values()), 2, 150, LIES_PERCENT, 0, Sabotage.NONE, PATIENCE);
+        seed, faults, Set.of(Sort.values()), 2, 150, LIES_PERCENT, 0, Sabotage.NONE, AWAIT_TIMEOUT);
   }
 
   /** One that must find something, so that it need not wait long for rest. */

@@ -25,7 +25,7 @@ record BankReport(
     Evidence evidence,
     List<Violation> violations) {
 
-  private static final int MOST_SHOWN = 10;
+  private static final int MAX_SHOWN = 10;
 
   /** Number of violations by invariant: those about lies, or all others. */
   private Map<String, Integer> table(boolean ofLies) {
@@ -75,7 +75,7 @@ record BankReport(
     System.out.printf(
         "bank campaign: violations by invariant: transfers %s, lies %s; seed %d%n",
         table(false), table(true), seed);
-    violations.stream().limit(MOST_SHOWN).forEach(it -> System.out.println("  " + it));
+    violations.stream().limit(MAX_SHOWN).forEach(it -> System.out.println("  " + it));
     violations.stream()
         .map(Violation::about)
         .filter(it -> !evidence.history(it).isEmpty())

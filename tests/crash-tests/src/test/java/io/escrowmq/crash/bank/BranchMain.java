@@ -36,9 +36,9 @@ final class BranchMain {
   private static final int LANES = 2;
 
   /** Between transfers: the machine is to have time for kills. */
-  private static final int MOST_PAUSE_MS = 150;
+  private static final int MAX_PAUSE_MS = 150;
 
-  private static final Duration PATIENCE = Duration.ofSeconds(5);
+  private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration ASKABLE = Duration.ofSeconds(30);
   private static final int REFUSED_PERCENT = 10;
 
@@ -122,7 +122,7 @@ final class BranchMain {
     Random random = new Random(prefix.hashCode());
     try {
       for (int number = 1;
-          !quiet.await(random.nextInt(MOST_PAUSE_MS), TimeUnit.MILLISECONDS);
+          !quiet.await(random.nextInt(MAX_PAUSE_MS), TimeUnit.MILLISECONDS);
           number++) {
         points.reached("before half");
         if (random.nextInt(100) < settings.liesPercent()) {
@@ -148,7 +148,7 @@ final class BranchMain {
 
   private void transfer(DebitService service, Transfer transfer) throws InterruptedException {
     try {
-      service.transfer(transfer, PATIENCE);
+      service.transfer(transfer, AWAIT_TIMEOUT);
       points.reached("after END");
       sending.countDown();
     } catch (TransferFailedException e) {

@@ -31,9 +31,9 @@ final class RoughNetwork implements AutoCloseable {
   static final String SERVER = "127.0.0.1";
 
   /** A heartbeat is longer than this, most of the time. */
-  private static final int MOST_BYTES_BEFORE_RESET = 400;
+  private static final int MAX_BYTES_BEFORE_RESET = 400;
 
-  private static final int MOST_DELAY_MS = 1500;
+  private static final int MAX_DELAY_MS = 1500;
   private static final int BUFFER_BYTES = 8192;
   private static final int CONNECT_TIMEOUT_MS = 3000;
 
@@ -165,13 +165,13 @@ final class RoughNetwork implements AutoCloseable {
     void spoil(Trouble trouble, Random random) {
       Flow one = random.nextBoolean() ? up : down;
       switch (trouble) {
-        case RESET -> one.resetAfter(random.nextInt(MOST_BYTES_BEFORE_RESET));
+        case RESET -> one.resetAfter(random.nextInt(MAX_BYTES_BEFORE_RESET));
         case HALF_CLOSE -> one.end();
         case DROP -> {
           up.drops = true;
           down.drops = true;
         }
-        case DELAY -> one.delayMs = 1 + random.nextInt(MOST_DELAY_MS);
+        case DELAY -> one.delayMs = 1 + random.nextInt(MAX_DELAY_MS);
       }
     }
 

@@ -83,7 +83,7 @@ final class LightClientIT extends LightContract {
     try (EscrowClient _ = member(Map.of("kept", Outcome.COMMIT, "dropped", Outcome.ROLLBACK))) {
       assertThat(next(2)).containsExactlyInAnyOrder("kept1", "kept2");
       Awaitility.await()
-          .atMost(PATIENCE)
+          .atMost(AWAIT_TIMEOUT)
           .until(() -> server.get("/api/v1/transactions").contains("\"transactions\":[]"));
     }
     assertThat(server.get("/api/v1/topics/" + topic)).contains("\"messages\":2,\"queues\"");
@@ -137,7 +137,7 @@ final class LightClientIT extends LightContract {
     Consumer<Set<String>> sendUntilHeardBy =
         members ->
             Awaitility.await()
-                .atMost(PATIENCE)
+                .atMost(AWAIT_TIMEOUT)
                 .until(() -> {
                   lately.clear();
                   int number = sent.getAndIncrement();
@@ -145,7 +145,7 @@ final class LightClientIT extends LightContract {
                       numbers(4).stream()
                           .map(key -> Outgoing.to(topic, key + number).orderedBy(key)));
                   Awaitility.await()
-                      .atMost(PATIENCE)
+                      .atMost(AWAIT_TIMEOUT)
                       .until(() ->
                           byKey.values().stream().filter(it -> it.contains(number)).count() == 4);
                   return lately.equals(members);
@@ -210,7 +210,7 @@ final class LightClientIT extends LightContract {
             });
     assertThat(next(20)).containsExactlyInAnyOrderElementsOf(numbers(20));
     Awaitility.await()
-        .atMost(PATIENCE)
+        .atMost(AWAIT_TIMEOUT)
         .until(() -> server.get("/api/v1/groups/g-" + topic).contains("\"lag\":13"));
     Thread.currentThread().interrupt(); // it does not wait for the listener then
     first.close();
@@ -270,9 +270,9 @@ final class LightClientIT extends LightContract {
               }
             });
 
-    Awaitility.await().atMost(PATIENCE).until(() -> seen.size() == count);
+    Awaitility.await().atMost(AWAIT_TIMEOUT).until(() -> seen.size() == count);
     Awaitility.await("the offset to stay before the blocked message")
-        .atMost(PATIENCE)
+        .atMost(AWAIT_TIMEOUT)
         .until(() -> server.get("/api/v1/groups/g-" + topic).contains("\"lag\":1000"));
     unblock.countDown();
     subscription.close();
@@ -288,7 +288,7 @@ final class LightClientIT extends LightContract {
     client.send(Outgoing.to(topic, "any"));
     Subscription subscription = client.listen(listening.where("amount >"), inbox::add);
 
-    Awaitility.await().atMost(PATIENCE).until(() -> subscription.lastError().isPresent());
+    Awaitility.await().atMost(AWAIT_TIMEOUT).until(() -> subscription.lastError().isPresent());
     assertThat(subscription.lastError().orElseThrow().kind())
         .isEqualTo(ClientException.Kind.REFUSED);
   }

@@ -42,7 +42,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 abstract class LightContract {
 
-  static final Duration PATIENCE = Duration.ofSeconds(90);
+  static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(90);
   static final Duration MOMENT = Duration.ofMillis(50);
 
   final BlockingQueue<Received> inbox = new LinkedBlockingQueue<>();
@@ -54,7 +54,7 @@ abstract class LightContract {
 
   @BeforeEach
   void connect(TestInfo test) {
-    client = EscrowClient.at(nameServer()).timeout(PATIENCE).start();
+    client = EscrowClient.at(nameServer()).timeout(AWAIT_TIMEOUT).start();
     topic = "t" + Integer.toHexString(test.getDisplayName().hashCode());
     listening = Listening.to(topic, "g-" + topic);
     inbox.clear();
@@ -67,7 +67,7 @@ abstract class LightContract {
 
   Received next() throws InterruptedException {
     return Objects.requireNonNull(
-        inbox.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS), "nothing came");
+        inbox.poll(AWAIT_TIMEOUT.toSeconds(), TimeUnit.SECONDS), "nothing came");
   }
 
   List<String> next(int count) throws InterruptedException {
@@ -237,7 +237,8 @@ abstract class LightContract {
     client.send(Outgoing.to(topic, "before"));
     try (EscrowClient other = EscrowClient.at(nameServer()).start()) {
       for (EscrowClient one : List.of(client, other)) {
-        assertThat(one.listen(listening.broadcast(), inbox::add).awaitStart(PATIENCE)).isTrue();
+        assertThat(one.listen(listening.broadcast(), inbox::add).awaitStart(AWAIT_TIMEOUT))
+            .isTrue();
       }
       client.send(Outgoing.to(topic, "news"));
 
@@ -269,14 +270,14 @@ abstract class LightContract {
           }
         });
     assertThat(next().isRequest()).isFalse();
-    assertThat(client.request(Outgoing.to(topic, "a"), PATIENCE))
+    assertThat(client.request(Outgoing.to(topic, "a"), AWAIT_TIMEOUT))
         .asString(UTF_8)
         .isEqualTo("light: a");
 
     DefaultMQProducer official = official();
     try {
       Message reply =
-          official.request(new Message(topic, "b".getBytes(UTF_8)), PATIENCE.toMillis());
+          official.request(new Message(topic, "b".getBytes(UTF_8)), AWAIT_TIMEOUT.toMillis());
       assertThat(reply.getBody()).asString(UTF_8).isEqualTo("light: b");
     } finally {
       Thread.ofVirtual().start(official::shutdown);
@@ -287,7 +288,7 @@ abstract class LightContract {
     DefaultMQProducer producer = new DefaultMQProducer("official-" + topic);
     producer.setNamesrvAddr(nameServer());
     producer.setInstanceName(topic + System.nanoTime());
-    producer.setSendMsgTimeout((int) PATIENCE.toMillis());
+    producer.setSendMsgTimeout((int) AWAIT_TIMEOUT.toMillis());
     producer.start();
     return producer;
   }

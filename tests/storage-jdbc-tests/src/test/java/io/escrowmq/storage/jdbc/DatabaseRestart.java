@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 abstract class DatabaseRestart {
 
   private static final int THREADS = 4;
-  private static final long LONGEST_ANSWER_MS = 20_000;
+  private static final long MAX_ANSWER_MS = 20_000;
 
   @TempDir Path directory;
 
@@ -156,7 +156,7 @@ abstract class DatabaseRestart {
     assertThat(seen).containsAllEntriesOf(acknowledged);
     assertThat(refused).as("refused, yet visible").noneMatch(seen::containsKey);
     assertThat(unknown).as("outcomes that nobody knows").isEmpty();
-    assertThat(longestWhileDownMs.get()).as("answer while down").isLessThan(LONGEST_ANSWER_MS);
+    assertThat(longestWhileDownMs.get()).as("answer while down").isLessThan(MAX_ANSWER_MS);
     System.out.println(
         getClass().getSimpleName()
             + ": "

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /** The processes of a database server that are started with an environment, and killed. */
 final class DoomedServer {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(60);
   private static final int LAST_WORDS = 5;
 
   private final Path log;
@@ -34,7 +34,7 @@ final class DoomedServer {
     Process started = begin(environment, command);
     process = started;
     Awaitility.await("the database answers")
-        .atMost(PATIENCE)
+        .atMost(AWAIT_TIMEOUT)
         .pollInterval(Duration.ofMillis(20))
         .until(() -> !started.isAlive() || answers(url));
     if (!started.isAlive()) {
@@ -53,7 +53,7 @@ final class DoomedServer {
         Stream.concat(Stream.of(running.toHandle()), running.descendants()).toList();
     all.forEach(ProcessHandle::destroyForcibly);
     Awaitility.await("the database is gone")
-        .atMost(PATIENCE)
+        .atMost(AWAIT_TIMEOUT)
         .pollInterval(Duration.ofMillis(5))
         .until(() -> all.stream().noneMatch(ProcessHandle::isAlive));
   }
@@ -62,7 +62,8 @@ final class DoomedServer {
   void run(List<String> command) throws IOException {
     Process program = begin(Map.of(), command);
     try {
-      if (!program.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS) || program.exitValue() != 0) {
+      if (!program.waitFor(AWAIT_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+          || program.exitValue() != 0) {
         program.destroyForcibly();
         throw new IOException(String.join(" ", command) + " failed: " + lastWords());
       }

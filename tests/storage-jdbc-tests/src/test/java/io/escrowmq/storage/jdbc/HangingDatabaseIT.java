@@ -45,7 +45,7 @@ class HangingDatabaseIT {
   private static final long DEADLINE_MS = 1_000;
 
   /** Of everything that only waits for a busy machine. */
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(1);
 
   /** What callers hear; the second when the driver has given the connection up. */
   private static final String SILENT = "has not answered for|the database cannot be used";
@@ -120,14 +120,14 @@ class HangingDatabaseIT {
                       WriteBatch.of(
                           new Mutation.Append(queue, SampleMessages.message(queue, "late"))))
                   .toCompletableFuture())
-          .failsWithin(PATIENCE)
+          .failsWithin(AWAIT_TIMEOUT)
           .withThrowableThat()
           .havingCause()
           .isInstanceOf(StorageException.Overloaded.class)
           .withMessageMatching(".*(" + SILENT + ").*");
       LockSupport.parkNanos(length.toNanos() - (TIME.nanos() - begin));
       Awaitility.await("answers while the database is silent")
-          .atMost(PATIENCE)
+          .atMost(AWAIT_TIMEOUT)
           .until(() ->
               unknown.size() > unknownBefore
                   && IntStream.range(0, THREADS).allMatch(it -> answers.get(it) > before[it] + 1));

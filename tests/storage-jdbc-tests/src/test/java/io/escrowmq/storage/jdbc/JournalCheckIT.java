@@ -34,7 +34,7 @@ final class JournalCheckIT {
   /** As many as a check has. */
   private static final int CONNECTIONS = 4;
 
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(1);
 
   @TempDir private Path directory;
 
@@ -137,7 +137,9 @@ final class JournalCheckIT {
         questions.add(question);
         Thread.ofVirtual().start(question);
       }
-      Awaitility.await().atMost(PATIENCE).until(() -> waitingFor(url, "escrow_tx") == CONNECTIONS);
+      Awaitility.await()
+          .atMost(AWAIT_TIMEOUT)
+          .until(() -> waitingFor(url, "escrow_tx") == CONNECTIONS);
 
       host.vanish();
       for (FutureTask<Void> question : questions) {
@@ -155,7 +157,7 @@ final class JournalCheckIT {
   /** A check gives up after some seconds, and a busy machine needs more of them. */
   private static Verdict verdict(JournalCheck check, String key) {
     return Awaitility.await()
-        .atMost(PATIENCE)
+        .atMost(AWAIT_TIMEOUT)
         .ignoreExceptionsInstanceOf(SQLException.class)
         .until(() -> check.settle(key), Optional::isPresent)
         .orElseThrow();

@@ -80,14 +80,14 @@ final class ClusterReplicasIT {
 
   private static <T> T await(Callable<Optional<T>> wish) {
     return Awaitility.await()
-        .atMost(TestGroup.PATIENCE)
+        .atMost(TestGroup.AWAIT_TIMEOUT)
         .until(wish, Optional::isPresent)
         .orElseThrow();
   }
 
   private void awaitReplicas(RaftCluster server, Map<String, Role> roles) {
     Awaitility.await()
-        .atMost(TestGroup.PATIENCE)
+        .atMost(TestGroup.AWAIT_TIMEOUT)
         .untilAsserted(() -> {
           ShardReplicas shard = server.replicas().getFirst();
           assertThat(shard.replicas())
@@ -114,7 +114,7 @@ final class ClusterReplicasIT {
       int before = told.get();
       assertThat(leader.leases().renew(lease, address, LEASE)).isTrue();
       Awaitility.await()
-          .atMost(TestGroup.PATIENCE)
+          .atMost(TestGroup.AWAIT_TIMEOUT)
           .until(() ->
               told.get() > before && other.leases().shards().getFirst().address().equals(address));
     }
@@ -135,7 +135,7 @@ final class ClusterReplicasIT {
                 .open(first)
                 .write(WriteBatch.of(new Mutation.Append(queue, SampleMessages.sized(queue, 1000))))
                 .toCompletableFuture())
-        .succeedsWithin(TestGroup.PATIENCE);
+        .succeedsWithin(TestGroup.AWAIT_TIMEOUT);
 
     // Another one takes no shards: the third is the only successor.
     List<Endpoint> others =
@@ -143,10 +143,12 @@ final class ClusterReplicasIT {
     RaftCluster drained = servers.get(addresses.indexOf(others.getFirst()));
     drained.register().announce(new ServerState(name(others.getFirst()), "", "", false), LEASE);
     Awaitility.await()
-        .atMost(TestGroup.PATIENCE)
+        .atMost(TestGroup.AWAIT_TIMEOUT)
         .until(() ->
             leader.register().servers().stream().filter(ServerState::takesShards).count() == 2);
-    Awaitility.await().atMost(TestGroup.PATIENCE).until(() -> leader.isWantedElsewhere(0, true));
+    Awaitility.await()
+        .atMost(TestGroup.AWAIT_TIMEOUT)
+        .until(() -> leader.isWantedElsewhere(0, true));
     leader.leases().release(first);
     ShardLease second = awaitLease();
     assertThat(second.server()).isEqualTo(name(others.getLast()));
@@ -168,7 +170,7 @@ final class ClusterReplicasIT {
     assertThat(next.register().isCutOff()).isFalse();
     running.remove(leader);
     leader.close();
-    Awaitility.await().atMost(TestGroup.PATIENCE).until(next.register()::isCutOff);
+    Awaitility.await().atMost(TestGroup.AWAIT_TIMEOUT).until(next.register()::isCutOff);
   }
 
   private List<String> names() {

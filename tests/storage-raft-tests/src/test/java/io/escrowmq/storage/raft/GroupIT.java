@@ -51,7 +51,7 @@ final class GroupIT {
   /** A member's log is there a moment before what it says of its queues. */
   private static void assertMessages(TestGroup group, int members, long atLeast) {
     Awaitility.await()
-        .atMost(TestGroup.PATIENCE)
+        .atMost(TestGroup.AWAIT_TIMEOUT)
         .untilAsserted(() -> {
           long max = group.store(0).reads().log().bounds(QUEUE).max();
           assertThat(max).isGreaterThanOrEqualTo(atLeast);

@@ -30,7 +30,7 @@ final class KillIT {
   private static final int ROUNDS = Integer.getInteger("escrowmq.raft.rounds", 200);
 
   /** A fault lasts for so long after the others have gone on. */
-  private static final int LONGEST_MS = 800;
+  private static final int MAX_MS = 800;
 
   /** Of so many faults, one lasts for seconds. */
   private static final int LONG_ONES = 25;
@@ -88,7 +88,7 @@ final class KillIT {
   }
 
   private static Duration lasting(Random random) {
-    int ms = random.nextInt(LONGEST_MS);
+    int ms = random.nextInt(MAX_MS);
     return Duration.ofMillis(random.nextInt(LONG_ONES) == 0 ? 20L * ms : ms);
   }
 

@@ -26,7 +26,7 @@ final class KilledMembers implements AutoCloseable {
   /** No member. */
   static final int NOBODY = -1;
 
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(2);
 
   /** Acknowledgements that were not under way before. */
   private static final int PROGRESS = 5;
@@ -183,7 +183,7 @@ final class KilledMembers implements AutoCloseable {
   private <T> T await(String wish, TestGroup.Wish<T> look) {
     try {
       return Awaitility.await(wish)
-          .atMost(PATIENCE)
+          .atMost(AWAIT_TIMEOUT)
           .pollInterval(Duration.ofMillis(20))
           .until(look::look, java.util.Objects::nonNull);
     } catch (ConditionTimeoutException e) {

@@ -23,7 +23,7 @@ final class MemberDisks implements AutoCloseable {
 
   private static final String SIZE = "2g";
   private static final Duration SYNC = Duration.ofMillis(500);
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(1);
 
   private final List<Path> disks = new ArrayList<>();
   private final Map<Integer, Process> slow = new HashMap<>();
@@ -48,7 +48,7 @@ final class MemberDisks implements AutoCloseable {
   void fill(int member) {
     File disk = disks.get(member).toFile();
     Awaitility.await("disk " + member + " to be full") // while its member goes on writing
-        .atMost(PATIENCE)
+        .atMost(AWAIT_TIMEOUT)
         .pollInterval(Duration.ofMillis(1))
         .until(() -> resize(member, (disk.getTotalSpace() - disk.getFreeSpace()) / 1024 + "k"));
   }

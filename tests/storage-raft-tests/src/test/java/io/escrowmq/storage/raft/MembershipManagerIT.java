@@ -323,7 +323,7 @@ final class MembershipManagerIT {
               new MemberCall.Heartbeat(earlier),
               new MemberCall.ReadLog(0, 0, 1, ClusterFormat.FIRST),
               new MemberCall.BeginCopy(0, ClusterFormat.FIRST))) {
-        assertThatThrownBy(() -> old.request(a, call, TestGroup.PATIENCE))
+        assertThatThrownBy(() -> old.request(a, call, TestGroup.AWAIT_TIMEOUT))
             .hasMessageContaining("runs an earlier version")
             .hasMessageContaining("Install");
       }

@@ -51,7 +51,7 @@ final class StoreBootstrapperIT {
                               i,
                               Bytes.EMPTY)))
                   .toCompletableFuture())
-          .succeedsWithin(TestGroup.PATIENCE);
+          .succeedsWithin(TestGroup.AWAIT_TIMEOUT);
     }
   }
 

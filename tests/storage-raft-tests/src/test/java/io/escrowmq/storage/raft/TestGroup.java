@@ -32,7 +32,7 @@ import org.awaitility.core.ConditionTimeoutException;
 final class TestGroup implements AutoCloseable {
 
   /** A machine that does other things too keeps a member waiting for long. */
-  static final Duration PATIENCE = Duration.ofSeconds(90);
+  static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(90);
 
   /** A checkpoint every two megabytes. */
   static final GroupSettings.Timing TIMING =
@@ -222,7 +222,7 @@ final class TestGroup implements AutoCloseable {
         return now;
       }
       return Awaitility.await(wish)
-          .atMost(PATIENCE)
+          .atMost(AWAIT_TIMEOUT)
           .pollInterval(Duration.ofMillis(20))
           .until(look::look, Objects::nonNull);
     } catch (ConditionTimeoutException e) {

@@ -171,7 +171,7 @@ final class TestServers implements AutoCloseable {
               .open(Objects.requireNonNull(leases.get(shard)))
               .write(WriteBatch.of(message))
               .toCompletableFuture()
-              .orTimeout(TestGroup.PATIENCE.toSeconds(), TimeUnit.SECONDS)
+              .orTimeout(TestGroup.AWAIT_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
               .join();
     }
   }
@@ -225,7 +225,7 @@ final class TestServers implements AutoCloseable {
   <T> T await(String wish, TestGroup.Wish<T> look) {
     try {
       return Awaitility.await(wish)
-          .atMost(TestGroup.PATIENCE)
+          .atMost(TestGroup.AWAIT_TIMEOUT)
           .pollInterval(Duration.ofMillis(50))
           .until(
               () -> {

@@ -128,7 +128,7 @@ final class WholeCopyIT {
     group.awaitEqual();
     // A member's log is there a moment before what can be read of it.
     Awaitility.await()
-        .atMost(TestGroup.PATIENCE)
+        .atMost(TestGroup.AWAIT_TIMEOUT)
         .ignoreExceptionsInstanceOf(CopyFailure.class)
         .untilAsserted(
             () -> SameStores.check(IntStream.range(0, MEMBERS).mapToObj(group::store).toList()));

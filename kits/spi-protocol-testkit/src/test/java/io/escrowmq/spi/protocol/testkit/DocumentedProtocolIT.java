@@ -33,7 +33,7 @@ final class DocumentedProtocolIT {
   private static final Path PAGE = Path.of("..", "..", "docs", "add-a-protocol.md");
   private static final Pattern CODE = Pattern.compile("```java (\\w+)\n(.*?)```", Pattern.DOTALL);
   private static final String PACKAGE = "io.escrowmq.protocol.paper";
-  private static final int PATIENCE_S = 900;
+  private static final int AWAIT_TIMEOUT_SECONDS = 900;
 
   @TempDir private Path directory;
 
@@ -116,7 +116,7 @@ final class DocumentedProtocolIT {
             .redirectErrorStream(true)
             .redirectOutput(output.toFile())
             .start();
-    assertThat(run.waitFor(PATIENCE_S, TimeUnit.SECONDS)).isTrue();
+    assertThat(run.waitFor(AWAIT_TIMEOUT_SECONDS, TimeUnit.SECONDS)).isTrue();
     return new KitResult(run.exitValue(), Files.readString(output));
   }
 

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Frames that have begun: how much memory they get, how long they may take, what is dropped. */
 final class UnfinishedFrameTest {
   private static final int MIB = 1 << 20;
-  private static final long PATIENCE_S = FrameLimits.DEFAULT.frameTimeout().toSeconds();
+  private static final long AWAIT_TIMEOUT_SECONDS = FrameLimits.DEFAULT.frameTimeout().toSeconds();
 
   private final FrameMemory memory = new FrameMemory();
   private final FrameMemory.ListenerView listenerView = memory.viewWithLimit(16 * MIB);
@@ -200,7 +200,7 @@ final class UnfinishedFrameTest {
       channel.advanceTimeBy(1, TimeUnit.SECONDS);
       channel.runScheduledPendingTasks();
     }
-    channel.advanceTimeBy(PATIENCE_S, TimeUnit.SECONDS);
+    channel.advanceTimeBy(AWAIT_TIMEOUT_SECONDS, TimeUnit.SECONDS);
     assertThatThrownBy(() -> lookOften(channel))
         .isInstanceOf(ProtocolException.class)
         .hasMessageContaining("not complete after 30000 ms");
@@ -214,7 +214,7 @@ final class UnfinishedFrameTest {
     channel.freezeTime();
     write(channel, frame, 0, 20);
     channel.config().setAutoRead(false);
-    for (int second = 0; second < 3 * PATIENCE_S; second++) {
+    for (int second = 0; second < 3 * AWAIT_TIMEOUT_SECONDS; second++) {
       channel.advanceTimeBy(1, TimeUnit.SECONDS);
       lookOften(channel);
     }

@@ -36,7 +36,7 @@ record GrpcClients(ServerProcess server) {
 
   static final ClientServiceProvider PROVIDER = ClientServiceProvider.loadService();
 
-  private static final long PATIENCE_SECONDS = 90;
+  private static final long AWAIT_TIMEOUT_SECONDS = 90;
 
   /**
    * The client's own 3 s are too short for a machine that builds at the same time: it would send
@@ -100,9 +100,9 @@ record GrpcClients(ServerProcess server) {
     }
 
     MessageView next() throws InterruptedException {
-      MessageView message = got.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
+      MessageView message = got.poll(AWAIT_TIMEOUT_SECONDS, TimeUnit.SECONDS);
       if (message == null) {
-        throw new AssertionError("no message within " + PATIENCE_SECONDS + " s");
+        throw new AssertionError("no message within " + AWAIT_TIMEOUT_SECONDS + " s");
       }
       return message;
     }

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Assumptions;
 final class NodeClient implements AutoCloseable {
 
   private static final Path PROGRAM = Path.of("src", "test", "node", "client.js").toAbsolutePath();
-  private static final long PATIENCE_SECONDS = 90;
+  private static final long AWAIT_TIMEOUT_SECONDS = 90;
 
   /** Comes after the last line; no line is like it. */
   private static final String END = "\n";
@@ -106,9 +106,9 @@ final class NodeClient implements AutoCloseable {
   }
 
   private String line() throws InterruptedException {
-    String line = lines.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
+    String line = lines.poll(AWAIT_TIMEOUT_SECONDS, TimeUnit.SECONDS);
     if (line == null) {
-      throw new AssertionError("silent for " + PATIENCE_SECONDS + " s; " + log + " says why");
+      throw new AssertionError("silent for " + AWAIT_TIMEOUT_SECONDS + " s; " + log + " says why");
     }
     return line;
   }

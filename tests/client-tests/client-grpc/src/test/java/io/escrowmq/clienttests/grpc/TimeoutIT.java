@@ -19,7 +19,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Execution(ExecutionMode.SAME_THREAD)
 final class TimeoutIT {
 
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(1);
 
   private static ServerProcess server;
 
@@ -57,7 +57,7 @@ final class TimeoutIT {
   private static void awaitSent(Producer producer) {
     // A busy machine may take longer than the second that this client has.
     await()
-        .atMost(PATIENCE)
+        .atMost(AWAIT_TIMEOUT)
         .ignoreExceptions()
         .untilAsserted(() -> producer.send(message("java", "x").build()));
   }
@@ -76,7 +76,7 @@ final class TimeoutIT {
 
   private static void awaitSent(NodeClient node) {
     await()
-        .atMost(PATIENCE)
+        .atMost(AWAIT_TIMEOUT)
         .until(() -> {
           node.tell("x");
           return node.next(1).getFirst().equals("sent x");

@@ -31,7 +31,7 @@ import org.openqa.selenium.chrome.ChromeOptions;
  */
 final class Browser implements AutoCloseable {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(60);
   private static final Duration LOOK = Duration.ofMillis(50);
   private static final List<String> CHROMIUM =
       List.of("chromium", "chromium-browser", "google-chrome");
@@ -279,7 +279,7 @@ final class Browser implements AutoCloseable {
   }
 
   private static void patiently(String what, Callable<Boolean> action) {
-    await(what).atMost(PATIENCE).pollInterval(LOOK).ignoreExceptions().until(action);
+    await(what).atMost(AWAIT_TIMEOUT).pollInterval(LOOK).ignoreExceptions().until(action);
   }
 
   @Override

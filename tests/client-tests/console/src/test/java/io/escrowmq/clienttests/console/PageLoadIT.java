@@ -17,8 +17,8 @@ import org.openqa.selenium.Keys;
 final class PageLoadIT {
 
   private static final Duration LOOK = Duration.ofSeconds(30);
-  private static final double MOST_PERCENT = 2;
-  private static final long MOST_BYTES = 300_000;
+  private static final double MAX_PERCENT = 2;
+  private static final long MAX_BYTES = 300_000;
   private static final List<String> PAGES =
       List.of(
           "overview",
@@ -62,10 +62,10 @@ final class PageLoadIT {
               percent,
               idle,
               page));
-      assertThat(loaded).isLessThan(MOST_BYTES);
+      assertThat(loaded).isLessThan(MAX_BYTES);
       assertThat(whole)
           .allSatisfy(
-              (page, percent) -> assertThat(percent - idle).as(page).isLessThan(MOST_PERCENT));
+              (page, percent) -> assertThat(percent - idle).as(page).isLessThan(MAX_PERCENT));
     }
   }
 

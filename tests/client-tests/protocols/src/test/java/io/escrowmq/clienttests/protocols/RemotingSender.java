@@ -22,7 +22,7 @@ import org.apache.rocketmq.common.message.MessageType;
 final class RemotingSender implements Sender {
 
   /** More than the server takes, so that it is the server that refuses. */
-  private static final int MOST_BYTES = 10_000_000;
+  private static final int MAX_BYTES = 10_000_000;
 
   private final TransactionMQProducer producer;
   private final String broker;
@@ -37,7 +37,7 @@ final class RemotingSender implements Sender {
     producer.setTransactionListener(RemotingTransaction.LISTENER);
     producer.setRetryTimesWhenSendFailed(0);
     producer.setSendMsgTimeout(20_000);
-    producer.setMaxMessageSize(MOST_BYTES);
+    producer.setMaxMessageSize(MAX_BYTES);
     producer.getDefaultMQProducerImpl().registerSendMessageHook(new HalfMessages(halves));
     producer.start();
     broker = RemotingAdmin.text(server.address(RemotingProtocol.ID));

@@ -22,7 +22,7 @@ final class RemotingTransaction implements HeldMessage {
   private static final int END_TRANSACTION = 37;
   private static final int COMMIT = 8;
   private static final int ROLLBACK = 12;
-  private static final int PATIENCE_MS = 60_000;
+  private static final int AWAIT_TIMEOUT_MS = 60_000;
 
   private final TransactionMQProducer producer;
   private final String broker;
@@ -75,7 +75,7 @@ final class RemotingTransaction implements HeldMessage {
             transaction.held.completeExceptionally(e);
           }
         });
-    transaction.held.get(PATIENCE_MS, TimeUnit.MILLISECONDS);
+    transaction.held.get(AWAIT_TIMEOUT_MS, TimeUnit.MILLISECONDS);
     return transaction;
   }
 
@@ -91,7 +91,7 @@ final class RemotingTransaction implements HeldMessage {
 
   private void decide(LocalTransactionState state, int code) throws Exception {
     boolean first = decision.complete(state);
-    String id = ended.get(PATIENCE_MS, TimeUnit.MILLISECONDS).getMsgId();
+    String id = ended.get(AWAIT_TIMEOUT_MS, TimeUnit.MILLISECONDS).getMsgId();
     if (!first) {
       end(halves.get(id), code);
     }
@@ -122,7 +122,7 @@ final class RemotingTransaction implements HeldMessage {
             .getMqClientFactory()
             .getMQClientAPIImpl()
             .getRemotingClient()
-            .invokeSync(broker, request, PATIENCE_MS);
+            .invokeSync(broker, request, AWAIT_TIMEOUT_MS);
     if (answer.getCode() != 0) {
       throw new IllegalStateException(answer.getCode() + " " + answer.getRemark());
     }

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
  * brings (see {@link SpringStarterIT#questionsAreAnswered()}).
  */
 final class SpringRequestIT {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(60);
   private static final long TIMEOUT_MS = 60_000;
 
   private static RunningApplication running;
@@ -72,6 +72,6 @@ final class SpringRequestIT {
           }
         },
         TIMEOUT_MS);
-    assertThat(answer).succeedsWithin(PATIENCE).isEqualTo("answer to later");
+    assertThat(answer).succeedsWithin(AWAIT_TIMEOUT).isEqualTo("answer to later");
   }
 }

@@ -26,7 +26,7 @@ import org.springframework.messaging.support.MessageBuilder;
 
 /** rocketmq-spring-boot-starter 2.3.5 on Spring Boot 4: only the address is ours. */
 final class SpringStarterIT {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(60);
 
   private static RunningApplication running;
   private static RocketMQTemplate template;
@@ -93,7 +93,7 @@ final class SpringStarterIT {
           }
         });
     assertThat(sent)
-        .succeedsWithin(PATIENCE)
+        .succeedsWithin(AWAIT_TIMEOUT)
         .satisfies(result -> assertThat(result.getSendStatus()).isEqualTo(SendStatus.SEND_OK));
     awaitHeard("tagged", "batch 1", "batch 2", "asynchronous");
   }
@@ -102,7 +102,7 @@ final class SpringStarterIT {
   @Test
   void everyoneHearsABroadcast() {
     await()
-        .atMost(PATIENCE)
+        .atMost(AWAIT_TIMEOUT)
         .until(() -> {
           template.syncSend(topic("told"), "to all");
           return heard("told").contains("to all") && heard("told too").contains("to all");
@@ -116,7 +116,7 @@ final class SpringStarterIT {
       template.syncSendOrderly(topic("ordered"), "step " + i, "the same key");
       sent.add("step " + i);
     }
-    await().atMost(PATIENCE).untilAsserted(() -> assertThat(heard("ordered")).isEqualTo(sent));
+    await().atMost(AWAIT_TIMEOUT).untilAsserted(() -> assertThat(heard("ordered")).isEqualTo(sent));
   }
 
   @Test
@@ -152,7 +152,7 @@ final class SpringStarterIT {
               }
             },
             60_000);
-    await().atMost(PATIENCE).until(() -> !answers.isEmpty());
+    await().atMost(AWAIT_TIMEOUT).until(() -> !answers.isEmpty());
     assertThat(answers).containsExactly("answer to question");
   }
 
@@ -161,7 +161,7 @@ final class SpringStarterIT {
     template.syncSend(topic("pulled"), "pull me");
     List<String> received = new ArrayList<>();
     await()
-        .atMost(PATIENCE)
+        .atMost(AWAIT_TIMEOUT)
         .until(() -> {
           received.addAll(template.receive(String.class, 1_000));
           return received.contains("pull me");
@@ -190,13 +190,15 @@ final class SpringStarterIT {
   void aDelayIsKept() {
     long sentNanos = System.nanoTime();
     template.syncSendDelayTimeMills(topic("tagged") + ":red", "late", 3_000);
-    await().atMost(PATIENCE).until(() -> heard("tagged").contains("late"));
+    await().atMost(AWAIT_TIMEOUT).until(() -> heard("tagged").contains("late"));
     assertThat(Duration.ofNanos(System.nanoTime() - sentNanos))
         .isGreaterThan(Duration.ofMillis(2_900));
   }
 
   private static void awaitHeard(String listener, Object... expected) {
-    await().atMost(PATIENCE).untilAsserted(() -> assertThat(heard(listener)).contains(expected));
+    await()
+        .atMost(AWAIT_TIMEOUT)
+        .untilAsserted(() -> assertThat(heard(listener)).contains(expected));
     for (Object one : expected) {
       assertThat(heard(listener).stream().filter(one::equals)).as("%s, once", one).hasSize(1);
     }

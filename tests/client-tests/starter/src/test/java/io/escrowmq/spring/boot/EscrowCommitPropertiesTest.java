@@ -10,7 +10,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 class EscrowCommitPropertiesTest {
 
   private static final String TIMEOUT = "escrowmq.client.commit.timeout=";
-  private static final String PATIENCE = "escrowmq.client.commit.patience=";
+  private static final String DEPRECATED_TIMEOUT = "escrowmq.client.commit.patience=";
 
   @EnableConfigurationProperties(EscrowCommitProperties.class)
   static class Settings {}
@@ -22,14 +22,14 @@ class EscrowCommitPropertiesTest {
   void bothNamesSetTheTimeout() {
     assertSeconds(8);
     assertSeconds(2, TIMEOUT + "2s");
-    assertSeconds(3, PATIENCE + "3s");
-    assertSeconds(4, TIMEOUT + "4s", PATIENCE + "4000ms");
+    assertSeconds(3, DEPRECATED_TIMEOUT + "3s");
+    assertSeconds(4, TIMEOUT + "4s", DEPRECATED_TIMEOUT + "4000ms");
   }
 
   @Test
   void differentValuesAreRefused() {
     runner
-        .withPropertyValues(TIMEOUT + "2s", PATIENCE + "3s")
+        .withPropertyValues(TIMEOUT + "2s", DEPRECATED_TIMEOUT + "3s")
         .run(context ->
             assertThat(context)
                 .getFailure()

@@ -23,7 +23,7 @@ class DocumentedEngineIT {
   private static final Path PAGE = Path.of("..", "..", "docs", "add-a-storage-engine.md");
   private static final Pattern CODE = Pattern.compile("```java (\\w+)\n(.*?)```", Pattern.DOTALL);
   private static final String PACKAGE = "io.escrowmq.storage.throwaway";
-  private static final int PATIENCE_S = 900;
+  private static final int AWAIT_TIMEOUT_SECONDS = 900;
 
   @TempDir Path directory;
 
@@ -52,7 +52,7 @@ class DocumentedEngineIT {
             .redirectErrorStream(true)
             .redirectOutput(output.toFile())
             .start();
-    assertThat(run.waitFor(PATIENCE_S, TimeUnit.SECONDS)).isTrue();
+    assertThat(run.waitFor(AWAIT_TIMEOUT_SECONDS, TimeUnit.SECONDS)).isTrue();
     assertThat(run.exitValue()).as("what it printed: %s", Files.readString(output)).isZero();
   }
 
