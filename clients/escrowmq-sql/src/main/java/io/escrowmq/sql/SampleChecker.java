@@ -7,7 +7,6 @@ import io.escrowmq.sql.script.TagFilter;
 import io.escrowmq.sql.table.JsonShape;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 
 /** Finds the properties of recent messages that would give a script unexpected results. */
@@ -24,9 +23,8 @@ final class SampleChecker {
   List<String> warnings() {
     for (TableDefinition table : translation.sources().tables()) {
       checkColumns(table);
-      if (translation.sources().isLookedUp(table)) {
-        checkLookup(table);
-      } else if (table.timeColumn() >= 0
+      if (!translation.sources().isLookedUp(table)
+          && table.timeColumn() >= 0
           && translation.state().hasKind("pattern", "lag", "row-number")) {
         checkOrder(table);
       }
@@ -57,26 +55,6 @@ final class SampleChecker {
                     column.name(),
                     String.join(", ", shape.members().keySet())));
       }
-    }
-  }
-
-  private void checkLookup(TableDefinition table) {
-    Instant oldestRow =
-        messagesOf(table).stream()
-            .map(SqlMessage::arrived)
-            .min(Comparator.naturalOrder())
-            .orElse(Instant.MAX);
-    long earlier =
-        translation.sources().tables().stream()
-            .filter(it -> it.primaryKey().isEmpty())
-            .flatMap(it -> messagesOf(it).stream())
-            .filter(it -> it.arrived().isBefore(oldestRow))
-            .count();
-    if (earlier > 0) {
-      warnings.add(
-          ("line %s: %s recent events arrived before any recent row of %s, and a lookup finds only rows that arrived before the event;"
-                  + " fill the table first, and start the job from a later time or send the events again")
-              .formatted(table.position().line(), earlier, table.name()));
     }
   }
 

@@ -17,6 +17,7 @@ import io.escrowmq.streams.StreamsException;
 import io.escrowmq.streams.Task;
 import io.escrowmq.streams.TestStreams;
 import io.escrowmq.streams.Topology;
+import io.escrowmq.streams.internal.StoreHints;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -112,7 +113,8 @@ public final class SqlTrial {
   }
 
   /**
-   * Compiles a script, and processes the sample in the order of arrival.
+   * Compiles a script, and processes the sample in the order of arrival. As in a job, the tables of
+   * lookup joins come first.
    *
    * @throws SqlScriptException if the script is invalid
    */
@@ -142,7 +144,7 @@ public final class SqlTrial {
                     true),
                 sample,
                 truncatedTopics));
-    trial.feed(sample, Instant.EPOCH);
+    trial.feedSample(sample);
     return trial;
   }
 
@@ -176,6 +178,17 @@ public final class SqlTrial {
     return List.copyOf(warnings);
   }
 
+  private void feedSample(List<SqlMessage> sample) {
+    Set<String> tables = ((StoreHints) script.topology().orElseThrow()).preloadedTables();
+    run(() ->
+        streams.together(() ->
+            sample.stream()
+                .filter(it -> tables.contains(it.topic()))
+                .sorted(Comparator.comparing(SqlMessage::arrived))
+                .forEach(this::send)));
+    feed(sample.stream().filter(it -> !tables.contains(it.topic())).toList(), Instant.EPOCH);
+  }
+
   /** Processes further messages, and then lets time pass until the given instant. */
   public void feed(List<SqlMessage> messages, Instant now) {
     if (firstIncomplete != Integer.MAX_VALUE) {
@@ -187,13 +200,15 @@ public final class SqlTrial {
           messages.stream()
               .filter(it -> topics.contains(it.topic()))
               .sorted(Comparator.comparing(SqlMessage::arrived))
-              .forEach(this::send);
+              .forEach(it -> {
+                advanceTo(it.arrived());
+                send(it);
+              });
           advanceTo(now);
         }));
   }
 
   private void send(SqlMessage message) {
-    advanceTo(message.arrived());
     read++;
     try {
       InputMessage<byte[]> input =

@@ -52,18 +52,6 @@ class ScriptWarningsTest {
   }
 
   @Test
-  void warnsOfEventsThatAreOlderThanTheirLookupTable() {
-    CompiledScript script =
-        compile(
-            "CREATE TABLE u (a INT PRIMARY KEY); INSERT INTO o SELECT b FROM t JOIN u FOR SYSTEM_TIME AS OF PROCTIME() USING (a)");
-    assertThat(script.sampleWarnings(List.of(message("u", "1", 1), message("t", "", 2)))).isEmpty();
-    assertThat(script.sampleWarnings(List.of(message("u", "1", 3), message("t", "", 2))))
-        .singleElement()
-        .asString()
-        .contains("fill the table first");
-  }
-
-  @Test
   void warnsOfRowsWithoutADefinedOrder() {
     CompiledScript script = compile("INSERT INTO o SELECT LAG(a) OVER (ORDER BY ts) AS p FROM t");
     assertThat(script.sampleWarnings(List.of(message("t", "k", 1), message("t", "k", 1))))

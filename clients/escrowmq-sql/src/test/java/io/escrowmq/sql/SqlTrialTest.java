@@ -83,6 +83,28 @@ class SqlTrialTest {
   }
 
   @Test
+  void aLookupFindsARowThatWasSentAfterTheEvent() {
+    Instant later = START.plusSeconds(60);
+    SqlMessage row =
+        new SqlMessage(
+            "u",
+            "row",
+            "1",
+            "",
+            List.of(),
+            Map.of(),
+            later,
+            later,
+            "{\"a\":1,\"b\":7}".getBytes(UTF_8));
+    SqlTrial trial =
+        SqlTrial.start(
+            "CREATE TABLE u (a INT PRIMARY KEY, b INT); SELECT b FROM t JOIN u FOR SYSTEM_TIME AS OF PROCTIME() USING (a)",
+            List.of(),
+            List.of(message(0, "{'a':1}"), row));
+    assertThat(trial.poll()).containsExactly(new SqlTrial.Result("result", "{\"b\":7}", false));
+  }
+
+  @Test
   void findsTheInputTopicsWithoutValidating() {
     assertThat(
             SqlTrial.inputTopics(

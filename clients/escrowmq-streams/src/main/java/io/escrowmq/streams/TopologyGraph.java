@@ -265,6 +265,11 @@ final class TopologyGraph implements Topology, StoreHints {
     return rules.commutativeStores();
   }
 
+  @Override
+  public Set<String> preloadedTables() {
+    return rules.preloadedTables();
+  }
+
   private void requireNotStarted() {
     if (started) {
       throw new IllegalStateException(
@@ -423,7 +428,8 @@ final class TopologyGraph implements Topology, StoreHints {
                 it.isTable(),
                 timestampSteps.getOrDefault(topic, it.topologyNode()).equals(it.topologyNode()),
                 it.isTable() || StandardFormats.hasMetadata(it.values()),
-                it.isTable() || fromOldest.contains(topic))));
+                it.isTable() || fromOldest.contains(topic),
+                preloadedTables().contains(topic))));
     List<String> inputs = new ArrayList<>(sources.keySet());
     if (poison == OnPoison.DEAD_LETTER) {
       inputs.add("%RETRY%" + application);

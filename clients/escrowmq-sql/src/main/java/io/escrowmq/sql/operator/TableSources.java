@@ -15,6 +15,7 @@ import io.escrowmq.streams.InputMessage;
 import io.escrowmq.streams.Stream;
 import io.escrowmq.streams.Table;
 import io.escrowmq.streams.Topology;
+import io.escrowmq.streams.internal.StoreHints;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -123,6 +124,7 @@ public final class TableSources {
         table.name(),
         name -> {
           MessageReader reader = reader(table);
+          ((StoreHints) topology).preloadedTables().add(table.topic());
           return new LookupTable(
               topology.table(
                   table.topic(),

@@ -3,8 +3,8 @@ package io.escrowmq.streams.internal;
 import java.util.Set;
 
 /**
- * Implemented by every topology. The SQL compiler adds store names to these sets, which let the
- * runtime do less work.
+ * Implemented by every topology. The SQL compiler adds names to these sets, which change how the
+ * runtime treats stores.
  */
 public interface StoreHints {
   /**
@@ -17,4 +17,10 @@ public interface StoreHints {
    * The stores whose results are the same for any order of their events; see {@link ArrivalOrder}.
    */
   Set<String> commutativeStores();
+
+  /**
+   * The topics of tables whose existing messages precede all events when the application first
+   * reads the topic.
+   */
+  Set<String> preloadedTables();
 }

@@ -38,6 +38,7 @@ public final class StoredStepRules {
   private final Set<String> changelogStores = new HashSet<>();
 
   private final Set<String> commutativeStores = new HashSet<>();
+  private final Set<String> preloadedTables = new HashSet<>();
 
   public StoredStepRules(String application) {
     this.application = application;
@@ -85,6 +86,10 @@ public final class StoredStepRules {
   /** See {@link StoreHints}. */
   public Set<String> commutativeStores() {
     return commutativeStores;
+  }
+
+  public Set<String> preloadedTables() {
+    return preloadedTables;
   }
 
   public List<Plan.Step> steps() {

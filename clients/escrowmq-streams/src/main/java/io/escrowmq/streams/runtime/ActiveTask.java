@@ -123,6 +123,7 @@ final class ActiveTask {
       compiledTopology.repartitions().forEach(step -> read(step.name(), brokers));
     } else {
       read(row.name().topic(), brokers.subList(0, 1));
+      sourceQueue().bounds.preloadEnd = storedPreloadEnd();
     }
     if (row.name().isPartition() && compiledTopology.ordered()) {
       inputs.forEach(
@@ -132,6 +133,24 @@ final class ActiveTask {
 
   private String sentResultsName() {
     return TaskRow.input("(sent)", home);
+  }
+
+  private String preloadEndName() {
+    return TaskRow.input("(preload)", home);
+  }
+
+  /**
+   * The end is fixed once a message has been processed, so that no later message overtakes that
+   * one.
+   */
+  private long storedPreloadEnd() {
+    return compiledTopology.isPreloaded(name().topic()) && row.counts().events() == 0
+        ? InputQueue.UNKNOWN
+        : row.progress().position(preloadEndName());
+  }
+
+  private InputQueue sourceQueue() {
+    return inputsOf(name().topic()).get(0);
   }
 
   private void read(String name, List<String> brokers) {
@@ -262,6 +281,10 @@ final class ActiveTask {
       positions.compute(
           sentResultsName(),
           (name, before) -> current.sentResults == 0 ? null : current.sentResults);
+      long preloadEnd = sourceQueue().bounds.preloadEnd;
+      if (preloadEnd > 0 && current.events > 0) {
+        positions.put(preloadEndName(), preloadEnd);
+      }
     }
     return positions;
   }

@@ -27,6 +27,13 @@ record ArrivalPosition(long stamp, long sender) {
     return Math.max(-MAX_MS, Math.min(MAX_MS, timeMs)) << SEQUENCE_BITS;
   }
 
+  /**
+   * Maps the stamp of a preloaded table's message to the first day of 1970, and keeps the order.
+   */
+  static long preloaded(long stamp) {
+    return stamp == NONE ? NONE : stamp >> SEQUENCE_BITS;
+  }
+
   static long frontierOf(ReadEvents.Answer answer) {
     return stampOf(answer.frontierMs()) + Math.min(answer.frontierSequence(), 1 << SEQUENCE_BITS);
   }

@@ -51,13 +51,15 @@ public record CompiledTopology(
    * @param usesSendTime true unless a later step assigns the event time
    * @param usesProperties whether the sink reads the message's tag, keys or properties
    * @param fromOldest whether the topic is read from its oldest message despite a start time
+   * @param preloaded whether the messages that exist at the first read precede all events
    */
   public record Source(
       Sink<byte[]> sink,
       boolean isTable,
       boolean usesSendTime,
       boolean usesProperties,
-      boolean fromOldest) {}
+      boolean fromOldest,
+      boolean preloaded) {}
 
   /** A step that partitions run in each batch. */
   public sealed interface Step {
@@ -180,6 +182,11 @@ public record CompiledTopology(
   boolean isTable(String topic) {
     Source source = sources.get(topic);
     return source != null && source.isTable();
+  }
+
+  boolean isPreloaded(String topic) {
+    Source source = sources.get(topic);
+    return source != null && source.preloaded();
   }
 
   /** Whether a step depends on the watermark of a topic. */

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class InputQueue {
   /** A placeholder for a value that the next response will supply. */
-  private static final long UNKNOWN = Long.MAX_VALUE;
+  static final long UNKNOWN = Long.MAX_VALUE;
 
   /** The maximum number of events per fetch, and their maximum stored size in bytes. */
   private static final int MAX_FETCH_EVENTS = 8_192;
@@ -76,6 +76,9 @@ final class InputQueue {
   static final class Bounds {
     long first;
     long end;
+
+    /** The offset below which the messages of a table precede all events, or {@link #UNKNOWN}. */
+    long preloadEnd;
 
     /** The stamp of the last fetched event. */
     private long lastStamp = ArrivalPosition.NONE;
@@ -159,10 +162,13 @@ final class InputQueue {
    */
   long frontier() {
     ReadEvents.Event next = peek(0);
-    if (next != null) {
-      return ArrivalPosition.stampOf(next);
+    if (next == null && isDrained()) {
+      return requireNonNull(bounds.newest).brokerFrontier();
     }
-    return isDrained() ? requireNonNull(bounds.newest).brokerFrontier() : bounds.lastStamp;
+    long stamp = next == null ? bounds.lastStamp : ArrivalPosition.stampOf(next);
+    return bounds.preloadEnd > 0 && position() < bounds.preloadEnd
+        ? ArrivalPosition.preloaded(stamp)
+        : stamp;
   }
 
   long lag() {
@@ -210,6 +216,9 @@ final class InputQueue {
     long next = events.end();
     bounds.first = page.first();
     bounds.end = page.end();
+    if (bounds.preloadEnd == UNKNOWN) {
+      bounds.preloadEnd = page.end();
+    }
     bounds.gap = next < page.first() || next > page.end();
     bounds.newest = upstreamWatermarks;
     if (page.events().count() > 0) {

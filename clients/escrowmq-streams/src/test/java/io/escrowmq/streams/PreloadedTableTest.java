@@ -1,0 +1,75 @@
+package io.escrowmq.streams;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.escrowmq.streams.internal.StoreHints;
+import java.time.Duration;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.IntStream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** A backlog of events is older than the table that it joins, while instances start and fail. */
+final class PreloadedTableTest {
+
+  private static final Format<String> TEXT = Format.text();
+  private static final int KEYS = 300;
+
+  private static Topology lookup() {
+    Topology topology = Topology.of("lookup");
+    Table<String, String> cards =
+        topology.table("cards", it -> it.substring(0, it.indexOf('=')), TEXT, TEXT);
+    Stream<String> joined =
+        topology.stream("payments", TEXT)
+            .keyBy("by-card", it -> it, TEXT)
+            .leftJoin(cards, (card, row) -> String.valueOf(row), TEXT);
+    joined.to("joined");
+    joined
+        .keyBy("by-row", it -> it, TEXT)
+        .window(Windows.tumbling(Duration.ofSeconds(1)).grace(Duration.ofSeconds(1)))
+        .whenClosed()
+        .count("counts")
+        .changes((window, count) -> window.key(), TEXT)
+        .to("windowed");
+    ((StoreHints) topology).preloadedTables().add("cards");
+    return topology;
+  }
+
+  private static void sendAll(Lab lab, String topic, String suffix) {
+    for (int key = 0; key < KEYS; key++) {
+      lab.broker(key % lab.brokers.size())
+          .append(topic, key / 2, "k" + key, ++lab.nowMs, TEXT.encode("k" + key + suffix));
+    }
+  }
+
+  static IntStream seeds() {
+    return IntStream.range(0, Boolean.getBoolean("escrowmq.campaign") ? 600 : 12);
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void onlyTheRowsFromBeforeTheFirstStartApplyToEarlierEvents(int seed) {
+    Random random = new Random(seed * 0x9E3779B97F4A7C15L);
+    Lab lab = new Lab(1 + seed % 2, "payments", "cards");
+    sendAll(lab, "payments", "");
+    sendAll(lab, "cards", "=replaced");
+    sendAll(lab, "cards", "=loaded");
+    lab.replay(lookup(), 1 + seed % 3, random);
+
+    lab.killAll();
+    sendAll(lab, "cards", "=before");
+    sendAll(lab, "payments", "");
+    sendAll(lab, "cards", "=after");
+    lab.replay(lookup(), 1 + seed % 3, random);
+    lab.nowMs += Duration.ofHours(1).toMillis();
+    lab.settle();
+
+    List<String> expected =
+        IntStream.range(0, 2 * KEYS)
+            .mapToObj(it -> "k" + it / 2 + (it % 2 == 0 ? "=loaded" : "=before"))
+            .toList();
+    assertThat(lab.texts("joined")).containsExactlyInAnyOrderElementsOf(expected);
+    assertThat(lab.texts("windowed")).containsExactlyInAnyOrderElementsOf(expected);
+  }
+}
