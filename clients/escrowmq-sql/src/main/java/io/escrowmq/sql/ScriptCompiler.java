@@ -280,14 +280,7 @@ final class ScriptCompiler {
     for (TableDefinition table : tables.values()) {
       SqlOutput output = outputs.get(table.name());
       if (output != null && output.written()) {
-        table.columns().stream()
-            .filter(it -> it.source() instanceof ColumnDefinition.Computed)
-            .forEach(it ->
-                warn(
-                    it.position(),
-                    "the computed column "
-                        + it.name()
-                        + " is not written; to write it, give it a type and compute it in the query"));
+        table.columns().forEach(it -> warnIfOmitted(table, it));
       } else if (output == null && !context.sources().tables().contains(table)) {
         warn(table.position(), "the table " + table.name() + " is neither read nor written");
       } else if (table.options().containsKey("ordering-key")) {
@@ -302,6 +295,22 @@ final class ScriptCompiler {
       warn(
           script.settings().position("forget-after"),
           "'forget-after' has no effect on this script; it applies to GROUP BY, DISTINCT, OVER and rankings that have no time bound");
+    }
+  }
+
+  private void warnIfOmitted(TableDefinition output, ColumnDefinition column) {
+    if (column.source() instanceof ColumnDefinition.Computed) {
+      warn(
+          column.position(),
+          "the computed column "
+              + column.name()
+              + " is not written; to write it, give it a type and compute it in the query");
+    } else if (!column.isInBody() && output.options().containsKey("deliver-to")) {
+      warn(
+          column.position(),
+          "the METADATA column "
+              + column.name()
+              + " is not delivered, because a destination receives only the body; add a column without METADATA");
     }
   }
 

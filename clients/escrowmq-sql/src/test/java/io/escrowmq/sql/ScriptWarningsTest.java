@@ -42,6 +42,7 @@ class ScriptWarningsTest {
           CREATE TABLE o (a INT, c AS a + 1 COMMENT 'next'); INSERT INTO o SELECT a FROM t => c is not written
           CREATE TABLE u (a INT) WITH ('ordering-key' = 'a'); INSERT INTO o SELECT a FROM t UNION ALL SELECT a FROM u => the producer must set
           SET 'forget-after' = '1d'; INSERT INTO o SELECT a FROM t => has no effect
+          CREATE TABLE o (a INT, b INT METADATA FROM 'property.b') WITH ('deliver-to' = 'd'); INSERT INTO o SELECT a, b FROM t => b is not delivered
           """)
   void warnsOfALikelyMistake(String statements, String warning) {
     assertThat(compile(statements).warnings())

@@ -67,6 +67,12 @@ record StoredJobs(ServerProcess server, Door door) implements StoredFeature {
     assertThat(job.path("owner").asString()).isEqualTo(Engine.USER);
     assertThat(job.path("script").asString()).isEqualTo(remembered.getProperty("job.script"));
 
+    // The server refuses the script if this release computes other state signatures.
+    door.ask(
+        "PUT",
+        JOB,
+        new JsonMapper().writeValueAsString(Map.of("script", job.path("script").asString())));
+    assertThat(door.get(JOB).path("version")).isEqualTo(job.path("version"));
     door.ask("POST", JOB + "/start", "");
     send(row("sales", 4, 20), row("sales", 0, 9_000), row("rates", 0, 9_000));
     RESULTS.forEach(this::awaitResults);

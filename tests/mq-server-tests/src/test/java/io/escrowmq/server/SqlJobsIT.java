@@ -151,6 +151,15 @@ final class SqlJobsIT {
         .contains("version 1", "messages to read: 0");
     server.send("orders", "{'shop':'a','amount':0.25}");
     awaitTotal("0.25");
+    assertThat(server.mq(ADMIN, "sql apply sums --reset --yes -e", maximum))
+        .contains("needs a starting point", "--from");
+
+    String copy =
+        TOTALS.lines().findFirst().orElseThrow() + "INSERT INTO shops SELECT shop FROM orders";
+    assertThat(server.mq(ADMIN, "sql apply sums -e", copy)).contains("would delete the state");
+    assertThat(server.admin("sql apply sums --yes -e", copy)).contains("state dropped");
+    server.send("orders", "{'shop':'b','amount':1.00}");
+    server.awaitBodies("shops", "{'shop':'b'}");
   }
 
   private static void awaitTotal(String total) {
@@ -181,6 +190,7 @@ final class SqlJobsIT {
         .contains("ann may not use destination scorer");
     assertThat(server.mq("ann", "sql apply ann -e", script)).startsWith("0 ");
     server.awaitBodies("copies", "{'n':1}");
+    assertThat(server.admin("sql apply ann --as ann -e", script)).contains("is unchanged");
 
     server.admin("acl deny ann Topic:wages Sub");
     server.send("wages", "{'n':2}");
@@ -247,6 +257,29 @@ final class SqlJobsIT {
     assertThat(server.mq(ADMIN, "sql apply risk-loans -e", TOTALS))
         .startsWith("4 ")
         .contains("belongs to another");
+  }
+
+  @Test
+  void aChangeThatAffectsUndeliveredResultsAsksFirst() {
+    String script =
+        """
+        CREATE TABLE claims (id STRING);
+        CREATE TABLE payouts (id STRING) WITH ('topic' = 'due', 'deliver-to' = 'scorer');
+        INSERT INTO payouts SELECT id FROM claims;
+        """;
+    server.send("claims", "{'id':'bad'}");
+    server.admin("sql apply insurer -e", script);
+    server.awaitJob("insurer", "RETRYING", "status 422");
+
+    for (String changed :
+        List.of(script.replace("payouts", "refunds"), script.replace("due", "open"))) {
+      assertThat(server.mq(ADMIN, "sql apply insurer -e", changed))
+          .contains(
+              "nothing was changed", "delivery of payouts", "undelivered messages in topic due");
+    }
+    assertThat(server.mq(ADMIN, "sql apply insurer --reset -e", script))
+        .contains("nothing was changed", "delivered in addition");
+    server.admin("sql delete insurer --yes");
   }
 
   @Test

@@ -11,6 +11,7 @@ import io.escrowmq.spi.protocol.jobs.StoredJob;
 import io.escrowmq.spi.protocol.messages.EpochTimes;
 import io.escrowmq.spi.storage.OwnCommand;
 import io.escrowmq.spi.storage.QueueId;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -55,10 +56,7 @@ record JobRevision(BrokerServices broker, Optional<StoredJob> before, JobChange 
     long version =
         Math.max(agreed.number(), before.map(StoredJob::version).orElse(0L) + (same ? 0 : 1));
     String from =
-        Optional.ofNullable(change.from())
-            .map(String::strip)
-            .or(() -> continued().map(StoredJob::from))
-            .orElse(OLDEST);
+        Optional.ofNullable(change.from()).map(String::strip).orElseGet(this::defaultFrom);
     return new StoredJob(
         name,
         version,
@@ -73,6 +71,19 @@ record JobRevision(BrokerServices broker, Optional<StoredJob> before, JobChange 
         JobControl.ACTIVE);
   }
 
+  /** A reset could mean the job's first start or the oldest message, so the caller must choose. */
+  private String defaultFrom() {
+    String from = before.map(StoredJob::from).orElse(OLDEST);
+    if (change.resets() && !from.equalsIgnoreCase(OLDEST)) {
+      throw ApiException.invalid(
+          "The reset needs a starting point, because the job began from " + from,
+          "Add --from with oldest, now or a time. The job first read from "
+              + Instant.ofEpochMilli(before.orElseThrow().fromMs())
+              + ".");
+    }
+    return from;
+  }
+
   /**
    * Returns the stored delivery whose offsets and epoch a delivery continues. A reset does not
    * affect a delivery of the job's own results, because the job produces new messages.
@@ -81,9 +92,20 @@ record JobRevision(BrokerServices broker, Optional<StoredJob> before, JobChange 
     return (plan.topicsWritten().contains(delivery.topic()) ? before : continued())
         .stream()
             .flatMap(it -> it.plan().deliveries().stream())
-            .filter(
-                it -> it.table().equals(delivery.table()) && it.topic().equals(delivery.topic()))
+            .filter(it -> isSameDelivery(it, delivery))
             .findFirst();
+  }
+
+  private static boolean isSameDelivery(JobDelivery one, JobDelivery other) {
+    return one.table().equals(other.table()) && one.topic().equals(other.topic());
+  }
+
+  private static boolean hasDelivery(StoredJob job, JobDelivery delivery) {
+    return job.plan().deliveries().stream().anyMatch(it -> isSameDelivery(it, delivery));
+  }
+
+  private Stream<JobDelivery> storedDeliveries() {
+    return before.stream().flatMap(it -> it.plan().deliveries().stream());
   }
 
   /** Includes the topics of the previous version, which may be starting at this moment. */
@@ -158,7 +180,12 @@ record JobRevision(BrokerServices broker, Optional<StoredJob> before, JobChange 
         changed,
         kept,
         stores.stream().filter(it -> !kept.contains(it)).toList(),
-        stores(before).filter(it -> !kept.contains(it)).toList(),
+        Stream.concat(
+                stores(before).filter(it -> !kept.contains(it)),
+                storedDeliveries()
+                    .filter(it -> !hasDelivery(job, it))
+                    .map(it -> "delivery of " + it.table()))
+            .toList(),
         compiled.unboundedState(),
         waiting(job),
         Stream.concat(compiled.warnings().stream(), warnings(job).stream())
@@ -198,7 +225,31 @@ record JobRevision(BrokerServices broker, Optional<StoredJob> before, JobChange 
               warnings.add(
                   "consumer group " + it + " is deleted with its positions and dead letters"));
     });
+    warnings.addAll(backlogWarnings(job));
     return warnings;
+  }
+
+  private List<String> backlogWarnings(StoredJob job) {
+    List<String> warnings = new ArrayList<>();
+    for (JobDelivery delivery : storedDeliveries().filter(it -> hasBacklog(job, it)).toList()) {
+      String backlog =
+          "table " + delivery.table() + " has undelivered messages in topic " + delivery.topic();
+      if (!hasDelivery(job, delivery)) {
+        warnings.add(backlog + ", and this change ends its delivery");
+      } else if (change.resets() && continuedDelivery(job.plan(), delivery).isPresent()) {
+        warnings.add(backlog + ", which are delivered in addition to the results after the reset");
+      }
+    }
+    return warnings;
+  }
+
+  private boolean hasBacklog(StoredJob job, JobDelivery delivery) {
+    Map<QueueId, Long> positions =
+        broker.operations().groups().progress().of(delivery.group(job.name()));
+    return new TopicQueues(broker, delivery.topic())
+        .list().stream()
+            .anyMatch(
+                it -> broker.offsets().bounds(it).sizeFrom(positions.getOrDefault(it, 0L)) > 0);
   }
 
   private long waiting(StoredJob job) {

@@ -47,7 +47,7 @@ public final class SqlCommand extends ParentCommand {
         names = "--from",
         paramLabel = "oldest|now|TIME",
         description =
-            "Where a new or reset job begins to read (default: oldest; only a TIME reaches into the archive)")
+            "Where a new or reset job begins to read (default: oldest, but required to reset a job that began elsewhere; only a TIME reaches into the archive)")
     @Nullable String from;
 
     @Option(
@@ -130,20 +130,31 @@ public final class SqlCommand extends ParentCommand {
         file,
         script -> {
           if (!options.preview && !options.yes) {
-            JsonNode dropped =
-                api.send("PUT", job.path(""), options.body(script, true)).path("droppedState");
-            if (options.reset || !dropped.isEmpty()) {
-              String loss =
-                  options.reset
-                      ? "all state and positions of job " + job.name
-                      : "the state " + join(dropped);
-              ConfirmationPrompt.require(
-                  "Delete " + loss + "?", "nothing was changed: the change would delete " + loss);
-            }
+            confirmLoss(api.send("PUT", job.path(""), options.body(script, true)), options.reset);
           }
           JsonNode answer = api.send("PUT", job.path(""), options.body(script, options.preview));
           return api.print(answer, out -> printChange(out, answer));
         });
+  }
+
+  private static void confirmLoss(JsonNode preview, boolean reset) {
+    JsonNode dropped = preview.path("droppedState");
+    if (reset || !dropped.isEmpty()) {
+      String loss =
+          reset
+              ? "all state and positions of job " + preview.path("name").asString()
+              : "the state " + join(dropped);
+      List<String> warnings =
+          preview.path("warnings").valueStream().map(JsonNode::asString).toList();
+      ConfirmationPrompt.require(
+          warnings.stream().map(it -> "warning: " + it + "\n").collect(Collectors.joining())
+              + "Delete "
+              + loss
+              + "?",
+          "nothing was changed: the change would delete "
+              + loss
+              + warnings.stream().map(it -> "; " + it).collect(Collectors.joining()));
+    }
   }
 
   private static void printChange(PrintWriter out, JsonNode change) {

@@ -30,6 +30,10 @@ public record DeliveredTable(String job, JobDelivery delivery, CompiledScript sc
 
   /** Returns the values of a message's columns. */
   List<@Nullable Object> values(byte[] body) {
+    if (body.length == 0 && !output().primaryKey().isEmpty()) {
+      throw DeliveryException.rejected(
+          "the empty message deletes a key, and deletions are not delivered");
+    }
     try {
       return script.values(delivery.table(), body);
     } catch (IllegalArgumentException e) {

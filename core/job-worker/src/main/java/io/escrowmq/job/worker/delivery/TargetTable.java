@@ -67,6 +67,11 @@ record TargetTable(String statement, List<TargetColumn> columns) {
    */
   static TargetTable resolve(Handle handle, DatabaseProduct product, String name, SqlOutput output)
       throws SQLException {
+    if (output.updating() && output.primaryKey().isEmpty()) {
+      throw DeliveryException.outage(
+          "the query updates its results, so every intermediate result would become a row of table %s. Declare the result's key as the PRIMARY KEY in the script, or aggregate in windows"
+              .formatted(name));
+    }
     List<TargetColumn> existing =
         handle
             .createQuery("select * from " + name + " where 1 = 0")

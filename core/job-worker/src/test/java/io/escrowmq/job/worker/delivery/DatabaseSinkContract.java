@@ -65,7 +65,7 @@ abstract class DatabaseSinkContract {
   @Test
   void aNewEpochInsertsAMessageAgain() {
     for (long epoch : List.of(0L, 7L, 7L)) {
-      try (DatabaseSink sink = new DatabaseSink(table(COLUMNS, epoch), database)) {
+      try (DatabaseSink sink = new DatabaseSink(table(COLUMNS, epoch, ""), database)) {
         sink.deliver(List.of(message("1", "a", "1.00")));
       }
     }
@@ -80,6 +80,8 @@ abstract class DatabaseSinkContract {
     try (DatabaseSink sink = new DatabaseSink(table(KEYED), database)) {
       sink.deliver(List.of(message("1", "a", "null"), message("2", "a", "2.00")));
       sink.deliver(List.of(message("1", "a", "null")));
+      assertThatThrownBy(() -> table(KEYED).values(new byte[0]))
+          .hasMessageContaining("deletions are not delivered");
     }
     assertThat(rows()).containsExactly("a 2.00");
   }
@@ -108,6 +110,14 @@ abstract class DatabaseSinkContract {
         .hasMessageContaining("has no column town");
     assertThatThrownBy(() -> DatabaseSink.check(table(KEYED), database))
         .hasMessageContaining("no primary key");
+    assertThatThrownBy(() ->
+            DatabaseSink.check(
+                table(
+                    "shop STRING, total DECIMAL(20,2)",
+                    0,
+                    "CREATE TABLE sales (shop STRING, n DECIMAL(20,2)); INSERT INTO revenue SELECT shop, MAX(n) FROM sales GROUP BY shop"),
+                database))
+        .hasMessageContaining("every intermediate result");
     handle.execute("drop table escrow_inbox");
     assertThatThrownBy(() -> DatabaseSink.check(table(COLUMNS), database))
         .hasMessageContaining("inbox ddl");
@@ -139,16 +149,16 @@ abstract class DatabaseSinkContract {
   }
 
   private static DeliveredTable table(String columns) {
-    return table(columns, 0);
+    return table(columns, 0, "");
   }
 
-  private static DeliveredTable table(String columns, long epoch) {
+  private static DeliveredTable table(String columns, long epoch, String queries) {
     return new DeliveredTable(
         "books",
         new JobDelivery("revenue", "revenue", "ledger", "", "", epoch),
         Sql.compile(
             "books",
-            "CREATE TABLE revenue (" + columns + ") WITH ('deliver-to' = 'ledger');",
+            "CREATE TABLE revenue (" + columns + ") WITH ('deliver-to' = 'ledger');" + queries,
             List.of()));
   }
 
