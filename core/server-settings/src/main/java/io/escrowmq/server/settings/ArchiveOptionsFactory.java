@@ -36,7 +36,7 @@ public final class ArchiveOptionsFactory {
     ArchiveSettings archive = settings.archive();
     if (archive.url().isEmpty()) {
       require(
-          archive.maxAge() == null && archive.confirmMaxAge() == null && !hasS3Settings(archive),
+          !archive.hasCommonSettings() && !archive.hasS3Settings(),
           "url",
           "other settings of the archive are set, but no address",
           "Set the bucket's address, or remove the other settings.");
@@ -68,19 +68,11 @@ public final class ArchiveOptionsFactory {
             maxAge.equals(archive.confirmMaxAge())));
   }
 
-  private static boolean hasS3Settings(ArchiveSettings archive) {
-    return !archive.accessKey().isEmpty()
-        || archive.secretFile() != null
-        || archive.tlsAuthority() != null
-        || archive.pathStyle() != null
-        || archive.lock() != ObjectLock.Mode.OFF;
-  }
-
   private static Supplier<Bucket> directory(ArchiveSettings archive) {
     require(
-        !hasS3Settings(archive),
+        !archive.hasS3Settings(),
         "url",
-        "a directory has no access-key, secret-file, tls-authority, path-style or lock",
+        "a directory has no access-key, secret-file, tls-authority, path-style, region, timeout or lock",
         "Remove these settings, or use an S3 bucket.");
     Path root = Path.of(archive.url().substring(ArchiveSettings.FILE_SCHEME.length()));
     return () -> new DirectoryBucket(root);

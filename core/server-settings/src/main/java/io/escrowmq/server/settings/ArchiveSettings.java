@@ -16,24 +16,30 @@ public record ArchiveSettings(
     @DefaultValue("") String url,
     @DefaultValue("") String accessKey,
     @Nullable Path secretFile,
-    @DefaultValue("us-east-1") String region,
+    @DefaultValue(DEFAULT_REGION) String region,
     @Nullable Boolean pathStyle,
     @Nullable Path tlsAuthority,
     @Nullable Duration maxAge,
     @Nullable Duration confirmMaxAge,
-    @DefaultValue("*,!RMQ_SYS_TRACE_TOPIC") String topics,
+    @DefaultValue(DEFAULT_TOPICS) String topics,
     @DefaultValue("off") ObjectLock.Mode lock,
-    @DefaultValue("1h") Duration maxWait,
-    @DefaultValue("32MB") DataSize objectSize,
+    @DefaultValue(DEFAULT_MAX_WAIT_HOURS + "h") Duration maxWait,
+    @DefaultValue(DEFAULT_OBJECT_MB + "MB") DataSize objectSize,
     @Nullable DataSize maxRate,
-    @DefaultValue("64MB") DataSize cacheSize,
-    @DefaultValue("1m") Duration timeout) {
+    @DefaultValue(DEFAULT_CACHE_MB + "MB") DataSize cacheSize,
+    @DefaultValue(DEFAULT_TIMEOUT_MINUTES + "m") Duration timeout) {
 
   /** The prefix of these settings, without the dot. */
   public static final String PREFIX = EscrowSettings.PREFIX + ".archive";
 
   static final String FILE_SCHEME = "file:";
 
+  private static final String DEFAULT_REGION = "us-east-1";
+  private static final String DEFAULT_TOPICS = "*,!RMQ_SYS_TRACE_TOPIC";
+  private static final int DEFAULT_MAX_WAIT_HOURS = 1;
+  private static final int DEFAULT_OBJECT_MB = 32;
+  private static final int DEFAULT_CACHE_MB = 64;
+  private static final int DEFAULT_TIMEOUT_MINUTES = 1;
   private static final long KB = 1024;
   private static final long MB = KB * KB;
 
@@ -71,6 +77,28 @@ public record ArchiveSettings(
             "max-rate", maxRate == null || maxRate.toBytes() >= 64 * KB, " must be at least 64KB")
         .require("cache-size", cacheSize.toBytes() >= 4 * MB, " must be at least 4MB")
         .check();
+  }
+
+  /** Whether a setting that only an S3 bucket has differs from its default. */
+  boolean hasS3Settings() {
+    return !accessKey.isEmpty()
+        || secretFile != null
+        || tlsAuthority != null
+        || pathStyle != null
+        || lock != ObjectLock.Mode.OFF
+        || !region.equals(DEFAULT_REGION)
+        || !timeout.equals(Duration.ofMinutes(DEFAULT_TIMEOUT_MINUTES));
+  }
+
+  /** Whether a setting that every kind of bucket has differs from its default. */
+  boolean hasCommonSettings() {
+    return maxAge != null
+        || confirmMaxAge != null
+        || maxRate != null
+        || !topics.equals(DEFAULT_TOPICS)
+        || !maxWait.equals(Duration.ofHours(DEFAULT_MAX_WAIT_HOURS))
+        || objectSize.toBytes() != DEFAULT_OBJECT_MB * MB
+        || cacheSize.toBytes() != DEFAULT_CACHE_MB * MB;
   }
 
   private static boolean isValid(String url) {

@@ -28,6 +28,14 @@ final class ArchiveSettingsTest {
   @ParameterizedTest
   @CsvSource({
     "max-age=90d,no address",
+    "topics=payments,no address",
+    "max-wait=5m,no address",
+    "max-rate=1MB,no address",
+    "object-size=1MB,no address",
+    "cache-size=1GB,no address",
+    "url=file:a;region=eu-west-1,a directory has no",
+    "url=file:a;timeout=5s,a directory has no",
+    "url=https://b.s3.example;path-style=false,needs credentials",
     "url=s3://bucket,must be file:DIRECTORY",
     "url=https://key:secret@s3.example/b,without a user",
     "url=https://s3.example/b/../c,must be file:DIRECTORY",
