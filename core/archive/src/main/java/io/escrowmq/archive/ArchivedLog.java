@@ -60,17 +60,27 @@ record ArchivedLog(ArchiveContext context, MessageLog local, ArchiveReader reade
   @Override
   public long offsetAt(QueueId queue, long timeMs) {
     long offset = local.offsetAt(queue, timeMs);
-    QueueBounds localBounds = local.bounds(queue);
-    long min = context.bounds(queue, localBounds).min();
-    if (offset > localBounds.min()
-        || min == localBounds.min()
-        || timeMs > context.catalog().topic(queue.topic()).mark(queue.queue()).lastStoreMs()) {
+    QueueBounds archived = context.catalog().range(queue);
+    if (offset <= archived.min()
+        || offset > archived.max()
+        || timeMs > context.catalog().topic(queue.topic()).mark(queue.queue()).lastStoreMs()
+        || isLocal(queue, offset - 1)) {
       return offset;
     }
     try {
-      return reader.offsetAt(queue, timeMs, min);
+      return reader.offsetAt(queue, timeMs, archived.min());
     } catch (ArchiveException e) {
       throw retriable(e);
+    }
+  }
+
+  /**
+   * Reads the message, because an engine may delete messages, and count them as old in a search by
+   * time, before it publishes its new bounds.
+   */
+  private boolean isLocal(QueueId queue, long offset) {
+    try (MessageBatch batch = local.read(queue, offset, new ReadLimits(1, 1))) {
+      return !batch.messages().isEmpty();
     }
   }
 

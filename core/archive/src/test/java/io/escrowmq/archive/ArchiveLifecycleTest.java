@@ -121,6 +121,21 @@ final class ArchiveLifecycleTest {
   }
 
   @Test
+  void aDroppedTopicDoesNotReturnWhileTheStoreHasMessagesOfItsObjects() {
+    archive.append(ORDERS, 3);
+    archive.pass(MAX_WAIT);
+    assertThat(archive.storage.admin().drop("orders")).isZero();
+
+    archive.restart("*", "!orders");
+    archive.restart("*");
+    archive.kept.put(ORDERS, 0L);
+    archive.pass(ArchiveFixture.LOCAL_AGE);
+    assertThat(archive.readAll(ORDERS))
+        .as("the messages that the topic's own retention keeps")
+        .hasSize(3);
+  }
+
+  @Test
   void aCopyChangesNothingUntilItTakesTheArchiveOver() {
     List<Message> sent = new ArrayList<>(archive.archive(ORDERS, 3));
     InMemoryStorage copy =

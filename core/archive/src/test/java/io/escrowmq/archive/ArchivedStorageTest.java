@@ -11,12 +11,17 @@ import static org.awaitility.Awaitility.await;
 import io.escrowmq.archive.ArchiveProblem.Kind;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.MessageLog;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.StorageHealth;
+import io.escrowmq.spi.storage.testkit.ForwardingStorage;
 import io.escrowmq.spi.storage.testkit.SampleMessages;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -55,6 +60,38 @@ final class ArchivedStorageTest {
       assertThat(archive.storage.log().offsetAt(ORDERS, message.storeTimeMs() + 1))
           .isEqualTo(message.queueOffset() + 1);
     }
+  }
+
+  @Test
+  void aSearchByTimeFindsMessagesThatTheEngineIsDeleting() {
+    List<Message> sent = archive.archive(ORDERS, 5);
+    archive.append(ORDERS, 2);
+    MessageLog log = archive.engine.log();
+    InvocationHandler staleBounds =
+        (_, method, arguments) ->
+            method.getName().equals("bounds")
+                ? new QueueBounds(2, 7)
+                : method.invoke(log, arguments);
+    Storage deleting =
+        new ForwardingStorage(archive.engine) {
+          @Override
+          public MessageLog log() {
+            return (MessageLog)
+                Proxy.newProxyInstance(
+                    getClass().getClassLoader(), new Class<?>[] {MessageLog.class}, staleBounds);
+          }
+        };
+    ArchivedStorage storage =
+        ArchivedStorage.open(
+            deleting,
+            ArchiveFixture.options(bucket, archive.lock, "*"),
+            "broker-a",
+            archive.time,
+            () -> 1);
+
+    assertThat(sent)
+        .map(it -> storage.log().offsetAt(ORDERS, it.storeTimeMs()))
+        .containsExactly(0L, 1L, 2L, 3L, 4L);
   }
 
   @Test

@@ -45,6 +45,7 @@ final class S3BucketTest {
   private final List<Bucket> opened = new ArrayList<>();
   private volatile Headers headers = new Headers();
   private volatile String versionId = "null";
+  private String bucketPath = "/bucket";
   private HttpServer server;
 
   /** The status 0 starts a body that never ends. */
@@ -111,7 +112,11 @@ final class S3BucketTest {
     "400,RequestTimeout",
     "409,OperationAborted",
     "400,BadDigest",
-    "503,ServiceUnavailable"
+    "503,ServiceUnavailable",
+    "408,Timeout",
+    "429,TooManyRequests",
+    "502,BadGateway",
+    "504,GatewayTimeout"
   })
   void transientErrorsAreRetried(int status, String code) throws Exception {
     reply(status, "<Error><Code>" + code + "</Code></Error>");
@@ -145,6 +150,30 @@ final class S3BucketTest {
               assertThat(e.remedy()).contains(remedy);
             });
     assertThat(requests).hasSize(1);
+  }
+
+  @Test
+  void anUploadHasThreeAttempts() throws Exception {
+    IntStream.range(0, 5).forEach(_ -> reply(503, "<Error><Code>SlowDown</Code></Error>"));
+    reply(200, "");
+    Bucket bucket = bucket(false);
+    assertThatThrownBy(() -> bucket.put("a/b", new byte[9], ObjectLock.NONE))
+        .hasMessageContaining("SlowDown");
+    assertThat(requests).hasSize(3);
+    assertThat(bucket.put("a/b", new byte[9], ObjectLock.NONE)).isEqualTo(OBJECT);
+  }
+
+  @Test
+  void aVirtualHostedRequestHasNoBucketInItsPath() throws Exception {
+    bucketPath = "";
+    reply(206, "abc");
+    reply(200, "<R><IsTruncated>false</IsTruncated></R>");
+    Bucket bucket = bucket(false);
+    assertThat(bucket.get(OBJECT, 2, 3)).hasSize(3);
+    assertThat(bucket.list("a/")).isEmpty();
+    assertThat(requests.getFirst()).isEqualTo("GET /p/a/b");
+    assertThat(requests.getLast()).startsWith("GET /?");
+    assertThat(headers.getFirst("Authorization")).contains("SignedHeaders=host;");
   }
 
   @Test
@@ -247,7 +276,7 @@ final class S3BucketTest {
   }
 
   private Bucket bucket(boolean versions, Duration timeout) throws NoSuchAlgorithmException {
-    String url = "http://127.0.0.1:" + server.getAddress().getPort() + "/bucket";
+    String url = "http://127.0.0.1:" + server.getAddress().getPort() + bucketPath;
     opened.add(
         new S3Bucket(
             new S3Options(

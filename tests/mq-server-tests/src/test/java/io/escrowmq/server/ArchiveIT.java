@@ -52,6 +52,7 @@ final class ArchiveIT {
     assertThat(offline("archive", "export", "mistyped")).startsWith("3");
     assertThat(offline("archive", "find", "payments", "--key", Character.toString(0xFFFD)))
         .contains("LC_ALL");
+    aCopyDeletesATopicButNoObject();
     assertThat(offline("archive", "backups")).contains("nightly");
     assertThat(
             offline("restore", "--from-archive", "--to", "commitlog:" + directory.resolve("new")))
@@ -108,6 +109,25 @@ final class ArchiveIT {
       assertThat(mq(server, "archive verify")).startsWith("0").contains("objects: 2,");
       assertThat(mq(server, "archive drop payments --yes")).startsWith("0");
     }
+  }
+
+  private void aCopyDeletesATopicButNoObject() throws Exception {
+    assertThat(
+            run(
+                "storage",
+                "copy",
+                "--from",
+                "commitlog:" + directory.resolve("lost"),
+                "--to",
+                "commitlog:" + directory.resolve("copy")))
+        .startsWith("0");
+    try (RunningServer server = start("copy")) {
+      assertThat(mq(server, "archive status")).contains("NOT_TAKEN");
+      assertThat(mq(server, "topic delete payments --yes")).startsWith("0");
+      assertThat(mq(server, "topic create payments --queues 1")).startsWith("0");
+      assertThat(server.node().broker().offsets().bounds(QUEUE).size()).isZero();
+    }
+    assertThat(offline("archive", "export", "payments")).contains("messages: " + MESSAGES);
   }
 
   private static void destructiveRequestsAreRefused(RunningServer server) throws Exception {
@@ -218,10 +238,13 @@ final class ArchiveIT {
         Files.writeString(
             directory.resolve("server.properties"),
             "escrowmq.archive.url=file:" + directory.resolve("bucket"));
-    String[] all =
+    return run(
         Stream.concat(Stream.of(words), Stream.of("--config", settings.toString()))
-            .toArray(String[]::new);
+            .toArray(String[]::new));
+  }
+
+  private static String run(String... words) {
     StringWriter out = new StringWriter();
-    return Cli.run(new Cli(), new PrintWriter(out), new PrintWriter(out), all) + "\n" + out;
+    return Cli.run(new Cli(), new PrintWriter(out), new PrintWriter(out), words) + "\n" + out;
   }
 }

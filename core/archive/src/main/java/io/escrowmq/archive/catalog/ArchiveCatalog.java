@@ -72,7 +72,7 @@ public final class ArchiveCatalog {
         .forEach(row ->
             LOG.warn(
                 "topic {} was dropped and is not archived, although escrowmq.archive.topics includes it."
-                    + " To archive it again, start once with the topic excluded",
+                    + " To archive it again, start once with the topic excluded, after the store's retention has removed the messages from before the drop",
                 row.topic()));
     if (!isGuarded(engine)) {
       write(engine, List.of(store.put(), RetentionGuard.require(GUARD_OWNER)));
@@ -112,8 +112,18 @@ public final class ArchiveCatalog {
               + " './mq archive drop TOPIC' before you change the settings.");
     }
     excluded.stream()
-        .filter(TopicRow::dropped)
+        .filter(row -> row.dropped() && !hasUploadedLocalMessages(row))
         .forEach(row -> update(row, row.emptied(false), List.of()));
+  }
+
+  /**
+   * If a dropped topic returned with such messages, they would count as archived but have no
+   * readable object.
+   */
+  private boolean hasUploadedLocalMessages(TopicRow row) {
+    return row.marks().keySet().stream()
+        .anyMatch(it ->
+            engine.log().bounds(new QueueId(row.topic(), it)).min() < row.mark(it).endOffset());
   }
 
   public StoreRow store() {
