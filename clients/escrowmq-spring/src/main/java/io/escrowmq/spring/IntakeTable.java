@@ -84,7 +84,10 @@ record IntakeTable(
         new AtomicLong(System.nanoTime() - AWAKE_NS));
   }
 
-  /** Returns whether the function would only insert this message's row, and do nothing else. */
+  /**
+   * Returns whether the message can be inserted directly, because {@code escrowmq_send} would do no
+   * more than that.
+   */
   static boolean accepts(MessageDraft message) {
     return message.deliverAt() == null
         && message.body().remaining() <= MAX_BODY_BYTES

@@ -10,7 +10,7 @@ import io.escrowmq.archive.bucket.Bucket;
 import io.escrowmq.archive.bucket.ObjectLock;
 import io.escrowmq.archive.bucket.StoredObject;
 import io.escrowmq.archive.format.ObjectName;
-import io.escrowmq.archive.offline.BucketCheck;
+import io.escrowmq.archive.offline.BucketAccessCheck;
 import io.escrowmq.archive.s3.S3Bucket;
 import io.escrowmq.archive.s3.S3Server;
 import io.escrowmq.spi.storage.Message;
@@ -103,7 +103,7 @@ final class S3ServersIT {
 
   private static List<String> check(Bucket bucket, ObjectLock.Mode lock) {
     List<String> passed = new ArrayList<>();
-    new BucketCheck(bucket, lock, TimeSource.system()).run(passed::add);
+    new BucketAccessCheck(bucket, lock, TimeSource.system()).run(passed::add);
     return passed;
   }
 

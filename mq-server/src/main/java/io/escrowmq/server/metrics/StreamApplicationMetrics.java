@@ -1,6 +1,6 @@
 package io.escrowmq.server.metrics;
 
-import io.escrowmq.server.streams.BrokerStreamSnapshot;
+import io.escrowmq.server.streams.StreamApplicationSnapshot;
 import io.escrowmq.server.streams.StreamDetails;
 import io.escrowmq.server.streams.StreamSummary;
 import io.escrowmq.spi.protocol.BrokerServices;
@@ -17,7 +17,7 @@ final class StreamApplicationMetrics {
   private StreamApplicationMetrics() {}
 
   static void add(BrokerServices broker, long nowMs, GaugeCollector gaugeCollector) {
-    for (BrokerStreamSnapshot part : BrokerStreamSnapshot.all(broker, nowMs)) {
+    for (StreamApplicationSnapshot part : StreamApplicationSnapshot.all(broker, nowMs)) {
       StreamSummary it = part.summary();
       StreamDetails.Share share = part.share();
       Labels labels = Labels.of("stream", it.name(), "broker", share.broker());

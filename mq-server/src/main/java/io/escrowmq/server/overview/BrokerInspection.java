@@ -6,7 +6,7 @@ import io.escrowmq.node.NodeHealth;
 import io.escrowmq.server.jobs.JobSupervisor;
 import io.escrowmq.server.overview.Finding.Code;
 import io.escrowmq.server.overview.GroupLags.Cause;
-import io.escrowmq.server.streams.BrokerStreamSnapshot;
+import io.escrowmq.server.streams.StreamApplicationSnapshot;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.Operations;
 import io.escrowmq.spi.protocol.devices.DeviceTrouble;
@@ -85,11 +85,11 @@ public final class BrokerInspection {
     losses.rewinds(statistics);
     long transactions = inspection.transactions(statistics);
     inspection.sagas(statistics);
-    List<BrokerStreamSnapshot> applications = BrokerStreamSnapshot.all(broker, nowMs);
+    List<StreamApplicationSnapshot> applications = StreamApplicationSnapshot.all(broker, nowMs);
     long streams = inspection.streams(applications);
     long groups =
         inspection.groups(
-            applications.stream().map(BrokerStreamSnapshot::name).collect(Collectors.toSet()));
+            applications.stream().map(StreamApplicationSnapshot::name).collect(Collectors.toSet()));
     long deadLetters = inspection.deadLetters();
     inspection.devices();
     new LinkInspection(broker, inspection).run();
@@ -230,10 +230,10 @@ public final class BrokerInspection {
         new DetailsLink("sagas/" + id, "saga show " + id));
   }
 
-  private long streams(List<BrokerStreamSnapshot> applications) {
+  private long streams(List<StreamApplicationSnapshot> applications) {
     Map<Code, Integer> reported = new EnumMap<>(Code.class);
     long withProblems = 0;
-    for (BrokerStreamSnapshot part : applications) {
+    for (StreamApplicationSnapshot part : applications) {
       List<StreamProblem> problems = StreamProblem.of(part, nowMs);
       withProblems += problems.isEmpty() ? 0 : 1;
       for (StreamProblem it : problems) {

@@ -3,7 +3,7 @@ package io.escrowmq.server.overview;
 import static io.escrowmq.server.overview.BrokerInspection.countOf;
 
 import io.escrowmq.server.overview.Finding.Code;
-import io.escrowmq.server.streams.BrokerStreamSnapshot;
+import io.escrowmq.server.streams.StreamApplicationSnapshot;
 import io.escrowmq.server.streams.StreamDetails;
 import io.escrowmq.server.streams.StreamState;
 import io.escrowmq.server.streams.StreamSummary;
@@ -23,7 +23,7 @@ record StreamProblem(Code code, @Nullable Long count, @Nullable Long sinceMs, St
   private static final long NEAR_RETENTION_PERCENT = 50;
 
   /** Returns all problems that apply. Each has a different remedy. */
-  static List<StreamProblem> of(BrokerStreamSnapshot part, long nowMs) {
+  static List<StreamProblem> of(StreamApplicationSnapshot part, long nowMs) {
     StreamSummary it = part.summary();
     String name = "Stream application " + it.name();
     if (it.state() == StreamState.HALF_RESET) {

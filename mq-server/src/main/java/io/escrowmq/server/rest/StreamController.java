@@ -1,8 +1,8 @@
 package io.escrowmq.server.rest;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.escrowmq.server.streams.BrokerStreamSnapshot;
 import io.escrowmq.server.streams.SilentBroker;
+import io.escrowmq.server.streams.StreamApplicationSnapshot;
 import io.escrowmq.server.streams.StreamDetails;
 import io.escrowmq.server.streams.StreamSummary;
 import io.escrowmq.server.streams.StreamTask;
@@ -96,9 +96,10 @@ record StreamController(BrokerResolver doors, RestCaller caller) {
   @GetMapping
   @MergedBy(StreamResponses.ListMerge.class)
   Applications list() {
-    List<BrokerStreamSnapshot> parts =
-        BrokerStreamSnapshot.all(doors.current(), TimeSource.system().nowMs());
-    return new Applications(parts.stream().map(BrokerStreamSnapshot::summary).toList(), List.of());
+    List<StreamApplicationSnapshot> parts =
+        StreamApplicationSnapshot.all(doors.current(), TimeSource.system().nowMs());
+    return new Applications(
+        parts.stream().map(StreamApplicationSnapshot::summary).toList(), List.of());
   }
 
   /**
@@ -119,7 +120,7 @@ record StreamController(BrokerResolver doors, RestCaller caller) {
   @PostMapping("/{name}/resume")
   @MergedBy(StreamResponses.ResumeMerge.class)
   Resumed resume(@PathVariable String name, @RequestBody Resume request) {
-    BrokerStreamSnapshot part = part(name);
+    StreamApplicationSnapshot part = part(name);
     String task = task(name, part, request);
     Map<TaskName, StreamTask.Parked> parkedTasks = part.parkedTasks();
     List<TaskName> tasks =
@@ -153,7 +154,7 @@ record StreamController(BrokerResolver doors, RestCaller caller) {
    * Returns the task's name, or an empty string for all tasks. An empty name in a request is
    * rejected, so that a mistake cannot skip events in every task.
    */
-  private static String task(String name, BrokerStreamSnapshot part, Resume request) {
+  private static String task(String name, StreamApplicationSnapshot part, Resume request) {
     String task = request.task();
     if (task == null && request.origin() != null) {
       throw ApiException.invalid(
@@ -199,8 +200,8 @@ record StreamController(BrokerResolver doors, RestCaller caller) {
     return new Forgotten(applied, part.stateRows(), part.stateBytes(), part.brokers());
   }
 
-  private BrokerStreamSnapshot part(String name) {
-    return BrokerStreamSnapshot.of(doors.current(), name, TimeSource.system().nowMs())
+  private StreamApplicationSnapshot part(String name) {
+    return StreamApplicationSnapshot.of(doors.current(), name, TimeSource.system().nowMs())
         .orElseThrow(() -> notFound(name));
   }
 

@@ -37,7 +37,7 @@ record PayloadConverters(ObjectProvider<MessageConverter> own, ObjectProvider<Js
     return new CompositeMessageConverter(all);
   }
 
-  /** A separate class, because most applications do not have the library. */
+  /** A separate class, so that the optional CloudEvents library is loaded only if present. */
   private static final class CloudEvents {
 
     private CloudEvents() {}

@@ -16,7 +16,6 @@ final class InputQueue {
   /** A placeholder for a value that the next response will supply. */
   static final long UNKNOWN = Long.MAX_VALUE;
 
-  /** The maximum number of events per fetch, and their maximum stored size in bytes. */
   private static final int MAX_FETCH_EVENTS = 8_192;
 
   private static final int MAX_FETCH_BYTES = 5 << 20;

@@ -96,8 +96,8 @@ record CheckedSending(BrokerServices broker, PermissionChecker permissionChecker
 
   private void requireToSendByHand(SendRequest request) {
     Need need = new Need(Resource.topic(request.topic()), PermissionChecker.PUB);
-    // A role does not permit sending to the saga topic: a step's reply decides a saga, and
-    // would bypass the four-eyes rule.
+    // The saga topic needs the publish permission even with the role OPERATE. Otherwise one
+    // operator could decide a saga without approval, by sending a step's reply.
     if (request.topic().equals(SagaDesk.TOPIC)
         || !permissionChecker.allowsByRole(Role.OPERATE, need)) {
       permissionChecker.require(need);

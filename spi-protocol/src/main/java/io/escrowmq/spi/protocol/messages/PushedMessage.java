@@ -48,8 +48,8 @@ public record PushedMessage(
   }
 
   /**
-   * Returns the message for a retry after the given delay. With a zero delay, the group's retry
-   * policy applies.
+   * Asks the broker to redeliver the message after the given delay. With a zero delay, the group's
+   * retry policy applies.
    */
   public CompletionStage<Delivery.Outcome> retry(Duration after) {
     return popping

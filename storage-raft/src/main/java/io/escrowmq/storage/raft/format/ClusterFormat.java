@@ -130,7 +130,10 @@ public final class ClusterFormat {
             + " cannot return to an earlier version.");
   }
 
-  /** Throws if a caller that reads up to the given format must not get frames of the log. */
+  /**
+   * Throws if the caller is too old to read the log. {@code readable} is the newest format that the
+   * caller supports.
+   */
   public void checkLogReader(int readable) throws IOException {
     if (readable < own.required()) {
       throw tooOld("log");

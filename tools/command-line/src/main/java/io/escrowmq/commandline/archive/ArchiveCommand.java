@@ -3,7 +3,7 @@ package io.escrowmq.commandline.archive;
 import io.escrowmq.archive.ArchiveOptions;
 import io.escrowmq.archive.bucket.Bucket;
 import io.escrowmq.archive.offline.BackupRepository;
-import io.escrowmq.archive.offline.BucketCheck;
+import io.escrowmq.archive.offline.BucketAccessCheck;
 import io.escrowmq.commandline.common.ConfirmationPrompt;
 import io.escrowmq.commandline.common.ExitCode;
 import io.escrowmq.commandline.common.ParentCommand;
@@ -35,7 +35,7 @@ public final class ArchiveCommand extends ParentCommand {
   int check(@Mixin BucketOptions options) {
     ArchiveOptions archive = options.read();
     try (Bucket bucket = archive.bucket().get()) {
-      new BucketCheck(bucket, archive.lock(), TimeSource.system())
+      new BucketAccessCheck(bucket, archive.lock(), TimeSource.system())
           .run(step -> out().println("ok  " + step));
     }
     out().println(archive.url() + " can hold the archive");

@@ -44,7 +44,7 @@ public final class DeliveryConsumer implements AutoCloseable {
   private final LongAdder delivered = new LongAdder();
   private final LongAdder rejected = new LongAdder();
 
-  /** By message id. Each queue waits at one message at most. */
+  /** By message id. A failed message blocks its queue, so each queue has at most one entry. */
   private final Map<String, PendingRetry> retries = new ConcurrentHashMap<>();
 
   private volatile boolean closing;

@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** A snapshot of one broker's part of a stream application. */
-public final class BrokerStreamSnapshot {
+public final class StreamApplicationSnapshot {
   /**
    * The age of the oldest pending event above which an application counts as behind. Consumer
    * groups use the same threshold.
@@ -35,16 +35,17 @@ public final class BrokerStreamSnapshot {
   private final StreamApplication application;
   private final long nowMs;
 
-  private BrokerStreamSnapshot(BrokerServices broker, StreamApplication application, long nowMs) {
+  private StreamApplicationSnapshot(
+      BrokerServices broker, StreamApplication application, long nowMs) {
     this.broker = broker;
     this.application = application;
     this.nowMs = nowMs;
   }
 
   /** Returns the broker's part of every application, sorted by name. Blocks. */
-  public static List<BrokerStreamSnapshot> all(BrokerServices broker, long nowMs) {
+  public static List<StreamApplicationSnapshot> all(BrokerServices broker, long nowMs) {
     return broker.operations().streamDesk().list().stream()
-        .map(it -> new BrokerStreamSnapshot(broker, it, nowMs))
+        .map(it -> new StreamApplicationSnapshot(broker, it, nowMs))
         .toList();
   }
 
@@ -52,12 +53,13 @@ public final class BrokerStreamSnapshot {
    * Returns the broker's part of an application, or empty if the broker does not know the
    * application. Blocks.
    */
-  public static Optional<BrokerStreamSnapshot> of(BrokerServices broker, String name, long nowMs) {
+  public static Optional<StreamApplicationSnapshot> of(
+      BrokerServices broker, String name, long nowMs) {
     return broker
         .operations()
         .streamDesk()
         .find(name)
-        .map(it -> new BrokerStreamSnapshot(broker, it, nowMs));
+        .map(it -> new StreamApplicationSnapshot(broker, it, nowMs));
   }
 
   /** Returns the application's name, which is also the name of its consumer group. */
@@ -247,7 +249,7 @@ public final class BrokerStreamSnapshot {
         row.counts().failed(),
         row.size().rows(),
         row.size().bytes(),
-        row.stop().map(BrokerStreamSnapshot::parked).orElse(null));
+        row.stop().map(StreamApplicationSnapshot::parked).orElse(null));
   }
 
   private @Nullable Long watermarkAgeMs(TaskRow row) {

@@ -12,7 +12,7 @@ import java.util.Random;
 import java.util.function.Consumer;
 
 /** Tries every request that the archive needs, on a small object below {@code checks/}. Blocks. */
-public record BucketCheck(Bucket bucket, ObjectLock.Mode lockMode, TimeSource time) {
+public record BucketAccessCheck(Bucket bucket, ObjectLock.Mode lockMode, TimeSource time) {
 
   private static final String FOLDER = "checks/";
   private static final int PROBE_BYTES = 64 << 10;
