@@ -16,6 +16,12 @@ public record BucketTables(Handle handle) {
    */
   private static final int LOCK_TIMEOUT_MS = 200;
 
+  /**
+   * PostgreSQL cancels an autovacuum only after a session has waited for {@code deadlock_timeout}.
+   */
+  private static final String SET_AUTOVACUUM_LOCK_TIMEOUT =
+      "select set_config('lock_timeout', least(setting::bigint + 2000, 10000)::text, true) from pg_settings where name = 'deadlock_timeout'";
+
   private static final String READ =
       "select bucket_no, first_position, end_position from mq_bucket order by bucket_no";
 
@@ -71,6 +77,21 @@ public record BucketTables(Handle handle) {
             part,
             bucket.first(),
             bucket.end()));
+  }
+
+  /**
+   * Cancels and disables the autovacuum of an expired bucket, which would outlast the short wait of
+   * {@link #drop}. May take seconds, but blocks neither reads nor writes.
+   */
+  public void stopAutovacuum(JdbcBucket bucket) {
+    for (String table : List.of(bucket.keys(), bucket.messages())) {
+      handle.useTransaction(_ -> {
+        handle.execute(SET_AUTOVACUUM_LOCK_TIMEOUT);
+        handle.execute(
+            "alter table %s set (autovacuum_enabled = false, toast.autovacuum_enabled = false)"
+                .formatted(table));
+      });
+    }
   }
 
   /** Drops a bucket in the open transaction. Waits briefly for sessions that read messages. */

@@ -2,10 +2,12 @@ package io.escrowmq.storage.jdbc.writing;
 
 import io.escrowmq.spi.storage.RetentionClock;
 import io.escrowmq.spi.storage.RetentionPolicy;
+import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.Tables;
 import io.escrowmq.spi.storage.ToldReaders;
 import io.escrowmq.storage.jdbc.buckets.BucketRegistry;
 import io.escrowmq.storage.jdbc.buckets.BucketSummary;
+import io.escrowmq.storage.jdbc.buckets.BucketTables;
 import io.escrowmq.storage.jdbc.buckets.JdbcBucket;
 import io.escrowmq.storage.jdbc.database.ReaderPool;
 import io.escrowmq.storage.jdbc.database.SqlFailure;
@@ -30,7 +32,8 @@ public final class JdbcRetentionTask {
       "select a.pid, coalesce(a.usename, ''), a.application_name, coalesce(a.state, ''),"
           + " a.xact_start from pg_locks l join pg_stat_activity a on a.pid = l.pid where l.granted"
           + " and l.locktype = 'relation' and l.relation in ('mq_message'::regclass,"
-          + " 'mq_message_key'::regclass, ?::regclass, ?::regclass)"
+          + " 'mq_message_key'::regclass, ?::regclass, ?::regclass,"
+          + " (select reltoastrelid from pg_class where oid = ?::regclass))"
           + " and a.application_name <> 'escrowmq-writer'"
           + " order by a.xact_start fetch first 1 rows only";
 
@@ -138,6 +141,7 @@ public final class JdbcRetentionTask {
     if (!deletableBelow(summary.next()).equals(summary.next())) {
       return false;
     }
+    stopAutovacuum(summary.bucket());
     RetentionDeleter.Drop[] outcome = {new RetentionDeleter.Drop.Stale()};
     jobs.run(session -> {
       outcome[0] = retentionDeleter.drop(session, summary);
@@ -148,6 +152,18 @@ public final class JdbcRetentionTask {
       return false;
     }
     return true;
+  }
+
+  private void stopAutovacuum(JdbcBucket bucket) {
+    try {
+      readerPool.read(handle -> {
+        new BucketTables(handle).stopAutovacuum(bucket);
+        return true;
+      });
+    } catch (StorageException.Unavailable e) {
+      // The drop then fails for the same reason, and logs a warning.
+      LOG.debug("the autovacuum of {} was not stopped", bucket.messages(), e);
+    }
   }
 
   private boolean isExpired(
@@ -195,7 +211,7 @@ public final class JdbcRetentionTask {
         readerPool
             .read(handle ->
                 handle
-                    .select(BLOCKING_SESSION, bucket.messages(), bucket.keys())
+                    .select(BLOCKING_SESSION, bucket.messages(), bucket.keys(), bucket.messages())
                     .map((row, _) ->
                         "session %s of user %s (%s, %s, in a transaction since %s)"
                             .formatted(
