@@ -179,7 +179,7 @@ public final class SqlTrial {
   }
 
   private void feedSample(List<SqlMessage> sample) {
-    Set<String> tables = ((StoreHints) script.topology().orElseThrow()).preloadedTables();
+    Set<String> tables = StoreHints.of(script.topology().orElseThrow()).preloadedTables();
     run(() ->
         streams.together(() ->
             sample.stream()

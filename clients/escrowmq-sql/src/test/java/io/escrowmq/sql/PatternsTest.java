@@ -97,7 +97,7 @@ class PatternsTest {
     assertThatThrownBy(
             () -> topology.processorState("o-pattern", RowFormat.INSTANCE, RowFormat.INSTANCE))
         .hasMessageContaining("cannot be queried");
-    ((StoreHints) topology).changelogStores().clear();
+    StoreHints.of(topology).changelogStores().clear();
     TestStreams streams = TestStreams.of(topology, Instant.EPOCH, script::configure);
     Table<Row, Row> state =
         topology.processorState("o-pattern", RowFormat.INSTANCE, RowFormat.INSTANCE);

@@ -33,7 +33,7 @@ import java.util.regex.Pattern;
 import java.util.zip.CRC32;
 
 /** A topology under construction. */
-final class TopologyGraph implements Topology, StoreHints {
+final class TopologyGraph implements Topology, StoreHints.Provider {
   private static final Pattern TOPIC = Pattern.compile("[A-Za-z0-9_|%-]{1,127}");
 
   private final String application;
@@ -188,7 +188,7 @@ final class TopologyGraph implements Topology, StoreHints {
       throw new IllegalArgumentException(
           "topology %s has no processor with the store %s".formatted(application, store));
     }
-    if (changelogStores().contains(store)) {
+    if (storeHints().changelogStores().contains(store)) {
       throw new IllegalArgumentException(
           "store "
               + store
@@ -256,18 +256,8 @@ final class TopologyGraph implements Topology, StoreHints {
   }
 
   @Override
-  public Set<String> changelogStores() {
-    return rules.changelogStores();
-  }
-
-  @Override
-  public Set<String> commutativeStores() {
-    return rules.commutativeStores();
-  }
-
-  @Override
-  public Set<String> preloadedTables() {
-    return rules.preloadedTables();
+  public StoreHints storeHints() {
+    return rules.hints();
   }
 
   private void requireNotStarted() {
@@ -429,7 +419,7 @@ final class TopologyGraph implements Topology, StoreHints {
                 timestampSteps.getOrDefault(topic, it.topologyNode()).equals(it.topologyNode()),
                 it.isTable() || StandardFormats.hasMetadata(it.values()),
                 it.isTable() || fromOldest.contains(topic),
-                preloadedTables().contains(topic))));
+                storeHints().preloadedTables().contains(topic))));
     List<String> inputs = new ArrayList<>(sources.keySet());
     if (poison == OnPoison.DEAD_LETTER) {
       inputs.add("%RETRY%" + application);
@@ -473,7 +463,8 @@ final class TopologyGraph implements Topology, StoreHints {
 
   private void enableChangelogs() {
     for (Object step : steps) {
-      if (step instanceof CompiledTopology.TimerStep it && changelogStores().contains(it.name())) {
+      if (step instanceof CompiledTopology.TimerStep it
+          && storeHints().changelogStores().contains(it.name())) {
         it.store().enableChangelog();
       }
     }

@@ -32,7 +32,7 @@ final class PreloadedTableTest {
         .count("counts")
         .changes((window, count) -> window.key(), TEXT)
         .to("windowed");
-    ((StoreHints) topology).preloadedTables().add("cards");
+    StoreHints.of(topology).preloadedTables().add("cards");
     return topology;
   }
 

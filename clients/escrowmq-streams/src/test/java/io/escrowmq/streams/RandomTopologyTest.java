@@ -91,7 +91,7 @@ final class RandomTopologyTest {
     RandomTopology drawn = new RandomTopology(random, inputs, rows);
     if (seed % 4 < 2) {
       TopologyGraph graph = (TopologyGraph) drawn.topology;
-      graph.rules().steps().forEach(step -> graph.changelogStores().add(step.name()));
+      graph.rules().steps().forEach(step -> graph.storeHints().changelogStores().add(step.name()));
     }
     lab.start(drawn.topology, OnPoison.STOP);
     sendLive(sends, lab, drawn, weather, random);

@@ -47,7 +47,7 @@ final class StateChangelogTest {
         .inOrder(GRACE)
         .process("numbers", Format.longs(), processor, TEXT)
         .to("out");
-    ((TopologyGraph) topology).changelogStores().add("numbers");
+    ((TopologyGraph) topology).storeHints().changelogStores().add("numbers");
     return topology;
   }
 

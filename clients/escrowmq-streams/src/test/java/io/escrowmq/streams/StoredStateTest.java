@@ -169,7 +169,7 @@ final class StoredStateTest {
     keyed.process(
         "sor", TEXT, (key, value, context) -> context.sortedState(TEXT).put(-2, "v"), TEXT);
     topology.stateSignature("sor", "own text");
-    ((TopologyGraph) topology).changelogStores().add("ord");
+    ((TopologyGraph) topology).storeHints().changelogStores().add("ord");
     Lab lab = new Lab(1, "in");
     lab.start(topology, OnPoison.STOP);
     lab.broker(0).append("in", 0, "", 256, TEXT.encode("a"));

@@ -124,7 +124,7 @@ public final class TableSources {
         table.name(),
         name -> {
           MessageReader reader = reader(table);
-          ((StoreHints) topology).preloadedTables().add(table.topic());
+          StoreHints.of(topology).preloadedTables().add(table.topic());
           return new LookupTable(
               topology.table(
                   table.topic(),

@@ -189,7 +189,7 @@ public final class TranslationContext {
     String complete = signature + (settings.zone() == null ? "" : "; zone " + settings.zone());
     String name = state.add(owner, kind, complete, lineage);
     stores.add(name);
-    ((StoreHints) topology).changelogStores().add(name);
+    StoreHints.of(topology).changelogStores().add(name);
     return name;
   }
 
@@ -255,6 +255,6 @@ public final class TranslationContext {
 
   /** Declares that the results of a store do not depend on the order of its rows. */
   void markCommutative(String store) {
-    ((StoreHints) topology).commutativeStores().add(store);
+    StoreHints.of(topology).commutativeStores().add(store);
   }
 }

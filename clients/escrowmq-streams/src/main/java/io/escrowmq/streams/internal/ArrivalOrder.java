@@ -27,7 +27,7 @@ public final class ArrivalOrder {
     boolean timed = steps.stream().anyMatch(CompiledTopology.TimerStep.class::isInstance);
     // Whether an event is late for a session depends on the sessions that are open.
     return rules.steps().stream()
-            .filter(it -> !rules.commutativeStores().contains(it.name()))
+            .filter(it -> !rules.hints().commutativeStores().contains(it.name()))
             .map(Plan.Step::meaning)
             .allMatch(it -> COMMUTATIVE.matcher(it).matches() && !it.contains(" in sessions "))
         && nodes.stream().noneMatch(it -> observesIntermediateValues(it, timed))

@@ -1,26 +1,33 @@
 package io.escrowmq.streams.internal;
 
+import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Implemented by every topology. The SQL compiler adds names to these sets, which change how the
- * runtime treats stores.
+ * The SQL compiler adds names to these sets, which change how the runtime treats a topology's
+ * stores.
+ *
+ * @param changelogStores the stores that keep short-lived keys in a changelog ({@code
+ *     docs/formats/streams.md}), if they have timers. Such a store cannot be queried, and must keep
+ *     the changelog in all later versions
+ * @param commutativeStores the stores whose results are the same for any order of their events; see
+ *     {@link ArrivalOrder}
+ * @param preloadedTables the topics of tables whose existing messages precede all events when the
+ *     application first reads the topic
  */
-public interface StoreHints {
-  /**
-   * The stores that keep short-lived keys in a changelog ({@code docs/formats/streams.md}), if they
-   * have timers. Such a store cannot be queried, and must keep the changelog in all later versions.
-   */
-  Set<String> changelogStores();
+public record StoreHints(
+    Set<String> changelogStores, Set<String> commutativeStores, Set<String> preloadedTables) {
 
-  /**
-   * The stores whose results are the same for any order of their events; see {@link ArrivalOrder}.
-   */
-  Set<String> commutativeStores();
+  /** Implemented by every topology. */
+  public interface Provider {
+    StoreHints storeHints();
+  }
 
-  /**
-   * The topics of tables whose existing messages precede all events when the application first
-   * reads the topic.
-   */
-  Set<String> preloadedTables();
+  StoreHints() {
+    this(new HashSet<>(), new HashSet<>(), new HashSet<>());
+  }
+
+  public static StoreHints of(Object topology) {
+    return ((Provider) topology).storeHints();
+  }
 }

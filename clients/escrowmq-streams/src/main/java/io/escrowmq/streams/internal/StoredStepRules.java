@@ -35,10 +35,7 @@ public final class StoredStepRules {
   private final Set<String> unnamedJoins = new HashSet<>();
   private final Map<String, String> signatures = new LinkedHashMap<>();
 
-  private final Set<String> changelogStores = new HashSet<>();
-
-  private final Set<String> commutativeStores = new HashSet<>();
-  private final Set<String> preloadedTables = new HashSet<>();
+  private final StoreHints hints = new StoreHints();
 
   public StoredStepRules(String application) {
     this.application = application;
@@ -78,18 +75,8 @@ public final class StoredStepRules {
     }
   }
 
-  /** See {@link StoreHints}. */
-  public Set<String> changelogStores() {
-    return changelogStores;
-  }
-
-  /** See {@link StoreHints}. */
-  public Set<String> commutativeStores() {
-    return commutativeStores;
-  }
-
-  public Set<String> preloadedTables() {
-    return preloadedTables;
+  public StoreHints hints() {
+    return hints;
   }
 
   public List<Plan.Step> steps() {
