@@ -8,6 +8,7 @@ import io.escrowmq.stream.coordinator.Plan;
 import io.escrowmq.stream.coordinator.TaskRow;
 import io.escrowmq.streams.internal.ArrivalOrder;
 import io.escrowmq.streams.internal.EventTimeSource;
+import io.escrowmq.streams.internal.ReadAheadFormat;
 import io.escrowmq.streams.internal.StoreHints;
 import io.escrowmq.streams.internal.StoredStepRules;
 import io.escrowmq.streams.internal.TableMessages;
@@ -31,6 +32,7 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32;
+import org.jspecify.annotations.Nullable;
 
 /** A topology under construction. */
 final class TopologyGraph implements Topology, StoreHints.Provider {
@@ -63,7 +65,8 @@ final class TopologyGraph implements Topology, StoreHints.Provider {
       TopologyNode topologyNode,
       Format<?> values,
       CompiledTopology.Sink<byte[]> sink,
-      boolean isTable) {}
+      boolean isTable,
+      CompiledTopology.@Nullable ReadAhead readAhead) {}
 
   TopologyGraph(String application) {
     this.application = checkedName("an application", application);
@@ -118,7 +121,10 @@ final class TopologyGraph implements Topology, StoreHints.Provider {
               byte[] input = StandardFormats.input(values, body, context);
               stream.forward(StandardFormats.decodedEvent(values, input), input, context);
             },
-            false));
+            false,
+            values instanceof ReadAheadFormat<?> it
+                ? CompiledTopology.ReadAhead.of(it::decodeAhead, stream)
+                : null));
     return stream;
   }
 
@@ -170,7 +176,7 @@ final class TopologyGraph implements Topology, StoreHints.Provider {
           byte[] row = StandardFormats.input(values, body, context);
           context.repartition(step.name(), key.apply(row, context), body.length == 0 ? body : row);
         };
-    read(topic, new InputTopic(node, values, source, true));
+    read(topic, new InputTopic(node, values, source, true, null));
     add(step, "table " + topic);
     step.follow(
         rows.store,
@@ -419,7 +425,8 @@ final class TopologyGraph implements Topology, StoreHints.Provider {
                 timestampSteps.getOrDefault(topic, it.topologyNode()).equals(it.topologyNode()),
                 it.isTable() || StandardFormats.hasMetadata(it.values()),
                 it.isTable() || fromOldest.contains(topic),
-                storeHints().preloadedTables().contains(topic))));
+                storeHints().preloadedTables().contains(topic),
+                it.readAhead())));
     List<String> inputs = new ArrayList<>(sources.keySet());
     if (poison == OnPoison.DEAD_LETTER) {
       inputs.add("%RETRY%" + application);

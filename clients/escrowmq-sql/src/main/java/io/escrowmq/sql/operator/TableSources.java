@@ -113,7 +113,9 @@ public final class TableSources {
               topic -> new SharedTopic(topology.stream(topic, Format.input(BODIES)), filtered))
           .add(reader, table.timeColumn());
     }
-    Stream<Row> rows = topology.stream(table.topic(), BODIES).map(reader::read, RowFormat.INSTANCE);
+    SourceBodyFormat bodies = new SourceBodyFormat(reader);
+    Stream<Row> rows =
+        topology.stream(table.topic(), bodies).map(bodies::toRow, RowFormat.INSTANCE);
     return table.timeColumn() < 0
         ? rows
         : rows.timestamps(row -> Instant.ofEpochMilli(row.getLong(table.timeColumn())));

@@ -63,18 +63,28 @@ public final class MessageReader {
     return tags.isEmpty() || tags.get().matches(message.message().tag());
   }
 
-  /** Reads a message of a table that needs no metadata. */
-  public Row read(byte[] bytes) {
-    return read(bytes, null);
+  /** Returns the columns of the body. Thread-safe. */
+  public Row parseBody(byte[] bytes) {
+    try {
+      return body.read(bytes);
+    } catch (IllegalArgumentException e) {
+      throw misfit(String.valueOf(e.getMessage()));
+    }
+  }
+
+  /** Completes the parsed body of a table that needs no metadata. */
+  public Row read(Row bodyColumns) {
+    return read(bodyColumns, null);
   }
 
   public Row read(InputMessage<byte[]> message) {
-    return read(Objects.requireNonNullElse(message.message().value(), new byte[0]), message);
+    return read(
+        parseBody(Objects.requireNonNullElse(message.message().value(), new byte[0])), message);
   }
 
-  private Row read(byte[] bytes, @Nullable InputMessage<byte[]> message) {
+  private Row read(Row row, @Nullable InputMessage<byte[]> message) {
     try {
-      Row row = body.read(bytes);
+
       return required.check(row.size() == table.columns().size() ? row : complete(row, message));
     } catch (IllegalArgumentException e) {
       throw misfit(String.valueOf(e.getMessage()));

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The executable form of a topology. It is stateless, so instances and threads can share it.
@@ -52,6 +53,7 @@ public record CompiledTopology(
    * @param usesProperties whether the sink reads the message's tag, keys or properties
    * @param fromOldest whether the topic is read from its oldest message despite a start time
    * @param preloaded whether the messages that exist at the first read precede all events
+   * @param readAhead null unless another thread may decode the bodies
    */
   public record Source(
       Sink<byte[]> sink,
@@ -59,7 +61,17 @@ public record CompiledTopology(
       boolean usesSendTime,
       boolean usesProperties,
       boolean fromOldest,
-      boolean preloaded) {}
+      boolean preloaded,
+      @Nullable ReadAhead readAhead) {}
+
+  /** A thread-safe decoder of bodies, and the receiver of its values. */
+  public record ReadAhead(Function<byte[], Object> decoder, Sink<Object> sink) {
+
+    @SuppressWarnings("unchecked") // the sink receives only the decoder's values
+    public static <V> ReadAhead of(Function<byte[], Object> decoder, Sink<V> sink) {
+      return new ReadAhead(decoder, (Sink<Object>) sink);
+    }
+  }
 
   /** A step that partitions run in each batch. */
   public sealed interface Step {

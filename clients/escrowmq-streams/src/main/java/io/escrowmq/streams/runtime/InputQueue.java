@@ -6,6 +6,8 @@ import io.escrowmq.stream.coordinator.ReadEvents;
 import io.escrowmq.stream.coordinator.TaskName;
 import io.escrowmq.stream.coordinator.TaskRow;
 import io.escrowmq.streams.runtime.responses.FetchBuffer;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -138,6 +140,11 @@ final class InputQueue {
   /** Returns a buffered event that has not been taken, or null if there is none at that index. */
   ReadEvents.@Nullable Event peek(int index) {
     return index < waiting() ? events.get(taken + index) : null;
+  }
+
+  /** Returns the next event's value if another thread has decoded it. */
+  @Nullable Object decodedAhead(Function<byte[], Object> decoder, Executor executor) {
+    return events.decodedAhead(taken, decoder, executor);
   }
 
   /** Returns the newest response up to whose end offset all events have been fetched. */

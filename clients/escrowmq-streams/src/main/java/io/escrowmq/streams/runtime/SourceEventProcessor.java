@@ -28,7 +28,7 @@ record SourceEventProcessor(
     }
     RepartitionedEvent.Origin origin =
         new RepartitionedEvent.Origin(task.name(), runnerContext.home(), inputQueue.position());
-    boolean taken = take(task, event, origin, arrival);
+    boolean taken = take(inputQueue, event, origin, arrival);
     if (taken) {
       inputQueue.taken++;
       task.current.events++;
@@ -39,10 +39,11 @@ record SourceEventProcessor(
   }
 
   private boolean take(
-      ActiveTask task,
+      InputQueue inputQueue,
       ReadEvents.Event event,
       RepartitionedEvent.Origin origin,
       ArrivalPosition arrival) {
+    ActiveTask task = inputQueue.source.activeTask();
     String topic = task.name().topic();
     // Cap the arrival time, because a message may have been stored while the clock was ahead.
     long arrivedMs = Math.min(event.storedMs(), commitBatch.nowMs);
@@ -51,8 +52,7 @@ record SourceEventProcessor(
             () ->
                 new ProcessingContext(commitBatch, task, origin, arrivedMs, arrival, topic)
                     .withMessage(event),
-            processingContext ->
-                pass(event.route().isEmpty() ? topic : event.route(), event, processingContext));
+            processingContext -> pass(inputQueue, event, processingContext));
     if (failure == null) {
       return task.current.sentResults == 0;
     }
@@ -72,22 +72,39 @@ record SourceEventProcessor(
     return givenUp;
   }
 
-  private void pass(String route, ReadEvents.Event event, ProcessingContext processingContext) {
-    byte[] body = BodyDecompressor.decompress(event.body(), event.systemFlag());
+  private void pass(InputQueue queue, ReadEvents.Event event, ProcessingContext context) {
+    String route = event.route().isEmpty() ? queue.source.name() : event.route();
     CompiledTopology.Source source = runnerContext.compiledTopology().sources().get(route);
     if (source == null) {
-      routeResent(route, body, processingContext);
-    } else if (source.usesSendTime()) {
-      processingContext.at(
-          event.bornMs(),
-          body,
-          (bytes, it) -> {
-            it.recordSourceTime();
-            source.sink().accept(bytes, it);
-          });
-    } else {
-      processingContext.at(event.bornMs(), body, source.sink());
+      routeResent(route, bodyOf(event), context);
+      return;
     }
+    // The retry topic mixes the formats of all inputs.
+    CompiledTopology.ReadAhead readAhead = event.route().isEmpty() ? source.readAhead() : null;
+    Object decoded =
+        readAhead == null
+            ? null
+            : queue.decodedAhead(readAhead.decoder(), runnerContext.resources()::offload);
+    if (readAhead != null && decoded != null) {
+      context.at(event.bornMs(), decoded, withSourceTime(source, readAhead.sink()));
+    } else {
+      context.at(event.bornMs(), bodyOf(event), withSourceTime(source, source.sink()));
+    }
+  }
+
+  private static byte[] bodyOf(ReadEvents.Event event) {
+    return BodyDecompressor.decompress(event.body(), event.systemFlag());
+  }
+
+  private static <V> CompiledTopology.Sink<V> withSourceTime(
+      CompiledTopology.Source source, CompiledTopology.Sink<V> sink) {
+    if (!source.usesSendTime()) {
+      return sink;
+    }
+    return (value, context) -> {
+      context.recordSourceTime();
+      sink.accept(value, context);
+    };
   }
 
   /** Routes a resent dead letter of a partition back to its step. */

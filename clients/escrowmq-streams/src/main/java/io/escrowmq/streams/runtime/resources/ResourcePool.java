@@ -69,6 +69,23 @@ public final class ResourcePool {
       }
     }
 
+    @Override
+    public void offload(Runnable work) {
+      if (slices.availablePermits() > 0) {
+        SpareCoreExecutor.offer(() -> runInFreeSlice(work));
+      }
+    }
+
+    private void runInFreeSlice(Runnable work) {
+      if (!slices.hasQueuedThreads() && slices.tryAcquire()) {
+        try {
+          work.run();
+        } finally {
+          slices.release();
+        }
+      }
+    }
+
     private void startSlice() {
       try {
         slices.acquire();

@@ -18,6 +18,11 @@ public interface ResourceShare {
     return request.get();
   }
 
+  /** Runs optional work on another thread, or drops the work if no processor is free. */
+  default void offload(Runnable work) {
+    SpareCoreExecutor.offer(work);
+  }
+
   /** Reports the size of the cached state, and returns the size that the cache may have. */
   long stateLimitBytes(long usedBytes);
 

@@ -21,6 +21,10 @@ public final class BodyDecompressor {
 
   private BodyDecompressor() {}
 
+  static boolean isCompressed(int systemFlag) {
+    return (systemFlag & COMPRESSION_BITS) != 0;
+  }
+
   /**
    * Returns the body as the producer's application wrote it.
    *

@@ -4,8 +4,12 @@ import static java.util.Objects.requireNonNull;
 
 import io.escrowmq.stream.coordinator.PackedEvents;
 import io.escrowmq.stream.coordinator.ReadEvents;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +19,16 @@ import org.jspecify.annotations.Nullable;
 public final class FetchBuffer {
   /** The heap overhead of the objects around the events of one response. */
   private static final int PACK_OVERHEAD_BYTES = 128;
+
+  private static final int CHUNK_EVENTS = 512;
+  private static final int MAX_READ_AHEAD_EVENTS = 2_048;
+
+  /**
+   * Decoded values are larger than their bodies, so only this part of the buffer is decoded ahead.
+   */
+  private static final int READ_AHEAD_DIVISOR = 8;
+
+  private static final int MAX_READ_AHEAD_EVENT_BYTES = 4 << 10;
 
   /** Keyed by the number of events that were added before the pack. */
   private final NavigableMap<Long, Pack> packs = new TreeMap<>();
@@ -31,6 +45,8 @@ public final class FetchBuffer {
   private ReadEvents.@Nullable Event decoded;
 
   private long decodedNumber;
+
+  private final Deque<ReadAheadChunk> chunks = new ArrayDeque<>();
 
   /**
    * The events of one response.
@@ -95,6 +111,38 @@ public final class FetchBuffer {
       decodedNumber = number;
     }
     return decoded;
+  }
+
+  /**
+   * Returns an event's value if another thread has decoded it, and in a backlog offers the
+   * following events to the executor.
+   */
+  public @Nullable Object decodedAhead(
+      int index, Function<byte[], Object> decoder, Executor executor) {
+    long number = dropped + index;
+    while (!chunks.isEmpty() && chunks.element().endNumber <= number) {
+      chunks.remove();
+    }
+    long next = chunks.isEmpty() ? number : chunks.getLast().endNumber;
+    if (next + CHUNK_EVENTS
+        <= number + Math.min(MAX_READ_AHEAD_EVENTS, (added - number) / READ_AHEAD_DIVISOR)) {
+      addChunk(next, decoder, executor);
+    }
+    ReadAheadChunk first = chunks.peek();
+    // A batch that is run again begins before the first chunk.
+    return first == null || number < first.firstNumber ? null : first.take(number);
+  }
+
+  private void addChunk(long firstNumber, Function<byte[], Object> decoder, Executor executor) {
+    Pack pack = requireNonNull(packs.floorEntry(firstNumber)).getValue();
+    ReadAheadChunk chunk =
+        new ReadAheadChunk(
+            firstNumber, (int) Math.min(CHUNK_EVENTS, pack.endNumber() - firstNumber));
+    chunks.add(chunk);
+    if (pack.sizeBytes() / pack.events().count() <= MAX_READ_AHEAD_EVENT_BYTES) {
+      executor.execute(
+          () -> chunk.decode(pack.events(), (int) (firstNumber - pack.firstNumber()), decoder));
+    }
   }
 
   public long offsetOf(int index) {

@@ -1,0 +1,36 @@
+package io.escrowmq.sql.operator;
+
+import io.escrowmq.sql.row.Row;
+import io.escrowmq.sql.table.MessageReader;
+import io.escrowmq.streams.Format;
+import io.escrowmq.streams.internal.ReadAheadFormat;
+
+/**
+ * The input of a table without metadata. A value is a message's body, or the {@link Row} of its
+ * columns if another thread has parsed the body.
+ */
+record SourceBodyFormat(MessageReader reader) implements Format<Object>, ReadAheadFormat<Object> {
+
+  @Override
+  public byte[] encode(Object body) {
+    return (byte[]) body;
+  }
+
+  @Override
+  public Object decode(byte[] body) {
+    return body;
+  }
+
+  @Override
+  public Object decodeAhead(byte[] body) {
+    return reader.parseBody(body);
+  }
+
+  /**
+   * Returns the table's row. Computed columns may call Java functions, so only the task runner
+   * evaluates them.
+   */
+  Row toRow(Object value) {
+    return reader.read(value instanceof Row parsed ? parsed : reader.parseBody((byte[]) value));
+  }
+}
