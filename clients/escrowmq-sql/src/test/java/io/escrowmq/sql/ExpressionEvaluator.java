@@ -43,7 +43,7 @@ final class ExpressionEvaluator {
     Expression expression = compiler.compile(node);
     return json -> {
       try {
-        Object value = expression.evaluate(reader.read(json.getBytes(UTF_8)));
+        Object value = expression.evaluate(reader.read(reader.parseBody(json.getBytes(UTF_8))));
         return value == null ? "NULL" : ScalarText.ISO.print(value, node.getType());
       } catch (RowException e) {
         return "error: " + e.getMessage();

@@ -1,5 +1,6 @@
 package io.escrowmq.archive;
 
+import io.escrowmq.spi.storage.QueueListing;
 import io.escrowmq.archive.UploadBacklog.PendingQueue;
 import io.escrowmq.spi.storage.MessageBatch;
 import io.escrowmq.spi.storage.MessageLog;
@@ -31,10 +32,7 @@ final class BacklogScanner {
   synchronized List<UploadBacklog> scan() {
 
     Map<QueueId, PendingQueue> found = new HashMap<>();
-    context
-        .engine()
-        .log()
-        .allQueues()
+    QueueListing.all(context.engine().log())
         .forEach(queue -> pending(queue).ifPresent(it -> found.put(queue, it)));
     previous = found;
     List<UploadBacklog> backlogs =

@@ -2,7 +2,6 @@ package io.escrowmq.spi.storage;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * Read access to visible messages. Thread-safe. Reads may block for I/O, so call them on virtual
@@ -47,16 +46,6 @@ public interface MessageLog {
    * @param after the last queue of the previous page; empty for the first page
    */
   List<QueueId> queues(Optional<QueueId> after, int limit);
-
-  /** Streams all pages of {@link #queues}, and reads each page when it is needed. */
-  default Stream<QueueId> allQueues() {
-    int pageSize = 1000;
-    return Stream.iterate(
-            queues(Optional.empty(), pageSize),
-            page -> !page.isEmpty(),
-            page -> queues(Optional.of(page.getLast()), pageSize))
-        .flatMap(List::stream);
-  }
 
   /** Registers a listener until the registration is closed. */
   Registration onAppend(AppendListener listener);

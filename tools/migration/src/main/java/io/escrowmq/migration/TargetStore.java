@@ -1,5 +1,6 @@
 package io.escrowmq.migration;
 
+import io.escrowmq.spi.storage.QueueListing;
 import io.escrowmq.migration.MigrationException.Reason;
 import io.escrowmq.node.OfflineStore;
 import io.escrowmq.node.StorageCopy.StoreLocation;
@@ -99,9 +100,7 @@ record TargetStore(Storage storage, StoreLocation location) implements AutoClose
   }
 
   private boolean sameEnds(Map<QueueId, QueueProgress> progress) {
-    return storage
-        .log()
-        .allQueues()
+    return QueueListing.all(storage.log())
         .allMatch(queue -> {
           QueueProgress known = progress.get(queue);
           return known != null

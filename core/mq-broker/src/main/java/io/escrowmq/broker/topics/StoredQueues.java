@@ -1,5 +1,6 @@
 package io.escrowmq.broker.topics;
 
+import io.escrowmq.spi.storage.QueueListing;
 import io.escrowmq.spi.storage.MessageLog;
 import io.escrowmq.spi.storage.QueueId;
 import java.util.HashMap;
@@ -26,7 +27,7 @@ public final class StoredQueues {
     topics.forEach(topic -> found.put(topic, List.of()));
     if (!topics.isEmpty()) {
       found.putAll(
-          log.allQueues()
+          QueueListing.all(log)
               .filter(it -> topics.contains(it.topic()))
               .collect(Collectors.groupingBy(QueueId::topic)));
     }

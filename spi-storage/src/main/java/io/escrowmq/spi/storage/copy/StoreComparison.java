@@ -1,5 +1,6 @@
 package io.escrowmq.spi.storage.copy;
 
+import io.escrowmq.spi.storage.QueueListing;
 import io.escrowmq.spi.storage.DecidedHold;
 import io.escrowmq.spi.storage.HoldKind;
 import io.escrowmq.spi.storage.Message;
@@ -74,8 +75,8 @@ public final class StoreComparison {
   }
 
   private List<QueueId> sameQueues() {
-    List<QueueId> expected = source.log().allQueues().sorted().toList();
-    List<QueueId> actual = target.log().allQueues().sorted().toList();
+    List<QueueId> expected = QueueListing.all(source.log()).sorted().toList();
+    List<QueueId> actual = QueueListing.all(target.log()).sorted().toList();
     same("the number of queues", expected.size(), actual.size());
     for (int i = 0; i < expected.size(); i++) {
       same("queue", expected.get(i), actual.get(i));

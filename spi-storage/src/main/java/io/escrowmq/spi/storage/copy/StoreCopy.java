@@ -1,5 +1,6 @@
 package io.escrowmq.spi.storage.copy;
 
+import io.escrowmq.spi.storage.QueueListing;
 import io.escrowmq.spi.storage.DecidedHold;
 import io.escrowmq.spi.storage.HeldMessage;
 import io.escrowmq.spi.storage.HoldEntry;
@@ -69,7 +70,7 @@ public final class StoreCopy {
 
   /** Whether a read-only view is completely empty. */
   public static boolean isEmpty(StoreReads storage) {
-    return storage.log().allQueues().findFirst().isEmpty()
+    return QueueListing.all(storage.log()).findFirst().isEmpty()
         && storage.escrow().counts().isEmpty()
         && PagedScans.decisions(storage).findFirst().isEmpty()
         && storage.tables().names().isEmpty();
@@ -100,7 +101,7 @@ public final class StoreCopy {
 
   /** Sets the first offset of each queue and returns a cursor for each. */
   private List<QueueCursor> begin() {
-    List<QueueId> names = source.log().allQueues().toList();
+    List<QueueId> names = QueueListing.all(source.log()).toList();
     ReadLimits page = pageFor(names.size());
     List<QueueCursor> queues = new ArrayList<>(names.size());
     for (QueueId name : names) {
@@ -225,7 +226,7 @@ public final class StoreCopy {
   }
 
   static long totalMessages(StoreReads storage) {
-    return storage.log().allQueues().mapToLong(queue -> storage.log().bounds(queue).size()).sum();
+    return QueueListing.all(storage.log()).mapToLong(queue -> storage.log().bounds(queue).size()).sum();
   }
 
   static long totalHolds(StoreReads storage) {

@@ -1,5 +1,6 @@
 package io.escrowmq.storage.raft.standby;
 
+import io.escrowmq.spi.storage.QueueListing;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageBatch;
 import io.escrowmq.spi.storage.MessageLog;
@@ -25,7 +26,7 @@ public final class PromotionRewind {
   public static StoreRewind of(MessageLog log, long nowMs) {
     SortedMap<QueueId, QueueBounds> ends = new TreeMap<>();
     long newestMs = 0;
-    for (QueueId queue : log.allQueues().toList()) {
+    for (QueueId queue : QueueListing.all(log).toList()) {
       long end = log.bounds(queue).max();
       ends.put(queue, new QueueBounds(end, end));
       try (MessageBatch last = log.read(queue, end - 1, new ReadLimits(1, 1))) {
