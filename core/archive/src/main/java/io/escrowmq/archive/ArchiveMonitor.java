@@ -33,6 +33,7 @@ final class ArchiveMonitor {
 
   final LongAdder uploadedBytes = new LongAdder();
   final LongAdder fetchedBytes = new LongAdder();
+  final CompressionPriority compressionPriority;
 
   /** The objects that may be in the bucket before their rows are written. */
   final Set<ObjectName> uploadsInFlight = ConcurrentHashMap.newKeySet();
@@ -60,6 +61,7 @@ final class ArchiveMonitor {
     this.catalog = catalog;
     this.time = time;
     this.maxLagMs = Math.max(2 * maxWait.toMillis(), MIN_REPORTED_LAG.toMillis());
+    this.compressionPriority = new CompressionPriority(time, () -> lagMs() > maxLagMs);
   }
 
   /** Runs an operation, records its result, and returns whether the operation succeeded. */
@@ -121,6 +123,7 @@ final class ArchiveMonitor {
     return outages.containsKey(operation);
   }
 
+  /** Replaces the backlogs, which must be sorted oldest first. */
   void setBacklogs(List<UploadBacklog> current) {
     backlogs = List.copyOf(current);
     topicCount =
@@ -163,8 +166,8 @@ final class ArchiveMonitor {
   }
 
   private long lagMs() {
-    long nowMs = time.nowMs();
-    return backlogs.stream().mapToLong(it -> nowMs - it.oldestStoreMs()).reduce(0, Math::max);
+    List<UploadBacklog> current = backlogs;
+    return current.isEmpty() ? 0 : time.nowMs() - current.getFirst().oldestStoreMs();
   }
 
   void addTo(Map<String, Long> statistics) {

@@ -20,6 +20,7 @@ record ArchiveQueueReaders(ArchiveContext context, ArchiveWorker worker, QueueRe
    */
   @Override
   public Map<QueueId, Long> readUntil(Set<QueueId> queues) {
+    context.monitor().compressionPriority.onDiskNearlyFull();
     Set<QueueId> others =
         queues.stream()
             .filter(it -> !context.policy().isArchived(it.topic()))

@@ -130,7 +130,7 @@ final class ArchiveUploader {
    * Adds blocks in store time order, because engines delete the oldest data of all queues first.
    */
   PreparedObject prepare(UploadBacklog backlog) {
-    ObjectBuilder builder = new ObjectBuilder();
+    ObjectBuilder builder = new ObjectBuilder(context.monitor().compressionPriority::yieldIfLow);
     PriorityQueue<PendingQueue> oldestFirst =
         new PriorityQueue<>(Comparator.comparingLong(PendingQueue::firstStoreMs));
     oldestFirst.addAll(backlog.queues());

@@ -1,11 +1,11 @@
 package io.escrowmq.archive;
 
-import io.escrowmq.spi.storage.QueueListing;
 import io.escrowmq.archive.UploadBacklog.PendingQueue;
 import io.escrowmq.spi.storage.MessageBatch;
 import io.escrowmq.spi.storage.MessageLog;
 import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.QueueListing;
 import io.escrowmq.spi.storage.ReadLimits;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -30,7 +30,6 @@ final class BacklogScanner {
 
   /** Returns the backlogs, oldest first. */
   synchronized List<UploadBacklog> scan() {
-
     Map<QueueId, PendingQueue> found = new HashMap<>();
     QueueListing.all(context.engine().log())
         .forEach(queue -> pending(queue).ifPresent(it -> found.put(queue, it)));

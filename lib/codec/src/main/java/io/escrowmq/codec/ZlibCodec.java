@@ -19,12 +19,27 @@ public final class ZlibCodec {
 
   /** Compresses at a level from 1 (fastest) to 9 (smallest). */
   public static byte[] compress(byte[] plain, int level) {
+    return compress(plain, level, () -> {});
+  }
+
+  /** Compresses at the fastest level, and runs the callback after each 16 KiB of input. */
+  public static byte[] compressInSlices(byte[] plain, Runnable afterSlice) {
+    return compress(plain, Deflater.BEST_SPEED, afterSlice);
+  }
+
+  private static byte[] compress(byte[] plain, int level, Runnable afterSlice) {
     ByteArrayOutputStream out = new ByteArrayOutputStream(plain.length / 2);
     Deflater deflater = new Deflater(level);
     try {
-      deflater.setInput(plain);
-      deflater.finish();
       byte[] buffer = new byte[BUFFER_BYTES];
+      for (int from = 0; from < plain.length; from += BUFFER_BYTES) {
+        deflater.setInput(plain, from, Math.min(BUFFER_BYTES, plain.length - from));
+        while (!deflater.needsInput()) {
+          out.write(buffer, 0, deflater.deflate(buffer));
+        }
+        afterSlice.run();
+      }
+      deflater.finish();
       while (!deflater.finished()) {
         out.write(buffer, 0, deflater.deflate(buffer));
       }

@@ -23,8 +23,14 @@ public final class ObjectBuilder {
   private final List<BlockEntry> blocks = new ArrayList<>();
   private final List<byte[]> contents = new ArrayList<>();
   private final KeyTable keys = new KeyTable();
+  private final Runnable yieldPoint;
   private long storedBytes;
   private long plainBytes;
+
+  /** Creates a builder that calls {@code yieldPoint} many times while it compresses a block. */
+  public ObjectBuilder(Runnable yieldPoint) {
+    this.yieldPoint = yieldPoint;
+  }
 
   /**
    * Adds a block.
@@ -37,7 +43,7 @@ public final class ObjectBuilder {
       plain.put(record.bytes());
       MessageBlock.unpack(record).forEach(message -> keys.add(message, blocks.size()));
     }
-    byte[] stored = ZlibCodec.compress(plain.array());
+    byte[] stored = ZlibCodec.compressInSlices(plain.array(), yieldPoint);
     Message first = records.getFirst();
     Message last = records.getLast();
     BlockEntry block =

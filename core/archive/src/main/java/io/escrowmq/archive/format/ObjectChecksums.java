@@ -8,15 +8,29 @@ import java.util.zip.CRC32C;
 /** The checksums and digests of the archive. Stateless. */
 public final class ObjectChecksums {
 
+  private static final int SLICE_BYTES = 64 << 10;
+
   private ObjectChecksums() {}
 
   public static Bytes sha256(byte[] content) {
-    return Bytes.wrap(digest("SHA-256").digest(content));
+    return Bytes.wrap(digestInSlices("SHA-256", content));
   }
 
   /** Returns the digest for the header {@code Content-MD5}. */
   public static byte[] md5(byte[] content) {
-    return digest("MD5").digest(content);
+    return digestInSlices("MD5", content);
+  }
+
+  /** A single update has no safepoint, so a whole object would prolong a GC pause of the server. */
+  private static byte[] digestInSlices(String algorithm, byte[] content) {
+    MessageDigest digest = digest(algorithm);
+    int from = 0;
+    while (from < content.length) {
+      int length = Math.min(SLICE_BYTES, content.length - from);
+      digest.update(content, from, length);
+      from += length;
+    }
+    return digest.digest();
   }
 
   static int crc32c(byte[] bytes, int from, int length) {
