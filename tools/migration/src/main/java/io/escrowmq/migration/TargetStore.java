@@ -1,6 +1,5 @@
 package io.escrowmq.migration;
 
-import io.escrowmq.spi.storage.QueueListing;
 import io.escrowmq.migration.MigrationException.Reason;
 import io.escrowmq.node.OfflineStore;
 import io.escrowmq.node.StorageCopy.StoreLocation;
@@ -9,6 +8,7 @@ import io.escrowmq.spi.storage.Durability;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.QueueListing;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.StorageContext;
 import io.escrowmq.spi.storage.StorageException;

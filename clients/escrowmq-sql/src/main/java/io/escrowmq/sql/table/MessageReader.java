@@ -84,7 +84,6 @@ public final class MessageReader {
 
   private Row read(Row row, @Nullable InputMessage<byte[]> message) {
     try {
-
       return required.check(row.size() == table.columns().size() ? row : complete(row, message));
     } catch (IllegalArgumentException e) {
       throw misfit(String.valueOf(e.getMessage()));

@@ -1,8 +1,8 @@
 package io.escrowmq.broker.topics;
 
-import io.escrowmq.spi.storage.QueueListing;
 import io.escrowmq.spi.storage.MessageLog;
 import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.QueueListing;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

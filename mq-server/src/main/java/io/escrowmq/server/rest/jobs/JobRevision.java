@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
 /**
@@ -244,32 +245,37 @@ record JobRevision(BrokerServices broker, Optional<StoredJob> before, JobChange 
   }
 
   private boolean hasBacklog(StoredJob job, JobDelivery delivery) {
-    Map<QueueId, Long> positions =
-        broker.operations().groups().progress().of(delivery.group(job.name()));
-    return new TopicQueues(broker, delivery.topic())
-        .list().stream()
-            .anyMatch(
-                it -> broker.offsets().bounds(it).sizeFrom(positions.getOrDefault(it, 0L)) > 0);
+    return unread(delivery.topic(), positions(delivery.group(job.name())), _ -> 0) > 0;
   }
 
   private long waiting(StoredJob job) {
     Map<QueueId, Long> positions = new HashMap<>();
     continued()
         .ifPresent(old ->
-            old.plan()
-                .groups(job.name())
-                .forEach(
-                    group -> positions.putAll(broker.operations().groups().progress().of(group))));
+            old.plan().groups(job.name()).forEach(group -> positions.putAll(positions(group))));
     return job.plan().topicsRead().stream()
         .filter(topic -> !job.plan().outputs().contains(topic))
-        .flatMap(topic -> new TopicQueues(broker, topic).list().stream())
-        .mapToLong(queue ->
-            broker
-                .offsets()
-                .bounds(queue)
-                .sizeFrom(
-                    positions.computeIfAbsent(
-                        queue, it -> TopicQueues.startOffset(broker, it, job.fromMs()))))
+        .mapToLong(topic ->
+            unread(topic, positions, it -> TopicQueues.startOffset(broker, it, job.fromMs())))
         .sum();
+  }
+
+  private Map<QueueId, Long> positions(String group) {
+    return broker.operations().groups().progress().of(group);
+  }
+
+  /** Counts a topic's messages from each queue's position, or else from its start offset. */
+  private long unread(
+      String topic, Map<QueueId, Long> positions, ToLongFunction<QueueId> startOffset) {
+    long count = 0;
+    for (QueueId queue : new TopicQueues(broker, topic).list()) {
+      Long position = positions.get(queue);
+      count +=
+          broker
+              .offsets()
+              .bounds(queue)
+              .sizeFrom(position == null ? startOffset.applyAsLong(queue) : position);
+    }
+    return count;
   }
 }

@@ -1,12 +1,12 @@
 package io.escrowmq.spi.storage.copy;
 
-import io.escrowmq.spi.storage.QueueListing;
 import io.escrowmq.spi.storage.DecidedHold;
 import io.escrowmq.spi.storage.HoldKind;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageFormat;
 import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.QueueListing;
 import io.escrowmq.spi.storage.ReadLimits;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.StoreReads;

@@ -1,6 +1,5 @@
 package io.escrowmq.spi.storage.copy;
 
-import io.escrowmq.spi.storage.QueueListing;
 import io.escrowmq.spi.storage.DecidedHold;
 import io.escrowmq.spi.storage.HeldMessage;
 import io.escrowmq.spi.storage.HoldEntry;
@@ -11,6 +10,7 @@ import io.escrowmq.spi.storage.MessageBatch;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.QueueListing;
 import io.escrowmq.spi.storage.ReadLimits;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.StoreReads;
@@ -226,7 +226,9 @@ public final class StoreCopy {
   }
 
   static long totalMessages(StoreReads storage) {
-    return QueueListing.all(storage.log()).mapToLong(queue -> storage.log().bounds(queue).size()).sum();
+    return QueueListing.all(storage.log())
+        .mapToLong(queue -> storage.log().bounds(queue).size())
+        .sum();
   }
 
   static long totalHolds(StoreReads storage) {

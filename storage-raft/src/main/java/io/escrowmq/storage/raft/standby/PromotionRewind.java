@@ -1,12 +1,12 @@
 package io.escrowmq.storage.raft.standby;
 
-import io.escrowmq.spi.storage.QueueListing;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageBatch;
 import io.escrowmq.spi.storage.MessageLog;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.QueueListing;
 import io.escrowmq.spi.storage.ReadLimits;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.rewind.RewindRows;
