@@ -61,7 +61,7 @@ final class ArchiveMonitor {
     this.catalog = catalog;
     this.time = time;
     this.maxLagMs = Math.max(2 * maxWait.toMillis(), MIN_REPORTED_LAG.toMillis());
-    this.compressionPriority = new CompressionPriority(time, () -> lagMs() > maxLagMs);
+    this.compressionPriority = new CompressionPriority(time);
   }
 
   /** Runs an operation, records its result, and returns whether the operation succeeded. */
@@ -123,7 +123,6 @@ final class ArchiveMonitor {
     return outages.containsKey(operation);
   }
 
-  /** Replaces the backlogs, which must be sorted oldest first. */
   void setBacklogs(List<UploadBacklog> current) {
     backlogs = List.copyOf(current);
     topicCount =
@@ -166,8 +165,8 @@ final class ArchiveMonitor {
   }
 
   private long lagMs() {
-    List<UploadBacklog> current = backlogs;
-    return current.isEmpty() ? 0 : time.nowMs() - current.getFirst().oldestStoreMs();
+    long nowMs = time.nowMs();
+    return backlogs.stream().mapToLong(it -> nowMs - it.oldestStoreMs()).reduce(0, Math::max);
   }
 
   void addTo(Map<String, Long> statistics) {

@@ -127,6 +127,9 @@ final class ArchiveWorker {
     }
     List<UploadBacklog> due =
         scanner.scan().stream().filter(it -> owner && uploader.isDue(it)).toList();
+    if (due.isEmpty()) {
+      monitor.compressionPriority.onCaughtUp();
+    }
     boolean needsCheck = !due.isEmpty() || monitor.isFailing(Operation.READ);
     if (needsCheck && !monitor.attempt(Operation.READ, marker::require)) {
       return false;

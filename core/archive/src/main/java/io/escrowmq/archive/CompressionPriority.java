@@ -2,25 +2,30 @@ package io.escrowmq.archive;
 
 import io.escrowmq.spi.storage.TimeSource;
 import java.time.Duration;
-import java.util.function.BooleanSupplier;
 
 /**
  * Lets clients' requests run before the archive's compression, so that the local disk absorbs a
- * burst of sends. Compression competes on equal terms while the archive is behind or the disk is
- * nearly full. Thread-safe.
+ * burst of sends. Compression competes on equal terms if uploads have not caught up for a minute,
+ * or the disk is nearly full. Thread-safe.
  */
 final class CompressionPriority {
+
+  static final Duration MAX_BURST_DURATION = Duration.ofMinutes(1);
 
   /** Spans several of the engine's retention runs, each of which reports a nearly full disk. */
   static final Duration DISK_PRESSURE_DURATION = Duration.ofMinutes(5);
 
   private final TimeSource time;
-  private final BooleanSupplier archiveIsBehind;
+  private volatile long lowUntilMs = Long.MIN_VALUE;
   private volatile long diskPressureEndMs = Long.MIN_VALUE;
 
-  CompressionPriority(TimeSource time, BooleanSupplier archiveIsBehind) {
+  CompressionPriority(TimeSource time) {
     this.time = time;
-    this.archiveIsBehind = archiveIsBehind;
+  }
+
+  /** Records that no upload is due. */
+  void onCaughtUp() {
+    lowUntilMs = time.steadyMs() + MAX_BURST_DURATION.toMillis();
   }
 
   void onDiskNearlyFull() {
@@ -28,7 +33,8 @@ final class CompressionPriority {
   }
 
   boolean isLow() {
-    return time.steadyMs() >= diskPressureEndMs && !archiveIsBehind.getAsBoolean();
+    long nowMs = time.steadyMs();
+    return nowMs < lowUntilMs && nowMs >= diskPressureEndMs;
   }
 
   /** Offers the processor to waiting threads, if the priority is low. */

@@ -3,18 +3,18 @@ package io.escrowmq.archive;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.escrowmq.spi.storage.testkit.ManualTimeSource;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 final class CompressionPriorityTest {
   private final ManualTimeSource time = new ManualTimeSource();
-  private final AtomicBoolean behind = new AtomicBoolean();
-  private final CompressionPriority priority = new CompressionPriority(time, behind::get);
+
+  private final CompressionPriority priority = new CompressionPriority(time);
 
   @Test
-  void isLowUnlessTheArchiveIsBehind() {
+  void isLowOnlyDuringABurst() {
+    priority.onCaughtUp();
     assertThat(priority.isLow()).isTrue();
-    behind.set(true);
+    time.advance(CompressionPriority.MAX_BURST_DURATION);
     assertThat(priority.isLow()).isFalse();
   }
 
@@ -22,8 +22,10 @@ final class CompressionPriorityTest {
   void aNearlyFullDiskRaisesThePriorityForALimitedTime() {
     priority.onDiskNearlyFull();
     time.advance(CompressionPriority.DISK_PRESSURE_DURATION.dividedBy(2));
+    priority.onCaughtUp();
     assertThat(priority.isLow()).isFalse();
     time.advance(CompressionPriority.DISK_PRESSURE_DURATION);
+    priority.onCaughtUp();
     assertThat(priority.isLow()).isTrue();
   }
 }
