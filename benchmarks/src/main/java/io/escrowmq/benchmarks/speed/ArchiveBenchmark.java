@@ -58,7 +58,8 @@ public final class ArchiveBenchmark {
   /** A server with its client. */
   private record Target(ServerProcess server, EscrowClient client) implements AutoCloseable {
     static Target start(Path data, List<String> settings) {
-      ServerProcess server = BenchmarkSetup.server(data, ServerFlags.broker(), settings);
+      ServerProcess server =
+          BenchmarkSetup.server(data, ServerFlags.brokerWithWholeHeap(), settings);
       return new Target(
           server,
           EscrowClient.at(server.nameServer()).timeout(TIMEOUT).maxInFlight(65_536).start());
@@ -165,7 +166,7 @@ public final class ArchiveBenchmark {
         (sender, _) ->
             new PipelinedLoad(sender, BODY_BYTES).run(TIMEOUT, seconds * BURST_MESSAGES_PER_SECOND);
     setup.print(
-        "%nsynced sends of %d B through the light client: without an archive, with one, ratio%n",
+        "%nsynced sends of %d B through the light client, with fixed heaps: without an archive, with one, ratio%n",
         BODY_BYTES);
     compare("warm-up", burst, BACKLOG, 1, plain, archiving);
     compare("warm-up", this::sendAndWait, LIVE, 1, plain, archiving);
