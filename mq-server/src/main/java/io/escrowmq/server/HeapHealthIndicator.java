@@ -39,8 +39,8 @@ final class HeapHealthIndicator implements HealthIndicator, AutoCloseable {
 
   @Override
   public Health health() {
-    // The pool's own threshold flag does not change until the next collection, even if the limit
-    // has changed.
+    // Compare the usage directly, because the pool's own threshold flag does not change until the
+    // next collection, even if the limit has changed.
     boolean exceeded =
         pools().stream().anyMatch(pool -> pool.getCollectionUsage().getUsed() >= limit(pool));
     return exceeded

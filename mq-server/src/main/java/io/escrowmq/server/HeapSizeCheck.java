@@ -13,7 +13,7 @@ final class HeapSizeCheck {
   static void require() {
     long heapMb = Runtime.getRuntime().maxMemory() >> 20;
     if (heapMb < MIN_HEAP_MB) {
-      // Some collectors report less than the configured size.
+      // Read the configured size, because maxMemory() returns less with some garbage collectors.
       heapMb =
           Long.parseLong(
                   ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class)

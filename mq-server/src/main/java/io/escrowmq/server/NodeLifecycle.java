@@ -28,7 +28,10 @@ public final class NodeLifecycle implements SmartLifecycle {
   private final NodeStarter start;
   private volatile @Nullable RunningServer node;
 
-  /** Has the current node of a standalone server. A cluster replaces its shards' nodes itself. */
+  /**
+   * Holds the current node of a standalone server. Null in a cluster, which replaces its shards'
+   * nodes itself.
+   */
   private volatile @Nullable NodeReloader reloader;
 
   private volatile boolean stopped;

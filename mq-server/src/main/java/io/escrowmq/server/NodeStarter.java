@@ -66,7 +66,10 @@ final class NodeStarter
     }
   }
 
-  /** Beans are destroyed after the node has stopped, so the last spans are exported too. */
+  /**
+   * Starts the export of spans. The recorder is closed with the beans, after the node has stopped,
+   * so that the node's last spans are exported too.
+   */
   private void startTracing(EscrowSettings settings, DefaultListableBeanFactory beans) {
     OtlpSpanRecorder recorder = OtlpSpanRecorder.start(settings);
     beans.registerSingleton("spanCounters", recorder.counters());

@@ -4,15 +4,19 @@ import com.sun.management.HotSpotDiagnosticMXBean;
 import java.lang.management.ManagementFactory;
 
 /**
- * Returns the heap that the start has filled with garbage to the operating system. An idle server
- * would otherwise keep that memory, about 80 MB. The heap grows again under load.
+ * Shrinks the heap after startup, so that the memory used by startup garbage returns to the
+ * operating system. An idle server would otherwise keep that memory, about 80 MB. The heap grows
+ * again under load.
  */
 final class StartupHeapShrinker {
 
   private static final String MIN_FREE = "MinHeapFreeRatio";
   private static final String MAX_FREE = "MaxHeapFreeRatio";
 
-  /** A larger heap holds recovered state, whose full collection would take too long. */
+  /**
+   * The heap is not shrunk if more than this is in use. Such a heap holds recovered state, and a
+   * full collection would take too long.
+   */
   private static final long MAX_USED_BYTES = 128L << 20;
 
   private StartupHeapShrinker() {}
@@ -29,7 +33,10 @@ final class StartupHeapShrinker {
     shrink(vm);
   }
 
-  /** The ratios are low only for this collection; under load, a tight heap means more pauses. */
+  /**
+   * Runs a full collection with low free-heap ratios, so that the JVM shrinks the heap. The ratios
+   * are then restored, because a small heap causes more pauses under load.
+   */
   static synchronized void shrink(HotSpotDiagnosticMXBean vm) {
     String minFree = value(vm, MIN_FREE);
     String maxFree = value(vm, MAX_FREE);

@@ -100,6 +100,8 @@ final class CheckScheduler implements AutoCloseable {
       GroupCheckSchedule groupCheckSchedule) {}
 
   /**
+   * The result of one run of the scheduler.
+   *
    * @param settled completes when all work that the run started has finished
    * @param pauseMs the delay until the next run
    */

@@ -13,7 +13,10 @@ import java.util.Optional;
 record DecisionAuthorizer(
     TransactionStateReader reader, TransactionQueryService register, Escrow escrow) {
 
-  /** Whether the cached state is not enough to authorize the request, so {@link #read} must. */
+  /**
+   * Whether authorizing the request needs the message itself. If so, the cached state is not
+   * enough, and the caller must use {@link #read}.
+   */
   boolean needsMessage(DecisionRequest request, TransactionState.Open open) {
     return request.approval().filter(it -> it.needsMessage(open.queue().topic())).isPresent();
   }

@@ -24,8 +24,9 @@ final class HandleGenerator {
   private static final String ALGORITHM = "HmacSHA256";
 
   /**
-   * Separates these HMAC inputs from those of half messages, because the value is longer than any
-   * producer group name.
+   * The first HMAC input for the handle of a multi-message transaction. A half message has its
+   * producer group in that place; this value is longer than any group name, so the inputs never
+   * coincide.
    */
   private static final String MULTI_MESSAGE_DOMAIN = "joint transaction".repeat(16);
 
@@ -44,7 +45,10 @@ final class HandleGenerator {
     }
   }
 
-  /** Returns the handle of the given incarnation (0-based) of a message. */
+  /**
+   * Returns the handle of a half message. The incarnation starts at 0, and increases each time the
+   * same message is sent again after a rollback.
+   */
   TxHandle of(HalfMessage half, String uniqueKey, int incarnation) {
     Mac mac = macOf(half.producerGroup(), half.queue().topic(), uniqueKey);
     // Uses two 32-bit checksums instead of the body, whose digest would cost more than all other

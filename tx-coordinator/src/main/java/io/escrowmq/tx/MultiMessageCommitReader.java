@@ -22,8 +22,8 @@ import java.util.stream.Stream;
 final class MultiMessageCommitReader {
 
   /**
-   * The decision is among a transaction's latest records, unless many conflicting requests followed
-   * it.
+   * The number of a transaction's latest audit records that are searched for its decision. The
+   * decision is among them unless many conflicting requests followed it.
    */
   private static final int MAX_RECORDS = 64;
 

@@ -78,6 +78,8 @@ public final class MultiMessageCoordinator {
   }
 
   /**
+   * Parses a transaction id.
+   *
    * @throws io.escrowmq.spi.protocol.BrokerException if the id is not a valid transaction id
    */
   public static TxHandle handle(String transactionId) {
@@ -223,6 +225,8 @@ public final class MultiMessageCoordinator {
   }
 
   /**
+   * The stored state that is read before a message is added.
+   *
    * @param same the message that already has the sequence number
    * @param repeated whether that message is the one to add
    */
@@ -280,8 +284,8 @@ public final class MultiMessageCoordinator {
       effects.events().spans().added(message, startMs);
       return new Step.Complete<>(new Added(message.queue().queue(), false));
     }
-    // An earlier transaction had the same key, and the store remembers its delayed message longer
-    // than the transaction itself.
+    // The message could not be held, because its hold id is taken. An earlier transaction had the
+    // same key, and the store remembers a delayed message longer than its transaction.
     return new Step.Write<>(
         MultiMessageBatches.remove(transaction, message.sequence()),
         _ -> {
@@ -290,6 +294,8 @@ public final class MultiMessageCoordinator {
   }
 
   /**
+   * The stored state that is read before a transaction is decided.
+   *
    * @param register empty unless the transaction is open
    * @param placed for a repeated commit that names its messages, the messages that were committed
    */

@@ -192,8 +192,7 @@ public final class TransactionCoordinator implements AutoCloseable {
    */
   public CompletionStage<Ended> end(DecisionRequest request) {
     return GuardedStages.guarded(() -> {
-      // An operator's decision bypasses the cache: operators identify a message by its keys,
-      // which
+      // An operator's decision bypasses the cache: operators identify a message by its keys, which
       // must be read for the audit record.
       Optional<TransactionState.Open> hint =
           request.decider().kind() == DecisionMaker.Kind.OPERATOR

@@ -160,9 +160,9 @@ public final class TransactionQueryService {
   }
 
   /**
-   * Finds a decision that is older than the conflict records that are shown. The decision was
-   * stored when the hold ended, unless the message was delayed; in that case all older records are
-   * scanned.
+   * Finds the decision's audit record if newer conflict records have pushed it off the first page.
+   * Looks first at the time when the hold ended. A delayed message was decided before that time, so
+   * the fallback scans all older records.
    */
   private Optional<AuditEvent> findOlderDecision(TxHandle handle, Optional<Bytes> continuation) {
     if (continuation.isEmpty()) {
@@ -238,7 +238,10 @@ public final class TransactionQueryService {
       return TransactionQueryService.selects(query, state);
     }
 
-    /** False if the searched key is also the entry's unique key, by which it was already found. */
+    /**
+     * Returns false if the searched key is the entry's unique key, because the search by unique key
+     * has already found that entry.
+     */
     boolean isNew(TransactionEntry entry) {
       return query.key().filter(key -> sameKey(key, entry.key())).isEmpty();
     }

@@ -100,7 +100,10 @@ final class TransactionSpans {
     }
   }
 
-  /** Reports that one more message of a transaction is stored. Called in turn for a transaction. */
+  /**
+   * Reports that one more message of a transaction is stored. Calls for the same transaction never
+   * overlap.
+   */
   void added(MultiMessageEntry entry, long arrivedMs) {
     if (!recorder.isEnabled()) {
       return;

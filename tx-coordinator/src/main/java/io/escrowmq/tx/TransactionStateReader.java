@@ -11,7 +11,10 @@ import java.util.Optional;
 /** Reads the state of a transaction from the store. Blocks. Thread-safe. */
 record TransactionStateReader(Storage storage) {
 
-  /** A decided hold is never held again, so a second read always gives a definite result. */
+  /**
+   * The maximum number of attempts to read the state. Two are enough in practice, because a decided
+   * hold is never held again.
+   */
   private static final int MAX_READS = 3;
 
   TransactionState read(TxHandle txHandle) {

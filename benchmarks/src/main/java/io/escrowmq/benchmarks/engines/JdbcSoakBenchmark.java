@@ -51,8 +51,8 @@ public record JdbcSoakBenchmark(BenchmarkSetup setup) {
   }
 
   /**
-   * The latency of a hold followed by its release, and the longest duration of a query for due
-   * holds.
+   * The results of the transactions: the latency of storing a half message and releasing it, and
+   * the longest duration of a query for half messages that are due for a check-back.
    */
   private record Transactions(Histogram latency, double worstDueMs) {
 

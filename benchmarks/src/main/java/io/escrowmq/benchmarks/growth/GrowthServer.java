@@ -60,7 +60,8 @@ final class GrowthServer implements AutoCloseable {
   }
 
   /** Returns the request API of the official client and its tools. */
-  // Deprecated in favour of mqadmin's library, which is not a dependency of this module.
+  // This accessor of the official client is deprecated in favour of mqadmin's library, which is not
+  // a dependency of this module.
   @SuppressWarnings("deprecation")
   MQClientAPIImpl api() {
     return producer.getDefaultMQProducerImpl().getMqClientFactory().getMQClientAPIImpl();

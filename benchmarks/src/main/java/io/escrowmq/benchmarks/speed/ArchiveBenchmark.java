@@ -32,8 +32,8 @@ import org.HdrHistogram.AtomicHistogram;
 import org.HdrHistogram.Histogram;
 
 /**
- * {@code ./mq bench archive}: a server that archives into SeaweedFS on this machine takes turns
- * with a server without an archive.
+ * Runs {@code ./mq bench archive}, which alternately measures a server that archives into SeaweedFS
+ * on this machine and a server without an archive.
  */
 public final class ArchiveBenchmark {
   private static final int BODY_BYTES = 1000;
@@ -103,7 +103,7 @@ public final class ArchiveBenchmark {
     long run(MessageSender sender, Histogram latencies) throws Exception;
   }
 
-  /** The sum of one server's turns. */
+  /** The accumulated results of all measurements of one server. */
   private static final class Total {
     private final Histogram latencies = new AtomicHistogram(TIMEOUT.toNanos(), 3);
     private long messages;
@@ -152,7 +152,8 @@ public final class ArchiveBenchmark {
   }
 
   private static List<String> settings(SeaweedFsProcess bucket, String address) {
-    // With a short wait, uploads run during each turn and end before the other server's turn.
+    // The archive's max-wait is short, so that uploads run while this server is measured and end
+    // before the other server is measured.
     return Stream.of(
             SETTINGS, bucket.archiveSettings(address), List.of("--escrowmq.archive.max-wait=2s"))
         .flatMap(List::stream)
@@ -221,7 +222,8 @@ public final class ArchiveBenchmark {
     for (int turn = 0; turn < turns; turn++) {
       MessageSender plainSender = new LightSender(plain.client(), topic, this::anyBody);
       MessageSender archivingSender = new LightSender(archiving.client(), topic, this::anyBody);
-      // A burst would end before its first upload, so an unmeasured burst precedes it on each side.
+      // On each server, an unmeasured burst precedes the measured burst, because a single burst
+      // would end before the first upload.
       boolean isBurst = topic.equals(BACKLOG);
       if (isBurst) {
         new Total().add(load, plainSender);
@@ -272,8 +274,8 @@ public final class ArchiveBenchmark {
     if (target.fetchedBytes() == fetchedBefore) {
       throw new IllegalStateException("the backlog was still local; raise --seconds or --turns");
     }
-    // No object of the other topic has been read yet. Its newest message is local, and loads the
-    // route's code.
+    // Measure seeks in the topic LIVE, of which no archived object has been read yet. The first
+    // request reads the newest message, which is still local, and so warms up the REST endpoint.
     String path = "/api/v1/messages?limit=1&queue=0&topic=" + LIVE;
     String offset = "\"(?:queueO|o)ffset\":(\\d+)";
     long last = target.number(path, offset);

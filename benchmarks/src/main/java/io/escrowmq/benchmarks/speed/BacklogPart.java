@@ -15,7 +15,7 @@ import java.util.Optional;
 /** The parts that measure sends to a large store: {@code backlog} and {@code topics}. */
 final class BacklogPart {
 
-  /** The latency is measured after each of this many steps of filling a topic. */
+  /** The number of steps in which a topic is filled. The latency is measured after each step. */
   private static final int FILL_STEPS = 2;
 
   private final SpeedRun run;
@@ -73,7 +73,10 @@ final class BacklogPart {
     return run.compareLatencies(sides, bodyBytes, rate, run.options().number("turns"));
   }
 
-  /** Only one product has a backlog at a time, which halves the disk space needed. */
+  /**
+   * Runs the benchmark part {@code backlog}. Only one product has a backlog at a time, which halves
+   * the disk space needed.
+   */
   void backlog() throws Exception {
     double rate = run.topRate() / 4;
     long coldBytes = run.options().bytes("cold-mb");
@@ -90,7 +93,8 @@ final class BacklogPart {
       readCold(kafka.get(), grow(kafka.get(), 0, coldBytes, rate), rate);
       run.sides().stop(kafka.get());
     }
-    // Filling the backlog is this side's warm-up for the top rate.
+    // Skip this server's warm-up at the maximum rate, because filling the backlog has the same
+    // effect.
     runner.markWarm(full, Workload.Kind.PIPELINED);
     printHeader(full, rate);
     Backlog cold = grow(full, 0, coldBytes, rate);

@@ -28,7 +28,8 @@ record FloodPart(SpeedRun run) {
   private static final int QUIET_RATE = 1_000;
 
   /**
-   * After this time a flood has filled its window, and has used up the first second of its quota.
+   * The number of unmeasured messages that the quiet client sends first. During these 1.5 s, the
+   * flooding client reaches its in-flight limit and uses up the first second of its quota.
    */
   private static final int LEAD_IN_MESSAGES = QUIET_RATE * 3 / 2;
 
@@ -83,8 +84,8 @@ record FloodPart(SpeedRun run) {
         .baseline()
         .ifPresent(it -> cases.add(new Case("baseline jar: flood", it, Flood.CLIENT, false)));
 
-    // A flood at the top rate keeps the disk busy after its end, which would raise the latencies of
-    // the quiet cases, and so flatter the comparison with them.
+    // Measure the floods without a quota last. They keep the disk busy after they end, which would
+    // raise the latencies of the reference cases and make the ratios look too good.
     Map<Case, Result> results = measure(cases.stream().filter(it -> !it.isAtTopRate()).toList());
     results.putAll(measure(cases.stream().filter(Case::isAtTopRate).toList()));
     print(results);
@@ -139,7 +140,10 @@ record FloodPart(SpeedRun run) {
     return result;
   }
 
-  /** Kafka's senders each have a producer of their own. */
+  /**
+   * Returns a sender that does not share its connection with the flooding client. With Kafka, every
+   * sender already has its own producer.
+   */
   private static MessageSender quietSender(MeasuredBroker broker, TopicSpec topic) {
     return broker instanceof RemotingBroker own ? own.secondSender(topic) : broker.sender(topic);
   }

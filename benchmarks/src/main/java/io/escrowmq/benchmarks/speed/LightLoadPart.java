@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/** The parts {@code idle} and {@code light}, on a server with the default settings. */
+/**
+ * Runs the benchmark parts {@code idle} and {@code light}, which measure a server with the default
+ * settings without load and under a light load.
+ */
 record LightLoadPart(SpeedRun run) {
 
   private static final int BODY_BYTES = 100;

@@ -58,6 +58,6 @@ final class LightSender implements MessageSender {
 
   @Override
   public void close() {
-    // The client belongs to the broker, and stays connected for the next turn.
+    // This sender does not own the client, which stays connected for the next measurement.
   }
 }

@@ -53,7 +53,8 @@ final class LinePlot {
     style.setLegendBorderColor(Color.WHITE);
     style.setXAxisLogarithmic(logarithmicX);
     style.setYAxisLogarithmic(true);
-    // Not a formatting function: with one, XChart labels a logarithmic axis as if it were linear.
+    // Format the labels with patterns. With a formatting function, XChart labels a logarithmic axis
+    // as if it were linear.
     style.setLocale(Locale.ROOT);
     style.setXAxisDecimalPattern(NUMBER_PATTERN);
     style.setYAxisDecimalPattern(NUMBER_PATTERN);
@@ -109,7 +110,10 @@ final class LinePlot {
     series.setMarker(line.dashed() ? SeriesMarkers.DIAMOND : SeriesMarkers.CIRCLE);
   }
 
-  /** A logarithmic axis has labels only at powers of ten, so the axis needs at least two. */
+  /**
+   * Extends the y axis to a power of ten at both ends, because a logarithmic axis has labels only
+   * at powers of ten.
+   */
   private void spanWholeDecades() {
     DoubleSummaryStatistics values =
         lines.values().stream().flatMap(List::stream).mapToDouble(Point::y).summaryStatistics();

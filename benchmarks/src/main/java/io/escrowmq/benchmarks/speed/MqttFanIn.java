@@ -57,7 +57,7 @@ final class MqttFanIn implements AutoCloseable {
     for (long i = 0; i < messages + PUBLISHERS; i++) {
       MqttTestClient publisher = publishers.get((int) (i % PUBLISHERS));
       if (i >= PUBLISHERS) {
-        // Acknowledges the message that this publisher sent one round earlier.
+        // Wait for the acknowledgement of this publisher's previous message.
         publisher.expect(ServerPacket.PUBACK);
       }
       if (i < messages) {

@@ -50,7 +50,8 @@ final class PageCache {
       if (entry.isDirectory()) {
         evict(entry.toPath());
       } else if (!evictFile(entry) && entry.exists()) {
-        // A running server may delete a file at any time, which is no failure.
+        // Fail only if the file still exists, because a running server may delete a file at any
+        // time.
         throw new IOException("cannot evict " + entry + " from the page cache");
       }
     }
@@ -62,7 +63,7 @@ final class PageCache {
       if (descriptor < 0) {
         return false;
       }
-      // The kernel evicts only clean pages.
+      // Sync the file first, because the kernel evicts only clean pages.
       boolean evicted =
           (int) FDATASYNC.invokeExact(descriptor) == 0
               && (int) FADVISE.invokeExact(descriptor, 0L, 0L, POSIX_FADV_DONTNEED) == 0;

@@ -15,13 +15,16 @@ final class PipelinedLoad implements SendLoad {
   private static final int MAX_IN_FLIGHT_MESSAGES = 1 << 18;
   private static final int MAX_IN_FLIGHT_BYTES = 64 << 20;
 
-  /** The clock is read once for this many messages. */
+  /** The number of messages that are sent between two readings of the clock. */
   private static final int BURST_MESSAGES = 64;
 
   private final MessageSender sender;
   private final ArrayDeque<Future<?>> inFlight = new ArrayDeque<>();
 
-  /** Shrinks to the client's capacity, because a refused send costs an exception. */
+  /**
+   * The maximum number of sends in flight. The limit shrinks to the client's capacity, because each
+   * refused send costs an exception.
+   */
   private int window;
 
   PipelinedLoad(MessageSender sender, int bodyBytes) {

@@ -37,7 +37,7 @@ final class RawFrames {
   private final int frameBytes;
   private final ByteBuffer ring;
 
-  /** The positions of the ids' counters in a frame. */
+  /** The position in a frame of the counter digits of each message id. */
   private final int[] counterOffsets;
 
   private final byte[] digits = new byte[COUNTER_DIGITS];

@@ -53,7 +53,7 @@ final class RemotingBroker implements MeasuredBroker {
   private final String brokerAddress;
   private final EscrowClient producer;
 
-  /** A client of its own, so that sends do not queue behind responses to pulls. */
+  /** A separate client for consuming, so that sends do not queue behind responses to pulls. */
   private final EscrowClient consumer;
 
   /**
@@ -286,7 +286,7 @@ final class RemotingBroker implements MeasuredBroker {
 
   @Override
   public void discard(TopicSpec topic) {
-    // All topics share one log, whose space only the retention frees.
+    // There is nothing to do: all topics share one log, and only retention frees its space.
   }
 
   @Override

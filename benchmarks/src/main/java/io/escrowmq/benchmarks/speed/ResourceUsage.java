@@ -24,7 +24,10 @@ record ResourceUsage(
     return combine(other, Long::sum);
   }
 
-  /** A counter can fall, because the JVM ends idle compiler threads. */
+  /**
+   * Returns the usage since an earlier reading. A negative difference counts as 0: a counter can
+   * decrease when the JVM ends idle compiler threads.
+   */
   ResourceUsage since(ResourceUsage before) {
     return combine(before, (now, earlier) -> Math.max(0, now - earlier));
   }

@@ -46,7 +46,8 @@ final class ResultTable {
     for (int i = 0; i < sides.size(); i++) {
       Measurement sent = results.get(i).sent();
       ResourceUsage usage = sent.usage();
-      // Without syncs, a turn's messages may never reach the device.
+      // Omit the write amplification of a server that does not sync, because its messages may never
+      // reach the device.
       double bodyBytes = sides.get(i).synced() ? workload.bodyBytes() : Double.NaN;
       table.add(
           sides.get(i).name(),

@@ -3,7 +3,8 @@ package io.escrowmq.benchmarks.speed;
 import io.escrowmq.benchmarks.speed.shared.MeasuredBroker;
 
 /**
- * One row of a comparison. Kafka's two sides share a broker.
+ * One of the server configurations that are compared, which is one row of a result table. Kafka
+ * with syncs and Kafka without syncs are two sides that share a broker.
  *
  * @param synced whether the server syncs before it acknowledges
  * @param steadyAfterBytes the number of bytes after which the server recycles its segments, or 0 if

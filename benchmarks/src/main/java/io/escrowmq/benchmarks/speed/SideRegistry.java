@@ -47,7 +47,7 @@ final class SideRegistry implements AutoCloseable {
     Runtime.getRuntime().addShutdownHook(interruptionHook);
   }
 
-  /** Returns the server of most parts, whose log has a fixed size. */
+  /** Returns the EscrowMQ server that most benchmark parts use. Its log has a fixed size. */
   Side escrowMq() throws Exception {
     return recycling("EscrowMQ", BenchmarkSetup.serverJar());
   }
@@ -157,7 +157,9 @@ final class SideRegistry implements AutoCloseable {
                 withOverrides(members, settings)));
   }
 
-  /** Returns the arguments of each member, with the settings and those of {@code --set}. */
+  /**
+   * Appends the given settings and those of {@code --set} to the arguments of each cluster member.
+   */
   private List<List<String>> withOverrides(List<List<String>> members, List<String> settings) {
     List<String> common =
         arguments(Stream.concat(settings.stream(), options.words("set").stream()));
@@ -215,7 +217,10 @@ final class SideRegistry implements AutoCloseable {
     }
   }
 
-  /** Kafka's segments also end in {@code .log}, but have numbers as names. */
+  /**
+   * Returns whether the file contains data rather than a process's log output. Kafka's segments
+   * also end in {@code .log}, but their names are numbers.
+   */
   private static boolean isData(Path file) {
     return Files.isRegularFile(file) && !file.getFileName().toString().matches("\\D.*[.]log");
   }

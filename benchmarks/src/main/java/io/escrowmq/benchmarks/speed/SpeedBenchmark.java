@@ -90,7 +90,10 @@ public final class SpeedBenchmark {
     }
   }
 
-  /** After a failure, the remaining parts run on new servers. Returns whether the part passed. */
+  /**
+   * Runs one benchmark part and returns whether it passed. A failure stops all servers, so that the
+   * remaining parts run on new servers.
+   */
   private boolean tryPart(String part, SpeedRun run) throws IOException {
     long startNanos = System.nanoTime();
     try {

@@ -7,7 +7,10 @@ import java.util.List;
 /** The state that the parts of one run share. */
 record SpeedRun(BenchmarkSetup setup, SpeedOptions options, SideRegistry sides, TurnRunner runner) {
 
-  /** Returns EscrowMQ's top rate with {@code --size}, in messages per second. */
+  /**
+   * Returns EscrowMQ's maximum send rate in messages per second: the value of {@code --top-rate},
+   * or else the rate measured with the body size of {@code --size}.
+   */
   double topRate() throws Exception {
     int given = options.number("top-rate");
     return given > 0

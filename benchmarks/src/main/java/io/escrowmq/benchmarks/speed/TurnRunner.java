@@ -94,7 +94,10 @@ final class TurnRunner {
     }
   }
 
-  /** Skips a warm-up for which the caller provides other load. */
+  /**
+   * Marks the server as warmed up for this kind of load, so that {@link #warmUp} skips the
+   * unmeasured turns. The caller must warm the server up in another way.
+   */
   void markWarm(Side side, Workload.Kind kind) {
     warmUps.add(new WarmUp(side.broker(), kind.name()));
   }
@@ -185,7 +188,10 @@ final class TurnRunner {
     return new TurnResult(sent, readBack(side, topic, acknowledged, _ -> {}));
   }
 
-  /** The limit keeps the retention from deleting a turn's messages before they are read back. */
+  /**
+   * Returns the maximum number of messages in one turn. The limit keeps retention from deleting the
+   * messages before they are read back.
+   */
   private long maxTurnMessages(TopicSpec topic) {
     return options.bytes("retention-mb") * 2 / 5 / topic.bodyBytes();
   }

@@ -98,7 +98,7 @@ final class EscrowContender implements Contender {
     List<String> arguments = flags("app-flags");
     if (program == EscrowSqlApplication.class
         && !String.join(" ", arguments).matches(".*\\+Use\\w+GC.*")) {
-      // The collector of the worker that runs SQL jobs.
+      // Use the same garbage collector as the worker process that runs SQL jobs.
       arguments.addAll(0, List.of("-XX:+UseSerialGC", "-Xms1g"));
     }
     arguments.addAll(

@@ -9,7 +9,10 @@ import io.escrowmq.sql.SqlFunction;
 import io.escrowmq.streams.Streams;
 import java.util.List;
 
-/** Runs the SQL queries with {@code escrowmq-sql}. As in Flink, no queue becomes idle. */
+/**
+ * Runs the SQL queries with {@code escrowmq-sql}. As in the Flink application, the watermark never
+ * skips a queue as idle.
+ */
 public final class EscrowSqlApplication {
   private EscrowSqlApplication() {}
 

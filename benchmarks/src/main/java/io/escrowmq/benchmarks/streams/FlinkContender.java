@@ -53,7 +53,7 @@ record FlinkContender(Contender kafka, Conditions conditions, Path built) implem
   @Override
   public List<String> application() {
     List<String> arguments = new ArrayList<>(conditions.flags());
-    // Flink's start scripts also give a task manager its whole heap at once.
+    // Allocate the heap at startup, as Flink's start scripts do for a task manager.
     arguments.add("-Xms1g");
     arguments.addAll(conditions.words("flink-flags"));
     arguments.addAll(

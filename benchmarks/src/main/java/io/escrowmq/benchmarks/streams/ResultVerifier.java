@@ -93,7 +93,7 @@ final class ResultVerifier implements Results {
     return payment.costsFee() ? addFee(payment.fee()) : -1;
   }
 
-  /** Passes the id of each later fee to the listener. */
+  /** Sets the listener that receives the id of each fee that is read from now on. */
   synchronized void onFee(IntConsumer listener) {
     feeListener = listener;
   }

@@ -15,10 +15,13 @@ import java.util.stream.Stream;
  * id.
  */
 final class SqlExpectedResults {
-  /** Enough keys to reach every queue. */
+  /**
+   * The number of {@link #closingEvents}. Each has its own key, and there are enough keys to reach
+   * every queue.
+   */
   private static final int CLOSING_EVENTS = 2_000;
 
-  /** The events in a second of event time, which is the delay of the watermark. */
+  /** The number of events in one second of event time. The watermark also lags by one second. */
   static final int EVENTS_PER_SECOND = 1_000 * PaymentGenerator.EVENTS_PER_MS;
 
   private SqlExpectedResults() {}

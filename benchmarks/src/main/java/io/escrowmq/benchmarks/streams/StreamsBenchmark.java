@@ -64,7 +64,8 @@ public final class StreamsBenchmark {
         && !(parts.equals(List.of("backlog")) && topologies.equals(List.of("stateless")))) {
       throw new IllegalArgumentException("--side loop needs --what backlog --topology stateless");
     }
-    // In the past, but not so far back that a server's retention deletes the results.
+    // Event time starts in the past, but not so far back that a server's retention deletes the
+    // results.
     Instant first = Instant.now().truncatedTo(ChronoUnit.HOURS).minus(Duration.ofHours(2));
     boolean rekey = chosen("rekey", "no", "yes").equals(List.of("yes"));
     this.sizes =

@@ -232,12 +232,16 @@ final class StreamsMeasurements {
     }
   }
 
-  /** Like {@link #latency}, from the event that completes each result of an SQL query. */
+  /**
+   * Like {@link #latency} for an SQL query. The latency of a result is measured from the due time
+   * of the event that completes the result.
+   */
   List<Figure> sqlLatency(Job.Shape shape) throws Exception {
     int backlog = Math.min(sizes.events(), MAX_SQL_WARM_UP_EVENTS);
     int from = backlog + eventsIn(sizes.warming().dividedBy(2));
     int to = from + eventsIn(sizes.length());
-    // A watermark needs a later event in every queue.
+    // Send extra events after the measured events, because the watermark advances only when every
+    // queue has a later event.
     int total = to + SqlExpectedResults.EVENTS_PER_SECOND / 2;
     Job job = job("paced-" + jobs, shape, Job.Part.LATENCY);
     fill(job.input(), sizes.paymentGenerator(), backlog);

@@ -250,7 +250,8 @@ final class ProducerTransport implements TransactionTransport {
   }
 
   /**
-   * Waits for a pipelined request and retries a failed one. A retry that fails reports the reason.
+   * Waits for the response to a pipelined request, and retries the request if it failed. If the
+   * retry also fails, the exception describes the failure of the retry.
    */
   private RemotingCommand awaitOrRetry(
       CompletableFuture<RemotingCommand> pipelined,
@@ -305,7 +306,7 @@ final class ProducerTransport implements TransactionTransport {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (RemotingException | MQBrokerException | RuntimeException e) {
-      // Retried soon. A send in the meantime reports the error to its caller.
+      // The discovery is repeated soon. A send in the meantime reports the error to its caller.
       log.debug("Could not fetch the broker list from the name server", e);
     }
   }

@@ -41,11 +41,20 @@ public final class Fence {
     CONFIRMED,
     /** The step has no effect, and will never have one. */
     CLOSED,
-    /** The step's function has committed, and the step waits for its answer. */
+    /**
+     * The step's function has committed without a result, and the step waits for the application to
+     * answer it later.
+     */
     PENDING,
-    /** A {@link #BEGUN} step is refused. The step never runs again, and must be undone. */
+    /**
+     * The step was refused in the state {@link #BEGUN}. The step never runs again, and must be
+     * undone.
+     */
     ABORTED,
-    /** A {@link #PENDING} step is refused. The step accepts no answer, and must be undone. */
+    /**
+     * The step was refused in the state {@link #PENDING}. The step accepts no answer, and must be
+     * undone.
+     */
     DECLINED
   }
 
@@ -59,7 +68,7 @@ public final class Fence {
     UNKNOWN(""),
     /** The step's effect is complete. */
     NOT_WANTED(" "),
-    /** The step has only reserved. */
+    /** The step has only made a reservation, which must be confirmed or undone. */
     WANTED("\t");
 
     private final String prefix;
@@ -134,8 +143,8 @@ public final class Fence {
   /** Inserts the row unless it exists. Returns false if it may have existed. */
   private boolean insert(Connection connection, String stepId) throws SQLException {
     InboxDialect inboxDialect = InboxDialect.of(connection);
-    // "insert ignore" would take a shared lock, so two transactions that wait for a third would
-    // then deadlock.
+    // On MariaDB, use a no-op update. "insert ignore" would take a shared lock, so two transactions
+    // that wait for a third would then deadlock.
     String unlessThere =
         switch (inboxDialect) {
           case POSTGRESQL -> " on conflict do nothing";
@@ -150,8 +159,8 @@ public final class Fence {
                 + unlessThere)) {
       insert.setString(1, stepId);
       insert.setLong(2, clock.millis());
-      // MariaDB counts a matched row like an inserted one, unless its driver is configured
-      // otherwise.
+      // Always return false on MariaDB, whose update count is 1 for both an existing and an
+      // inserted row, unless its driver is configured otherwise.
       return inboxDialect == InboxDialect.OTHER
           ? InboxDialect.insertWithSavepoint(connection, insert)
           : insert.executeUpdate() == 1 && inboxDialect == InboxDialect.POSTGRESQL;
@@ -176,7 +185,9 @@ public final class Fence {
       Connection connection, String stepId, Row locked, int nonce, Callable<Row> function)
       throws Exception {
     boolean isNew = locked.state() == State.NEW;
-    // The mark lies in the future, so that clean() keeps a row whose mark a function commits.
+    // Mark an existing row with a timestamp that is unique to this attempt, so that the final write
+    // detects a rollback. The timestamp is in the future, so that clean() keeps the row if the
+    // function wrongly commits the mark.
     long mark = isNew ? NO_MARK : Long.MAX_VALUE - Integer.toUnsignedLong(nonce);
     if (!isNew) {
       try (PreparedStatement update =
@@ -195,7 +206,8 @@ public final class Fence {
 
   private void write(Connection connection, String stepId, Row row, String condition, long mark)
       throws SQLException {
-    // A new row keeps its time, so that no index changes. MariaDB assigns from left to right.
+    // A new row keeps its timestamp, so that no index changes. The timestamp is assigned before the
+    // state, because MariaDB evaluates assignments from left to right.
     try (PreparedStatement update =
         connection.prepareStatement(
             "update "

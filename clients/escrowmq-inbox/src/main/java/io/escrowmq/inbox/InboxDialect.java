@@ -19,7 +19,10 @@ import javax.sql.DataSource;
 
 /** The database-specific SQL for inserting a row unless it exists, and for deleting old rows. */
 enum InboxDialect {
-  /** On PostgreSQL, a failed statement would abort the whole transaction. */
+  /**
+   * PostgreSQL skips a duplicate with {@code on conflict}, because a failed insert would abort the
+   * whole transaction.
+   */
   POSTGRESQL(" on conflict do nothing", "insert into "),
   MARIADB("", "insert ignore into "),
   OTHER("", "insert into ");
@@ -235,8 +238,8 @@ enum InboxDialect {
     String sql =
         switch (this) {
           case MARIADB -> "delete from " + table + " where processed_at_ms < ? limit " + limit;
-          // CockroachDB and YugabyteDB have no ctid. The outer condition keeps a row that a
-          // concurrent transaction has just updated.
+          // Select the rows by primary key, because CockroachDB and YugabyteDB have no ctid. The
+          // repeated time condition keeps a row that a concurrent transaction has just updated.
           case POSTGRESQL ->
               ("delete from %1$s where (%2$s) in (select %2$s from %1$s where processed_at_ms < ?"
                       + " limit %3$s) and processed_at_ms < ?")

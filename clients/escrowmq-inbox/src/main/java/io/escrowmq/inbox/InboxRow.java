@@ -53,13 +53,18 @@ public final class InboxRow {
     }
   }
 
-  /** The time distinguishes the row from one that another delivery wrote after the rollback. */
+  /**
+   * Returns the query that counts this row. The query also compares the timestamp, because another
+   * delivery may have written a row with the same key after a rollback.
+   */
   private String query(Connection connection) throws SQLException {
     String count =
         "select count(*) from "
             + table
             + " where consumer_group = ? and message_key = ? and processed_at_ms = ?";
-    // Reading the table would make serializable transactions of different messages conflict.
+    // A serializable PostgreSQL transaction skips the table, because the read would make the
+    // transactions of different messages conflict. The query still fails if the transaction is
+    // aborted.
     return InboxDialect.of(connection) == InboxDialect.POSTGRESQL
         ? "select case when current_setting('transaction_isolation') = 'serializable' then 1 else ("
             + count

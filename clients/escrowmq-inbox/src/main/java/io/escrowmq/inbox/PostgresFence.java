@@ -24,8 +24,9 @@ public final class PostgresFence {
   private static final int MIN_MAJOR_VERSION = 10;
 
   /**
-   * At a stricter isolation level, reading a missing row would cause serialization failures between
-   * unrelated steps.
+   * Checks that the required functions may be called and that the isolation level is read
+   * committed. At a stricter level, reading a missing row would cause serialization failures
+   * between unrelated steps.
    */
   private static final String IS_USABLE =
       """
@@ -39,7 +40,10 @@ public final class PostgresFence {
       "select case when pg_try_advisory_xact_lock(?)"
           + " and not exists (select from escrow_step where step_id = ?) then txid_current() end";
 
-  /** After a rollback within the step, the state is null, which the table rejects. */
+  /**
+   * Inserts the row and commits. If the transaction that claimed the step was rolled back, the
+   * statement inserts a null state, which the table rejects.
+   */
   private static final String INSERT_AND_COMMIT =
       "insert into escrow_step (step_id, state, answer, processed_at_ms)"
           + " values (?, case when txid_status(?) <> 'aborted' then ? end, ?, ?); commit";
@@ -129,7 +133,10 @@ public final class PostgresFence {
     }
   }
 
-  /** Two steps with the same key would only wait for each other. */
+  /**
+   * Hashes a step id to the key of its advisory lock. A collision is harmless: the two steps only
+   * wait for each other.
+   */
   private static long lockKey(String stepId) {
     long hash = 0;
     for (int i = 0; i < stepId.length(); i++) {

@@ -89,7 +89,8 @@ public final class Journal {
   public void committing(Connection connection, String key) throws SQLException {
     check(connection, key);
     if (isPostgres(connection)) {
-      // On PostgreSQL, a savepoint costs a round trip and as much as the row itself.
+      // On PostgreSQL, use "on conflict" instead of a savepoint. A savepoint needs a round trip and
+      // costs as much as writing the row.
       if (insert(connection, key, COMMITTED, " on conflict do nothing") == 0) {
         throw new LateCommitException(key);
       }
@@ -126,7 +127,8 @@ public final class Journal {
       throws X, SQLException {
     check(connection, key);
     if (isPostgres(connection)) {
-      // Every statement fails in an aborted transaction.
+      // On PostgreSQL, writing the row after the work detects a caught error, because every
+      // statement fails in an aborted transaction.
       work.on(connection);
       committing(connection, key);
       return;
@@ -221,8 +223,8 @@ public final class Journal {
       boolean autoCommit = connection.getAutoCommit();
       int isolation = connection.getTransactionIsolation();
       connection.setAutoCommit(true);
-      // Under repeatable read, MariaDB deadlocks here, and a row that the query waited for stays
-      // invisible.
+      // Use read committed. Under repeatable read, MariaDB deadlocks here, and a row that the query
+      // waited for stays invisible.
       connection.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
       try {
         return settle(connection, key);
@@ -315,8 +317,8 @@ public final class Journal {
         connection.prepareStatement(
             "insert into " + table + " (tx_id, state) values (?, ?)" + end)) {
       if (!state.equals(COMMITTED)) {
-        // The application's transaction has its own timeout, and setting one costs as much as
-        // writing the row.
+        // The insert in the application's transaction gets no statement timeout: that transaction
+        // has its own timeout, and setting one costs as much as writing the row.
         statement.setQueryTimeout(STATEMENT_SECONDS);
       }
       statement.setString(1, key);

@@ -45,7 +45,9 @@ final class BulkListenerJob implements Runnable {
     /** Records that messages are processed, so that the committed offset may pass them. */
     void finish(int from, int to);
 
-    /** Ends what {@link #begin} has begun. */
+    /**
+     * Records that the job is no longer running. The counterpart of a successful {@link #begin}.
+     */
     void end();
   }
 

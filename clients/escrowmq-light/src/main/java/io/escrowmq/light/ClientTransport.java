@@ -28,7 +28,10 @@ final class ClientTransport {
 
   private static final Logger log = LoggerFactory.getLogger(ClientTransport.class);
 
-  /** The default, for which the client measures no durations. */
+  /**
+   * The default event listener, which does nothing. With this listener, the client measures no
+   * durations for events.
+   */
   static final ClientEvents NO_EVENTS = new ClientEvents() {};
 
   private final @Nullable SSLContext tls;

@@ -49,7 +49,8 @@ public final class EscrowClient implements AutoCloseable {
     String clientId = "light-" + ProcessHandle.current().pid() + "-" + idGenerator.next();
     TopicRouteCache topicRouteCache =
         new TopicRouteCache(transport, settings.servers, clientId, this::handleBrokerRequest);
-    // Needed even without transactions: Apache RocketMQ pushes replies only to producers.
+    // Register the producer group even without transactions, because Apache RocketMQ pushes replies
+    // only to producers.
     topicRouteCache.brokerRegistry().addProducerGroup(settings.producerGroup);
     this.checkBackDispatcher = new CheckBackDispatcher(transport);
     this.clientContext =
@@ -144,8 +145,8 @@ public final class EscrowClient implements AutoCloseable {
    */
   public Transactions transactions(String group, CheckBack checkBack) {
     Objects.requireNonNull(checkBack, "answers");
-    // A half message from an official producer in this group has an id that the application did not
-    // choose, so the application cannot know its outcome.
+    // Answer UNKNOWN for a half message from an official producer in this group. The application
+    // did not choose that message's id, so it cannot look up the outcome.
     registerCheckBack(
         group,
         (key, halfMessage) ->

@@ -12,7 +12,10 @@ import java.util.concurrent.CompletableFuture;
  */
 final class LeasedMessage implements InFlightMessage {
 
-  /** Not 0, which a broker interprets as the backoff of the group's retry policy. */
+  /**
+   * The lease time that makes the broker redeliver a message immediately. The value is not 0, which
+   * a broker interprets as the backoff of the group's retry policy.
+   */
   private static final Duration IMMEDIATE_REDELIVERY = Duration.ofMillis(1);
 
   private final StoredMessage message;

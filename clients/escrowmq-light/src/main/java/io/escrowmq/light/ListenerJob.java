@@ -107,12 +107,9 @@ final class ListenerJob {
       boolean willBeRedelivered = !slice.stream().allMatch(InFlightMessage::isValid);
       settle(slice.size(), InFlightMessage::acknowledge);
       if (willBeRedelivered && listenerPool.listening().isOrdered()) {
-        settle(
-            remaining(),
-            InFlightMessage
-                // so that the rest is redelivered in order, after the messages that are no longer
-                // valid
-                ::drop);
+        // Drop the remaining messages, so that they are redelivered in order after the messages
+        // that are no longer valid.
+        settle(remaining(), InFlightMessage::drop);
       }
       return true;
     }

@@ -41,7 +41,10 @@ final class ListenerPool {
   /** The interval between checks whether all messages are settled. */
   private static final long POLL_INTERVAL_MS = 5;
 
-  /** Fewer messages are not worth a bulk job, in which a slow message delays the others. */
+  /**
+   * The minimum number of messages for a {@link BulkListenerJob}. With fewer messages, the gain is
+   * not worth the risk that a slow message delays the others.
+   */
   private static final int MIN_BULK_SIZE = 16;
 
   private final ClientContext clientContext;
@@ -105,7 +108,8 @@ final class ListenerPool {
             listening.threads(),
             0,
             TimeUnit.SECONDS,
-            // Bounded by the prefetch limit. For the deque, see takeOver.
+            // The prefetch limit bounds this queue. A single thread gets a deque, so that takeOver
+            // can insert jobs at the front.
             listening.threads() == 1 ? new LinkedBlockingDeque<>() : new LinkedBlockingQueue<>(),
             task -> {
               Thread worker = new ListenerThread(task, listening.consumerGroupSpec().name());
@@ -244,8 +248,9 @@ final class ListenerPool {
 
   /**
    * Submits ordinary jobs for the messages that a bulk job has not started. The whole bulk job
-   * stops counting as prefetched, because one blocked call must not stop the fetching. A single
-   * thread gets these jobs first, which keeps a queue in offset order.
+   * stops counting as prefetched, because one blocked call must not stop the fetching. If the pool
+   * has only one thread, the new jobs run before all waiting jobs, which keeps each queue's
+   * messages in offset order.
    */
   void takeOver(FetchedBatch fetchedBatch, List<InFlightMessage> messages, int bulkSize) {
     if (threads.getQueue() instanceof BlockingDeque<Runnable> deque) {
@@ -302,8 +307,9 @@ final class ListenerPool {
     OutboundRequest back = listening.consumerGroupSpec().sendBack(message, delayLevel);
     maxAttempts.ifPresent(limit -> back.with("maxReconsumeTimes", limit - 1));
     try {
-      // Send a copy instead if the last attempt follows local retries, which the broker has not
-      // counted, or if the send-back fails because the broker may have deleted the message.
+      // Send a copy of the message in two cases: the last attempt follows local retries, which the
+      // broker has not counted; or the send-back fails, which may mean that the broker has deleted
+      // the message.
       if ((isLast && attempt > message.earlierAttempts() + 1)
           || send(inFlightMessage, back, Set.of(ProtocolCodes.SYSTEM_ERROR)).code()
               != ProtocolCodes.SUCCESS) {

@@ -139,7 +139,10 @@ final class MessageDispatcher {
     return send.outcome();
   }
 
-  /** Like {@link #awaitCapacity} with the client's timeout, but reads the clock only to wait. */
+  /**
+   * Like {@link #awaitCapacity} with the client's timeout, but reads the clock only if the send has
+   * to wait.
+   */
   private boolean acquirePaced(PendingSend send) {
     if (!Thread.currentThread().isInterrupted()
         && !waitsForCallbacks(send)
@@ -147,7 +150,8 @@ final class MessageDispatcher {
       return true;
     }
     long deadline = transport.deadline();
-    // The timeout of an ordered send restarts after its predecessors, which may be thousands.
+    // An ordered send gets no deadline yet, because it may wait behind thousands of sends with the
+    // same key. Its timeout starts when it joins a request.
     if (send.message().orderingKey() == null) {
       send.setDeadline(deadline);
     }
@@ -227,7 +231,11 @@ final class MessageDispatcher {
     }
   }
 
-  /** Takes all groups at once, because requests that fail immediately would otherwise recurse. */
+  /**
+   * Sends the groups of messages that are ready. All groups are taken from the accumulator at once,
+   * because each request that fails immediately would otherwise dispatch the next group
+   * recursively.
+   */
   private void dispatchReady(SendAccumulator<PendingSend> accumulator, @Nullable Thread writer) {
     for (SendGroup<PendingSend> group : accumulator.takeReady()) {
       new GroupDispatch(accumulator, group, writer).begin();
@@ -235,9 +243,11 @@ final class MessageDispatcher {
   }
 
   /**
-   * Releases the capacity of sends, and completes each future on the thread that it requires.
+   * Releases the capacity of sends and completes their futures: on a callback thread for
+   * asynchronous sends, and on the calling thread for the others.
    *
-   * @param completion must not refer to the sends, whose memory is not limited after the release
+   * @param completion must hold no reference to the sends, because their memory no longer counts
+   *     against the in-flight limit
    */
   private void finish(List<PendingSend> sends, ObjIntConsumer<CompletableFuture<Sent>> completion) {
     List<CompletableFuture<Sent>> futures = new ArrayList<>(sends.size());

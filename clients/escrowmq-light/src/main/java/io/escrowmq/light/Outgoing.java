@@ -29,7 +29,10 @@ public final class Outgoing {
   /** Servers accept this many bytes of properties, including the properties that they add. */
   private static final int MAX_PROPERTY_CHARACTERS = Short.MAX_VALUE;
 
-  /** Saves checking the same topic for every message. Races are harmless: a String is immutable. */
+  /**
+   * The last topic name that passed validation, so that the same name is not validated for every
+   * message. Races are harmless, because a String is immutable.
+   */
   private static String lastValidTopic = "-";
 
   private final String topic;
@@ -40,7 +43,7 @@ public final class Outgoing {
   /** A copy of the property, so that a send need not search for it. */
   private final @Nullable String orderingKey;
 
-  /** Whether the message has a property or a queue selector that excludes a record batch. */
+  /** Whether a property or a queue selector prevents sending the message in a record batch. */
   private final boolean single;
 
   private Outgoing(
@@ -133,8 +136,8 @@ public final class Outgoing {
   /**
    * Sets the earliest delivery time, measured by the server's clock.
    *
-   * @throws IllegalArgumentException if only a wrong unit explains the time: a time in 1970 to
-   *     March 1973, other than the epoch itself, or after the year 9999
+   * @throws IllegalArgumentException if the time was evidently computed in the wrong unit: it is
+   *     between 1970 and March 1973, other than the epoch itself, or after the year 9999
    */
   public Outgoing deliverAt(Instant time) {
     long ms = DeliveryTimeCheck.checked(time).toEpochMilli();

@@ -55,7 +55,8 @@ final class PullSource implements SubscriptionSource, QueueRebalancer.RebalanceL
 
   @Override
   public void onAssigned(String topic, List<QueueName> all, List<QueueName> assigned) {
-    // A queue that appears later may be new and contain messages sent since this member started.
+    // A broadcast reads the initial queues from their end. It reads a queue that appears later from
+    // the time of the subscription, because that queue may contain messages sent since then.
     QueueOwnership.StartPosition start =
         assignments.containsKey(topic) ? subscriptionStart : QueueOwnership.StartPosition.END;
     all.forEach(queue -> startPositions.putIfAbsent(queue, start));

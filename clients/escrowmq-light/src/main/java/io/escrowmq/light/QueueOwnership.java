@@ -24,7 +24,10 @@ final class QueueOwnership {
 
   private static final Logger log = LoggerFactory.getLogger(QueueOwnership.class);
 
-  /** Messages processed within this interval are redelivered if the client crashes. */
+  /**
+   * The interval between offset commits. Messages processed since the last commit are redelivered
+   * if the client crashes.
+   */
   private static final long COMMIT_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
   /** How long the client relies on a lock. Brokers keep a lock for one minute. */

@@ -37,14 +37,20 @@ final class QueueReader {
    */
   private static final int MAX_OFFSET_SPAN = 4_096;
 
-  /** Limits the large pulls of a subscription with many queues, which all pull at once. */
+  /**
+   * The number of messages that is divided among a subscription's readers to limit the size of
+   * their pulls, because all readers may pull at once.
+   */
   private static final int MAX_REQUESTED_MESSAGES = 65_536;
 
   private static final long FAILURE_BACKOFF_MS = 1_000;
   private static final long EMPTY_PULL_BACKOFF_MS = 10;
   private static final long LOCK_RETRY_BACKOFF_MS = 200;
 
-  /** The broker makes the next owner wait up to 2 s for this owner's final offset. */
+  /**
+   * How long a reader waits for its listeners after the queue was reassigned. The broker makes the
+   * next owner wait at most 2 s for this reader's final offset.
+   */
   private static final long HANDOVER_TIMEOUT_MS = 1_500;
 
   private final ClientContext clientContext;
@@ -136,7 +142,8 @@ final class QueueReader {
           Math.max(
               Math.max(MIN_PULL_BATCH_SIZE, listenerPool.batchSize()),
               Math.min(share, listenerPool.demand()));
-      // After a failure, which may be a damaged batch, the broker must unpack and verify the data.
+      // After a failure, request single messages, so that the broker unpacks and verifies the data.
+      // The cause may have been a damaged record batch.
       boolean recordBatches = lastFailure == null;
       then(
           queueOwnership
@@ -214,9 +221,9 @@ final class QueueReader {
       queueOwnership.renewIfDue(nowNanos);
       if (!queueOwnership.isSafe()) {
         close();
-      } else if (!queueOffsetTracker
-          // after closing, the broker would mistake a periodic commit for the final commit
-          .isClosed()) {
+      } else if (!queueOffsetTracker.isClosed()) {
+        // A closed reader skips the periodic commit, which the broker would mistake for the
+        // reader's final commit.
         queueOwnership.commitIfDue(queueOffsetTracker.committableOffset(), nowNanos);
       }
     }

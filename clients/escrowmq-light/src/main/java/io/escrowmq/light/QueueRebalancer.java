@@ -28,7 +28,10 @@ final class QueueRebalancer {
 
   private static final Logger log = LoggerFactory.getLogger(QueueRebalancer.class);
 
-  /** A periodic rebalance covers lost change notifications. */
+  /**
+   * The interval of the periodic rebalance, which makes up for lost notifications of membership
+   * changes.
+   */
   private static final long REBALANCE_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(20);
 
   private static final long RETRY_BACKOFF_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -199,7 +202,10 @@ final class QueueRebalancer {
     return stage != Stage.LEFT;
   }
 
-  /** An unavailable broker does not prevent the assignment of the other brokers' queues. */
+  /**
+   * Registers with the brokers, fetches the group's members and computes the assignment. An
+   * unavailable broker does not prevent the assignment of the other brokers' queues.
+   */
   private CompletableFuture<?> rebalance(Map<String, List<QueueName>> all) {
     List<CompletableFuture<ServerChannel>> registrations =
         brokersOf(all).stream().map(this::register).toList();

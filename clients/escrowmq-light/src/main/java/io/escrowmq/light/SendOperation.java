@@ -18,7 +18,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class SendOperation implements RetryingRequest.Operation {
 
-  /** A smaller body gains too little from compression to be sent as a record batch of its own. */
+  /**
+   * The minimum body size at which a lone message is sent as a record batch in order to be
+   * compressed. A smaller body gains too little from compression.
+   */
   private static final int MIN_COMPRESSED_BODY_BYTES = 512;
 
   private final ClientContext clientContext;
@@ -42,7 +45,8 @@ final class SendOperation implements RetryingRequest.Operation {
   /**
    * Creates the operation without starting it.
    *
-   * @param onBatchSupport is told before each attempt whether the server accepts record batches
+   * @param onBatchSupport called before each attempt, with true if the server accepts record
+   *     batches
    */
   SendOperation(
       ClientContext clientContext,

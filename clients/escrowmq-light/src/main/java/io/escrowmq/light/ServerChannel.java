@@ -25,7 +25,10 @@ final class ServerChannel implements ClientTcpConnection.ConnectionListener {
 
   private static final Logger log = LoggerFactory.getLogger(ServerChannel.class);
 
-  /** Slightly shorter than the sweep interval. */
+  /**
+   * The minimum time between connection attempts. It is slightly shorter than the interval of the
+   * periodic sweep, so that every sweep may reconnect.
+   */
   private static final long RECONNECT_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(90);
 
   /**
@@ -48,7 +51,10 @@ final class ServerChannel implements ClientTcpConnection.ConnectionListener {
   /** The latest connection. Written only while holding the lock on {@code this}. */
   private volatile @Nullable ClientTcpConnection connection;
 
-  /** Counts the connections that never became usable, so that the next tries another address. */
+  /**
+   * The number of connections that never became usable. The number selects among the IP addresses
+   * of the host name, so that the next connection tries another address.
+   */
   private int addressNumber;
 
   private volatile @Nullable ClientTcpConnection established;
@@ -204,9 +210,10 @@ final class ServerChannel implements ClientTcpConnection.ConnectionListener {
   }
 
   /**
-   * An error response says nothing about record batches, so the last answer stays valid. Otherwise
-   * a batch in doubt would be repeated as single messages while the server may still store the
-   * batch.
+   * Returns whether the server accepts record batches, according to its handshake response. An
+   * error response does not carry this information, so the previous value is kept. Otherwise a
+   * batch with an unknown outcome would be resent as single messages while the server may still
+   * store the batch.
    */
   private boolean acceptsRecordBatches(InboundFrame response) {
     if (response.code() == ProtocolCodes.SUCCESS) {

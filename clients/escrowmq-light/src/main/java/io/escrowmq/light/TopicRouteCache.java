@@ -18,10 +18,16 @@ import java.util.concurrent.TimeUnit;
 /** Looks up topic routes on the name servers and caches them. Thread-safe and non-blocking. */
 final class TopicRouteCache implements ServerChannel.ChannelOwner {
 
-  /** An older route is still used while it is refreshed in the background. */
+  /**
+   * The age at which a cached route is refreshed in the background. The old route is used until the
+   * refresh completes.
+   */
   private static final long REFRESH_AGE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-  /** Short, because another name server can be tried. */
+  /**
+   * The timeout of one request to a name server. It is short, because another name server can be
+   * tried.
+   */
   private static final long REQUEST_TIMEOUT_MS = 1_000;
 
   private static final int MAX_TOPICS = 10_000;
@@ -97,7 +103,8 @@ final class TopicRouteCache implements ServerChannel.ChannelOwner {
     if (found != null && !found.route().writableBrokers().isEmpty()) {
       return of(topic);
     }
-    // The lookup is shared with other callers, whose deadlines differ from this one.
+    // Apply the deadline to a separate future, because the lookup is shared with callers that have
+    // other deadlines.
     CompletableFuture<PublishedRoute> own = new CompletableFuture<>();
     long leftMs = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - transport.clock().nanos());
     Future<?> limit =

@@ -97,14 +97,14 @@ public final class Transaction {
               targetQueue.queue(),
               nowMs,
               message.id(transactions.clientContext().idGenerator()));
-      // A single message is fastest on this thread; several messages are batched by a writer
-      // thread.
+      // This thread writes a single message itself, which is fastest. Several messages are batched
+      // by a writer thread.
       responses.add(
           transactions.send(
               targetQueue.broker(), request, description, deadline, messages.size() == 1));
     }
-    // Wait for all responses first: if one message is rejected, a rollback still has to find the
-    // others.
+    // Wait for all responses before throwing: if one message is rejected, the rollback needs the
+    // transaction id from another response.
     ClientFutures.await(ClientFutures.allCompleted(responses), () -> description);
     responses.stream()
         .filter(it -> !it.isCompletedExceptionally())
@@ -224,7 +224,8 @@ public final class Transaction {
       return transactions.send(
           holder, decision(id, outcome), describe(outcome), deadline, mayBlock);
     }
-    // No message was acknowledged, but one may still reach the broker.
+    // No message was acknowledged, so the transaction id is unknown. Open the transaction to get
+    // the id and then decide it, because a message may still reach the broker.
     OutboundRequest opening =
         new OutboundRequest(ProtocolCodes.OPEN_TRANSACTION)
             .with("producerGroup", transactions.group())

@@ -9,8 +9,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Identifies a step that is answered later. The token does not reveal the server's own token, so
- * its holder cannot reply to the server past the fence.
+ * Identifies a step that is answered later. This token does not reveal the server's reply token, so
+ * its holder cannot reply to the server directly and bypass the step's row in {@code escrow_step}.
  *
  * @param id the key of the step's row
  * @param proof a digest of the server's token

@@ -5,8 +5,8 @@ public enum CancelResult {
   /** The saga will end undone, or has ended undone. */
   ACCEPTED,
   /**
-   * The pivot has been sent. The saga will end complete if the pivot has taken effect, and undone
-   * otherwise.
+   * The command of the {@link Saga#pivot pivot} step has been sent. The saga will complete if that
+   * step has taken effect, and will be undone otherwise.
    */
   UNDECIDED,
   /** The saga is past its pivot, or all its steps are done. It will end, or has ended, complete. */

@@ -53,12 +53,16 @@ record CommandProcessor(
         MDC.MDCCloseable step = MDC.putCloseable("sagaStep", call.step())) {
       reply = intercepted(call, attempt);
     }
-    // An interrupt flag would fail the send, and the attempt would not be counted.
+    // Clear the interrupt flag. Otherwise sending the reply would fail, and the server would not
+    // count the attempt.
     boolean unused = Thread.interrupted();
     replies.accept(reply);
   }
 
-  /** Once the handler has run, its outcome is the reply, whatever an interceptor does next. */
+  /**
+   * Runs the interceptors and the handler, and returns the reply. Once the handler has run, an
+   * exception from an interceptor no longer changes the reply.
+   */
   private StepReply intercepted(StepInterceptor.Command call, StepAttempt attempt) {
     AtomicReference<StepReply> reply = new AtomicReference<>();
     try {

@@ -39,8 +39,8 @@ record PayloadCodec(SagaJson json) {
   }
 
   /**
-   * Reads a value, and verifies that the value says what the text says, however lenient the
-   * application's library is.
+   * Deserializes a value and verifies that no data was lost, which a lenient JSON library would not
+   * report.
    */
   @Nullable Object read(String description, String text, Type type) {
     Object value;
@@ -62,7 +62,7 @@ record PayloadCodec(SagaJson json) {
     return description + " is not a valid " + type.getTypeName() + ": ";
   }
 
-  /** Returns the value as JSON, or null if its type can only be read. */
+  /** Returns the value as JSON, or null if the application's library cannot serialize the value. */
   private @Nullable String rewritten(@Nullable Object value) {
     if (value == null) {
       return NULL;

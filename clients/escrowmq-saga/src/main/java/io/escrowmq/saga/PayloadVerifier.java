@@ -29,10 +29,16 @@ import org.jspecify.annotations.Nullable;
 final class PayloadVerifier {
   private static final int MAX_DEPTH = 64;
 
-  /** Bounds the quadratic search for the counterparts of a set's items. */
+  /**
+   * The maximum number of items that are verified in an unordered collection. Matching the received
+   * items with the deserialized items takes quadratic time.
+   */
   private static final int MAX_UNORDERED_ITEMS = 100;
 
-  /** Floating-point types are approximate by declaration, but must not lose a cent. */
+  /**
+   * The tolerated rounding error of a {@code float} or {@code double}. These types are approximate,
+   * but an amount of money must not change by a cent.
+   */
   private static final BigDecimal MAX_FLOATING_POINT_ERROR = new BigDecimal("0.000001");
 
   private static final Pattern NUMBER =
@@ -40,7 +46,7 @@ final class PayloadVerifier {
   private static final Pattern BLANK =
       Pattern.compile("null|false|-?0(\\.0+)?|\"\"|\\[\\s*]|\\{\\s*}");
 
-  /** Stands for the Java value of a member that no field matches by name. */
+  /** The placeholder for the Java value of a JSON member whose name matches no field. */
   private static final Object UNKNOWN = new Object();
 
   private final String path;
@@ -111,7 +117,8 @@ final class PayloadVerifier {
 
   private boolean isNoLoss(BigDecimal error, BigDecimal read) {
     if (isUnknown()) {
-      // If no rounding explains the difference, the member comes from a getter that computes it.
+      // A difference that is too large for a rounding error is not a loss: the written member is
+      // assumed to come from a getter that computes its value.
       return error.compareTo(read.ulp().min(BigDecimal.ONE)) >= 0;
     }
     boolean approximate = value instanceof Double || value instanceof Float;
@@ -193,7 +200,8 @@ final class PayloadVerifier {
         return loss;
       }
     }
-    // An alias is read under one name and written under another.
+    // Ignore an unknown member if it is blank, or if the library wrote its value under another
+    // name, which indicates an alias.
     unknown.values().removeIf(text -> added.values().remove(text) || isBlank(text));
     return unknown.isEmpty()
         ? Optional.empty()
@@ -237,12 +245,18 @@ final class PayloadVerifier {
     return field.getType().isPrimitive() && sent.equals(PayloadCodec.NULL);
   }
 
-  /** Whether the library may not know this spelling of the field's name. */
+  /**
+   * Whether the library may have ignored a JSON member: its name is spelled differently from the
+   * field's, and the library writes no member with that name.
+   */
   private static boolean isIgnored(String name, Field field, @Nullable String written) {
     return written == null && !name.equals(field.getName());
   }
 
-  /** A constructor may trim a text or change its case. */
+  /**
+   * Whether a boolean or string differs from the value that was sent. Case and surrounding
+   * whitespace are ignored, because a constructor may normalize them.
+   */
   private static boolean isOtherValue(String sent, @Nullable Object member) {
     if (member instanceof Boolean flag) {
       return sent.equals(Boolean.toString(!flag));
@@ -272,10 +286,11 @@ final class PayloadVerifier {
   }
 
   /**
-   * Reports an unknown field beside a missing one.
+   * Reports a probable rename if an object with unknown members also has fields that received no
+   * value.
    *
-   * @param explained the number of fields that may have received a blank value under a name that an
-   *     annotation gives them
+   * @param explained the number of fields that may only appear to be missing, because they received
+   *     a blank value under a name that an annotation gives them
    */
   private Optional<String> renamed(Set<String> unknown, List<String> missing, int explained) {
     return missing.size() <= explained

@@ -24,7 +24,10 @@ record PendingAnswers(Sender server) {
     void send(String broker, String reply);
   }
 
-  /** Returns the JSON that the row of a waiting step has in place of an answer. */
+  /**
+   * Returns the data needed to reply to the server later, as JSON. The row of a waiting step stores
+   * this JSON in place of an answer.
+   */
   static String replyAddress(JsonMembers command, String broker) {
     return "{\"token\":%s,\"place\":%s,\"broker\":%s}"
         .formatted(command.json("token"), command.json("place"), JsonElement.quote(broker));

@@ -37,8 +37,9 @@ public final class Saga<T> {
   public static final String TOPIC = "EMQ_SAGA";
 
   /**
-   * The properties of a start message that ask for the steps' answers in the end, and for a {@link
-   * SagaEnd#repeated repeated} end.
+   * The properties of a start message. They ask the server to include the steps' answers in the
+   * {@link SagaEnd}, and to send a {@link SagaEnd#repeated repeated} end if the saga has already
+   * ended.
    */
   public static final Map<String, String> START_PROPERTIES = Map.of("EMQ_SAGA_END", "detailed");
 
@@ -137,8 +138,8 @@ public final class Saga<T> {
 
   /**
    * Sets the time limit of the most recently added step, including waiting and retries: 1 s to 30
-   * days, one hour by default. When the limit expires, the saga turns back or, for the pivot,
-   * requests a final answer.
+   * days, one hour by default. When the limit expires, the saga's steps are undone; for the pivot,
+   * the server instead asks the step's service for a final answer.
    */
   public Saga<T> within(Duration limit) {
     if (steps.isEmpty()
@@ -220,7 +221,10 @@ public final class Saga<T> {
     return name + "-compose";
   }
 
-  /** Whether the saga has two-parameter functions, which the application must serve. */
+  /**
+   * Whether the saga builds any command from the answers of earlier steps. If so, the application
+   * must call {@link EscrowSagas#serve(Saga)}.
+   */
   public boolean composes() {
     return !composers.isEmpty();
   }

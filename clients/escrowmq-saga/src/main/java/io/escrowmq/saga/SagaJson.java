@@ -11,8 +11,8 @@ public interface SagaJson {
   String write(Object value) throws Exception;
 
   /**
-   * Parses JSON that {@link #write} produced in this or another service. The text is never {@code
-   * null}, the JSON literal.
+   * Parses JSON that {@link #write} produced in this or another service. The text is never the JSON
+   * literal {@code null}.
    */
   Object read(String json, Type type) throws Exception;
 }

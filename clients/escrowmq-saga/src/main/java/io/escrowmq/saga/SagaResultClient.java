@@ -97,7 +97,10 @@ final class SagaResultClient {
     return CancelResult.valueOf(result.field("result"));
   }
 
-  /** Returns the last report: that of the end, unless the deadline passes first. */
+  /**
+   * Polls the saga's state until the saga ends or the deadline passes, and returns the latest
+   * report.
+   */
   private Optional<Report> await(long deadlineNanos) {
     Optional<Report> last = Optional.empty();
     boolean again = true;
@@ -123,10 +126,11 @@ final class SagaResultClient {
   }
 
   /**
-   * Asks all brokers. Fails if no broker has the saga and a broker does not respond.
+   * Looks the saga up on all brokers. Fails if no broker has the saga and a broker does not
+   * respond.
    *
-   * @param waitMs applies only to a single broker. Several brokers would each hold the request
-   *     although only one of them can have the saga
+   * @param waitMs the long-poll time, which is used only if there is exactly one broker. Several
+   *     brokers would each hold the request although only one of them can have the saga
    */
   private CompletableFuture<Optional<Report>> find(long waitMs) {
     return wire.knownBrokers(Saga.TOPIC)
@@ -180,7 +184,8 @@ final class SagaResultClient {
   }
 
   /**
-   * Returns empty if the response is late or the server is unavailable, so that the wait goes on.
+   * Waits for a response until the deadline. Returns empty instead of throwing if the response is
+   * late or the server is unavailable, so that the caller can poll again.
    */
   private static Optional<Report> responseBefore(
       CompletableFuture<Optional<Report>> request, long deadlineNanos) {

@@ -58,7 +58,10 @@ public final class Step<C, A> {
     NONE,
     /** The command, but not the answer. */
     COMMAND,
-    /** Both. The step then fails before its commit if its answer could not be read back. */
+    /**
+     * The command and the answer. The step then fails before its commit if its answer cannot be
+     * deserialized again.
+     */
     COMMAND_AND_ANSWER
   }
 

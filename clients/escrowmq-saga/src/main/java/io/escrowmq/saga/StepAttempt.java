@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One delivery of a command, which calls the application's function within the timeout of an
- * attempt. One thread processes the command; only the timer's thread uses the instance besides.
+ * attempt. Used by the thread that processes the command and by the timer's thread.
  */
 final class StepAttempt {
   private final JsonMembers command;
@@ -54,7 +54,10 @@ final class StepAttempt {
     return broker;
   }
 
-  /** Whether a failure may come from the application: its function was called, and was in time. */
+  /**
+   * Whether the application's function was called and did not time out, so that a failure may have
+   * come from that function.
+   */
   synchronized boolean reachedApplication() {
     return called && timeout == null;
   }
@@ -98,7 +101,8 @@ final class StepAttempt {
   private synchronized void finish(Runnable cancel) throws TimeoutException {
     cancel.run();
     caller = null;
-    // An interrupt flag would fail the commit and the reply, and the attempt would not be counted.
+    // Clear the interrupt flag. Otherwise the commit and the reply would fail, and the server would
+    // not count the attempt.
     boolean unused = Thread.interrupted();
     if (timeout != null) {
       throw timeout;
@@ -122,7 +126,10 @@ final class StepAttempt {
     onTimeout.accept(expired);
   }
 
-  /** Releases the lock on the step's row, for which the next attempt would otherwise wait. */
+  /**
+   * Aborts the connection to release the lock on the step's row, for which the next attempt would
+   * otherwise wait.
+   */
   private static void abort(Connection connection, TimeoutException expired) {
     try {
       connection.abort(Runnable::run);

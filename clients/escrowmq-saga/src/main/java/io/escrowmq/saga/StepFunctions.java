@@ -59,7 +59,11 @@ record StepFunctions<C, A>(Step<C, A> step, PayloadCodec payloadCodec) {
     return write(answer, !typed);
   }
 
-  /** An answer that the undo or the confirmation could not read must not be committed. */
+  /**
+   * Serializes an answer. If the undo or the confirmation uses the answer, or {@code
+   * alwaysReadBack} is set, the answer is also deserialized, so that an unreadable answer fails
+   * before the commit.
+   */
   private String write(@Nullable Object answer, boolean alwaysReadBack) {
     String json = payloadCodec.write("the answer of " + step.name(), answer);
     if (alwaysReadBack
@@ -109,7 +113,11 @@ record StepFunctions<C, A>(Step<C, A> step, PayloadCodec payloadCodec) {
         || row.state() == Fence.State.DECLINED;
   }
 
-  /** An undo that gives money back must not be applied to a reservation, nor the reverse. */
+  /**
+   * Throws if this version of the step has a confirmation and the version that executed the step
+   * had none, or the reverse, unless the undo handles both cases. For example, an undo that refunds
+   * a payment must not be applied to a reservation.
+   */
   private void requireSameKind(boolean reserved) {
     if (reserved != step.wantsConfirmation() && !step.undoesAcrossVersions()) {
       throw new IllegalStateException(
@@ -120,7 +128,10 @@ record StepFunctions<C, A>(Step<C, A> step, PayloadCodec payloadCodec) {
     }
   }
 
-  /** Whether the row's step must be confirmed. A row of an earlier release does not record that. */
+  /**
+   * Whether the row's step must be confirmed. If the row does not record this, as in rows written
+   * by an earlier release, the step's current definition decides.
+   */
   boolean wantsConfirmation(Fence.Row row) {
     return switch (row.confirmation()) {
       case WANTED -> true;

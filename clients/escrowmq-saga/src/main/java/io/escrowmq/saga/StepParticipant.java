@@ -51,7 +51,8 @@ record StepParticipant(StepFunctions<?, ?> functions, Optional<LocalTransactions
     JsonMembers command = attempt.command();
     boolean mayRefuse = !command.text("place").equals("after-pivot");
     if (mayRefuse && StepReply.attemptOf(command) > maxAttempts(command)) {
-      // The last attempt timed out, or could not store its refusal.
+      // Refuse the step without running it. The last permitted attempt timed out or could not store
+      // its refusal.
       return replyFor(close(attempt, StepReply.reason(exhausted()), false));
     }
     try {
@@ -70,7 +71,8 @@ record StepParticipant(StepFunctions<?, ?> functions, Optional<LocalTransactions
     boolean last =
         attempt.command().text("action").equals("do")
             && StepReply.attemptOf(attempt.command()) >= maxAttempts(attempt.command());
-    // The application's exception types must not match a failure of the fence or of reading.
+    // Apply the policy's refuseOn types only if the application's function ran. An earlier failure
+    // to lock the row or to parse the command must not match those types.
     return (attempt.reachedApplication() ? policy : StepRetryPolicy.DEFAULT)
         .refusalIn(failure)
         .or(() ->
@@ -81,8 +83,9 @@ record StepParticipant(StepFunctions<?, ?> functions, Optional<LocalTransactions
   }
 
   /**
-   * An outside pivot that no undo can cancel may have succeeded in any attempt, so only its own
-   * result decides the saga.
+   * Returns the number of failed attempts after which the step is refused. There is no limit for a
+   * pivot whose effect is outside the database and cannot be undone, because any failed attempt may
+   * have had that effect.
    */
   private int maxAttempts(JsonMembers command) {
     boolean irrevocable =
@@ -124,7 +127,10 @@ record StepParticipant(StepFunctions<?, ?> functions, Optional<LocalTransactions
         });
   }
 
-  /** Runs and commits a step that has no row yet, if the faster fence is available. */
+  /**
+   * Runs and commits a step that has no row yet, if {@link PostgresFence} is available. Returns
+   * empty if the step was not run.
+   */
   private Optional<Fence.Row> runIfNew(StepAttempt attempt, Connection connection, String id)
       throws Exception {
     PostgresFence fence = postgresFence(connection).orElse(null);
@@ -145,7 +151,10 @@ record StepParticipant(StepFunctions<?, ?> functions, Optional<LocalTransactions
     return FENCE.lock(connection, id);
   }
 
-  /** Waits for an attempt that is running without a row. Call before the row is locked. */
+  /**
+   * Waits for a running attempt that has claimed the step through {@link PostgresFence} and has not
+   * written its row yet. Call before the row is locked.
+   */
   void awaitFirstAttempt(Connection connection, String id) throws SQLException {
     Optional<PostgresFence> fence = postgresFence(connection);
     if (fence.isPresent()) {
@@ -153,7 +162,10 @@ record StepParticipant(StepFunctions<?, ?> functions, Optional<LocalTransactions
     }
   }
 
-  /** An outside step always has a row before it runs. */
+  /**
+   * Returns the {@link PostgresFence} if this step can use it. An {@link Step#outside} step cannot,
+   * because its row is always written before the step runs.
+   */
   private Optional<PostgresFence> postgresFence(Connection connection) throws SQLException {
     return !step().isOutside() && database.orElseThrow() instanceof PlainTransactions plain
         ? plain.postgresFence(connection)
@@ -164,7 +176,8 @@ record StepParticipant(StepFunctions<?, ?> functions, Optional<LocalTransactions
     if (row.state() != Fence.State.NEW) {
       return row;
     }
-    // An unreadable command must leave no row, because the undo could not read it either.
+    // Parse the command before the row is stored. An unreadable command must leave no row, because
+    // the undo could not read the command either.
     functions.commandOf(attempt.command());
     return BEGUN;
   }
@@ -182,7 +195,8 @@ record StepParticipant(StepFunctions<?, ?> functions, Optional<LocalTransactions
     Fence.Row result = functions.run(attempt, null);
     Fence.Row row = update(attempt, old -> isOpen(old) ? result : old);
     if (row.state() == Fence.State.CLOSED || row.state() == Fence.State.ABORTED) {
-      // No lock was held, so the undo may have reached the provider before this call did.
+      // The step was closed while it ran without a lock. Undo it now, because an earlier undo may
+      // have reached the external provider before this call did.
       functions.followUp(attempt, true, BEGUN, null);
     }
     return row;

@@ -6,9 +6,11 @@ import java.time.Duration;
 /**
  * The reply to a command.
  *
- * @param members the members of the reply's JSON that every server accepts, without the token
- * @param extension the members that need a server that numbers its attempts, each after a comma
- * @param feature the feature that such a server must provide; empty if the extension is optional
+ * @param members the JSON members that every server accepts, without the token
+ * @param extension further JSON members, each preceded by a comma. They are sent only if the
+ *     command has an attempt number, which older servers omit
+ * @param feature the name of the feature that requires the extension, for the failure that an older
+ *     server gets instead; empty if the extension is optional
  */
 record StepReply(String members, String extension, String feature) {
   static final StepReply DONE = done(PayloadCodec.NULL, false);
@@ -76,7 +78,10 @@ record StepReply(String members, String extension, String feature) {
     return members.startsWith("\"failed\"");
   }
 
-  /** Returns what interceptors are told. Throws {@link IllegalStateException} for a failure. */
+  /**
+   * Returns the result that interceptors receive. Throws {@link IllegalStateException} if this
+   * reply is a failure.
+   */
   StepInterceptor.Result result() {
     if (isFailure()) {
       throw new IllegalStateException(JsonMembers.of("{" + members + "}").text("failed"));

@@ -23,7 +23,9 @@ public final class StepRetryPolicy {
 
   private static final Duration MAX_DURATION = Duration.ofDays(1);
 
-  /** A limit is needed because causes may form a cycle. */
+  /**
+   * The maximum number of an exception's causes that are examined, because causes may form a cycle.
+   */
   private static final int MAX_CAUSES = 100;
 
   private final int maxAttempts;
@@ -44,7 +46,9 @@ public final class StepRetryPolicy {
 
   /**
    * Sets the number of failed attempts after which the step is refused. The limit does not apply
-   * after the pivot, nor to undos and confirmations, because these cannot be refused.
+   * after the pivot, nor to undos and confirmations, because these cannot be refused. It also does
+   * not apply to an {@link Step#outside} pivot without an undo, because a failed attempt may have
+   * had its effect.
    *
    * @param count 1 or more
    */
@@ -110,7 +114,10 @@ public final class StepRetryPolicy {
     return maxAttempts != Integer.MAX_VALUE || !backOffs.isEmpty();
   }
 
-  /** Returns the reason of the refusal that the exception stands for. */
+  /**
+   * Returns the reason for refusing the step if the exception or one of its causes counts as a
+   * refusal; otherwise empty.
+   */
   Optional<String> refusalIn(Throwable failure) {
     return causesOf(failure).stream()
         .filter(cause ->

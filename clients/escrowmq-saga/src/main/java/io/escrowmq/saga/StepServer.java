@@ -40,7 +40,10 @@ final class StepServer {
   private final Map<String, StepParticipant> participants = new ConcurrentHashMap<>();
   private final List<StepInterceptor> interceptors = new CopyOnWriteArrayList<>();
 
-  /** Has a thread only while an attempt with a timeout is running, so it needs no closing. */
+  /**
+   * Schedules the timeouts of attempts. The executor needs no shutdown, because its thread ends
+   * when idle.
+   */
   private final ScheduledThreadPoolExecutor timeouts =
       new ScheduledThreadPoolExecutor(1, StepServer::daemon);
 
@@ -112,7 +115,10 @@ final class StepServer {
         });
   }
 
-  /** Each task gets a thread of its own, because it may wait for a database or a broker. */
+  /**
+   * Runs a task after a delay, and returns the action that cancels the task. Each task gets its own
+   * thread, because it may wait for a database or a broker.
+   */
   private Runnable schedule(Duration delay, Runnable task) {
     Future<?> scheduled =
         timeouts.schedule(() -> daemon(task).start(), delay.toNanos(), TimeUnit.NANOSECONDS);

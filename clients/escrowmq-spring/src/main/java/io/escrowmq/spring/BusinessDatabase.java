@@ -47,7 +47,7 @@ public final class BusinessDatabase {
    * @throws IllegalStateException if the current transaction does not belong to this database
    */
   <T> T inTransaction(OnConnection<T> action) throws SQLException {
-    // Read the binding before requesting a connection, because the request binds a resource too.
+    // Read the thread-bound resource before calling getConnection, which may itself bind one.
     @Nullable Object bound = TransactionSynchronizationManager.getResource(target(source));
     boolean own =
         CurrentTransaction.find().map(it -> it.commits(bound)).orElseGet(() -> bound != null);

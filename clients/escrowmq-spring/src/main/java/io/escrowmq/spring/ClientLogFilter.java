@@ -76,8 +76,8 @@ public final class ClientLogFilter extends TurboFilter {
   }
 
   /**
-   * A missing topic is normal before the first message, and a send to such a topic throws an
-   * exception anyway.
+   * Returns whether a log event reports a missing topic. That is normal before the topic's first
+   * message, and a failed send throws its own exception anyway.
    */
   private static boolean isTopicMissing(String text, @Nullable Throwable failure) {
     return ABSENT_TOPIC.contains(text)

@@ -81,8 +81,8 @@ final class CurrentTransaction implements TransactionSynchronization {
   }
 
   /**
-   * Runs before the other callbacks, whose messages are then known to be too late for the
-   * transaction.
+   * Orders this callback first, so that the transaction is marked as completed before another
+   * after-commit callback can send a message.
    */
   @Override
   public int getOrder() {

@@ -5,16 +5,17 @@ import io.escrowmq.saga.Step;
 import java.util.Map;
 
 /**
- * A saga step that annotated methods declare.
+ * A saga step that is declared by annotated methods.
  *
- * @param transactions the transactions of the methods that run together with the step's row
+ * @param transactions the transaction of each method that commits together with the step's row in
+ *     {@code escrow_step}
  */
 record DeclaredStep(
     Step<Object, Object> step,
     SagaStep annotation,
     Map<LocalTransactions.Purpose, MethodTransaction> transactions) {
 
-  /** Whether the step's methods hold a connection while they wait for a provider. */
+  /** Whether the step's methods hold a database connection while they call an external service. */
   boolean callsOutsideInTransaction() {
     return annotation.outside() && annotation.transactional();
   }
@@ -23,7 +24,8 @@ record DeclaredStep(
   LocalTransactions transactionsIn(OnceInDatabase database, StepConnectionLimit limit) {
     MethodTransaction usual = database.defaultTransaction();
     return new LocalTransactions() {
-      // Stores a later answer. The caller may already have a connection, so no limit applies.
+      // This overload stores the answer of a step that is answered later. The caller may already
+      // hold a connection, so the connection limit does not apply.
       @Override
       public <T> T run(Work<T> work) throws Exception {
         return usual.run(work::on);

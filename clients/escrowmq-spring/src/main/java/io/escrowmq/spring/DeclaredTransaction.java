@@ -99,8 +99,8 @@ record DeclaredTransaction(
   }
 
   /**
-   * Returns the name of the transaction that Spring begins for a method without a row; empty if
-   * Spring begins none.
+   * Returns the name of the transaction that Spring begins for a method without an inbox or step
+   * row; empty if Spring begins none.
    */
   Optional<String> nameWithoutRow() {
     if (attribute.getPropagationBehavior() == PROPAGATION_MANDATORY) {
@@ -194,7 +194,10 @@ record DeclaredTransaction(
     return true;
   }
 
-  /** JTA and some JPA dialects reveal only at the begin that they lack isolation levels. */
+  /**
+   * Checks the isolation level by beginning a transaction and rolling it back. JTA and some JPA
+   * dialects reject an unsupported level only when a transaction begins.
+   */
   private void requireIsolationSupport(
       PlatformTransactionManager manager, TransactionAttribute definition) {
     if (definition.getIsolationLevel() == ISOLATION_DEFAULT

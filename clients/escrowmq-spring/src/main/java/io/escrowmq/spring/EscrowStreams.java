@@ -89,8 +89,8 @@ public final class EscrowStreams implements SmartLifecycle {
   }
 
   private static Stream<String> problems(String application, Streams streams) {
-    // A late event or a stalled watermark is no fault of this instance, and a restart would not
-    // help.
+    // Warnings about late events or a stalled watermark are left out, because this instance does
+    // not cause them and a restart would not help.
     Optional<String> error = streams.lastError();
     return Stream.concat(
         error.filter(it -> !error.equals(streams.warning())).stream(),

@@ -28,7 +28,10 @@ final class FailureNotices {
   /** A notice property: that client's correlation id. */
   private static final String CONFIRM_ID = "ESCROW_CONFIRM_ID";
 
-  /** The timeout for the confirmation, which is longer than the requester tries to send it. */
+  /**
+   * How long the listener's side waits for the confirmation. The requester stops trying to send the
+   * confirmation before this timeout expires.
+   */
   private static final Duration CONFIRM_TIMEOUT = Duration.ofSeconds(10);
 
   private static final long MAX_CLOCK_SKEW_MS = 60_000;

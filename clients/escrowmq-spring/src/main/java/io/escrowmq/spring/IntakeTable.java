@@ -53,7 +53,10 @@ record IntakeTable(
 
   private static final int MAX_BODY_BYTES = 4 << 20;
 
-  /** These two limits are low enough that all of the function's limits hold for any characters. */
+  /**
+   * A directly inserted message must stay within this limit and the next one. Both are so low that
+   * the message meets all limits of {@code escrowmq_send}, whatever characters it contains.
+   */
   private static final int MAX_HEADERS = 10;
 
   private static final int MAX_TEXT_CHARS = 340;

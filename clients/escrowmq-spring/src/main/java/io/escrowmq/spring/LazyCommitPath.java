@@ -52,8 +52,8 @@ final class LazyCommitPath implements CommitPath {
   }
 
   /**
-   * The application starts even if its database is unavailable, or lacks tables that only some
-   * features need.
+   * Logs a failure instead of throwing, so that the application starts even if its database is
+   * unavailable or lacks tables that only some features need.
    */
   @Override
   public void resume() {

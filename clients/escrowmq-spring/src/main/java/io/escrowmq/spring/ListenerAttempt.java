@@ -7,8 +7,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.MDC;
 
 /**
- * The facts about one call of a listener that the handling of its failure needs. Confined to the
- * listener's thread, except that a JTA manager may report the commit from another one.
+ * Records, for the failure handler, whether a listener call has committed and which MDC the call
+ * failed with. Confined to the listener's thread, except that a JTA manager may report the commit
+ * from another thread.
  */
 final class ListenerAttempt {
 

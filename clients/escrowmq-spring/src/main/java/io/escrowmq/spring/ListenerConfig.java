@@ -33,9 +33,9 @@ record ListenerConfig(
   }
 
   /**
-   * Consumes by queue, so that instances with the official client can share the group during an
-   * upgrade, only failures count as attempts, and no message waits for a lease when an instance
-   * crashes.
+   * Returns the consumer settings, which use pull mode unless the listener is a broadcast listener.
+   * In pull mode, instances with the official client can share the group during an upgrade, only
+   * failures count as attempts, and no message waits for a lease to expire after a crash.
    */
   Listening listening() {
     ConsumerGroupSpec.ConsumeMode consumeMode =

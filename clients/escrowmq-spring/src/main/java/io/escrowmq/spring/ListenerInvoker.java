@@ -161,7 +161,8 @@ record ListenerInvoker(
       log.error("The error handler of {} failed; the default handling applies", method, e);
       return defaultStep;
     } finally {
-      // The handler may have set the flag, which would abort the notice to a requester.
+      // Clear the interrupt flag, which the error handler may have set. The flag would abort the
+      // failure notice to a requester.
       Thread.interrupted();
     }
   }

@@ -86,8 +86,8 @@ record MessageDraft(
   }
 
   /**
-   * Returns the subject and verb of a sentence about the messages, without listing them: a
-   * transaction may have thousands.
+   * Describes the messages as the beginning of a sentence, such as "a message to orders is". Only
+   * the first message is named, because a transaction may have thousands.
    */
   static String describeAll(List<MessageDraft> messages) {
     return messages.size() == 1

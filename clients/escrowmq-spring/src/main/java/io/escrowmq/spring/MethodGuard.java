@@ -111,7 +111,8 @@ record MethodGuard(ConfigurableBeanFactory beans, Object bean, Method method) {
   }
 
   /**
-   * A method with {@code @Transactional} needs no check, because its failed attempt marks the
+   * Rejects a retry annotation, because the changes of failed attempts would be committed too. A
+   * method with {@code @Transactional} does not need this check, because a failed attempt marks its
    * transaction as rollback-only.
    */
   private void rejectRetryInTransaction() {

@@ -55,8 +55,8 @@ record MethodTransaction(
   }
 
   /**
-   * Like {@link #run}, but suspends a transaction that an interceptor has begun. A step's reply
-   * follows from the return of this method, so the work must be committed by then.
+   * Like {@link #run}, but suspends a transaction that an interceptor has begun. A step's reply is
+   * sent after this method returns, so the work must be committed by then.
    */
   <T> T runAlone(Work<T> work) throws Exception {
     if (!TransactionSynchronizationManager.isActualTransactionActive()) {
@@ -67,7 +67,10 @@ record MethodTransaction(
     return new MethodTransaction(database, manager, own, nested).run(work);
   }
 
-  /** An interceptor may have begun the transaction, and a joined transaction keeps its level. */
+  /**
+   * Throws if the method has joined a transaction, for example an interceptor's, whose isolation
+   * level differs from the declared level. Joining cannot change the level.
+   */
   private void requireIsolation(TransactionStatus status) {
     int wanted = definition.getIsolationLevel();
     if (!status.isNewTransaction()
@@ -108,7 +111,10 @@ record MethodTransaction(
     }
   }
 
-  /** Detects the rollback of a {@code NESTED} method, which would leave its row in place. */
+  /**
+   * Detects that a {@code NESTED} method was rolled back to its savepoint. Such a rollback undoes
+   * the method's effects, but keeps the inbox or step row.
+   */
   private static final class MethodSavepoint implements TransactionSynchronization {
     private @Nullable Object first;
     private boolean rolledBack;

@@ -11,8 +11,8 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives saga commands what a listener's messages have: an observation that continues the trace of
- * the saga's start, and the application's interceptors. Thread-safe.
+ * Runs each saga command through the application's interceptors, within an observation that
+ * continues the trace in which the saga was started. Thread-safe.
  *
  * @param interceptors the first one is outermost
  */

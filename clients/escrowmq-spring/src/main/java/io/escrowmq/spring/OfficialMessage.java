@@ -9,8 +9,8 @@ import org.apache.rocketmq.common.message.MessageDecoder;
 import org.apache.rocketmq.common.message.MessageExt;
 
 /**
- * A message in the form that the official consumer would deliver. Requires the {@link
- * OfficialClientDetector}.
+ * A message in the form that the official consumer would deliver. Use this class only if {@link
+ * OfficialClientDetector#IS_PRESENT} is true.
  */
 final class OfficialMessage {
 

@@ -128,16 +128,18 @@ public final class OnceInDatabase {
       return Optional.empty();
     }
     Object result = method.call(messages.stream().filter(unprocessed::containsKey).toList());
-    // A rollback removes all rows, so one row stands for the batch.
+    // Verify that the database has not rolled the transaction back. A rollback removes all inbox
+    // rows of the batch, so checking one row is enough.
     unprocessed.values().iterator().next().verify(connection);
     return Optional.ofNullable(result);
   }
 
   /**
-   * Returns whether the inbox has the messages after a failed commit, whose response may merely be
-   * lost. Inserts and rolls back, because an insert waits for a commit in progress.
+   * Returns whether the messages are in the inbox after a commit has thrown; the commit may have
+   * succeeded and only its response been lost. The check inserts the rows and rolls back, because
+   * an insert, unlike a query, waits for a commit in progress.
    *
-   * @return false also if the database cannot tell
+   * @return false also if the check itself fails
    */
   private boolean areProcessed(String group, List<IncomingMessage> messages, Exception failure) {
     PlatformTransactionManager manager = defaultTransaction.manager();
@@ -166,8 +168,8 @@ public final class OnceInDatabase {
   }
 
   /**
-   * Inserts the inbox rows, and returns the messages that had none. Inserts in id order, because
-   * concurrent batches may contain some of the same messages.
+   * Inserts the inbox rows, and returns the messages that had no row yet. Inserts in id order, so
+   * that concurrent batches with some of the same messages do not deadlock.
    */
   private IdentityHashMap<IncomingMessage, InboxRow> recordInInbox(
       Connection connection, String group, List<IncomingMessage> messages) throws SQLException {
@@ -198,7 +200,10 @@ public final class OnceInDatabase {
       }
     }
 
-    /** An interceptor's transaction that is still open has not tried to commit. */
+    /**
+     * Returns whether a commit was attempted but is not known to have succeeded. If the transaction
+     * is still open, it belongs to an interceptor, and no commit was attempted.
+     */
     private boolean isInDoubt() {
       return begun
           && !attempt.isCommitted()

@@ -89,8 +89,8 @@ public final class OutgoingMessage {
   /**
    * Sets the earliest delivery time.
    *
-   * @throws IllegalArgumentException if only a wrong unit explains the time: a time in 1970 to
-   *     March 1973, other than the epoch itself, or after the year 9999
+   * @throws IllegalArgumentException if the time was evidently computed in the wrong unit: it lies
+   *     between 1970 and March 1973 (the epoch itself is allowed), or after the year 9999
    */
   public OutgoingMessage deliverAt(Instant time) {
     deliverAt = time == null ? null : DeliveryTimeCheck.checked(time);

@@ -112,7 +112,10 @@ public final class SagaServices implements SmartLifecycle {
     return sagas;
   }
 
-  /** Returns the instance that serves the steps, which still takes answers after the stop. */
+  /**
+   * Returns the instance that serves the steps. The instance accepts answers to steps even after
+   * this service has stopped.
+   */
   EscrowSagas serving() {
     EscrowSagas sagas = serving;
     if (sagas == null) {
@@ -123,7 +126,10 @@ public final class SagaServices implements SmartLifecycle {
     return sagas;
   }
 
-  /** Without the table, steps fail and the server retries them. */
+  /**
+   * Creates the table {@code escrow_step} if the policy allows that, and otherwise logs an error if
+   * the table is missing. Until the table exists, steps fail and the server retries them.
+   */
   private void prepare(BusinessDatabase database) {
     try {
       if (createsTables.allows(database)) {

@@ -53,8 +53,8 @@ public class Sagas implements BeanFactoryAware {
   }
 
   /**
-   * Starts a saga. If the key is in use, the start has no effect, except that the end of a saga
-   * that has ended is sent again as {@link SagaEnd#repeated}.
+   * Starts a saga. If a saga with this key exists, nothing is started; if that saga has already
+   * ended, its {@link SagaEnd} is sent again, marked as {@link SagaEnd#repeated}.
    *
    * @param key distinguishes this saga from others of the same name: 1 to 255 characters, for
    *     example the order number
@@ -69,8 +69,8 @@ public class Sagas implements BeanFactoryAware {
     unserved.warnIfUnserved(saga);
     OutgoingMessage start = template.get().to(Saga.TOPIC);
     Saga.START_PROPERTIES.forEach(start::header);
-    // The ordering key routes a duplicate start to the broker that knows the first one. A
-    // transaction is already bound to a broker.
+    // The ordering key routes a duplicate start to the broker that received the first start. No
+    // ordering key is set within a transaction, which is already bound to a broker.
     if (!TransactionSynchronizationManager.isActualTransactionActive()) {
       start = start.orderingKey(key);
     }

@@ -24,8 +24,8 @@ import org.springframework.util.MimeTypeUtils;
 record SentHeaders(@Nullable String tag, List<String> keys, Map<String, String> properties) {
 
   /**
-   * The content types that listeners assume and that are not sent, because a listener for strings
-   * would reject JSON that is labelled as such.
+   * The content types that are not sent as a header. Listeners assume these types anyway, and a
+   * listener with a String parameter would reject a message that is labelled as JSON.
    */
   private static final List<MimeType> PLAIN_TYPES =
       List.of(

@@ -186,8 +186,8 @@ public final class ServerCertificates {
     }
 
     /**
-     * An unknown issuer is reported in three ways; the last two occur if a trusted authority has
-     * the same name.
+     * Returns whether the exception means that the certificate's issuer is unknown. The two
+     * validator reasons occur if a trusted authority has the same name as the issuer.
      */
     private static boolean isUnknownSigner(@Nullable Throwable cause) {
       return cause instanceof CertPathBuilderException

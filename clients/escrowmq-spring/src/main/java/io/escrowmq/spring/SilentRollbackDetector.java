@@ -44,8 +44,9 @@ final class SilentRollbackDetector implements TransactionSynchronization {
   private SilentRollbackDetector() {}
 
   /**
-   * Called when a read-write transaction has begun. A lazy connection is left alone, because a
-   * statement would defeat its purpose.
+   * Called when a read-write transaction has begun. Sets a savepoint if the database restarts
+   * transactions silently. A lazy connection proxy is skipped, because a statement would make the
+   * proxy acquire a connection.
    */
   static void onBegin() {
     for (ConnectionHolder holder : connections(CurrentTransaction.find())) {
@@ -55,7 +56,8 @@ final class SilentRollbackDetector implements TransactionSynchronization {
           current().setSavepoint(holder);
         }
       } catch (SQLException e) {
-        // Spring would not end the transaction after an exception from here.
+        // The failure is only logged, because Spring would leave the transaction open if this
+        // callback threw.
         log.warn("A deadlock that the application catches in this transaction is not detected", e);
       }
     }
@@ -116,7 +118,10 @@ final class SilentRollbackDetector implements TransactionSynchronization {
     }
   }
 
-  /** With JTA, the connections are already released when the manager reports the commit. */
+  /**
+   * Returns whether the check can wait until the transaction manager announces the commit. With JTA
+   * the check must run earlier, because the connections are already released by then.
+   */
   private boolean isNotifiedByManager() {
     return transaction.filter(it -> !it.isGlobal()).isPresent();
   }

@@ -17,8 +17,8 @@ import org.springframework.util.ReflectionUtils;
 
 /**
  * Keeps saga steps from taking every connection of the application's pool. All steps together leave
- * one connection, so that requests are served and a step that needs a second connection finishes.
- * Steps that wait for providers leave one more for the other steps. Thread-safe.
+ * one connection free, so that requests are served and a step that needs a second connection
+ * finishes. Steps that call external services leave one more free for the other steps. Thread-safe.
  */
 final class StepConnectionLimit {
   private static final Logger log = LoggerFactory.getLogger(StepConnectionLimit.class);

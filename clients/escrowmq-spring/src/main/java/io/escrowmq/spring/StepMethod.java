@@ -31,9 +31,10 @@ record StepMethod(MethodGuard guard, Method method, Method callable, UnfencedCal
   }
 
   /**
-   * Returns this method for calls outside the transaction of the step's row.
+   * Returns a copy that calls the method without a surrounding transaction for the step's row in
+   * {@code escrow_step}.
    *
-   * @param hasRow whether the step has a row, and has chosen not to share its transaction
+   * @param hasRow true if the step has such a row, but sets {@code transactional = false}
    */
   StepMethod withoutRow(boolean hasRow) {
     UnfencedCall unfenced = guard.callWithoutRow();

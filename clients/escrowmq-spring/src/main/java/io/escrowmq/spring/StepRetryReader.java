@@ -55,7 +55,10 @@ record StepRetryReader(ConfigurableBeanFactory beans, Method method) {
         : StepRetryPolicy.DEFAULT.attempts(attempts);
   }
 
-  /** Spring would read a bare number as milliseconds, where its author may have meant seconds. */
+  /**
+   * Parses a duration, and rejects a number without a unit. Spring would read that number as
+   * milliseconds, although the author may have meant seconds.
+   */
   private static Duration duration(String text) {
     if (text.strip().matches("[0-9]*")) {
       throw new IllegalArgumentException("'" + text.strip() + "' has no unit");

@@ -48,8 +48,8 @@ final class TransactionMessages implements TransactionSynchronization {
     TransactionMessages begun = new TransactionMessages(key, plain, path);
     TransactionSynchronizationManager.registerSynchronization(begun);
     TransactionSynchronizationManager.bindResource(key, begun);
-    // Covers messages from callbacks that run after this one, including the case where such a
-    // message is the first of the transaction.
+    // Hold messages once more just before the commit. Later before-commit callbacks may still send
+    // messages, including the transaction's first message.
     begun.transaction.ifPresent(it -> it.beforeEnd(begun::hold));
     if (begun.transaction.filter(CurrentTransaction::isCompleted).isEmpty()) {
       if (path.writesInTransaction()) {
@@ -63,8 +63,8 @@ final class TransactionMessages implements TransactionSynchronization {
 
   void add(MessageDraft message) {
     messages.add(message);
-    // Another before-commit callback is sending, or JPA is calling an entity listener during its
-    // flush.
+    // During the commit, a message is held immediately. Such a message comes from another
+    // before-commit callback, or from an entity listener that JPA calls during its flush.
     if (committing || transaction.map(CurrentTransaction::isCommitting).orElse(false)) {
       hold();
     }
@@ -104,7 +104,7 @@ final class TransactionMessages implements TransactionSynchronization {
 
   @Override
   public void savepointRollback(Object savepoint) {
-    // An unknown savepoint was created before the first message.
+    // A savepoint that is not in the map was created before the first message was sent.
     Savepoint before = savepoints.getOrDefault(savepoint, new Savepoint(0, 0));
     messages.subList(before.messages(), messages.size()).clear();
     // The database has also dropped the rows of earlier messages that were held after the

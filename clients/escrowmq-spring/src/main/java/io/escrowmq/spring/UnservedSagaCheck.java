@@ -10,8 +10,9 @@ import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ListableBeanFactory;
 
 /**
- * Warns about a saga whose two-parameter functions this application does not run. The start is not
- * rejected, because another application may have the bean. Thread-safe.
+ * Warns if a started saga has functions with two parameters but is not a bean, so that this
+ * application does not run those functions. The start is not rejected, because another application
+ * may have the bean. Thread-safe.
  */
 final class UnservedSagaCheck {
   private static final Logger log = LoggerFactory.getLogger(Sagas.class);

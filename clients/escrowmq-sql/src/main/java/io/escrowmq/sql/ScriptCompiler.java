@@ -118,7 +118,8 @@ final class ScriptCompiler {
   }
 
   /**
-   * Returns the boundary of a compiled trial run whose sample lacks older messages of the topics.
+   * Returns the detector of incomplete results for a compiled trial run. The given topics have
+   * messages that are older than the sample.
    */
   SampleBoundary boundary(Set<String> truncatedTopics) {
     boundary.truncate(truncatedTopics, context);
@@ -254,7 +255,10 @@ final class ScriptCompiler {
         table.position().column());
   }
 
-  /** An INSERT assigns by position, so a name at another position usually is a mistake. */
+  /**
+   * Reports a selected column that has the name of a target column at another position. An INSERT
+   * assigns columns by position, so this is usually a mistake.
+   */
   private void checkColumnOrder(
       ScriptStatement.Insert insert, List<String> selected, List<String> targets) {
     for (int i = 0; selected.size() == targets.size() && i < selected.size(); i++) {
@@ -273,8 +277,8 @@ final class ScriptCompiler {
   }
 
   /**
-   * These parts are not refused, because the writer and the readers of a topic often share one
-   * declaration.
+   * Warns about tables, columns and options that have no effect. They are not errors, because the
+   * writer and the readers of a topic often share one declaration.
    */
   private void warnOfUnusedParts() {
     for (TableDefinition table : tables.values()) {

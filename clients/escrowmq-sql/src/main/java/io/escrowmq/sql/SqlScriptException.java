@@ -29,7 +29,8 @@ public final class SqlScriptException extends IllegalArgumentException {
     } catch (InvalidScriptException e) {
       throw new SqlScriptException(e.position().or(ScriptPosition.START), e.reason(), e.getCause());
     } catch (StackOverflowError e) {
-      // Chains of joins, unions or views need no parentheses, so the parser's limit misses them.
+      // A long chain of joins, unions or views can overflow the stack. Such a chain has no
+      // parentheses, so the parser's nesting limit does not catch it.
       throw new SqlScriptException(
           ScriptPosition.START,
           "the script is nested too deeply; split it into several jobs",

@@ -124,8 +124,8 @@ public final class SqlTrial {
   }
 
   /**
-   * Like {@link #start(String, List, List)}, but marks the results that the start of the sample
-   * cuts.
+   * Like {@link #start(String, List, List)}, but marks a result as incomplete if it may lack rows
+   * from before the sample.
    *
    * @param truncatedTopics the topics that have older messages than the sample
    */
@@ -244,8 +244,8 @@ public final class SqlTrial {
   }
 
   /**
-   * A failing timer has no dead letter and parks its task, so the failure is recorded and skipped
-   * here.
+   * Runs an action. If a task is parked, records the cause, skips the failure and continues. A
+   * failing timer parks its task, because a timer cannot become a dead letter.
    */
   private void run(Runnable action) {
     Runnable next = action;

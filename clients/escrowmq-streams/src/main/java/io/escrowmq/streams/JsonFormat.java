@@ -19,7 +19,10 @@ import tools.jackson.databind.json.JsonMapper;
  * 2 if the application has only that version or its Jackson annotations are too old for Jackson 3.
  */
 final class JsonFormat<V> implements Format<V> {
-  /** Jackson's message for a primitive without a value, whose advice cannot be followed here. */
+  /**
+   * Matches Jackson's error for a primitive without a value. That error is reworded, because it
+   * recommends a Jackson setting that users of this format cannot change.
+   */
   private static final Pattern MISSING_PRIMITIVE =
       Pattern.compile(
           "(?s).*?into type `?(\\w+)`?.*FAIL_ON_NULL_FOR_PRIMITIVES.*?(?:\\[\"([^\"]*)\"]\\))?");
@@ -157,7 +160,8 @@ final class JsonFormat<V> implements Format<V> {
                       type.element().getName(),
                       missing.group(1),
                       Objects.requireNonNullElse(missing.group(2), "of an array")));
-      // Not the cause, which a parked task would show with its advice.
+      // Jackson's exception is suppressed instead of being the cause, because a parked task would
+      // show the cause with its inapplicable advice.
       explained.addSuppressed(e);
       throw explained;
     }

@@ -81,8 +81,8 @@ final class KeyedNode<K, V> extends AbstractAggregates<K, V> implements Keyed<K,
   }
 
   /**
-   * Rejects lateness settings on other steps, where they would be silently ignored: only a
-   * stream-stream join applies them.
+   * Rejects {@code grace}, {@code late} and {@code inOrder} before a step that would silently
+   * ignore them.
    */
   private void requireDefaultLateness(String instead) {
     requireArrivalOrder();

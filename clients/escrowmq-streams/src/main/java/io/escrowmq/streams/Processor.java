@@ -13,14 +13,15 @@ public interface Processor<K, V, S, R> {
   default void timer(K key, Instant due, Context<S, R> context) {}
 
   /**
-   * After {@link Keyed#inOrder}, called when an event arrives and begins to wait. {@link #event}
-   * can thus rely on all events of its own millisecond having passed this method.
+   * Called when an event arrives and is buffered for sorting; only if the stream uses {@link
+   * Keyed#inOrder}. Before {@link #event} is called, this method has seen all of the key's events
+   * of the same millisecond.
    */
   default void buffered(K key, V value, Context<S, R> context) {}
 
   /**
-   * After {@link Keyed#inOrder}, called for a late event instead of the other methods. The event is
-   * also counted as late, and sent to the topic for late events.
+   * Called for a late event instead of the other methods; only if the stream uses {@link
+   * Keyed#inOrder}. The event is also counted as late, and sent to the topic for late events.
    */
   default void late(K key, V value, Context<S, R> context) {}
 }

@@ -23,7 +23,10 @@ final class RepartitionStep<V> {
   private static final byte[] NULL_KEY =
       HexFormat.of().parseHex("00ff7c1e9b52d4a8036fe1c7b9402d85");
 
-  /** A larger input is encoded again, because its value may keep only a small part of it. */
+  /**
+   * The input bytes of an event are reused up to this size. A larger event is encoded again,
+   * because the decoded value may contain only a small part of the input.
+   */
   private static final int MAX_REUSED_BYTES = 4 << 10;
 
   private final String name;

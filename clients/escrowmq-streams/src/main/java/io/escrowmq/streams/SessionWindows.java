@@ -29,7 +29,8 @@ record SessionWindows<V>(WindowRules rules, Aggregator<V, ?> aggregator)
             .limit(2)
             .filter(it -> it.second() <= timeMs + rules.sizeMs())
             .toList();
-    // Unless an open session starts before the event, the event might belong to a closed session.
+    // An event past its grace period might belong to a closed session. It therefore counts as late
+    // unless it extends or falls into an open session that starts no later than the event.
     if (timeMs + rules.graceMs() < key.watermark()
         && (touched.isEmpty() || touched.get(0).second() > timeMs)) {
       return false;

@@ -42,7 +42,10 @@ final class StreamJoin<V, T, R> {
   private final StateStore store;
   private final StreamNode<R> results;
 
-  /** The grace period of each side at the first start, which the stored timers include. */
+  /**
+   * The grace period of each side when the application first started. The due times of stored
+   * timers are computed with these periods.
+   */
   private volatile List<Long> firstGraceMs;
 
   /** The kinds of joins. Brokers compare their texts with the stored text. */
@@ -184,7 +187,10 @@ final class StreamJoin<V, T, R> {
     return (side == LEFT ? left : right).lateness.graceMs();
   }
 
-  /** Returns the larger change of the two grace periods, so that no event is deleted too early. */
+  /**
+   * Returns the change of the grace period since the application's first start. The larger change
+   * of the two sides applies, so that no event is deleted too early.
+   */
   private long shiftMs() {
     return Math.max(
         graceMs(LEFT) - firstGraceMs.get(LEFT), graceMs(RIGHT) - firstGraceMs.get(RIGHT));

@@ -43,7 +43,8 @@ record TableJoin<K, V, T, R>(
         StateStore.ofSlots(TopologyGraph.nameOf("sides", name), it -> StateStore.NEVER);
     left.graph().name(sides.name(), "sides of " + name, false);
     TableRows<K, R> rows = resultRows(step);
-    // A change is a pair whose first element is present for the left table.
+    // A change is sent as a pair. The first element is a marker that is present only for the left
+    // table, and the second element is the new row.
     left.listen((window, value, context) ->
         context.repartition(
             name, context.key(), new RowPair(Optional.of(NOTHING), left.encoded(value)).bytes()));
@@ -123,7 +124,8 @@ record TableJoin<K, V, T, R>(
   }
 
   private void sendChanges(Function<V, byte @Nullable []> foreignKey, Routes routes) {
-    // The stored foreign key finds a row's entry even after the function has changed.
+    // Each left row's foreign key is stored, so that the row's index entry can be found even after
+    // a new version has changed the foreign-key function.
     StateStore indexed = StateStore.ofValues(TopologyGraph.nameOf("keys", name));
     left.graph().name(indexed.name(), "foreign keys of " + name, false);
     left.listen(

@@ -20,13 +20,19 @@ final class TableRows<K, V> {
   final Function<byte[], V> read;
   final List<TableNode.Listener<V>> listeners = new ArrayList<>();
 
-  /** The stores that an expiry of this table, or of the table that it follows, may access. */
+  /**
+   * The stores that may be accessed when a row expires. A derived table shares the list of its
+   * source table.
+   */
   List<StateStore> storesOfExpiry = new ArrayList<>();
 
   /** Set for the table of a topic, which validates each value and forwards each tombstone. */
   boolean isInput;
 
-  /** Whether rows may be deleted here, which is not so for a table that mirrors other tables. */
+  /**
+   * Whether the table supports {@code deleteWhen} and {@code expireAfter}. False for a table that
+   * is computed from other tables.
+   */
   boolean ownsRows;
 
   @Nullable Predicate<V> deleteWhen;

@@ -29,8 +29,9 @@ public final class TestStreams implements Streams {
   private static final int QUEUES_AND_PARTITIONS = 4;
 
   /**
-   * A task runner that has been idle for this many consecutive steps, and one more for each step
-   * that a frontier must pass, has no work left.
+   * The number of consecutive idle iterations after which a task runner has no work left. One
+   * iteration is added for each step of the topology, because progress must propagate through all
+   * steps.
    */
   private static final int IDLE_STEPS = 12;
 

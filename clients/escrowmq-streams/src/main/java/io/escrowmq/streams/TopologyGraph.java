@@ -390,7 +390,10 @@ final class TopologyGraph implements Topology, StoreHints.Provider {
     }
   }
 
-  /** Records a step that assigns event times, which applications that read the results wait for. */
+  /**
+   * Records the first step that assigns event times for each topic. Applications that read this
+   * topology's results wait for those event times.
+   */
   void timestamped(EventTimeSource eventTimeSource) {
     eventTimeSource
         .timestampSteps()

@@ -21,7 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The operations of operators on one broker's archive. Thread-safe. Methods throw {@link
+ * The administrative operations on one broker's archive. Thread-safe. Methods throw {@link
  * ArchiveException} or {@link StorageException}.
  */
 public final class ArchiveAdmin {
@@ -74,15 +74,16 @@ public final class ArchiveAdmin {
   }
 
   /**
-   * Like {@link #topics}, but also returns the topics of which only the bucket has objects, as
-   * after the store has gone back in time. Lists the bucket.
+   * Like {@link #topics}, but also returns topics that have objects in the bucket and are unknown
+   * to the store, for example after a restore from an older backup. Lists the bucket.
    */
   public List<ArchivedTopic> topicsWithUnknown() {
     Map<String, ArchivedTopic> byFolder = new HashMap<>();
     topics().forEach(it -> byFolder.put(ObjectName.folder(archiveId(), it.topic()), it));
     for (String folder : context.bucket().folders(ObjectName.topicsFolder(archiveId()))) {
       if (!byFolder.containsKey(folder)) {
-        // Only an object has the whole name of a topic with a long name.
+        // Read the topic's name from an object's index, because folder names shorten long topic
+        // names.
         context.bucket().list(folder).stream()
             .flatMap(it -> new ObjectReader(context.bucket(), it).indexIfIntact().stream())
             .map(ObjectIndex::topic)

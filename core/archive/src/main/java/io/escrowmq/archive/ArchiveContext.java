@@ -68,7 +68,8 @@ record ArchiveContext(
               throw e;
             }
             if (part < 0) {
-              // With a wrong address every object is missing, and no consumer should skip it.
+              // Verify the bucket before reporting damage. With a wrong bucket address every object
+              // appears to be missing, and consumers must not skip such objects.
               new BucketMarker(this).require();
             }
             throw e.withContents(topic, row.firstStoreMs(), row.lastStoreMs());

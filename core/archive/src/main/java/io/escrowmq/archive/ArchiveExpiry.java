@@ -55,7 +55,10 @@ record ArchiveExpiry(ArchiveContext context, ToldReaders readers) {
     markUnused(context.catalog().topic(topic));
   }
 
-  /** The readers can keep expired messages, for example those that a link has not sent yet. */
+  /**
+   * Raises the queues' start offsets past the expired messages, as far as the {@code readers}
+   * allow. A reader may still need expired messages, for example a link that has not sent them yet.
+   */
   private void trim(TopicRow row, Map<Integer, Long> expiredBelow) {
     Map<QueueId, Long> planned = new HashMap<>();
     expiredBelow.forEach((number, end) -> planned.put(new QueueId(row.topic(), number), end));
@@ -105,8 +108,9 @@ record ArchiveExpiry(ArchiveContext context, ToldReaders readers) {
   }
 
   /**
-   * Uploaded blocks are needed too, although reads use them only when the upload has reached the
-   * engine's messages.
+   * Returns the lowest offset whose object must be kept. Objects that were uploaded from {@link
+   * LocalBlocks} count too, although reads use them only once the upload has reached the engine's
+   * own messages.
    */
   private long firstNeededOffset(QueueId queue) {
     return context.bounds(queue, context.localLog(queue).bounds(queue)).min();

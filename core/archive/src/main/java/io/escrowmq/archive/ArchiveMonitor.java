@@ -25,10 +25,16 @@ final class ArchiveMonitor {
   private static final Logger LOG = LoggerFactory.getLogger(ArchiveMonitor.class);
   private static final int MAX_DAMAGED_OBJECTS = 1000;
 
-  /** More topics are still archived, because the alternatives are a gap or a full disk. */
+  /**
+   * Above this number of archived topics, a problem is reported. The additional topics are still
+   * archived, because the alternatives are a gap or a full disk.
+   */
   private static final int MAX_TOPICS = 2000;
 
-  /** With a very short maximum wait, the duration of an upload alone would count as a lag. */
+  /**
+   * A lag below this duration is never reported. With a very short maximum wait, the duration of a
+   * normal upload would otherwise count as a lag.
+   */
   private static final Duration MIN_REPORTED_LAG = Duration.ofMinutes(1);
 
   final LongAdder uploadedBytes = new LongAdder();

@@ -76,7 +76,10 @@ final class ArchivePolicy implements ArchiveTier {
     return rules.apply(topic).maxAge().orElse(options.maxAge());
   }
 
-  /** A compliance lock cannot be undone, so it needs a retention that was set for the topic. */
+  /**
+   * Returns the lock for a new object. A compliance lock cannot be removed, so it is applied only
+   * if the topic has its own retention setting.
+   */
   ObjectLock lock(String topic, long nowMs) {
     Optional<Duration> duration =
         switch (options.lock()) {

@@ -9,14 +9,16 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Answers the engine's retention for archived queues, and passes all other queues to the broker's
- * readers. An archived message may be deleted locally if and only if its object has a row.
+ * Tells the engine's retention which messages of archived queues must be kept, and delegates all
+ * other queues to the broker's readers. An archived message may be deleted locally if and only if
+ * its object has a row in the catalog.
  */
 record ArchiveQueueReaders(ArchiveContext context, ArchiveWorker worker, QueueReaders broker)
     implements QueueReaders {
 
   /**
-   * Archived queues count as read, so that a full disk leads to {@link #keptFrom} and an upload.
+   * Reports archived queues as fully read. When the disk is nearly full, the engine then calls
+   * {@link #keptFrom} for these queues, which requests their upload.
    */
   @Override
   public Map<QueueId, Long> readUntil(Set<QueueId> queues) {
@@ -36,7 +38,8 @@ record ArchiveQueueReaders(ArchiveContext context, ArchiveWorker worker, QueueRe
     others.keySet().removeIf(queue -> context.policy().isArchived(queue.topic()));
     Map<QueueId, Long> kept = new HashMap<>(others.isEmpty() ? Map.of() : broker.keptFrom(others));
     expiringBelow.forEach((queue, end) -> {
-      // The broker can take minutes, during which a topic's compaction may be turned off.
+      // Check the policy again. The call to the broker can take minutes, and a topic may become
+      // archived meanwhile because its compaction is turned off.
       boolean archived = !others.containsKey(queue) || context.policy().isArchived(queue.topic());
       long uploaded = context.catalog().range(queue).max();
       if (archived && uploaded < end) {

@@ -111,7 +111,10 @@ final class ArchiveReader {
         : Math.max(min, block(queue, first, 0).offsetAt(timeMs));
   }
 
-  /** Searches the cached blocks that this store uploaded; a copy of a store has other positions. */
+  /**
+   * Finds the message at a log position in the cached blocks. Only blocks that this store uploaded
+   * are searched, because positions differ in a copy of a store.
+   */
   Optional<Message> cachedAt(long position) {
     StoreRow store = context.catalog().store();
     return blocks

@@ -67,7 +67,10 @@ final class ArchiveUploader {
             .anyMatch(it -> it.offsets().min() < requestedBelow.getOrDefault(it.queue(), 0L));
   }
 
-  /** Returns false if the object no longer continues the topic's row, and was not uploaded. */
+  /**
+   * Uploads the object and writes its row. Returns false without uploading if the object is empty,
+   * its topic was dropped, or its offsets overlap those that are already archived.
+   */
   boolean upload(PreparedObject object) {
     String topic = object.rest().topic();
     TopicRow before = context.catalog().topic(topic);

@@ -148,8 +148,9 @@ record ArchiveVerifier(ArchiveContext context, TopicRow topic) {
   }
 
   /**
-   * An object of an earlier generation may have the only copy of messages newer than a backup. So
-   * may an object of this generation, if the database has gone back in time.
+   * Whether an unknown object is left over from a failed upload: it belongs to this generation, and
+   * the listed objects have all its messages. Any other unknown object may hold the only copy of
+   * messages that the store lost when it was restored or its database was rolled back.
    */
   private boolean isAbandonedUpload(StoredObject object) {
     return ObjectName.parse(object.name())

@@ -80,7 +80,8 @@ final class ArchiveWorker {
         wakeUps.drainPermits();
         boolean uploaded = runLogged();
         if (!uploaded && context.monitor().isFailing(Operation.UPLOAD)) {
-          // Each failed attempt may leave an unknown object behind.
+          // Back off exponentially, because each failed upload may leave an object without a row in
+          // the bucket.
           pause(POLL_INTERVAL.toMillis() << Math.min(failedRounds++, MAX_BACKOFF_DOUBLINGS));
         } else if (!uploaded) {
           failedRounds = 0;
@@ -96,7 +97,8 @@ final class ArchiveWorker {
     try {
       boolean uploaded = runRound();
       if (uploaded && context.engine().maintenance().clock().isPresent()) {
-        // Under load the disk could fill before the engine's next periodic run.
+        // Run the engine's retention now, because under load the disk could fill before the next
+        // periodic run.
         context.engine().maintenance().retain();
       }
       return uploaded;

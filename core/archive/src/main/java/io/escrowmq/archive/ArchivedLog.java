@@ -75,8 +75,9 @@ record ArchivedLog(ArchiveContext context, MessageLog local, ArchiveReader reade
   }
 
   /**
-   * Reads the message, because an engine may delete messages, and count them as old in a search by
-   * time, before it publishes its new bounds.
+   * Returns whether the engine still has the message, by reading it. The bounds cannot be trusted,
+   * because an engine may delete messages, and treat them as old in a search by time, before it
+   * publishes its new bounds.
    */
   private boolean isLocal(QueueId queue, long offset) {
     try (MessageBatch batch = local.read(queue, offset, new ReadLimits(1, 1))) {

@@ -137,7 +137,8 @@ public final class ArchivedStorage implements Storage {
     List<Mutation> mutations = new ArrayList<>(batch.mutations());
     mutations.add(
         trims.put(Bytes.wrap(new ByteWriter().int64(context.random().getAsLong()).toArray())));
-    // A derived stage would wrap the engine's exceptions.
+    // Complete a separate future, because a derived stage would wrap the engine's exceptions in a
+    // CompletionException.
     CompletableFuture<WriteReceipt> result = new CompletableFuture<>();
     var _ =
         engine

@@ -25,8 +25,9 @@ final class CachingFetcher<K, V> {
   private final Map<K, CompletableFuture<V>> pending = new ConcurrentHashMap<>();
 
   /**
-   * The last failure, from a timeout until the bucket answers again. Readers do not wait meanwhile,
-   * because one thread may serve many queues, such as those of all devices.
+   * The latest failure while the bucket is unresponsive: set by a timeout, and cleared when the
+   * bucket responds. Meanwhile readers fail immediately instead of waiting, because one thread may
+   * serve many queues, such as those of all devices.
    */
   private volatile @Nullable ArchiveException stall;
 

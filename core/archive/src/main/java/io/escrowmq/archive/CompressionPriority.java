@@ -12,7 +12,10 @@ final class CompressionPriority {
 
   static final Duration MAX_BURST_DURATION = Duration.ofMinutes(1);
 
-  /** Spans several of the engine's retention runs, each of which reports a nearly full disk. */
+  /**
+   * The time for which one report of a nearly full disk counts. Each retention run repeats the
+   * report.
+   */
   static final Duration DISK_PRESSURE_DURATION = Duration.ofMinutes(5);
 
   private final TimeSource time;

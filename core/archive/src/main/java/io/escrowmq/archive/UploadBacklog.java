@@ -7,7 +7,10 @@ import java.util.List;
 /** The messages of a topic that are not uploaded yet, in at least one queue. */
 record UploadBacklog(String topic, List<PendingQueue> queues) {
 
-  /** The offsets of a queue that wait, with the store time and size of the first message. */
+  /**
+   * The offsets of a queue that wait for their upload, with the store time and size of the first
+   * waiting message.
+   */
   record PendingQueue(QueueId queue, QueueBounds offsets, long firstStoreMs, int firstBytes) {}
 
   long messages() {

@@ -8,9 +8,10 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.Semaphore;
 
 /**
- * Runs the uploads of one round, two at a time. The caller's thread compresses, so that archiving
- * takes about one processor at most, and other threads wait for the bucket. An object is
- * transferred only after the previous object of its topic has its row. Single-use.
+ * Runs the uploads of one round, two at a time. The caller's thread compresses the objects, so that
+ * archiving takes about one processor at most; other threads transfer them to the bucket. An object
+ * is transferred only after the previous object of its topic is recorded in the catalog.
+ * Single-use.
  */
 final class UploadPipeline implements AutoCloseable {
   private static final int MAX_CONCURRENT_UPLOADS = 2;
@@ -47,7 +48,10 @@ final class UploadPipeline implements AutoCloseable {
     return object;
   }
 
-  /** On a virtual thread, the digests of an object would keep a carrier from serving requests. */
+  /**
+   * Runs a transfer on a platform thread. On a virtual thread, computing the object's digests would
+   * occupy a carrier thread that is needed for requests.
+   */
   private static void startThread(Runnable transfer) {
     Thread.ofPlatform().daemon().name("archive-upload").start(transfer);
   }

@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
  * @param damaged one sentence for each object that is missing or has changed
  * @param unknown on the last page, the objects in the topic's folder that the store does not list
  * @param deleted on the last page, the unknown objects that were deleted
- * @param advice with unknown objects, their messages and how to export these
+ * @param advice if there are unknown objects, a text that describes their messages and how to
+ *     export those messages
  */
 public record VerificationPage(
     long objects,

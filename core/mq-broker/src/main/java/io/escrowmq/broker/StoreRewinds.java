@@ -19,12 +19,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Handles the rewinds that the engine has recorded in the store: fences the stream tasks, writes
- * the loss to the audit log, arms the {@link RewindGuard}, and deletes the records after a day.
+ * Handles the rewinds that the engine has recorded in the store. A rewind means that the store went
+ * back to an earlier state and lost writes. This class fences the stream tasks, writes the loss to
+ * the audit log, arms the {@link RewindGuard}, and deletes the records after a day.
  */
 record StoreRewinds(Storage storage, StoredAuditLog audit, RewindGuard guard) {
 
-  /** How long a rewind is reported, and consumers are corrected. */
+  /** How long a rewind is reported, and how long consumers' offsets are corrected after it. */
   static final Duration RETENTION = Duration.ofDays(1);
 
   static final String AUDIT_ACTION = "storage.rewind";

@@ -7,8 +7,8 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * The ports on which a node's protocols listen. A node that replaces it uses them where the
- * settings ask for any free port, so that clients find it at the address that they know.
+ * The ports on which a node's protocols listen. A replacement node reuses these ports wherever the
+ * settings ask for any free port, so that clients reach the new node at the address that they know.
  *
  * @param endpoints the endpoints by role, by protocol id
  */

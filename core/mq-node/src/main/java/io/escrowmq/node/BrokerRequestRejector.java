@@ -53,14 +53,15 @@ record BrokerRequestRejector(
   }
 
   SendServices sending() {
-    // The default overload of end() would refuse without the brokers' addresses.
+    // All overloads of end() are overridden, because the error of the default overload would not
+    // list the brokers' addresses.
     TransactionServices transactions =
         refusing(TransactionServices.class, "end", _ -> CompletableFuture.failedStage(rejection()));
     return refusing(SendServices.class, "transactions", _ -> transactions);
   }
 
   GroupServices groups() {
-    // No client registers with a name server.
+    // A closed connection needs no cleanup, because no client registers with a name server.
     return refusing(GroupServices.class, "connectionClosed", _ -> null);
   }
 

@@ -233,7 +233,8 @@ final class ClusterRoutes implements Routes {
       case FOLLOWER -> replica.behindMs() > MAX_LAG_MS;
       case JOINING -> true;
       case STANDBY -> replica.behindBytes() < 0 || replica.behindMs() > MAX_LAG_MS;
-      // There are no writes without a leader, but this server may have been offline before.
+      // A replica with an unknown role counts as outdated only shortly after startup. No writes
+      // happen without a leader, but this server may have missed writes while it was offline.
       case UNKNOWN -> time.nanos() - startedNanos < STARTUP_PERIOD_NANOS;
     };
   }

@@ -164,9 +164,10 @@ public final class EscrowCluster implements RunningServer {
   }
 
   /**
-   * Refuses a server that could not take over a served shard of a database. Any other shard may
-   * have no tables yet, and is checked when it is opened. A replica is not checked, because its
-   * copy may still have a key that the other members have stopped using.
+   * Refuses to start if this server lacks an encryption key that a currently served shard of a
+   * shared database needs. A shard that is not served may have no tables yet, and is checked when
+   * it is opened. A replicated store is not checked, because the local replica may still refer to a
+   * key that the other members have stopped using.
    */
   private void requireKeys() {
     if (!store.placesShards()) {
@@ -358,7 +359,7 @@ public final class EscrowCluster implements RunningServer {
         store.replicas().stream()
             .flatMap(shard -> shard.replicas().stream())
             .anyMatch(replica -> replica.witness() && replica.server().equals(serverName()));
-    // A database has no tables for a shard that was never acquired.
+    // In a database, shards that were never acquired are skipped, because they have no tables.
     return keyUsage(
         shards().stream().filter(shard -> !witness && (store.placesShards() || shard.epoch() > 0)),
         maxRows);

@@ -216,7 +216,10 @@ public final class EscrowNode implements RunningServer {
     shutDown(needsReload() ? ABANDON_GRACE : settings.shutdownGrace());
   }
 
-  /** Whether the store has lost writes that this node remembers, so that it must be replaced. */
+  /**
+   * Whether this node must be replaced, because the store has lost writes that the node's in-memory
+   * state still reflects.
+   */
   boolean needsReload() {
     return storage.maintenance().health().needsReopen();
   }

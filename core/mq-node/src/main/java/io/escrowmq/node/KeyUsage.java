@@ -19,8 +19,8 @@ public record KeyUsage(
     KeyRingSource.Reading reading, Map<String, Map<String, Integer>> usersByBroker) {
 
   /**
-   * The rows of each broker that suffice to notice a missing key. A rewrite with a new key begins
-   * with the first rows.
+   * The number of user rows per broker that are read to detect a missing key. The first rows
+   * suffice, because a rewrite with a new key begins with them.
    */
   public static final int SAMPLE_ROWS = 16;
 

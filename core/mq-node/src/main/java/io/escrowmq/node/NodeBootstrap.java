@@ -131,7 +131,8 @@ final class NodeBootstrap {
     started.push(engine);
     rejectUnfinishedCopy(engine);
     Storage storage = new ArchiveOpener(settings, context.time()).open(engine);
-    // The result closes the engine.
+    // The returned store replaces the engine on the cleanup stack, because closing that store also
+    // closes the engine.
     started.pop();
     started.push(storage);
     return storage;

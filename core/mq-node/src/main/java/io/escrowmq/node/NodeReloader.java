@@ -9,8 +9,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Replaces a standalone node whose store has lost writes that the node remembers. The new node
- * loads all its state from the store, and listens on the same ports. Thread-safe.
+ * Replaces a standalone node whose store has lost writes that the node's in-memory state still
+ * reflects. The new node loads all its state from the store, and listens on the same ports.
+ * Thread-safe.
  */
 public final class NodeReloader implements AutoCloseable {
 

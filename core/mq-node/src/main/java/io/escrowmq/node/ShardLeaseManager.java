@@ -34,8 +34,8 @@ final class ShardLeaseManager {
   private static final int MAX_DOUBLINGS = 6;
 
   /**
-   * The backoff limit if the store decides shard placement. It is low because no other server may
-   * be able to serve the shard.
+   * How often the backoff after a failed open may double if the store decides shard placement. The
+   * limit is low, because this server may be the only one that can serve the shard.
    */
   private static final int MAX_DOUBLINGS_IF_PLACED = 1;
 
@@ -236,7 +236,7 @@ final class ShardLeaseManager {
     for (ShardState shard : now.shards()) {
       boolean mine = shard.server().equals(settings.serverName());
       if (mine && owned(shard.shard()) == null) {
-        // Left over from a failed open while the store was unavailable.
+        // This lease is left over from an open that failed while the store was unavailable.
         store.leases().release(new ShardLease(shard.shard(), shard.server(), shard.epoch()));
       }
     }
@@ -258,8 +258,9 @@ final class ShardLeaseManager {
   }
 
   /**
-   * The shard may already belong to another server, or to this server in a new epoch. The store
-   * fences the old node, so there is no need to wait for its shutdown.
+   * Stops serving a shard whose lease is lost, and closes its node in the background. The shard may
+   * already belong to another server, or to this server in a new epoch. The store fences the old
+   * node, so there is no need to wait for its shutdown.
    */
   private void handleLostLease(OwnedShard shard) {
     shard.markLost();
@@ -418,7 +419,8 @@ final class ShardLeaseManager {
   }
 
   /**
-   * A lost lease is not an open failure, so this server may acquire the shard again immediately.
+   * Whether the shard's lease is lost, which is tested by renewing the lease. A lost lease does not
+   * count as a failure to open the shard, so this server may acquire the shard again immediately.
    */
   private boolean isLost(OwnedShard shard) {
     try {

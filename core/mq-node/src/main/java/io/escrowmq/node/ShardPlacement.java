@@ -59,8 +59,8 @@ final class ShardPlacement {
 
   /**
    * Whether a locally served shard should move to another server. The move waits until clients know
-   * the addresses of all other shards, which they use in the meantime, unless the shard rejects
-   * messages here.
+   * the addresses of all other shards, because clients use those shards during the move. A shard
+   * that rejects messages on this server does not wait.
    */
   boolean shouldHandOver(int shard, List<ServerState> servers) {
     if (!routes.areKnownWithout(shard) && !rejectsMessages(shard)) {

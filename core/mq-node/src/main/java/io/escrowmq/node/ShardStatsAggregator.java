@@ -60,8 +60,10 @@ public final class ShardStatsAggregator<S> {
   private final List<TrackedShard<S>> tracked = new ArrayList<>();
 
   /**
-   * Creates an aggregator from the statistics of a served shard and the statistics that remain
-   * available after the shard has moved away.
+   * Creates an aggregator.
+   *
+   * @param statistics returns the statistics of a shard that this server serves
+   * @param lastStatistics returns the statistics that remain available after a shard has moved away
    */
   ShardStatsAggregator(
       Function<S, Map<String, Long>> statistics, Function<S, Map<String, Long>> lastStatistics) {

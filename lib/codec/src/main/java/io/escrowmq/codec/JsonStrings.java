@@ -23,7 +23,8 @@ public final class JsonStrings {
         copied = i;
       }
     }
-    // Appending a whole string is a bulk copy; appending a range is not.
+    // Use substring, because StringBuilder copies a whole string in bulk, but a range character by
+    // character.
     out.append(text.substring(copied)).append('"');
   }
 }

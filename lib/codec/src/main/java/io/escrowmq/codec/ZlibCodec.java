@@ -52,7 +52,8 @@ public final class ZlibCodec {
   /**
    * Decompresses a stream, and verifies its checksum.
    *
-   * @param plainBytes allocated at once, so the caller must limit a length from outside
+   * @param plainBytes the uncompressed length. That many bytes are allocated at once, so the caller
+   *     must limit a length that comes from untrusted input
    * @throws IllegalArgumentException unless the stream is valid and has exactly that length
    */
   public static byte[] decompress(ByteBuffer compressed, int plainBytes) {

@@ -26,13 +26,19 @@ final class ChildProcess implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(ChildProcess.class);
   private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(3);
 
-  /** The server's other variables may contain secrets. */
+  /**
+   * The only environment variables that the child process inherits. The server's other variables
+   * may contain secrets.
+   */
   private static final Set<String> INHERITED_VARIABLES = Set.of("PATH", "LANG", "LC_ALL", "TZ");
 
   private final String role;
   private final Process process;
 
-  /** A process that hangs does not read its input, which must not block the caller. */
+  /**
+   * Writes to the process on a separate thread, so that a hung process that does not read its input
+   * cannot block the caller.
+   */
   private final ExecutorService writer =
       Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().name("sql-input").factory());
 

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Decides which jobs have ended the worker too often. Not thread-safe. */
+/** Decides which jobs have crashed the worker process too often. Not thread-safe. */
 final class CrashCounter {
   static final int MAX_CRASHES = 3;
   private static final Duration WINDOW = Duration.ofHours(1);

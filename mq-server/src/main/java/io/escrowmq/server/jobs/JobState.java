@@ -4,7 +4,7 @@ package io.escrowmq.server.jobs;
 public enum JobState {
   /** A change has not been completed on all brokers. Repeating the change completes it. */
   HALF_APPLIED,
-  /** The job has ended the worker repeatedly, and waits for an operator. */
+  /** The job has crashed the worker process repeatedly, and waits for an operator. */
   FAILED,
   /** Tasks have stopped at a message that fails, and wait for an operator. */
   PARKED,

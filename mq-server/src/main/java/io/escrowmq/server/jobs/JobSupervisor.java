@@ -79,7 +79,8 @@ public final class JobSupervisor implements SmartLifecycle {
   /** Whether this server's worker has an instance of the job, which may be starting or stopping. */
   public boolean hasInstance(String job) {
     ScheduledExecutorService running = poller;
-    // Runs between two polls, because a poll in progress may be assigning the job.
+    // The check runs on the poller's thread, between two polls, because a poll in progress may be
+    // assigning the job.
     return running != null
         && CompletableFuture.supplyAsync(() -> keeper.mayRun(job), running).join();
   }
@@ -121,7 +122,8 @@ public final class JobSupervisor implements SmartLifecycle {
   }
 
   /**
-   * A job runs only if all local brokers have the same version, and none has a reason against it.
+   * Returns the jobs to assign to the worker. A job runs only if it is active and has the same
+   * version on all local brokers.
    */
   private List<AssignedJob> runnableJobs(RunningServer server) {
     List<BrokerServices> brokers = NodeLifecycle.brokers(server);

@@ -7,13 +7,13 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Delays the job that has ended the last worker, so that the other jobs catch up before that job
- * can block or end the new worker. Not thread-safe.
+ * Delays the job that crashed the previous worker process, so that the other jobs catch up before
+ * that job can block or crash the new worker. Not thread-safe.
  */
 final class SuspectDelay {
   private static final Duration CATCH_UP_TIME = Duration.ofSeconds(5);
 
-  /** Applies if another job cannot start. */
+  /** The delay ends this long after the crash even if some of the other jobs have not started. */
   private static final Duration MAX_DELAY = Duration.ofMinutes(1);
 
   private String suspect = "";

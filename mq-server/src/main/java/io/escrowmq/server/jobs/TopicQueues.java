@@ -17,8 +17,8 @@ public record TopicQueues(BrokerServices broker, String topic) {
   }
 
   /**
-   * Returns the offset at which a job begins for a time. The time 0 does not reach into the
-   * archive.
+   * Returns the offset at which a job with the given start time begins to read. The time 0 selects
+   * the oldest local message, and skips messages that exist only in the archive.
    */
   public static long startOffset(BrokerServices broker, QueueId queue, long timeMs) {
     return broker

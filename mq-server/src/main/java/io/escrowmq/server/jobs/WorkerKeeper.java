@@ -21,10 +21,16 @@ import org.slf4j.LoggerFactory;
 final class WorkerKeeper implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(WorkerKeeper.class);
 
-  /** Keeps a worker that cannot start from taking a core. */
+  /**
+   * The minimum time between worker starts, so that restarting a worker that fails at startup does
+   * not occupy a CPU core.
+   */
   private static final Duration MIN_START_INTERVAL = Duration.ofSeconds(5);
 
-  /** A job that is changed or stopped briefly does not wait for a new process. */
+  /**
+   * How long a worker without jobs keeps running, so that a job that is changed or briefly stopped
+   * need not wait for a new process.
+   */
   private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(30);
 
   private final ChildLauncher launcher;

@@ -32,7 +32,8 @@ final class WorkerProcess implements AutoCloseable {
   private final ChildProcess process;
 
   /**
-   * Ages are sums of poll intervals, so that a pause of the whole machine counts against no job.
+   * The age of each running time slice. An age is a sum of poll intervals, not elapsed time, so
+   * that a pause of the whole machine does not make a job exceed its timeout.
    */
   private final Map<ActiveSlice, Long> sliceAgesMs = new HashMap<>();
 

@@ -95,7 +95,8 @@ final class LdapDirectory {
     LdapContextSource connections = new LdapContextSource();
     connections.setUrls(settings.urls().toArray(String[]::new));
     connections.setBaseEnvironmentProperties(environment);
-    // Without a source of its own, an anonymous search would skip StartTLS.
+    // Set an authentication source even without a bind DN. Otherwise, anonymous searches would skip
+    // StartTLS.
     connections.setAuthenticationSource(
         new SearchAccount(or(settings.bindDn(), ""), settings.readBindPassword()));
     if (settings.startTls()) {
@@ -172,7 +173,10 @@ final class LdapDirectory {
         : Arrays.stream(values).filter(String.class::isInstance).map(String.class::cast).toList();
   }
 
-  /** Distinguished names are equal regardless of case and of blanks around separators. */
+  /**
+   * Parses a group's distinguished name, so that comparisons ignore case and the spaces around
+   * separators.
+   */
   private static Object comparable(String group) {
     try {
       return new LdapName(group);
@@ -185,7 +189,10 @@ final class LdapDirectory {
     return setting == null || setting.isEmpty() ? ifUnset : setting;
   }
 
-  /** The account that searches; both texts are empty for anonymous searches. */
+  /**
+   * The account that searches the directory. The DN and the password are empty for anonymous
+   * searches.
+   */
   private static final class SearchAccount implements AuthenticationSource {
 
     private final String dn;

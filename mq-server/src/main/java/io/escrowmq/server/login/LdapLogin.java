@@ -39,7 +39,7 @@ public final class LdapLogin {
   private final String salt;
   private final Semaphore checks = new Semaphore(MAX_CONCURRENT_CHECKS);
 
-  /** By the hash of name and password, oldest first. */
+  /** The accepted logins, keyed by the hash of name and password, oldest first. */
   private final Map<String, CheckedLogin> remembered = new LinkedHashMap<>();
 
   private record CheckedLogin(Principal person, long atNanos) {}
@@ -55,9 +55,9 @@ public final class LdapLogin {
   }
 
   /**
-   * Returns the login with the external name of the typed name, so that all its spellings are
-   * throttled together. The name may begin with {@code sso/} or with a Windows domain ({@code
-   * BANK\ann}). Empty if the name cannot be that of an account.
+   * Returns the login with its name in canonical form (see {@link ExternalNames}), so that all
+   * spellings of a name are throttled together. The typed name may begin with {@code sso/} or with
+   * a Windows domain ({@code BANK\ann}). Returns empty if the name is not a valid account name.
    */
   public static Optional<BasicLogin> normalized(BasicLogin typed) {
     String account = ExternalNames.account(typed.name());
@@ -90,7 +90,10 @@ public final class LdapLogin {
         });
   }
 
-  /** Returns the credentials of a session, which check this login again and again. */
+  /**
+   * Returns the credentials of a session. Each verification of the credentials passes the login to
+   * {@link #authenticate} again.
+   */
   public SessionCredentials credentials(BasicLogin login) {
     String header = BasicLogin.header(login.name(), new Secret(login.secret().orElse("")));
     return () ->

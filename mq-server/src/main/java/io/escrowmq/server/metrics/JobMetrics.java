@@ -16,7 +16,7 @@ final class JobMetrics {
   static void add(BrokerServices broker, JobSupervisor supervisor, GaugeCollector gauges) {
     gauges.max("escrowmq_job_worker_exits_total", supervisor.workerExits());
     for (JobStatus job : supervisor.statuses(broker)) {
-      // Prometheus uses the label "job" itself.
+      // The label is called "name", because Prometheus uses the label "job" itself.
       Labels labels = Labels.of("name", job.name());
       gauges.max(
           "escrowmq_job_unhealthy",

@@ -97,7 +97,7 @@ public record Finding(
     STREAM_STALLED(Severity.ACT),
     /** A stream application is running but does not keep up. */
     STREAM_BEHIND(Severity.LOOK),
-    /** An SQL job has ended the worker repeatedly, so the server has stopped the job. */
+    /** An SQL job has crashed the worker process repeatedly, so the server has stopped the job. */
     JOB_FAILED(Severity.ACT),
     /** An SQL job cannot start or proceed, or its last change is incomplete. */
     JOB_NOT_RUNNING(Severity.ACT),

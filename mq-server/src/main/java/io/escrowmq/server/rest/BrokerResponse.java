@@ -60,7 +60,10 @@ public record BrokerResponse(int status, String type, String body) {
     }
   }
 
-  /** Whether the broker is in the requested state, even if it already was before the request. */
+  /**
+   * Whether the broker is in the requested state: the request succeeded, a POST found that the
+   * resource already exists (409), or a DELETE found that the resource does not exist (404).
+   */
   boolean isInRequestedState(String method) {
     return ok()
         || (method.equals("POST") && status == HttpStatus.CONFLICT.value())

@@ -172,7 +172,10 @@ public final class ClusterForwarding extends OncePerRequestFilter {
     }
   }
 
-  /** Returns the content type of a forwarded request. A message's body keeps its charset. */
+  /**
+   * Returns the content type of a forwarded request, which is always JSON. The original charset is
+   * kept only for paths that end in {@code /messages}.
+   */
   private static String contentType(HttpServletRequest request) {
     return ContentType.of(request.getHeader(HttpHeaders.CONTENT_TYPE))
         .charset()

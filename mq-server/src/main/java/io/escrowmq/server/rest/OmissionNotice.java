@@ -25,7 +25,7 @@ record OmissionNotice(HttpServletRequest current, JsonMapper json)
 
   static final String MEMBER = "leftOut";
 
-  /** The header that replaces the member in streamed responses. */
+  /** The header that streamed responses carry instead of the JSON member {@code leftOut}. */
   static final String HEADER = "EscrowMQ-Left-Out";
 
   private static final String REASON = "io.escrowmq.left-out";

@@ -68,7 +68,10 @@ public record RestCaller(HttpServletRequest request) {
       return "REST API";
     }
 
-    /** A servlet learns of a closed connection only when it writes the response. */
+    /**
+     * Always returns true, because a servlet detects a closed connection only when it writes the
+     * response.
+     */
     @Override
     public boolean isOpen() {
       return true;

@@ -127,8 +127,8 @@ record StreamResponses(Map<String, BrokerResponse> responses) {
         return preview.failure().get();
       }
       String task = Objects.requireNonNullElse(resume.task(), "");
-      // A task that reads a queue can exist under the same name on each broker, with different
-      // events.
+      // A skip is rejected if the task may be parked on several brokers. A task that reads a queue
+      // can exist under the same name on each broker, with different events.
       if (Boolean.TRUE.equals(resume.skip()) && task.indexOf('@') > 0) {
         List<String> candidateBrokers =
             new ArrayList<>(preview.resumedTasks().stream().map(Freed::broker).toList());
@@ -149,8 +149,8 @@ record StreamResponses(Map<String, BrokerResponse> responses) {
   }
 
   /**
-   * Resets the application on each broker. The preview showed that no instance is running, and none
-   * can start after the first broker's reset.
+   * Resets the application on each broker, after a preview on all brokers has shown that no
+   * instance is running. No instance can start once the first broker is reset.
    */
   static final class ResetMerge implements MergeFunction {
     @Override

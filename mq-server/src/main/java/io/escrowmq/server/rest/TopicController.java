@@ -412,7 +412,8 @@ final class TopicController {
   private TopicLoss loss(TopicConfig topic, int fromQueue, @Nullable String note) {
     TopicBacklog topicBacklog = TopicBacklog.of(brokerResolver.current(), topic.name());
     long messages = messages(topic, fromQueue);
-    // The backlog counts offsets, which in a compacted topic exceed the messages.
+    // The backlog counts offsets. A compacted topic can have more offsets than messages, so its
+    // backlog is capped at the number of messages.
     long unread = IntStream.range(fromQueue, queues(topic)).mapToLong(topicBacklog::inQueue).sum();
     return new TopicLoss(
         messages,

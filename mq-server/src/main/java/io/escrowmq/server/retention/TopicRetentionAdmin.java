@@ -33,7 +33,10 @@ public record TopicRetentionAdmin(RetentionPolicy store, ArchiveTier archive) {
         .map(preview -> RetentionLoss.of(view(after), needsConfirmation(before, after), preview));
   }
 
-  /** Warns of keys on several queues, if the change starts compaction or gives it another key. */
+  /**
+   * Returns a warning that each queue is compacted separately, if the topic has several queues and
+   * the change enables compaction or changes the compaction key.
+   */
   public Optional<String> conversionWarning(TopicConfig before, TopicConfig after) {
     var key = CleanupPolicy.of(after).keySource();
     return key.isPresent()
@@ -53,8 +56,9 @@ public record TopicRetentionAdmin(RetentionPolicy store, ArchiveTier archive) {
   }
 
   /**
-   * Whether the change drops an attribute of a topic that outlives the store's retention. A request
-   * replaces all attributes, so a script that sets another attribute would do that by accident.
+   * Whether the change removes a retention attribute from a topic that keeps messages longer than
+   * the store's default. A request replaces all attributes, so a script that sets another attribute
+   * could remove the retention by accident.
    */
   public boolean dropsLongRetention(TopicConfig before, TopicConfig after) {
     return CleanupPolicy.of(before).outlivesStore(store)

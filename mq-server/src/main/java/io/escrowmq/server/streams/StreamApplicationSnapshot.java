@@ -101,7 +101,9 @@ public final class StreamApplicationSnapshot {
         size.rows(),
         size.bytes(),
         List.of(brokerName()),
-        // While the first instance is starting, some home brokers do not know the application yet.
+        // The home brokers, which must each have a part of the application, are reported only once
+        // the layout is complete. While the first instance is starting, some of them do not know
+        // the application yet.
         layout.complete() ? layout.homes() : List.of());
   }
 

@@ -108,8 +108,8 @@ public final class TestServers {
   }
 
   /**
-   * Stops the server. Off-heap memory, such as mapped files, is released only by a garbage
-   * collection.
+   * Stops the server, and then runs a garbage collection to release off-heap memory such as mapped
+   * files.
    */
   private void stop() {
     running().close();

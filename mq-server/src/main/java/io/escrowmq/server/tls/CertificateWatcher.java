@@ -121,8 +121,8 @@ public final class CertificateWatcher implements AutoCloseable {
   }
 
   /**
-   * Watches each certificate under the protocol for which it is configured. Other protocols may
-   * present it too.
+   * Watches the certificates of the client protocols. A certificate is reported under the protocol
+   * whose settings name it, although other protocols may present it too.
    */
   private void watchClients(EscrowSettings settings) {
     Set<String> presented =

@@ -38,7 +38,10 @@ final class CollectorExporter implements SpanExporter {
 
   private static final Logger log = LoggerFactory.getLogger(CollectorExporter.class);
 
-  /** The SDK's timeout does not cover the body of a response, so the wait has its own limit. */
+  /**
+   * How much longer than the SDK's timeout this class waits for an export. The wait needs its own
+   * limit, because the SDK's timeout does not cover the body of a response.
+   */
   private static final Duration TIMEOUT_MARGIN = Duration.ofSeconds(1);
 
   private final URI url;
@@ -142,7 +145,7 @@ final class CollectorExporter implements SpanExporter {
             .setEndpoint(url.toString())
             .setTimeout(timeout)
             .setConnectTimeout(timeout)
-            // A request that is given up may still be reading its spans.
+            // Buffers are not reused, because an abandoned request may still be reading its spans.
             .setMemoryMode(MemoryMode.IMMUTABLE_DATA);
     current.headers().forEach(builder::addHeader);
     if (!current.authorities().isEmpty() || current.identity().isPresent()) {

@@ -69,7 +69,8 @@ public final class OtlpSpanRecorder implements SpanRecorder, AutoCloseable {
                     .putAll(server)
                     .put("service.name", settings.serviceName())
                     .build())
-            // Sampling comes before a span takes its place in the queue.
+            // The SDK keeps every span, because this class samples spans itself before it queues
+            // them.
             .setSampler(Sampler.alwaysOn())
             .addSpanProcessor(
                 BatchSpanProcessor.builder(exporter)
@@ -132,7 +133,10 @@ public final class OtlpSpanRecorder implements SpanRecorder, AutoCloseable {
     started.end(span.endMs(), TimeUnit.MILLISECONDS);
   }
 
-  /** The decision depends only on the trace id, so a trace gets all its spans or none. */
+  /**
+   * Returns whether a span is sampled. The decision depends only on the trace id, so a trace gets
+   * all its spans or none.
+   */
   private boolean isSampled(SpanContext parent) {
     return parent.isSampled()
         && sampler

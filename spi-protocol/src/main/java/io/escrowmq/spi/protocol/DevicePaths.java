@@ -42,7 +42,11 @@ public final class DevicePaths {
   /** The wildcard for zero or more levels, at the end of a filter. */
   public static final String ALL = PathLevels.ALL;
 
-  /** A tag cannot be empty. This placeholder for an empty level cannot result from another path. */
+  /**
+   * The tag of a path whose second and last level is empty, such as {@code plant/}. An empty tag
+   * would mean that the path has only one level. No other path has this tag, because paths cannot
+   * contain wildcards.
+   */
   private static final String EMPTY_TAG = "+";
 
   private static final int MAX_TOPIC_LENGTH = 127;
@@ -106,7 +110,8 @@ public final class DevicePaths {
   }
 
   /**
-   * Returns false for the characters on which clients may close their connection (MQTT 5.0, 1.5.4).
+   * Returns false for control characters and Unicode noncharacters. A client that receives one may
+   * close its connection (MQTT 5.0, 1.5.4).
    */
   public static boolean isPrintable(int codePoint) {
     boolean noCharacter =

@@ -52,10 +52,12 @@ public interface DeviceServices {
   }
 
   /**
-   * Returns the broker's services for a member of a shared subscription. They check no permission,
-   * because a member needs its filter's paths and not the whole topic: the protocol must check
-   * {@code PathRights.requireToShare} instead. The default checks the member's permission on
-   * topics.
+   * Returns the broker's services for a member of a shared subscription. A member needs permission
+   * only on the paths that its filter matches, not on the whole topic. The returned services
+   * therefore check no permission, and the protocol must call {@code PathRights.requireToShare}
+   * instead.
+   *
+   * <p>The default implementation does check the member's permissions on topics.
    */
   default BrokerServices forGroupMember(Caller member) {
     return broker().as(member);
@@ -116,7 +118,7 @@ public interface DeviceServices {
      */
     CompletionStage<Boolean> publish(Caller caller, DeviceSend send);
 
-    /** Begins to write the messages that wait. */
+    /** Starts to write the buffered messages. */
     default void flush() {}
 
     /** Like {@link #publish}, but the message does not wait. */

@@ -5,12 +5,15 @@ import io.escrowmq.spi.protocol.links.LinkCall;
 import io.escrowmq.spi.protocol.security.Caller;
 
 /**
- * The broker's side of links. Protocols pass the bodies on without decoding them. Thread-safe;
- * blocks.
+ * The broker's services for links, which copy messages between sites. Protocols pass request and
+ * response bodies on without decoding them. Thread-safe; blocks.
  */
 public interface LinkServices {
 
-  /** The prefix of the consumer group whose offsets show how far another site has received. */
+  /**
+   * The name prefix of the consumer group whose offsets track the messages that another site has
+   * received.
+   */
   String GROUP_PREFIX = "%LINK%";
 
   /**

@@ -11,8 +11,8 @@ import java.util.OptionalLong;
 /** Consumer offsets, queue bounds and message lookups. Blocking. */
 public interface OffsetServices {
   /**
-   * The time for which {@link #offsetAt} returns the first offset that can be read without an
-   * archive.
+   * A special timestamp for {@link #offsetAt}, which selects the first offset that can be read
+   * without the archive.
    */
   long OLDEST_LOCAL = Long.MIN_VALUE;
 

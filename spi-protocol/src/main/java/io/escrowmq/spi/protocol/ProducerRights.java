@@ -41,8 +41,9 @@ public final class ProducerRights {
   }
 
   /**
-   * Whether the user is barred from producing transactions regardless of permissions. Under the
-   * four-eyes rule, an operator could otherwise decide alone by acting as the producer.
+   * Whether the user is barred from producing transactions regardless of permissions. If manual
+   * decisions need two operators (the four-eyes rule), users with the role SETTLE are barred,
+   * because they could otherwise decide alone by acting as the producer.
    */
   public static boolean barred(Authority authority, Principal user) {
     return authority.fourEyes() && user.has(Role.SETTLE);

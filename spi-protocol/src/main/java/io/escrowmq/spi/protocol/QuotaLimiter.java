@@ -6,10 +6,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /**
- * Enforces the quotas of one broker. {@link BrokerServices} applies the rate limits to sends, pulls
- * and pops itself, so a protocol has to call only {@link #connect}. Device protocols do not use
- * those calls, and use the other methods instead. The user is empty if authentication is disabled.
- * Thread-safe; no method blocks. The default methods enforce nothing.
+ * Enforces the quotas of one broker. {@link BrokerServices} already applies the rate limits to
+ * sends, pulls and pops, so most protocols have to call only {@link #connect}. Device protocols
+ * bypass those services, and must call the other methods of this interface.
+ *
+ * <p>The user is empty if authentication is disabled. Thread-safe; no method blocks. The default
+ * methods enforce nothing.
  */
 public interface QuotaLimiter {
 
@@ -55,11 +57,11 @@ public interface QuotaLimiter {
   default void delivered(String user, String topic, long bytes) {}
 
   /**
-   * Whether other clients send at the same time as this one. Call while a connection has megabytes
-   * in flight: if true, the connection should stop reading, because the others wait behind that
-   * data.
+   * Whether other clients are sending at the same time as this client. Call this method while a
+   * connection has megabytes of sends in flight. If the result is true, the connection should stop
+   * reading, because the other clients' messages queue behind that data.
    *
-   * @param client the born host of the connection's messages
+   * @param client the born host (sender address) of the connection's messages
    */
   default boolean hasOtherSenders(InetSocketAddress client) {
     return false;

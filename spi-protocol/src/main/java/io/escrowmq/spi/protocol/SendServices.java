@@ -52,7 +52,10 @@ public interface SendServices {
             : send(request);
   }
 
-  /** Audited, deduplicated sends of many messages by an operator. Unlike these calls, blocking. */
+  /**
+   * Returns the audited, deduplicated sends of many messages by an operator. Unlike the methods of
+   * this interface, those sends block.
+   */
   default ManualSends manual() {
     return (_, _) -> {
       throw new BrokerException(

@@ -25,8 +25,8 @@ public interface ArchiveTier {
       };
 
   /**
-   * Returns the retention that replaces the store's for a topic that is not compacted; empty if the
-   * archive excludes the topic. Never blocks.
+   * Returns the archive's retention time for a topic, which replaces the store's retention time
+   * unless the topic is compacted. Empty if the archive excludes the topic. Never blocks.
    */
   Optional<Duration> defaultMaxAge(String topic);
 
@@ -42,7 +42,8 @@ public interface ArchiveTier {
   }
 
   /**
-   * Returns the policy of a topic without a retention of its own: the archive's, or the store's.
+   * Returns the retention policy for a topic that sets none: the archive's policy if the topic is
+   * archived, and otherwise the store's.
    */
   default RetentionPolicy defaultPolicy(String topic, RetentionPolicy store) {
     return defaultMaxAge(topic).map(age -> new RetentionPolicy(age, Long.MAX_VALUE)).orElse(store);

@@ -5,7 +5,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** Read access to held messages. Thread-safe. Reads may block for I/O. */
+/**
+ * Read access to held messages, or holds: messages that are stored but stay invisible until they
+ * are released, such as half messages and delayed messages. Thread-safe. Reads may block for I/O.
+ */
 public interface Escrow {
 
   /** Returns the held message with its body, or empty if the id is not currently held. */

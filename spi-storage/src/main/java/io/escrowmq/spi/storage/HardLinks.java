@@ -23,7 +23,8 @@ public final class HardLinks {
     } catch (UnsupportedOperationException e) {
       return false;
     } catch (FileSystemException e) {
-      // Subclasses report ordinary errors; the base class reports any other error about links.
+      // A subclass reports an ordinary error, such as denied access, and is rethrown. A plain
+      // FileSystemException is taken to mean that a hard link is not possible here.
       if (e.getClass() != FileSystemException.class) {
         throw e;
       }

@@ -4,9 +4,9 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * A relational table into which applications insert messages within their own transactions. Moved
- * rows are deleted instead of tracking the highest id, because a row with a lower id may be
- * committed later.
+ * A relational table into which applications insert messages within their own transactions. The
+ * broker moves each row into the store and then deletes the row. Tracking the highest moved id
+ * instead would miss rows, because a row with a lower id may be committed later.
  *
  * <p>Blocking. Used by one thread at a time, except that any thread may request the statistics.
  * Methods throw {@link StorageException.Unavailable}: retriable if the database does not respond,

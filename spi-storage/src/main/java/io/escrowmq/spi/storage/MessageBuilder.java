@@ -110,7 +110,8 @@ public final class MessageBuilder {
 
   /**
    * Like {@link #build()}, for the envelope of a {@link io.escrowmq.spi.storage.batch.RecordBatch}.
-   * The body is the batch's payload, and the properties follow each entry's own.
+   * The body is the batch's payload. The envelope's properties are appended to each entry's own
+   * properties when the batch is unpacked.
    *
    * @throws StorageException.TooLarge if the properties do not fit
    */

@@ -23,7 +23,10 @@ public final class OwnCommand {
 
   private OwnCommand() {}
 
-  /** An installation has this library in {@code lib/lib}, and the command in {@code bin}. */
+  /**
+   * Returns the path of the command if this code runs from an installation. An installation has
+   * this library in {@code lib/lib}, and the command in {@code bin}.
+   */
   private static Optional<String> installed() {
     CodeSource source = OwnCommand.class.getProtectionDomain().getCodeSource();
     if (source == null

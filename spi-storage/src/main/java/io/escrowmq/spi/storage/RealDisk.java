@@ -26,8 +26,8 @@ enum RealDisk implements Disk {
   }
 
   /**
-   * Called several times per second. The {@code FileStore} API reports errors but reads all mounts
-   * first, so it is only the fallback.
+   * Returns the usable space, and is called several times per second. The {@code FileStore} API
+   * reports errors but reads all mounts first, so that API is only the fallback.
    */
   @Override
   public long usableBytes(Path directory) throws IOException {

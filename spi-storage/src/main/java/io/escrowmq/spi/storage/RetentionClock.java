@@ -161,7 +161,7 @@ public final class RetentionClock {
 
   /**
    * Returns the time, in milliseconds, for which the store has been open since its creation. The
-   * time after the last {@link #look} of an earlier server is missing.
+   * time that an earlier server ran after its last call of {@link #look} is not included.
    */
   public synchronized long observedMs() {
     read();
@@ -186,7 +186,8 @@ public final class RetentionClock {
       return;
     }
     if (!startupTimeUnrecorded) {
-      // Another server has counted the time in between.
+      // Restart the local measurement, because the loaded value already includes the time that
+      // another server has counted.
       seenAtNanos = time.nanos();
     }
     startupTimeUnrecorded = false;

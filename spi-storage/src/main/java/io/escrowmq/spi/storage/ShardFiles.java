@@ -22,8 +22,8 @@ public interface ShardFiles {
   Storage read(StorageSettings settings, StorageContext context, int shard);
 
   /**
-   * Opens a shard for filling, on the one server from which the others will replicate. The shard
-   * can be reopened in this way until a server has opened it.
+   * Opens a shard to write its initial data, on the one member from which the others will
+   * replicate. This method can be called repeatedly until a running server has opened the shard.
    *
    * @throws StorageException as for {@link StorageProvider#open}; also if a server has opened the
    *     shard

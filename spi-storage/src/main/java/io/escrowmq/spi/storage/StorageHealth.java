@@ -5,8 +5,9 @@ package io.escrowmq.spi.storage;
  *
  * @param reason one sentence; empty when healthy
  * @param remedy the action that the operator should take; empty when healthy
- * @param needsReopen whether the store has lost writes that its users remember. The store then
- *     stays {@link State#DOWN}; the node closes it and starts again from the stored data
+ * @param needsReopen whether the store has lost writes that the node's in-memory state still
+ *     reflects. The store then stays {@link State#DOWN}; the node closes the store and starts again
+ *     from the stored data
  */
 public record StorageHealth(State state, String reason, String remedy, boolean needsReopen) {
 

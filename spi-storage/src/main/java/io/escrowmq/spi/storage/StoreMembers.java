@@ -60,7 +60,8 @@ public interface StoreMembers {
   record Warning(String text, String remedy) {}
 
   /**
-   * The format of the replicated data, which rises when all members can read a newer one.
+   * The format version of the replicated data. The version is raised when all members can read a
+   * newer format.
    *
    * @param written the format that the members write
    * @param newest the newest format that this server can read

@@ -3,7 +3,10 @@ package io.escrowmq.spi.storage;
 /** A source of time. Thread-safe. */
 public interface TimeSource {
 
-  /** Wall clock, milliseconds since the epoch. May step. */
+  /**
+   * Returns the wall clock time, in milliseconds since the epoch. The value may jump forward or
+   * backward.
+   */
   long nowMs();
 
   /** Monotonic clock, in nanoseconds from an arbitrary origin. Only differences are meaningful. */

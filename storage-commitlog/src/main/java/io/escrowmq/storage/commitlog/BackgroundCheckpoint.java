@@ -26,7 +26,8 @@ record BackgroundCheckpoint(LogViews views, EngineThread thread) {
   boolean write() {
     ViewStore store = views.store();
     Start start = Start.NOT_YET;
-    // A failed flush never ends, but the disk monitor then fails the device.
+    // A failed flush is never reported as finished. The loop still ends, because the disk monitor
+    // then marks the device as failed.
     while (thread.device().failure().isEmpty()) {
       if (start == Start.NOT_YET) {
         start = thread.call(this::tryStart);

@@ -178,9 +178,9 @@ final class BatchCommitter {
   }
 
   /**
-   * Completes one batch. A batch without effects was decided from the views alone, so it succeeds
-   * only if the views are known not to have been stale. For all other batches, the successful log
-   * write proves that.
+   * Completes one batch. A batch without effects was decided from the views alone, so such a batch
+   * fails if the views may have been stale. For any other batch, the successful log write proves
+   * that the views were current.
    */
   private void complete(PendingBatch pendingBatch) {
     if (pendingBatch.effects().isEmpty()) {

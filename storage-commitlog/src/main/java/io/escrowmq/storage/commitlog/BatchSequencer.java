@@ -20,12 +20,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Takes batches from the ring in claim order, decides and stamps them, and passes their frames to
- * the writer. Confined to the engine thread.
+ * Takes batches from the ring buffer in the order in which their space was claimed. Decides the
+ * outcome of each mutation, writes the offsets and the store time into the batch's frame, and
+ * passes the frame to the log writer. Confined to the engine thread.
  */
 final class BatchSequencer {
 
-  /** The writer is woken after each round, so a long round would leave the device idle. */
+  /**
+   * The maximum number of batches that the sequencer takes before it wakes the writer. A longer
+   * round would leave the disk idle.
+   */
   private static final int MAX_BATCHES_PER_ROUND = 128;
 
   /**

@@ -42,8 +42,9 @@ final class BatchSubmitter {
    * Creates a submitter that writes through the ring.
    *
    * @param engine wakes the engine thread
-   * @param output also wakes the engine thread after each group. Batches that arrive meanwhile are
-   *     taken then, so a busy server does not wake a thread for every message
+   * @param output the log output. While the output is busy, the submitter does not wake the engine
+   *     thread, because the output does so after each group commit. A busy server thus avoids one
+   *     wake-up per message
    */
   BatchSubmitter(
       FrameRingBuffer<SubmittedBatch> frameRingBuffer,

@@ -83,8 +83,9 @@ record CommitLogIndex(KeyIndex keys, MessageLog log, RecordReader records) imple
   }
 
   /**
-   * Reads log records rather than queues, because the first messages of a series may already be
-   * trimmed from their queues.
+   * Returns the positions of the matching messages in a {@link MessageSeries}. Reads log records
+   * rather than queues, because the first messages of a series may already be trimmed from their
+   * queues.
    */
   private List<Long> inSeries(Query query, long first) {
     List<Long> positions = new ArrayList<>();
@@ -92,7 +93,7 @@ record CommitLogIndex(KeyIndex keys, MessageLog log, RecordReader records) imple
     long position = first;
     for (int i = 0; i < MessageSeries.MAX_MESSAGES; i++) {
       OptionalLong next = records.positionAfterAppend(position);
-      // Empty if the record is damaged; that must not hide the following records.
+      // A damaged record yields no message, and the scan continues with the following records.
       Optional<Message> one = next.isPresent() ? appended(position) : Optional.empty();
       firstOfSeries = firstOfSeries.isPresent() ? firstOfSeries : one;
       if (next.isEmpty()

@@ -29,7 +29,8 @@ record CommitLogOptions(
   private static final long DEFAULT_SPARE_BYTES = 1024 * MIB;
   private static final long DEFAULT_RING_BYTES = 64 * MIB;
 
-  // The defaults are at most these fractions of the store's size limit.
+  // The default segment size and spare space are capped at the store's size limit divided by these
+  // numbers.
   private static final int SEGMENT_DIVISOR = 32;
   private static final int SPARE_DIVISOR = 16;
 

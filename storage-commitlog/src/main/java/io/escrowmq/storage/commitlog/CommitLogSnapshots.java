@@ -19,8 +19,8 @@ record CommitLogSnapshots(RecoveredLog files, EngineThread thread, CommitLogMain
   @Override
   public Set<Path> write(Path directory) throws IOException {
     return maintenance.withoutRetention(() -> {
-      // The views are copied first: a log that extends beyond them is replayed, whereas a shorter
-      // log is corruption.
+      // Copy the views before the log, so that the copied log is never behind them. Recovery
+      // replays a log that is ahead of the views, but reports a log that is behind as corrupt.
       files.views().store().linkFiles(directory.resolve(RecoveredLog.VIEWS));
       long end = thread.committer().applied();
       sync(end);

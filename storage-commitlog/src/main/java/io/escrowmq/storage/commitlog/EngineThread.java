@@ -163,7 +163,8 @@ final class EngineThread implements AutoCloseable {
   boolean beginCheckpoint() {
     Optional<StorageException> failure = device.failure();
     if (failure.isPresent()) {
-      // Otherwise the caller would wait forever for files that could not be written.
+      // Report the failure, or the caller would wait forever for checkpoint files that cannot be
+      // written.
       throw failure.get();
     }
     if (views.store().isFlushing() || !views.isReadyForCheckpoint()) {

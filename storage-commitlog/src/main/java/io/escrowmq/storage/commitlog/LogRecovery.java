@@ -60,7 +60,8 @@ final class LogRecovery {
     if (end < durable) {
       throw scanner.damage();
     }
-    // A power cut may have lost the first frame after a checkpoint and kept the second.
+    // Look for a torn tail even if no frame was replayed: a power cut may have lost the first frame
+    // after the checkpoint and kept the second.
     if (end != checkpoint.position() || durableMark != end || scanner.isFollowedByData()) {
       truncateAndSync(scanner, durable);
     }

@@ -19,9 +19,9 @@ import io.escrowmq.storage.commitlog.views.ViewEffect;
 import java.util.Optional;
 
 /**
- * Defines the effect of every mutation on the store, including all batches sequenced so far. The
- * same code decides live batches and, given the recorded outcomes, replays frames. Sequencer thread
- * only.
+ * Determines the effect of each mutation from the store's state, which includes all batches
+ * sequenced so far. The same code decides live batches and, given the recorded outcomes, replays
+ * frames. Sequencer thread only.
  */
 final class MutationRules implements Preconditions.Known {
 

@@ -178,7 +178,7 @@ final class QueueScan {
     return true;
   }
 
-  /** Compares the fields that the payload's checksum does not cover with the index. */
+  /** Checks the envelope's offset, position, store time and entry count against the queue index. */
   private void requireIndexed(Message envelope, IndexEntry entry) {
     if (envelope.queueOffset() != next - entry.indexInBatch()
         || envelope.position() != entry.body().position()

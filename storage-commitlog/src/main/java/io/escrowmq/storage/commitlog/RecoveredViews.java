@@ -118,7 +118,7 @@ record RecoveredViews(LogViews logViews, MutationRules rules, LogRecovery.Recove
     }
   }
 
-  /** The log is inconsistent with the state that the views recorded before it. */
+  /** Thrown if a replayed frame is inconsistent with the state in the views. */
   private static final class ViewsMismatchException extends Exception {
 
     private static final long serialVersionUID = 1L;

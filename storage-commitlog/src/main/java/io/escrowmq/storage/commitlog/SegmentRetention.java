@@ -67,7 +67,8 @@ final class SegmentRetention {
     this.logCleaner = logCleaner;
     this.indexCleaner = new ExpiredIndexCleaner(files.views(), settings.retention().hasSizeLimit());
     this.settings = settings;
-    // Decisions that expired before a restart may still be in the log.
+    // Reapply the decision retention at startup, because decisions that expired before the restart
+    // may still be in the log.
     expiry.expireDecisions(clock.storedBefore(settings.decisionRetention()));
   }
 

@@ -116,7 +116,7 @@ final class JdbcEngine implements AutoCloseable {
     GroupCommitWriter work =
         new GroupCommitWriter(claim, session, cache, jobs, receiptDispatcher, writerContext);
     this.writer = Thread.ofPlatform().daemon().name("jdbc-storage-writer").unstarted(work);
-    // Two threads, so that a long retention run does not delay the file of the last commit.
+    // Use two threads, so that a long retention run does not delay writing the LastCommitFile.
     this.maintenanceExecutor =
         Executors.newScheduledThreadPool(
             2, Thread.ofPlatform().daemon().name("jdbc-storage-caretaker").factory());
@@ -267,8 +267,9 @@ final class JdbcEngine implements AutoCloseable {
   }
 
   /**
-   * Acquires ownership of the store, waiting for a limited time for a server that is shutting down.
-   * Uses the system clock, which that server's process also follows.
+   * Acquires ownership of the store, and waits for a limited time if another server is still
+   * shutting down. The timeout uses the system clock, not the store's time source, because the
+   * other process runs in real time.
    */
   private static WriterSession acquireOwnership(StoreClaim claim, OwnerCache cache)
       throws SQLException {

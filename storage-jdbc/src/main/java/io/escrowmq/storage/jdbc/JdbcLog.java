@@ -99,7 +99,8 @@ final class JdbcLog implements MessageLog {
       }
       StorageHealth current = health.get();
       if (current.state() == StorageHealth.State.DOWN) {
-        // The database may have lost the message, and no writer is about to publish new bounds.
+        // Fail instead of retrying while the store is down: the database may have lost the message,
+        // and no writer is about to publish new bounds.
         throw StorageException.retriable(current.reason(), current.remedy());
       }
       // The queue was trimmed concurrently, and the new bounds are about to be published.
@@ -126,7 +127,7 @@ final class JdbcLog implements MessageLog {
           long high = head.next();
           while (low < high) {
             long middle = (low + high) >>> 1;
-            // A message that was deleted in the meantime was too old in any case.
+            // A message that was deleted during the search counts as older than the requested time.
             boolean older =
                 handle
                     .select(STORE_TIME, head.id(), middle)

@@ -63,8 +63,9 @@ final class JdbcSharedStore implements SharedStore, ShardLeases, ServerRegister 
   private volatile long takeoverAfterNs;
 
   /**
-   * Whether the servers' tables were seen to be missing. A restore may be creating them again, and
-   * would fail because of a row that this server adds, or of a shard that this server opens.
+   * Whether this server has found the shared tables missing, after which it no longer announces
+   * itself. A restore may be recreating the tables, and would fail if this server added a row or
+   * opened a shard.
    */
   private volatile boolean tablesDropped;
 

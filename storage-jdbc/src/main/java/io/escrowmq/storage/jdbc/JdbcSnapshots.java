@@ -18,7 +18,10 @@ import io.escrowmq.storage.jdbc.writing.StoredDecisions;
 import io.escrowmq.storage.jdbc.writing.TailCache;
 import java.util.function.Function;
 
-/** Provides snapshots by reading the tables within one transaction, with separate queue heads. */
+/**
+ * Provides snapshots by reading the tables within one transaction. Each snapshot has its own cache
+ * of queue heads, separate from that of the live store.
+ */
 record JdbcSnapshots(
     ConnectionFactory connectionFactory,
     BucketRegistry bucketRegistry,

@@ -36,9 +36,11 @@ final class FollowerLagTracker {
   private record Key(int shard, String member) {}
 
   /**
-   * A follower's last reported log end in this leadership, or {@link #UNKNOWN} if it has not
-   * reported, and the leader's log end at that time. Also the time at which the follower was last
-   * caught up, or else the start of the leadership.
+   * A follower's progress during one leadership.
+   *
+   * @param end the follower's last reported log end, or {@link #UNKNOWN} if it has not reported
+   * @param leaderEnd the leader's log end at the time of that report
+   * @param caughtUpNanos when the follower was last caught up, or else the start of the leadership
    */
   private record Progress(
       long epoch, long end, long leaderEnd, long lastHeartbeatNanos, long caughtUpNanos) {
@@ -125,7 +127,8 @@ final class FollowerLagTracker {
     boolean heard = last.end() != UNKNOWN;
     boolean connected = heard && now - last.lastHeartbeatNanos() < DISCONNECTED_AFTER.toNanos();
     long leaderEnd = connected ? last.leaderEnd() : group.end();
-    // A standby has no vote that would show the start of its replication.
+    // A standby's lag is unknown until it has some of the log. Unlike other members, a standby
+    // never gets a vote, which would show that its replication has started.
     boolean begun = last.end() > 0 || leaderEnd == 0 || !members.isStandby(member);
     long bytes = heard && begun ? Math.max(0, leaderEnd - last.end()) : UNKNOWN;
     long ms = connected && bytes == 0 ? 0 : Duration.ofNanos(now - last.caughtUpNanos()).toMillis();

@@ -128,8 +128,8 @@ final class LeaderProposer implements LogConsensus {
   }
 
   /**
-   * Returns false while no other store has all data: after a bootstrap from this member's own data,
-   * or as the only store next to a witness.
+   * Whether at least two voters have a store. This is false just after a bootstrap from this
+   * member's own data, and if the only other voter is a witness.
    */
   private boolean isReplicated() {
     try {

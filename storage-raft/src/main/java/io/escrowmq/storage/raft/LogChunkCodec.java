@@ -71,7 +71,10 @@ final class LogChunkCodec {
     return decode(bytes, true);
   }
 
-  /** Decodes a buffer from {@link #encode} that has not left this process, without its checksum. */
+  /**
+   * Decodes a buffer from {@link #encode} that has not left this process, without verifying the
+   * checksum.
+   */
   static LogChunk decodeOwn(ByteBuffer bytes) {
     return decode(bytes, false);
   }

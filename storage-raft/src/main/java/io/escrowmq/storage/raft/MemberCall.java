@@ -85,7 +85,10 @@ sealed interface MemberCall {
     return out.toArray();
   }
 
-  /** Versions of the first format send no format, and ignore the byte of later versions. */
+  /**
+   * Writes the format as one byte, unless it is the first format. Releases that know only the first
+   * format do not send this byte, and ignore it when they receive it.
+   */
   private static void writeFormat(ByteWriter out, int format) {
     if (format > ClusterFormat.FIRST) {
       out.int8(format);

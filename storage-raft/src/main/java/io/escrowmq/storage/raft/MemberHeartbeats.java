@@ -130,9 +130,8 @@ final class MemberHeartbeats implements ServerRegister, AutoCloseable {
 
   byte[] onHeartbeatRequest(MemberState other) throws IOException {
     if (other.member().equals(transport.self().toString())) {
-      return own()
-          .encode(); // the sender claims this member's address; the response lets it detect the
-      // conflict
+      // The sender claims this member's address. The response lets the sender detect the conflict.
+      return own().encode();
     }
     recordState(other);
     if (list.format().isRefused(other.member())) {
@@ -253,7 +252,8 @@ final class MemberHeartbeats implements ServerRegister, AutoCloseable {
   private void advanceFormat() {
     if (list.format().own().written() < ClusterFormat.NEWEST) {
       ReplicaReport report = ReplicaReport.of(list, states());
-      // The list of a server that is not a member may lack members.
+      // Only a listed server raises the format, because any other server's member list may be
+      // incomplete.
       if (list.replicatesTo(transport.self())
           && list.format().advance(report.membersExcept(transport.self()), report.formats())) {
         sendNow();

@@ -143,8 +143,8 @@ record MemberState(
     int count = count(in.uint16(), MAX_SHARDS, "shards");
     List<ShardStatus> shards =
         in.list(count, _ -> new ShardStatus(in.int32(), in.int64(), in.modifiedUtf8(), in.int64()));
-    // The first version ends here, the second before the members, the third after the members, the
-    // fourth after the replica kinds, and the fifth after the fitness.
+    // The remaining fields are optional, because each protocol version added one: the led shards
+    // (version 2), the members (3), the replica kinds (4), the fitness (5) and the formats (6).
     List<LedShard> ledShards =
         in.hasMore()
             ? in.list(count(in.uint16(), MAX_SHARDS, "shards"), MemberState::readLed)

@@ -70,8 +70,8 @@ final class MemberTransport implements AutoCloseable {
   }
 
   /**
-   * The transport can send requests immediately, and serves requests after {@link #listen}. A
-   * server always passes a non-empty proof.
+   * The transport can send requests immediately, and serves requests after {@link #listen}. In a
+   * server, {@code authentication} is never empty.
    */
   MemberTransport(Endpoint self, Optional<? extends MemberAuthentication> authentication) {
     this.self = self;

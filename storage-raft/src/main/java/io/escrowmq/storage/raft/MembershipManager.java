@@ -407,7 +407,8 @@ final class MembershipManager implements StoreMembers {
     }
 
     /**
-     * Returns the members that respond right now, because their reports may be several seconds old.
+     * Returns the members that respond to a heartbeat right now. Their last reports are not used,
+     * because those may be several seconds old.
      */
     Set<String> reachable(List<String> members, MemberState own) {
       return members.stream()
@@ -426,7 +427,10 @@ final class MembershipManager implements StoreMembers {
       }
     }
 
-    /** Returns the server's setting. Throws if the server does not report it. */
+    /**
+     * Asks the server whether it is configured as a standby. Throws if the server is unreachable or
+     * does not support standbys.
+     */
     boolean isStandby(Endpoint server) {
       try {
         return transport.request(server, new MemberCall.IsStandby(), REQUEST_TIMEOUT)[0] == 1;

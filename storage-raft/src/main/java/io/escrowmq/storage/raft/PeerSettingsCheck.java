@@ -134,8 +134,8 @@ record PeerSettingsCheck(MemberTransport transport, MemberList list, Supplier<Me
   }
 
   /**
-   * Whether the configured lists conflict. An agreed list overrides the settings everywhere, and a
-   * list of a different size may belong to a joining server.
+   * Whether two configured member lists conflict. There is no conflict if either list is an agreed
+   * list, which overrides the settings, or if the sizes differ, because one server may be joining.
    */
   private static boolean isAnotherList(
       MemberList.VersionedList own, MemberList.VersionedList other) {

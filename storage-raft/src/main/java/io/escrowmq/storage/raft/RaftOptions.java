@@ -112,7 +112,10 @@ record RaftOptions(
           .filter(option -> !option.key().equals(SPARE_BYTES))
           .toList();
 
-  /** Returns an option that the commitlog also uses, so it is still passed on to the commitlog. */
+  /**
+   * Returns the commitlog's definition of an option that both engines use. Such an option is read
+   * here and also passed on to the commitlog.
+   */
   private static StorageOption commitLog(String key) {
     return new CommitLogStorageProvider()
         .options().stream().filter(option -> option.key().equals(key)).findFirst().orElseThrow();
@@ -179,7 +182,10 @@ record RaftOptions(
     return witness;
   }
 
-  /** The Raft log keeps the entries of two checkpoints, in addition to the store's size limit. */
+  /**
+   * Returns the default amount of log between checkpoints. It scales with the store's size limit,
+   * because the Raft log keeps twice that amount on disk in addition to the store.
+   */
   private static long defaultCheckpointBytes(RetentionPolicy retention) {
     return Math.clamp(
         retention.maxBytes() / CHECKPOINTS_PER_SIZE_LIMIT,

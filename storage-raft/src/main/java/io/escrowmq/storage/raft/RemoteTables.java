@@ -21,7 +21,8 @@ record RemoteTables(int shard, MemberList members, MemberTransport transport) im
 
   @Override
   public Optional<TableRow> get(String table, Bytes key) {
-    // A key sorts before all other keys that have it as a prefix.
+    // A prefix scan for one row is enough, because a key sorts before all other keys that start
+    // with it.
     return scan(table, key, Optional.empty(), 1).stream()
         .filter(row -> row.key().equals(key))
         .findFirst();

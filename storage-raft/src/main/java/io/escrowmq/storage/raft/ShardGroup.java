@@ -305,7 +305,8 @@ final class ShardGroup implements AutoCloseable {
   private Optional<Configuration> admit() throws IOException {
     Optional<Configuration> voters = Optional.empty();
     while (voters.isEmpty() && !closing) {
-      // An operator may have placed the store there while this member was waiting.
+      // Checks for a store in every iteration, because an operator may place one in the directory
+      // while this member is waiting.
       if (!settings.isWitness()
           && !admission.hasMemberFile()
           && StoreBootstrapper.storeExists(settings)) {

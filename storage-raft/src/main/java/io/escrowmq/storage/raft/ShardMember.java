@@ -107,8 +107,8 @@ final class ShardMember implements OpenMember {
   @Override
   public @Nullable Throwable failure() {
     Throwable failed = machine.failure();
-    // A leader with a failed disk rejects writes, and without a write JRaft would never notice the
-    // failure.
+    // Also checks the store. A leader with a failed disk rejects writes, and without a write JRaft
+    // would never notice the failure.
     return failed != null ? failed : store.current().failure().orElse(null);
   }
 
@@ -159,9 +159,9 @@ final class ShardMember implements OpenMember {
   }
 
   /**
-   * Steps down if this member was elected while its disk is full. An elected member serves only
-   * once its store has all committed entries, so it would block the whole group. It cannot transfer
-   * the leadership, because JRaft has not started it.
+   * Steps down if this member was elected while its disk is full. A new leader serves only once its
+   * store has all committed entries, so this member would block the whole group. A transfer is not
+   * possible, because JRaft has not yet reported the start of the leadership.
    */
   private void stepDownIfDiskFull() {
     if (settings.list().stores().size() > 1

@@ -46,7 +46,10 @@ record StoreBootstrapper(PeerDataClient others) {
   /** Has epoch 0, so that the first real leadership is newer. */
   private static final EntryId FIRST_ENTRY = new EntryId(0, FIRST_INDEX);
 
-  /** Whether such a store exists, for a member that has not been admitted to the group yet. */
+  /**
+   * Whether the member's directory contains a store to bootstrap from. Meaningful only before the
+   * member is admitted to the group.
+   */
   static boolean storeExists(GroupSettings settings) {
     return Files.isDirectory(settings.store().directory());
   }

@@ -33,8 +33,8 @@ final class SuccessorSelector {
   private static final long MAX_LAG_BYTES = 16 << 20;
 
   /**
-   * The maximum lag of a successor in time. With small messages, even a few bytes are many entries
-   * to apply.
+   * The maximum lag of a successor in time. The limit in bytes is not enough, because with small
+   * messages even a short log has many entries to apply.
    */
   private static final Duration MAX_LAG = Duration.ofSeconds(2);
 

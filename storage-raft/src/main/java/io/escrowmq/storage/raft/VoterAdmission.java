@@ -38,7 +38,8 @@ final class VoterAdmission {
   private long lastRequestNanos;
 
   /**
-   * Member lists up to this version may lack this member only because they predate its admission.
+   * The version of the member list when this member began to join. If a list up to this version
+   * lacks this member, that does not mean that the member was removed.
    */
   private long admittedVersion;
 

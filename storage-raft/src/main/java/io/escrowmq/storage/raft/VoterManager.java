@@ -33,7 +33,7 @@ final class VoterManager {
   private final Node node;
   private final TimeSource clock;
 
-  /** JRaft allows only one configuration change at a time. */
+  /** Whether a configuration change is in progress. JRaft allows only one at a time. */
   private final AtomicBoolean changing = new AtomicBoolean();
 
   private volatile long failedNanos;

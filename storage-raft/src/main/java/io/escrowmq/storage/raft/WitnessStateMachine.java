@@ -34,8 +34,10 @@ final class WitnessStateMachine extends MemberStateMachine {
   private volatile boolean leads;
 
   /**
-   * A witness's log: its last entry, end and start, and the position at which it will start after
-   * the next snapshot.
+   * The part of the log that a witness retains.
+   *
+   * @param last the last entry, with the log's end and start positions
+   * @param droppable the position at which the log will start after the next snapshot
    */
   record KeptLog(ReplicaCheckpoint last, long droppable) {
 

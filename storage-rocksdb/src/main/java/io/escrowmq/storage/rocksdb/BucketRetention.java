@@ -66,7 +66,8 @@ final class BucketRetention {
     this.clock = clock;
     this.pressure = pressure;
     this.limits = limits;
-    // A decision that expired before a restart may be restored again from another store.
+    // Marks old decisions as expired right away, so that a decision that expired before a restart
+    // counts as unknown and can be restored from another store.
     rocksDbClock.expireBefore(clock.storedBefore(limits.decisions()));
   }
 
@@ -137,8 +138,8 @@ final class BucketRetention {
   }
 
   /**
-   * Dropping a bucket that is hard-linked into a backup would lose its messages without freeing
-   * space.
+   * Whether dropping the bucket frees disk space. Returns false if one of its files is hard-linked
+   * into a backup.
    */
   private boolean freesSpace(MessageBucket oldest) {
     try {

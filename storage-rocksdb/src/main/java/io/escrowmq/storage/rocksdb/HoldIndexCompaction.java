@@ -28,7 +28,10 @@ record HoldIndexCompaction(RocksDbDatabase database, HoldWriter holdWriter) {
         database.compact(family);
       }
     } catch (RocksDBException e) {
-      LOG.warn("compacting the hold indexes failed and will be retried", e);
+      LOG.warn(
+          "compacting the hold indexes failed and will be retried after {} more deletions",
+          MAX_DELETIONS,
+          e);
     }
   }
 }

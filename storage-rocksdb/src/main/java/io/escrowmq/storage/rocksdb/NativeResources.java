@@ -61,8 +61,8 @@ final class NativeResources implements AutoCloseable {
     WriteBufferManager buffers =
         own(new WriteBufferManager(options.writeBufferBytes(), cache, false));
     BloomFilter bloom = own(new BloomFilter(BLOOM_BITS_PER_KEY));
-    // This family is small, and is flushed to truncate the write-ahead log long before it could
-    // fill any buffer.
+    // AutoRecoveryDisabler gives one family a huge write buffer. That is safe for this family,
+    // which is small and is flushed anyway to truncate the write-ahead log.
     counters = AutoRecoveryDisabler.disable(family(options).setTableFormatConfig(table()));
     points = family(options).setTableFormatConfig(table().setFilterPolicy(bloom));
     points.setTtl(DeletedRowCompaction.TOMBSTONE_TTL_SECONDS);

@@ -26,7 +26,8 @@ record RocksDbSnapshots(RocksDbDatabase database, RocksDbDiskPressure pressure)
     database.checkOpen();
     Optional<StorageException> full = pressure.refusal();
     if (full.isPresent()) {
-      // RocksDB flushes its memtables first, and must not run out of space doing so.
+      // Refuses on a nearly full disk, because a checkpoint first flushes the memtables, and a
+      // flush must not run out of space.
       throw full.get();
     }
     Files.createDirectories(directory);

@@ -114,8 +114,8 @@ final class ConfigCommand extends ParentCommand {
   }
 
   /**
-   * Whether an intake or link has no such setting. The name may be a misspelling of {@code
-   * password}.
+   * Whether the key is under a named intake or link but is not a known setting. Such a key may be a
+   * misspelling of {@code password}.
    */
   private static boolean isUnknownNamedSetting(String setting) {
     String key =

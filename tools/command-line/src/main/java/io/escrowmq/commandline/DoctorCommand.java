@@ -192,7 +192,10 @@ final class DoctorCommand implements Callable<Integer> {
     }
   }
 
-  /** Unencrypted secrets are a permitted choice, so the hint does not change the exit code. */
+  /**
+   * Adds a hint if users' secrets are stored unencrypted. That is permitted, so the hint does not
+   * change the exit code.
+   */
   private void checkSecrets(long unencrypted) {
     if (unencrypted > 0) {
       String value = unencrypted + " stored unencrypted";

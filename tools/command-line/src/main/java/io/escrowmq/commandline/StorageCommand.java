@@ -82,10 +82,9 @@ final class StorageCommand extends ParentCommand {
               + " and measures its performance.")
   static final class CheckCommand implements Callable<Integer> {
 
+    // Accepts any option, so that no error message echoes an option that may be a password.
     @Unmatched
-    @SuppressWarnings(
-        "UnusedVariable") // Accepted so that no error message echoes an option, which may be a
-    // password.
+    @SuppressWarnings("UnusedVariable") // only picocli accesses the field
     private List<String> options = List.of();
 
     @Override

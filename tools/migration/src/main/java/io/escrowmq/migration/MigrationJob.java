@@ -194,7 +194,10 @@ record MigrationJob(
     }
   }
 
-  /** A run without the option would leave the positions of the link behind the copied messages. */
+  /**
+   * Requires {@code --follow} if an earlier run used it. A run without that option would copy
+   * messages without advancing the link's positions.
+   */
   private void requireSameMode(TargetStore target) {
     if (!follow && target.storage().tables().names().contains(MigratedQueue.TABLE)) {
       throw new MigrationException(
@@ -204,7 +207,10 @@ record MigrationJob(
     }
   }
 
-  /** Closes a followed topic to sends, so that its offsets stay equal to those of the source. */
+  /**
+   * Returns the topic's configuration in the target. A topic that a link will follow is closed to
+   * sends, so that its offsets stay equal to those of the source.
+   */
   private TopicConfig initialConfig(TopicConfig topic) {
     return follow && !MessageOrigin.holdsFailed(topic.name()) ? topic.closedToSenders() : topic;
   }

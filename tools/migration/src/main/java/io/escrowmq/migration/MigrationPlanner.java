@@ -290,7 +290,10 @@ final class MigrationPlanner {
     }
   }
 
-  /** Attributes are copied as they are, so the plan states their effect on the new server. */
+  /**
+   * Adds notes about the effect of the topic's attributes on the new server, because the attributes
+   * are copied unchanged.
+   */
   private void checkAttributes(TopicConfig topic) {
     for (TopicAttributes.Problem problem : TopicAttributes.problems(topic)) {
       notes.add(

@@ -89,7 +89,8 @@ record TargetStore(Storage storage, StoreLocation location) implements AutoClose
   private void checkUntouched(TargetState state, boolean unfinished) {
     Map<QueueId, QueueProgress> progress = progress();
     boolean same = storage.escrow().counts().isEmpty() && sameEnds(progress);
-    // While the mark exists, no server can open the store and the rows are incomplete.
+    // The fingerprint is not compared after an unfinished run: the rows are incomplete, and no
+    // server can have opened the store.
     if (!same || !unfinished && !fingerprint().equals(state.fingerprint())) {
       throw notUsable(
           "was used by a server since it was migrated: the server's changes would be mixed"

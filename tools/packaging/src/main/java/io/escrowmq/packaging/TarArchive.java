@@ -28,8 +28,8 @@ final class TarArchive {
   static void write(InstallationLayout installationLayout, String name, Path target)
       throws IOException {
     GzipParameters gzip = new GzipParameters();
-    // The contents are mostly jars, which are already compressed, and different zlib versions
-    // produce different output.
+    // Compression is off, because different zlib versions produce different output, and the
+    // contents are mostly jars, which are already compressed.
     gzip.setCompressionLevel(Deflater.NO_COMPRESSION);
     try (OutputStream file = new BufferedOutputStream(Files.newOutputStream(target));
         TarArchiveOutputStream tar =

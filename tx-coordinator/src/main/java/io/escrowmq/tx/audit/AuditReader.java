@@ -23,6 +23,8 @@ public record AuditReader(Storage storage) {
   private static final int PAGE_BYTES = 1 << 20;
 
   /**
+   * One page of audit records.
+   *
    * @param next the offset from which to continue: the next offset to read or, when reading
    *     backwards, the exclusive upper bound; empty at the end
    */

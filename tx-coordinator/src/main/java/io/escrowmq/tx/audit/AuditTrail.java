@@ -52,6 +52,8 @@ public final class AuditTrail {
   private static final String NO_HANDLE = new TxHandle(0, 0).toString();
 
   /**
+   * An operator's change of the check-back rules of a group or topic.
+   *
    * @param before the previous overrides of the group or topic, as a JSON object
    * @param after the new overrides
    */

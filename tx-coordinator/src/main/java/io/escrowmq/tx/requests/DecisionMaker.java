@@ -27,6 +27,8 @@ public record DecisionMaker(Kind kind, String identity, String reason) {
   }
 
   /**
+   * Returns a member of the producer group as the originator.
+   *
    * @param clientId empty if unknown, in which case the group's name is used
    * @param fromCheck true if the decision answers a check-back
    */

@@ -9,6 +9,8 @@ import io.escrowmq.spi.storage.HoldId;
 public sealed interface TransactionEvent {
 
   /**
+   * A transaction was committed or rolled back.
+   *
    * @param openMs the time from the half message to the decision, in milliseconds
    */
   record Decided(long openMs) implements TransactionEvent {}

@@ -115,7 +115,10 @@ public final class KafkaMeasuredBroker implements MeasuredBroker {
     return new Sender(topic, broker.client(producerSettings(topic)));
   }
 
-  /** Kafka's producer blocks while its buffer is full, so it never refuses a message. */
+  /**
+   * Sends through Kafka's producer. The producer blocks while its buffer is full, so this sender
+   * never refuses a message.
+   */
   private static final class Sender implements MessageSender {
     private final String topic;
     private final byte[] body;

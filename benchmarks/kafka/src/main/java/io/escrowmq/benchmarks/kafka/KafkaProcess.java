@@ -125,7 +125,10 @@ final class KafkaProcess implements AutoCloseable {
     }
   }
 
-  /** The broker learns of a topic shortly after the controller has created the topic. */
+  /**
+   * Returns whether the broker serves all partitions of the topic. The broker learns of a topic
+   * only shortly after the controller has created it.
+   */
   private boolean hasLeaders(String topic, int partitions)
       throws ExecutionException, InterruptedException {
     try {

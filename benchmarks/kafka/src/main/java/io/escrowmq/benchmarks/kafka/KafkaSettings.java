@@ -28,7 +28,8 @@ final class KafkaSettings {
       List.of(
           "offsets.topic.num.partitions=4",
           "transaction.state.log.num.partitions=4",
-          // With 0, the first thread starts alone and a rebalance occurs during the measurement.
+          // With a delay of 0, the first stream thread would start alone, and a rebalance would
+          // occur during the measurement.
           "group.initial.rebalance.delay.ms=300",
           "add.partitions.to.txn.retry.backoff.ms=1");
 

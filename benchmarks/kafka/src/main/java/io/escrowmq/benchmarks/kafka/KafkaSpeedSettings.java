@@ -10,7 +10,10 @@ import java.util.stream.Stream;
  * {@code benchmarks/methodology.md} gives the reasons.
  */
 final class KafkaSpeedSettings {
-  /** From this body size on, the disk limits the rate, and one partition needs the fewest syncs. */
+  /**
+   * The smallest body size that counts as large. A topic with large bodies gets one partition,
+   * because the disk limits the rate and one partition needs the fewest syncs.
+   */
   static final int MIN_LARGE_BODY_BYTES = 512;
 
   static final List<String> BROKER =
@@ -40,7 +43,10 @@ final class KafkaSpeedSettings {
 
   private KafkaSpeedSettings() {}
 
-  /** Returns the flags of the EscrowMQ server that do not tune its collector, and Kafka's own. */
+  /**
+   * Returns the JVM flags of the Kafka broker: those of the EscrowMQ server without the garbage
+   * collector tuning, followed by those of Kafka's start scripts.
+   */
   static List<String> jvmFlags(List<String> serverFlags) {
     String neutral = "--.*|-D.*|-Xmx.*|-XX:.Use(CompactObjectHeaders|TransparentHugePages)";
     return Stream.concat(

@@ -6,7 +6,10 @@ import java.util.List;
 public final class FlinkSettings {
   private FlinkSettings() {}
 
-  /** Results become visible at a checkpoint, so the interval trades throughput against latency. */
+  /**
+   * Returns the settings tuned for one measurement. Results become visible only at a checkpoint, so
+   * the checkpoint interval trades throughput against latency.
+   */
   public static List<String> of(Job.Part part) {
     return List.of(
         "parallelism.default=" + Runtime.getRuntime().availableProcessors(),

@@ -5,8 +5,8 @@ import java.util.List;
 /** The queries of {@code ./mq bench sql}, which have the same text on both sides. */
 public final class SqlQueries {
   /**
-   * The function that reports each event, so that a measurement begins with the first. It returns
-   * true.
+   * The name of the SQL function that notifies the benchmark of each event, so that a measurement
+   * can start at the first event. The function always returns true.
    */
   public static final String OBSERVER = "observed";
 

@@ -29,8 +29,9 @@ public final class CallbackPool {
   private static final int MAX_TEMPORARY_THREADS = 16;
 
   /**
-   * The pool replaces this many threads that wait for a {@code CompletableFuture}, which may be the
-   * future of a later send that only this pool can complete.
+   * The maximum number of extra threads that replace threads blocked on a {@code
+   * CompletableFuture}. A callback may wait for the future of a later send, which only this pool
+   * can complete.
    */
   private static final int MAX_WAITING_THREADS = 1_024;
 
@@ -127,7 +128,11 @@ public final class CallbackPool {
     }
   }
 
-  /** All threads of the pool may be in callbacks that wait for later futures of their tasks. */
+  /**
+   * Continues a task on a new thread, unless the limit of temporary threads is reached. This
+   * prevents a deadlock when all pool threads are in callbacks that wait for later futures of their
+   * own tasks.
+   */
   private void runOnTemporaryThread(SharedTask task) {
     if (temporaryThreads.tryAcquire()) {
       Runnable work =
@@ -166,13 +171,19 @@ public final class CallbackPool {
     }
   }
 
-  /** Completions that any number of threads work off together. */
+  /**
+   * The completions of one {@link #execute} call. Several threads may run the task at once, and
+   * each completion runs only once.
+   */
   private final class SharedTask implements Runnable {
     private final int count;
     private final IntConsumer completion;
     private final AtomicInteger next = new AtomicInteger();
 
-    /** Negative before the first check. Used only by the timer thread. */
+    /**
+     * The value of {@code next} at the last check for slow tasks, or -1 before the first check.
+     * Used only by the timer thread.
+     */
     private int nextAtLastCheck = -1;
 
     /** Used only by the timer thread. */

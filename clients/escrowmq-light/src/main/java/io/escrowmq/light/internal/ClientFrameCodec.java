@@ -16,8 +16,8 @@ import java.util.Map;
 public final class ClientFrameCodec {
 
   /**
-   * Larger than the largest pop response, and smaller than the apparent frame length when the peer
-   * uses another protocol.
+   * The maximum frame size. It is larger than the largest pop response, but smaller than the length
+   * that results from reading another protocol's first bytes as a frame.
    */
   public static final int MAX_FRAME_BYTES = 512 << 20;
 

@@ -23,10 +23,16 @@ public record ConsumerGroupSpec(
   /** The size limit of a pull response. A larger message is returned alone. */
   private static final int MAX_PULL_BYTES = 512 << 10;
 
-  /** The size limit of the response to a fast listener's pull. */
+  /**
+   * The size limit of the response to a pull for more than {@link #MAX_SMALL_PULL_MESSAGES}
+   * messages.
+   */
   private static final int MAX_LARGE_PULL_BYTES = 1 << 20;
 
-  /** A pull for more messages than this is a fast listener's. */
+  /**
+   * The largest message count to which {@link #MAX_PULL_BYTES} applies. Only a subscription with a
+   * fast listener pulls more messages at once.
+   */
   private static final int MAX_SMALL_PULL_MESSAGES = 1_024;
 
   private static final int FLAG_COMMIT_OFFSET = 1;

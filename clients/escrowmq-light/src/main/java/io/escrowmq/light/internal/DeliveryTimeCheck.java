@@ -3,9 +3,9 @@ package io.escrowmq.light.internal;
 import java.time.Instant;
 
 /**
- * Refuses delivery times that only a wrong unit produces. The bounds are those of the server's
- * {@code EpochTimes}; the server does not apply them to the remoting protocol, where RocketMQ's own
- * clients may send any time.
+ * Rejects delivery times that were evidently computed in the wrong unit, such as seconds instead of
+ * milliseconds. The bounds are those of the server's {@code EpochTimes}; the server does not apply
+ * them to the remoting protocol, where RocketMQ's own clients may send any time.
  */
 public final class DeliveryTimeCheck {
 

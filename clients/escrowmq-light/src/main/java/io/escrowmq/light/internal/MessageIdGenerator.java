@@ -52,7 +52,10 @@ public final class MessageIdGenerator {
     return prefix.concat(HEX.toHexDigits(first >>> Byte.SIZE, 2 * (Long.BYTES - 1)));
   }
 
-  /** Returns the id of a block that has the given last byte. */
+  /**
+   * Returns one id of a block: the shared digits from {@link #nextBlock}, followed by the given
+   * last byte.
+   */
   static String idOf(String stem, int lastByte) {
     return stem.concat(LAST_DIGITS.get(lastByte));
   }

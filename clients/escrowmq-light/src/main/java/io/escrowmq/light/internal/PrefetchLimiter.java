@@ -24,10 +24,13 @@ public final class PrefetchLimiter {
   /** The number of large pulls that a fast listener may hold. */
   private static final int MAX_PREFETCH_PULLS = 8;
 
-  /** The processing time that one hand-over to a listener thread should cover. */
+  /** The target duration of a bulk job, which passes a range of messages to one listener thread. */
   private static final long BULK_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
-  /** The processing time that one pull may cover if it exceeds the size of a pop. */
+  /**
+   * A pull requests more than {@link #MAX_POP_MESSAGES} messages only if one listener thread can
+   * process them within this time.
+   */
   private static final long PULL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   private static final int MAX_PREFETCH_BYTES = 32 << 20;
@@ -101,8 +104,8 @@ public final class PrefetchLimiter {
   }
 
   /**
-   * Records that a job has finished or is backing off. A blocked queue must not hold up the other
-   * queues.
+   * Records that a job has finished or is backing off. A job that is backing off does not count as
+   * prefetched, so that its queue does not hold up the other queues.
    */
   public void onDequeued(int count) {
     messages.addAndGet(-count);

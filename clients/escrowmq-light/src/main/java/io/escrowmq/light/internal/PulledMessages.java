@@ -13,7 +13,10 @@ import java.util.List;
  */
 public record PulledMessages(List<MessageView> messages, long endOffset, int sizeBytes) {
 
-  /** The rest of a response that decompresses to more than this size is pulled again. */
+  /**
+   * The limit on the decompressed size of one response. The record batches beyond the limit are
+   * dropped and pulled again.
+   */
   private static final int MAX_DECOMPRESSED_BYTES = 8 << 20;
 
   /** The same limit for all readers of a subscription together, which may all pull at once. */
@@ -31,7 +34,8 @@ public record PulledMessages(List<MessageView> messages, long endOffset, int siz
    */
   public static PulledMessages decode(
       ByteBuffer body, long from, long to, int requested, int readers) {
-    // A large pull keeps its last batch whole, because a cut batch is transferred twice.
+    // A large pull keeps its whole last batch, even beyond the requested count. Otherwise the next
+    // pull would transfer that batch again.
     int maxMessages = requested < RecordBatchFormat.MAX_ENTRIES ? requested : Integer.MAX_VALUE;
     int maxInflatedBytes =
         Math.min(

@@ -12,7 +12,10 @@ import org.jspecify.annotations.Nullable;
  */
 public class QueuedSend {
 
-  /** Far below the servers' limit, which includes the properties that servers add. */
+  /**
+   * The maximum size of a message's properties in a record batch. It is far below the servers'
+   * limit, which also counts the properties that servers add.
+   */
   private static final int MAX_PROPERTIES_BYTES = 16 << 10;
 
   private static final byte[] NO_PROPERTIES = {};
@@ -29,10 +32,13 @@ public class QueuedSend {
   long deadlineNanos;
   boolean failed;
 
-  /** The state of the ordering key, if this send waits for the key's earlier sends. */
+  /** The state of the ordering key, or null if this send is not ordered relative to other sends. */
   SendAccumulator.@Nullable KeyState<?> keyState;
 
-  /** The whole id if {@link #idIndex} is negative; otherwise the digits that a batch shares. */
+  /**
+   * The whole message id if {@link #idIndex} is negative; otherwise the id prefix that all messages
+   * of the record batch share.
+   */
   private String id = "";
 
   private int idIndex = -1;

@@ -21,10 +21,16 @@ public final class RecordBatchEncoder {
 
   private static final int MAX_PAYLOADS = 16;
 
-  /** Below 512 KiB, from which G1 allocates an array outside the young generation. */
+  /**
+   * The maximum size of a request body. It is below 512 KiB, because G1 may allocate a larger array
+   * outside the young generation.
+   */
   private static final int MAX_REQUEST_BYTES = 480 << 10;
 
-  /** Two lengths of up to 3 bytes each, and a time difference of up to 10. */
+  /**
+   * The maximum size of an entry's varints: up to 3 bytes each for the body length and the
+   * properties length, and up to 10 bytes for the timestamp delta.
+   */
   private static final int MAX_ENTRY_OVERHEAD_BYTES = 16;
 
   private final byte[] out;

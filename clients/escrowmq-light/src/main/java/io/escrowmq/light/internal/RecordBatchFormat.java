@@ -9,15 +9,18 @@ final class RecordBatchFormat {
   static final int ID_BYTES = 16;
   static final int MAX_ENTRIES = 256;
 
-  /** Applies to a payload both before and after compression. */
+  /** The maximum size of a payload, both before and after compression. */
   static final int MAX_BYTES = 64 << 10;
 
-  /** The values of the attributes. */
+  /** This constant and the next are values of the header's attributes field. */
   static final int CODEC_ZLIB = 1;
 
   static final int SEQUENTIAL_IDS = 0x8;
 
-  /** The bits below the properties length of an entry. */
+  /**
+   * This constant and the next are flags in the two low bits of the varint that holds an entry's
+   * properties length.
+   */
   static final int HAS_TIME_DELTA = 1;
 
   static final int HAS_FLAG = 2;

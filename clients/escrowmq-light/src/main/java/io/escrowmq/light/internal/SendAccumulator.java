@@ -11,21 +11,23 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gathers the sends of one topic into groups, without a linger time: a group leaves when it is
- * full, or when fewer than two groups are unanswered. After each call that changes the state, the
- * caller must send the groups of {@link #takeReady}. Thread-safe and non-blocking.
+ * Gathers the sends of one topic into groups, without a linger time: a group is ready to be sent
+ * when it is full, or when fewer than two groups are in flight. After each call that changes the
+ * state, the caller must send the groups of {@link #takeReady}. Thread-safe and non-blocking.
  *
  * <p>The in-flight messages of an ordering key are always in one request, which a broker stores
- * atomically. The key's later messages wait for that request and then leave together. Retries and
- * refusals therefore cannot reorder a key, and the broker needs no sequence numbers.
+ * atomically. The key's later messages wait for that request and are then sent together. Retries
+ * and rejections therefore cannot reorder the messages of a key, and the broker needs no sequence
+ * numbers.
  */
 public final class SendAccumulator<T extends QueuedSend> {
 
   private static final int MAX_UNANSWERED_GROUPS = 2;
 
   /**
-   * After this time, an unanswered group stops holding back the next group, which may go to another
-   * broker. Also the most by which a send's deadline may shorten the deadline of its group.
+   * The time after which an in-flight group no longer delays the next group, which may go to
+   * another broker. This is also the maximum amount by which adding a send may shorten a group's
+   * timeout.
    */
   private static final long MAX_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
@@ -64,11 +66,14 @@ public final class SendAccumulator<T extends QueuedSend> {
   static final class KeyState<T> {
     private final ArrayDeque<T> waiting = new ArrayDeque<>(0);
 
-    /** The number of sends that are in a group. */
+    /** The number of this key's sends that have been added to a group and have not finished. */
     private int released = 1;
   }
 
-  /** The open group and the unanswered groups of one kind of messages. */
+  /**
+   * The group that is being filled and the groups in flight. There is one instance for messages
+   * with an ordering key, and one for messages without.
+   */
   private final class Gathering {
     private final Queue<SendGroup<T>> unanswered = new ArrayDeque<>();
     private @Nullable SendGroup<T> open;
@@ -158,7 +163,10 @@ public final class SendAccumulator<T extends QueuedSend> {
     return state.waiting.add(send);
   }
 
-  /** A send with little time left stays single, so that the other sends keep their timeout. */
+  /**
+   * Whether the send may share a group. A send that has used up more than {@link #MAX_DELAY_NANOS}
+   * of its timeout is sent alone, because a group has the earliest deadline of its sends.
+   */
   private boolean mayJoin(T send) {
     return batching
         && !send.single
@@ -252,7 +260,10 @@ public final class SendAccumulator<T extends QueuedSend> {
     end(group, sends);
   }
 
-  /** Returns true if the send was the last one of its ordering key in a group. */
+  /**
+   * Records that a send's request has ended. Returns true if the send is ordered and no other send
+   * with its ordering key is still in a group.
+   */
   private static boolean leaveGroup(QueuedSend send) {
     KeyState<?> state = send.keyState;
     return state != null && --state.released == 0;
@@ -294,8 +305,9 @@ public final class SendAccumulator<T extends QueuedSend> {
   }
 
   /**
-   * Lets the open groups pass requests that are overdue. Returns true if the accumulator has been
-   * idle since the previous call; the accumulator then rejects all further sends.
+   * Stops waiting for groups that have been in flight for {@link #MAX_DELAY_NANOS}, so that the
+   * next groups can be sent. Returns true if the accumulator has been idle since the previous call;
+   * the accumulator then rejects all further sends.
    */
   public synchronized boolean sweep(long nowNanos) {
     unkeyed.sweep(nowNanos);

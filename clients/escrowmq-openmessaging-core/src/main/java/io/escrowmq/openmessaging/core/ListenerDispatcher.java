@@ -107,7 +107,8 @@ public final class ListenerDispatcher implements AutoCloseable {
       notifyAll();
     }
     receiver.close();
-    // The polling thread may be waiting for a permit held by the listener that calls this method.
+    // Release an extra permit to wake the polling thread, which may be waiting for the permit of
+    // the listener that calls this method.
     freeCalls.release();
     boolean fromListener =
         Thread.currentThread() instanceof ListenerThread listenerThread

@@ -89,8 +89,8 @@ public final class PartitionReader {
   }
 
   /**
-   * Of the partitions that match the predicate, reads exactly the given ones. Other partitions are
-   * unaffected. Does not block.
+   * Replaces the assigned partitions that match {@code scope} with the given partitions. Other
+   * assigned partitions are unaffected. Does not block.
    */
   public void read(Predicate<QueueName> scope, Collection<QueueName> partitions) {
     synchronized (lock) {

@@ -177,7 +177,8 @@ final class EscrowOrderConsumer extends PubSubClientBase<DriverConnection>
 
   private void deliver(Received message) throws RetryLaterException {
     Subscription subscription = subscriptions.get(message.topic());
-    // If the topic was just unsubscribed, the partition's next owner receives the message.
+    // If the topic was just unsubscribed, leave the message unacknowledged, so that the partition's
+    // next owner receives it.
     if (subscription == null
         || subscription.listener().apply(FetchedMessage.of(message)) != OrderAction.Success) {
       throw new RetryLaterException();

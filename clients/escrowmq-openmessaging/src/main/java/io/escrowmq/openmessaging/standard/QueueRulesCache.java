@@ -123,7 +123,8 @@ final class QueueRulesCache {
             "This user may not read the filters and routes of queues, so they are not"
                 + " applied. If any are defined, grant the user the permission Get on the cluster");
       } else if (!loaded) {
-        // Without the rules, a send would skip its copies and a consumer would ignore its filter.
+        // Fail if the rules have never been loaded. Without them, a send would skip its routed
+        // copies and a consumer would ignore its filter.
         throw e;
       } else {
         log.debug("Could not reload filters and routes; keeping the previous ones", e);

@@ -66,9 +66,9 @@ import tools.jackson.databind.json.JsonMapper;
  * Boot 3.5: classes that this version lacks appear only in nested classes, which it does not load.
  */
 @AutoConfiguration(
-    // Lists only the required classes: each class named here is configured earlier than usual, with
-    // all its predecessors, and R2DBC's transaction manager could then be configured before its
-    // database.
+    // Keep this list minimal. Spring Boot applies each listed auto-configuration and its
+    // predecessors earlier than usual, so R2DBC's transaction manager could be configured before
+    // its database.
     afterName = {
       "org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration",
       "org.springframework.boot.autoconfigure.jdbc.DataSourceAutoConfiguration"
@@ -295,8 +295,8 @@ public class EscrowAutoConfiguration {
   }
 
   /**
-   * For applications with topologies and metrics. The import registers the topologies of scripts
-   * first.
+   * Adds task metrics for applications with topologies and Micrometer. The import registers the
+   * topologies of SQL scripts first, so that the bean condition finds them.
    */
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnClass({Topology.class, MeterBinder.class})
@@ -315,8 +315,9 @@ public class EscrowAutoConfiguration {
   static class WithReactiveTransactions {
 
     /**
-     * Checks once all beans exist, because ordering this configuration after R2DBC's would make
-     * that one run earlier.
+     * Makes sends within reactive transactions fail if the application has a reactive transaction
+     * manager. The check runs once all beans exist, because ordering this configuration after
+     * R2DBC's would make R2DBC's configuration run earlier.
      */
     @Bean
     SmartInitializingSingleton escrowReactiveSends(ListableBeanFactory beans) {

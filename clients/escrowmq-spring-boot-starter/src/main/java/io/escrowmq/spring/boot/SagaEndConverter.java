@@ -17,10 +17,13 @@ import org.springframework.messaging.converter.MessageConverter;
  */
 final class SagaEndConverter implements MessageConverter {
 
-  /** Returns null for another type, and for an end that an application's converter has written. */
+  /**
+   * Returns null if the target type is not {@code SagaEnd}, or if an application's converter wrote
+   * the message instead of the server.
+   */
   @Override
   public @Nullable Object fromMessage(Message<?> message, Class<?> type) {
-    // The names are compared, because an application may exclude escrowmq-saga.
+    // Compare the class by name, because an application may exclude escrowmq-saga.
     if (!type.getName().equals("io.escrowmq.saga.SagaEnd")
         || !(message.getPayload() instanceof byte[] body)) {
       return null;

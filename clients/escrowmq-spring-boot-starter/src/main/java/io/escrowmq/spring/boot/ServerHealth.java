@@ -56,7 +56,8 @@ public record ServerHealth(boolean up, Map<String, Object> details) {
     for (String server : address.servers().split(";", -1)) {
       Optional<String> failure = failure(server, address.tls());
       if (failure.isEmpty()) {
-        // A reachable server may still reject these consumers.
+        // Also check the listeners, sagas and streams, because a reachable server may still reject
+        // their requests.
         Map<String, List<String>> troubles = new LinkedHashMap<>();
         troubles.put("listeners", listeners == null ? List.of() : listeners.problems());
         troubles.put("sagas", sagas == null ? List.of() : sagas.problems());

@@ -29,9 +29,10 @@ final class ServerTrust {
   private static final int LINE = 64;
 
   /**
-   * Since 4.2, Netty verifies host names by default, and the official client passes no host name,
-   * so no connection succeeds. Other Netty-based libraries request the verification explicitly, as
-   * earlier versions required.
+   * The system property for Netty's default host name verification, which this class turns off if
+   * the official client is present. Netty 4.2 verifies host names by default, but that client
+   * passes no host name, so its connections would all fail. Other Netty-based libraries request the
+   * verification explicitly, as earlier Netty versions required.
    */
   private static final String HOST_NAMES =
       "io.netty.handler.ssl.defaultEndpointVerificationAlgorithm";

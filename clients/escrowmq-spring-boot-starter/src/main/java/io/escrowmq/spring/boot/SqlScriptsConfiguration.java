@@ -67,7 +67,8 @@ class SqlScriptsConfiguration {
             new RootBeanDefinition(
                 Topology.class,
                 () -> beans.getBean(script, CompiledScript.class).applicationTopology());
-        // A script must not make the injection of the application's own topology ambiguous.
+        // The script's topology is a fallback bean, so that injecting the application's own
+        // Topology bean stays unambiguous.
         topology.setFallback(true);
         registry.registerBeanDefinition("escrowSqlTopology." + name, topology);
       }

@@ -108,8 +108,8 @@ final class TaskMeters implements MeterBinder, AutoCloseable {
                     .toList());
       }
     } catch (RuntimeException e) {
-      // Top-level handler. The gauges are cleared, because stale values would look like tasks that
-      // keep up.
+      // Top-level handler. The gauges are cleared, because stale values would suggest that the
+      // tasks are not lagging.
       log.error("Refreshing the stream metrics failed; they are no longer updated", e);
       tasks = Map.of();
       scheduler.shutdown();

@@ -66,7 +66,9 @@ public final class AggregateFunction {
   }
 
   public @Nullable Object add(@Nullable Object state, @Nullable Object value, long timeMs) {
-    // The row fails instead of the result, which a closing window could not set aside.
+    // Reject a value that is too large for the average's type now, so that the input row fails. The
+    // overflow would otherwise occur when the window closes, where no row can be skipped or made a
+    // dead letter.
     if (kind == SqlKind.AVG
         && value instanceof BigDecimal number
         && number.precision() - number.scale() > type.getPrecision() - type.getScale()) {

@@ -13,8 +13,8 @@ import org.apache.calcite.sql.type.SqlTypeUtil;
 import org.apache.calcite.util.Optionality;
 
 /**
- * Declares the aggregates to Calcite. Its own SUM and AVG keep the argument's type, and are
- * rewritten in OVER.
+ * Declares the aggregate functions to Calcite. The built-in SUM and AVG are not used, because their
+ * result has the argument's type, and Calcite rewrites them in an OVER clause.
  */
 public final class AggregateOperators {
   /** The aggregate and window functions that keep Calcite's declaration. */

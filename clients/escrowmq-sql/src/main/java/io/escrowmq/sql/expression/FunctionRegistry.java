@@ -30,14 +30,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FunctionRegistry implements SqlOperatorTable {
   /**
-   * The form of {@code x IN (a, b)} that Calcite leaves alone; its own form casts the list to the
-   * type of x.
+   * Replaces {@code x IN (a, b)}, because Calcite's own IN operator casts the list to the type of
+   * x.
    */
   public static final SqlOperator IN_LIST = operator("IN LIST", "ANY...", ReturnTypes.BOOLEAN);
 
   /**
-   * TIMESTAMPDIFF with its unit as a string. Calcite's own form is an INT, which holds only 24 days
-   * in milliseconds.
+   * TIMESTAMPDIFF with its unit as a string and a BIGINT result. Calcite's own function returns an
+   * INT, which holds only 24 days in milliseconds.
    */
   public static final SqlOperator TIMESTAMP_DIFF =
       operator("TIMESTAMPDIFF", "STRING, TIMESTAMP|DATE, TIMESTAMP|DATE", ReturnTypes.BIGINT);

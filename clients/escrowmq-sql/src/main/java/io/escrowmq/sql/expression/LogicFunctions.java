@@ -44,7 +44,10 @@ final class LogicFunctions {
         "IS NOT " + name, call -> row -> !Objects.equals(call.operand(0).evaluate(row), expected));
   }
 
-  /** Returns OR if the deciding value is true, and AND otherwise. */
+  /**
+   * Returns the OR of the operands if {@code deciding} is true, and otherwise their AND. The first
+   * operand that equals {@code deciding} determines the result.
+   */
   static Expression connective(List<Expression> operands, boolean deciding) {
     return row -> {
       boolean unknown = false;

@@ -59,7 +59,7 @@ final class NumberFunctions {
         "NUMBER, INTEGER?",
         NumberFunctions::roundedType,
         call -> round(call, RoundingMode.DOWN));
-    // StrictMath gives the same result on every machine that repeats an event.
+    // StrictMath ensures the same result if an event is processed again on another machine.
     Map.<String, DoubleUnaryOperator>of(
             "SQRT",
             StrictMath::sqrt,

@@ -107,7 +107,9 @@ final class StringFunctions {
     functions.define(name, parameters, STRING, call -> call.strict(function));
   }
 
-  /** Calcite's operators also accept bytes or arrays. */
+  /**
+   * Rejects an operand that is not a string. Calcite's own type check also accepts bytes or arrays.
+   */
   static BoundCall requireText(BoundCall call, int index) {
     if (call.kind(index) != ValueKind.STRING) {
       throw call.refuseTypes();

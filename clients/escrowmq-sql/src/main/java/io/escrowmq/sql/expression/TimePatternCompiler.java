@@ -54,7 +54,8 @@ final class TimePatternCompiler {
             .toFormatter(Locale.US)
             .withResolverStyle(ResolverStyle.STRICT);
     try {
-      // A pattern with optional sections need not be able to read its own output.
+      // Check that the pattern can parse its own output. Patterns with optional sections are
+      // exempt.
       if (!pattern.contains("[")) {
         timeMs(format.parse(format.format(SAMPLE.atZone(zone))), zone);
       }
@@ -68,7 +69,8 @@ final class TimePatternCompiler {
     boolean hasTime =
         Arrays.stream(ChronoField.values())
             .anyMatch(it -> it.isTimeBased() && parsed.isSupported(it));
-    // Only the offset identifies a time in the hour that a zone repeats.
+    // Prefer the offset to the zone, because a local time is ambiguous in the hour that repeats
+    // when daylight saving time ends.
     ZoneId zone =
         parsed.isSupported(ChronoField.OFFSET_SECONDS)
             ? parsed.query(TemporalQueries.offset())

@@ -118,7 +118,9 @@ final class AggregateTranslator implements OperatorTranslator {
       if (assignsWindows && spec.kind() != WindowSpec.Kind.SESSION && calls.isCommutative()) {
         context.markCommutative(store);
       }
-      // Rows that carry their window have it in the key, and meet in the window's last millisecond.
+      // If the rows already have window columns, those columns are part of the key. All rows of a
+      // window then get its last millisecond as their event time, and are aggregated in a window of
+      // 1 ms.
       Stream<Row> events =
           assignsWindows || spec.closed()
               ? events()

@@ -13,7 +13,10 @@ import org.jspecify.annotations.Nullable;
 /** Evaluates the constant offsets and bounds of a query. */
 final class ConstantOperands {
 
-  /** Sums of such constants cannot overflow. */
+  /**
+   * The largest absolute value of a constant, which is small enough that sums of constants cannot
+   * overflow.
+   */
   private static final long MAX_MAGNITUDE = 1_000_000_000_000_000L;
 
   private ConstantOperands() {}

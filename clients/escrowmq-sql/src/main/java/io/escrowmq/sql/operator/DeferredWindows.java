@@ -16,9 +16,9 @@ import org.apache.calcite.rex.RexNode;
 import org.apache.calcite.util.ImmutableBitSet;
 
 /**
- * The input of an aggregate that can assign its own windows, so that a row of a HOP is
- * repartitioned only once. Only projections and filters that do not read the window columns may lie
- * in between.
+ * The input of an aggregate that can assign the windows itself, so that a row of a HOP is
+ * repartitioned once instead of once per window. Between the window function and the aggregate,
+ * only projections and filters that do not read the window columns are allowed.
  *
  * @param sources for each column of the input, its index in the window function's result, or -1 if
  *     it is computed

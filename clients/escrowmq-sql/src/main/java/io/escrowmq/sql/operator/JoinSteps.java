@@ -95,8 +95,8 @@ final class JoinSteps {
           default ->
               first.outerJoin(store, second, window, matches, this::joined, RowFormat.INSTANCE);
         };
-    // The join holds its watermark back by the time for which it stores rows, so neither time of a
-    // pair is late.
+    // The result needs no grace period. The join delays its watermark by as long as it stores rows,
+    // so neither event time of a pair is late.
     return ResultIsolator.isolate(store, Relation.of(pairs, columns, 0), left, right);
   }
 

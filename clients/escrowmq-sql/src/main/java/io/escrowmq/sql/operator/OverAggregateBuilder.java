@@ -35,7 +35,10 @@ import org.jspecify.annotations.Nullable;
  */
 record OverAggregateBuilder(OverPartitions input, List<RexOver> calls, TranslationContext context) {
 
-  /** An expiring key deletes all its rows at once. */
+  /**
+   * The largest ROWS frame. A key that expires deletes all its rows in one call, so the limit on
+   * deletions applies.
+   */
   private static final int MAX_PRECEDING_ROWS = SortedRows.MAX_DELETIONS;
 
   Relation build() {

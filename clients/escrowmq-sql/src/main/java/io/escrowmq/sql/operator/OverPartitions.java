@@ -50,7 +50,10 @@ record OverPartitions(StoredColumns stored, RexWindow window, TranslationContext
             .contains(relation().roleOf(window.orderKeys.get(0).left));
   }
 
-  /** Whether a row's number is final as soon as the row's turn has come. */
+  /**
+   * Whether the rows are in ascending time order and not partitioned by window, so that a row's
+   * ROW_NUMBER is final as soon as the row is processed.
+   */
   boolean isRunning() {
     return isOrderedByTime(RelFieldCollation.Direction.ASCENDING) && windowEnd() < 0;
   }
@@ -60,7 +63,10 @@ record OverPartitions(StoredColumns stored, RexWindow window, TranslationContext
         && relation().roleOf(window.orderKeys.get(0).left) == Role.PROCESSING_TIME;
   }
 
-  /** Gives the rows the time of the first ORDER BY column, and refuses any other order. */
+  /**
+   * Makes the first ORDER BY column the rows' event time. Refuses the script unless the order is by
+   * ascending time.
+   */
   OverPartitions inTimeOrder() {
     if (!isOrderedByTime(RelFieldCollation.Direction.ASCENDING)) {
       throw ScriptPosition.UNKNOWN.refuse(
@@ -71,7 +77,10 @@ record OverPartitions(StoredColumns stored, RexWindow window, TranslationContext
         : this;
   }
 
-  /** Returns the order of stored rows. By arrival, all rows are equal. */
+  /**
+   * Returns the ORDER BY comparator for stored rows. With ORDER BY PROCTIME(), all rows compare as
+   * equal.
+   */
   Comparator<Row> order() {
     Comparator<Row> order = Comparator.comparingInt(row -> 0);
     for (RexFieldCollation key : isByArrival() ? List.<RexFieldCollation>of() : window.orderKeys) {

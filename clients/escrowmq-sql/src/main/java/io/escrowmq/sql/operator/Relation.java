@@ -94,8 +94,8 @@ record Relation(
   }
 
   /**
-   * Returns the rows with a column as their event time, or refuses the script. The other time of a
-   * joined pair becomes a plain value.
+   * Makes a column the rows' event time, or refuses the script if the column is not an event time.
+   * After an interval join, the time column of the other side becomes a plain value.
    */
   Relation atEventTime(int column, ScriptPosition position, String operation) {
     requireEventTime(column, position, operation);

@@ -53,7 +53,10 @@ final class ResultIsolator {
         results.rows().isolateFailures(step, deadLetterFormat(stored)), results.columns());
   }
 
-  /** Names the values by origin, because the corrected script may have other aliases. */
+  /**
+   * Returns the JSON format of dead letters. Values are named by their columns' origins, because a
+   * dead letter may be resent to a corrected script with other aliases.
+   */
   static Format<Row> deadLetterFormat(StoredColumns stored) {
     List<RelationColumn> columns = stored.relation().select(stored.indexes());
     RelDataType type =

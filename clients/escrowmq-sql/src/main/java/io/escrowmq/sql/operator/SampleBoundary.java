@@ -53,15 +53,18 @@ public final class SampleBoundary {
     }
   }
 
-  /** Returns whether a row is a running result, or a result of a window, that began too early. */
+  /**
+   * Returns whether a result may lack input from before the sample. That applies to every running
+   * result of a truncated sample, and to a window that starts early enough to contain omitted rows.
+   */
   boolean cuts(Relation result, Row row, long timeMs) {
     WindowSpec window = result.window();
     if (!truncated || window == null || !window.closed()) {
       return truncated && result.updateKey() != null;
     }
     if (window.kind() != WindowSpec.Kind.SESSION) {
-      // The row has the last millisecond of its window, which is the earliest that contains the
-      // time.
+      // The row's event time is the last millisecond of its window. Of all windows that contain
+      // this time, the row's own window therefore starts first.
       return window.containing(timeMs).stream().anyMatch(it -> it.getLong(0) <= omittedUntilMs);
     }
     int start = result.indexOf(RelationColumn.Role.WINDOW_START);

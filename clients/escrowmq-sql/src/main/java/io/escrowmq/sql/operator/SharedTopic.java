@@ -19,7 +19,10 @@ final class SharedTopic {
   private final List<Member> members = new ArrayList<>();
   private final LongAdder filtered;
 
-  /** The index of a member, the event time, and the member's row. */
+  /**
+   * The rows of all tables. Each element holds the table's index in {@code members}, the event
+   * time, and the table's row.
+   */
   private final Stream<Row> tagged;
 
   private record Member(MessageReader reader, int timeColumn) {}
@@ -35,7 +38,8 @@ final class SharedTopic {
   /** Adds a table, before the topology starts, and returns its rows. */
   Stream<Row> add(MessageReader reader, int timeColumn) {
     if (members.stream().anyMatch(it -> (it.timeColumn() < 0) != (timeColumn < 0))) {
-      // The send times of one table would otherwise close the windows of the other.
+      // A table without a WATERMARK uses send times as event times, which would close the windows
+      // of a table that has a WATERMARK.
       throw ScriptPosition.UNKNOWN.refuse(
           "tables of one topic share their watermark; give all of them a WATERMARK, or none");
     }

@@ -47,7 +47,10 @@ final class SignatureFormatter {
         : String.valueOf(value);
   }
 
-  /** Limits the text, which could otherwise double with each view. */
+  /**
+   * Truncates a long text and appends its hash. Without a limit, the text could double in length
+   * with each nested view.
+   */
   static String shorten(String text) {
     return shorten(text, MAX_ORIGIN_LENGTH);
   }

@@ -80,9 +80,9 @@ public final class StateRegistry {
   }
 
   /**
-   * Returns the signatures, once all statements are translated. Stores that only their number tells
-   * apart also get their lineage; otherwise, removing or moving one would hand its state to
-   * another.
+   * Returns the signatures; call after all statements are translated. If stores differ only in
+   * their lineage and the number in their names, their signatures include the lineage. Otherwise,
+   * removing or moving one of these stores would give its state to another.
    */
   public Map<String, String> signatures() {
     Map<String, String> signatures = new LinkedHashMap<>();

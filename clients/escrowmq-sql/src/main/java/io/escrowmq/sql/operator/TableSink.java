@@ -103,7 +103,7 @@ public final class TableSink {
 
   /**
    * Checks the rows like {@link #write}, but returns for each row the name of the table, a JSON
-   * object with all writable columns, and whether the start of the sample cuts the result.
+   * object with all writable columns, and whether the result may lack input from before the sample.
    */
   public Stream<Row> preview(SampleBoundary boundary) {
     MessageWriter writer = writer();

@@ -65,8 +65,8 @@ record TemporalJoinBuilder(
   private Relation lookup(StoredColumns left) {
     TableSources.LookupTable rows = context.sources().lookup(table);
     Function<Row, String> key = key(left);
-    // Events in transit have the stored columns, so the step has a signature although it has no
-    // store.
+    // The step has no store but needs a signature, because the events in its repartition queues are
+    // encoded with these columns.
     String step =
         context.repartition(
             "lookup", "keys " + keySignature(left) + "; columns " + left.signature());

@@ -22,7 +22,10 @@ record TopNBuilder(OverPartitions input, TranslationContext context) {
 
   private static final int MAX_RANKS = 100;
 
-  /** Without windows, the result is updating, and the values of PARTITION BY follow the rank. */
+  /**
+   * Returns the ranked rows. Without windows, the result is updating, and the PARTITION BY values
+   * are appended as columns after the rank.
+   */
   Relation build(RexOver call, long limit) {
     if (limit < 1 || limit > MAX_RANKS) {
       throw context.refuse(

@@ -159,7 +159,10 @@ public final class TranslationContext {
             + ") is not supported; docs/sql-reference.md lists the supported forms");
   }
 
-  /** Translates the input of an operation that cannot take back a row. */
+  /**
+   * Translates the input of an operation that cannot retract a row, and refuses the script if that
+   * input is updating.
+   */
   Relation appendOnly(RelNode input, ImmutableBitSet needed, String operation) {
     Relation relation = translate(input, needed);
     if (relation.updateKey() != null) {
@@ -184,7 +187,10 @@ public final class TranslationContext {
     return SignatureFormatter.of(expression, columns, expressions);
   }
 
-  /** Registers a store, and returns its name. Any stored expression may depend on the time zone. */
+  /**
+   * Registers a store, and returns its name. The script's time zone is added to the signature,
+   * because any stored expression may depend on the zone.
+   */
   String store(String kind, String signature) {
     String complete = signature + (settings.zone() == null ? "" : "; zone " + settings.zone());
     String name = state.add(owner, kind, complete, lineage);

@@ -6,9 +6,9 @@ import io.escrowmq.streams.Context;
 import io.escrowmq.streams.Processor;
 
 /**
- * Pairs each event with the version of its key at the event's time, or with null. An input is a
- * key, an event and a version; a deletion has only the key. Versions are kept by time until the
- * watermark has passed a later version.
+ * Pairs each event with the table row (version) that its key had at the event's time, or with null.
+ * An input row has a key and either an event or a version; a deletion has only the key. A version
+ * is kept until the watermark has passed a later version.
  */
 final class VersionedTableProcessor implements Processor<String, Row, Row, Row> {
   static final int KEY = 0;

@@ -36,8 +36,8 @@ public record ExpiringState(@Nullable Duration lifetime) {
   }
 
   /**
-   * Deletes the state, and the sorted state up to a position, unless the timer is left from an
-   * earlier setting.
+   * Deletes the state, and the sorted state up to a position. Does nothing if the timer is stale,
+   * which means that its time is not the stored expiry time.
    */
   void expire(Context<Row, Row> context, long lastPosition) {
     Row stored = context.state();

@@ -38,7 +38,8 @@ public record RangeFrameProcessor(
     if (precedingMs.isPresent()) {
       total = aggregates.merge(partials.values(timeMs - precedingMs.getAsLong(), timeMs));
     } else {
-      // An earlier partial result remains only if its rows have failed, and does not count.
+      // Only the partial result of this millisecond is added. Any earlier partial result that
+      // remains belongs to rows that have failed, and is discarded.
       total =
           aggregates.merge(
               state.get(context, aggregates.empty()),

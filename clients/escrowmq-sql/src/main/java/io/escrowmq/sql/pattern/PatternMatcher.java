@@ -32,7 +32,10 @@ public final class PatternMatcher implements Processor<Row, Row, Row, Row> {
   private final List<PartialMatch> initial;
   private final int maxLag;
 
-  /** Partial matches with equal futures accept the same rows, so only the preferred one is kept. */
+  /**
+   * The state that determines which further rows a partial match accepts. If this state is equal
+   * for several partial matches, only the preferred one is kept.
+   */
   private record Future(int instruction, List<@Nullable Object> conditionAccumulators) {}
 
   public PatternMatcher(
@@ -135,7 +138,8 @@ public final class PatternMatcher implements Processor<Row, Row, Row, Row> {
         resumeAt = best.resumeAt();
       } else {
         undecided.add(attempt);
-        // A better match ends later, so the rows of this match are skipped in any case.
+        // With SKIP PAST LAST ROW, attempts that start within the best match so far can already be
+        // dropped, because a better match would end even later.
         resumeAt =
             pattern.skip().kind() == PatternDefinition.SkipKind.PAST_LAST_ROW
                 ? best.resumeAt()

@@ -35,7 +35,8 @@ final class TermEvaluator {
   }
 
   /**
-   * Assigns the current row to a variable, in a range of the terms.
+   * Assigns the current row to a variable, and returns the accumulators with the terms from {@code
+   * from} to {@code to} (exclusive) updated.
    *
    * @param recent the current row, followed by the rows before it
    */
@@ -75,7 +76,10 @@ final class TermEvaluator {
         : null;
   }
 
-  /** Returns the values of the first terms, while the current row is tested for a variable. */
+  /**
+   * Returns the values of the first {@code count} terms, with the current row being tested against
+   * the given variable.
+   */
   Row values(Row accumulators, int count, int variable, List<Row> recent, long timeMs) {
     @Nullable Object[] values = new Object[count];
     for (int i = 0; i < count; i++) {

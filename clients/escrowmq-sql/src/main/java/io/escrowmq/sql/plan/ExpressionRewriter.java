@@ -138,7 +138,7 @@ final class ExpressionRewriter extends SqlShuttle {
           RESPECT_NULLS ->
           throw FunctionRegistry.refuseUnknown(name, position);
       case WINDOW -> {
-        // Calcite can lose the frame of such a window.
+        // A window that extends a named window is refused, because Calcite can lose its frame.
         if (((SqlWindow) call).getRefName() != null) {
           throw position.refuse(
               "a window cannot extend another window; write OVER w without parentheses, or repeat its PARTITION BY and ORDER BY");

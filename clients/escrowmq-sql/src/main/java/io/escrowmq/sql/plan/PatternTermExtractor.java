@@ -29,7 +29,10 @@ import org.jspecify.annotations.Nullable;
  * PatternTerm}s.
  */
 final class PatternTermExtractor extends SqlShuttle {
-  /** Stands for the defined variable in an expression of MEASURES. */
+  /**
+   * Passed instead of a variable's index when the expression belongs to MEASURES rather than
+   * DEFINE.
+   */
   static final int MEASURES = -2;
 
   private static final int MAX_OFFSET = 100;

@@ -11,7 +11,10 @@ import tools.jackson.core.io.JsonStringEncoder;
 
 /** Writes the values of one type as JSON. Thread-safe. */
 public final class JsonValueWriter {
-  /** No message can be larger, and a query can nest one long string many times. */
+  /**
+   * The output is limited to the maximum message size, because a query can repeat a long string
+   * many times in nested values.
+   */
   private static final int MAX_JSON_LENGTH = 4 << 20;
 
   private final RelDataType rootType;

@@ -23,7 +23,8 @@ public final class RowFormat implements Format<Row>, LosslessFormat {
   public static final RowFormat INSTANCE = new RowFormat();
 
   /**
-   * Also a control character, so the library never sends a key in this format as an ordering key.
+   * The first byte of an encoded row. The byte is a control character, so the streams library never
+   * sends a key in this format as an ordering key.
    */
   private static final int VERSION = 1;
 
@@ -52,7 +53,10 @@ public final class RowFormat implements Format<Row>, LosslessFormat {
     return readRow(new ByteReader(bytes).version(VERSION));
   }
 
-  /** UTF-8 cannot encode half of a surrogate pair. Arrays and maps are not examined. */
+  /**
+   * Returns false for a string with surrogates, because UTF-8 cannot encode an unpaired one. Also
+   * returns false for arrays and maps, whose elements are not examined.
+   */
   @Override
   public boolean preserves(Object value) {
     boolean preserved = true;

@@ -48,7 +48,10 @@ public final class ScriptParser {
     return new ParsedScript(settings, List.copyOf(statements));
   }
 
-  /** All INSERTs of a script run together, which Flink expresses with a statement set. */
+  /**
+   * Consumes the beginning or end of a Flink statement set, and returns whether there was one. A
+   * statement set has no effect, because all INSERTs of a script run together anyway.
+   */
   private boolean statementSetBoundary() {
     boolean found =
         inStatementSet

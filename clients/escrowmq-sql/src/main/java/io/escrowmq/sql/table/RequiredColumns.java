@@ -26,7 +26,10 @@ public final class RequiredColumns {
         || column == table.timeColumn();
   }
 
-  /** Checks a row with all columns of the table, and throws {@link IllegalArgumentException}. */
+  /**
+   * Returns the row, which must have all columns of the table. Throws {@link
+   * IllegalArgumentException} if a required column is NULL.
+   */
   public Row check(Row row) {
     for (int index : required) {
       if (row.get(index) == null) {

@@ -11,7 +11,8 @@ import java.util.regex.Pattern;
  */
 public final class ArrivalOrder {
   /**
-   * Changes the plan's version, so that instances that do not keep the order release their tasks.
+   * Appended to the plan description of an ordered topology. The text changes the plan's version,
+   * so older instances, which do not keep the order, release their tasks.
    */
   public static final String DESCRIPTION = "  Each key receives its events in arrival order.\n";
 
@@ -25,7 +26,8 @@ public final class ArrivalOrder {
   public static boolean isCommutative(
       StoredStepRules rules, List<TopologyNode> nodes, List<CompiledTopology.Step> steps) {
     boolean timed = steps.stream().anyMatch(CompiledTopology.TimerStep.class::isInstance);
-    // Whether an event is late for a session depends on the sessions that are open.
+    // Session windows are not commutative, because the sessions that are already open determine
+    // whether an event is late.
     return rules.steps().stream()
             .filter(it -> !rules.hints().commutativeStores().contains(it.name()))
             .map(Plan.Step::meaning)

@@ -172,7 +172,8 @@ public record ForeignKeyIndex(int level, StateStore store, String childStep, Str
 
   private void forward(KeySlots node, long child, Request request) {
     byte[] key = node.state().key().bytes();
-    // A foreign key may already have the maximum length of a key.
+    // The root's key is hashed, because a foreign key of the maximum length would leave no room for
+    // the child's number.
     byte[] childKey =
         new ByteWriter().raw(level == 0 ? sha256(key) : key).int8((int) child).toArray();
     node.processingContext().repartition(childStep, new StateKey(childKey), request.bytes());

@@ -80,7 +80,10 @@ public final class MemoryBroker implements StreamRequests {
       return Math.max(storedMs, millis());
     }
 
-    /** The clock of a test does not move by itself, so the frontier lies within a millisecond. */
+    /**
+     * Returns the next message's number within its millisecond. Fetch responses report this number
+     * in their frontier, because a test's clock can stay in one millisecond indefinitely.
+     */
     private int nextSequence() {
       return millis() > storedMs ? 0 : sequence + 1;
     }

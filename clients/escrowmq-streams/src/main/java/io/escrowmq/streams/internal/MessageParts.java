@@ -26,7 +26,8 @@ public record MessageParts(String orderingKey, String properties, byte[] body) {
             PropertyCodec.isReserved(it)
                 && !it.equals(PropertyCodec.TAG)
                 && !it.equals(PropertyCodec.KEYS));
-    // A sender can put the separator of names into a value, where a result must not repeat it.
+    // A producer may have put the name-value separator into a property value. Replace the
+    // separator, so that the properties of results stay well-formed.
     all.replaceAll((name, value) -> value.replace('\u0001', '\uFFFD'));
     return new MessageParts(context.orderingKey(), PropertyCodec.text(all), body);
   }

@@ -65,7 +65,8 @@ public record ReorderBuffer(long graceMs, @Nullable Comparator<byte[]> ties) {
     try {
       return next(state);
     } catch (RuntimeException comparatorFailure) {
-      // The failure has been reported. Discarding in arrival order lets the task continue.
+      // The tie comparator has thrown, and that failure has already been reported. Fall back to
+      // arrival order, so that the task can continue.
       return nextByArrival(state);
     }
   }

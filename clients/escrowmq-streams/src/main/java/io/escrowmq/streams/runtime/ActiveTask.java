@@ -140,8 +140,9 @@ final class ActiveTask {
   }
 
   /**
-   * The end is fixed once a message has been processed, so that no later message overtakes that
-   * one.
+   * Returns the stored offset at which a table's preloaded messages end, or {@link
+   * InputQueue#UNKNOWN} if that offset may still change. The offset is fixed once the task has
+   * processed a message, so that no later message overtakes a processed one.
    */
   private long storedPreloadEnd() {
     return compiledTopology.isPreloaded(name().topic()) && row.counts().events() == 0
@@ -224,7 +225,9 @@ final class ActiveTask {
    * @param atArrivalMs the store's watermark at the event's arrival
    */
   long closedMs(int watermark, long atArrivalMs) {
-    // An owner of the first release may have fired some timers of the next millisecond.
+    // If the task's previous owner ran the first release, it may have fired some timers of the
+    // millisecond after the stored watermark. For an event that arrived at a lower watermark, that
+    // millisecond therefore counts as closed too.
     long initialMs = initialWatermarks[watermark];
     return Math.max(
         atArrivalMs < initialMs ? initialMs + 1 : atArrivalMs, current.watermarks[watermark]);

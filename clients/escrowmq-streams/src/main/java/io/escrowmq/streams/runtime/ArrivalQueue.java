@@ -11,9 +11,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The events that wait for one step in one partition, sorted by arrival. The step's repartition
- * queues mix senders, so events are taken out of offset order. The task's row therefore keeps the
- * last event taken and, for each queue, the end of the taken offsets; an event before both has been
- * processed. Not thread-safe.
+ * queues mix senders, so events are taken out of offset order. The task's row therefore stores the
+ * sort key of the last event taken and, for each queue, the end of the taken offsets. An event has
+ * been processed if it does not sort after that key and its offset is below that end. Not
+ * thread-safe.
  */
 final class ArrivalQueue {
   private final String step;
@@ -87,7 +88,7 @@ final class ArrivalQueue {
     reset(progress);
   }
 
-  /** Returns to the state of a row. */
+  /** Discards the waiting events, and restores the progress that the task's row records. */
   void reset(TaskRow.Progress progress) {
     waiting.clear();
     Long stamp = progress.positions().get(nameOf("stamp", 0));
@@ -145,7 +146,8 @@ final class ArrivalQueue {
 
   private void add(Lane lane, RepartitionedEvent event, long offset) {
     Place place = new Place(event.arrival().stamp(), event.arrival().sender(), offset);
-    // An event whose turn has passed, or that has no stamp, goes first, in offset order.
+    // An event is overdue if it does not sort after the last event taken, or has no stamp. Overdue
+    // events go first, in offset order.
     boolean overdue = place.compareTo(last) <= 0;
     Entry entry =
         new Entry(event, overdue ? new Place(ArrivalPosition.NONE, 0, offset) : place, lane);

@@ -112,7 +112,10 @@ final class CommitBatch {
     return false;
   }
 
-  /** Moves the last result of a source task to its next slice if the event has become too large. */
+  /**
+   * If the results of the current input message exceed the per-event limits, defers the last result
+   * to the next {@link ResultSlice}.
+   */
   void cutSlice(boolean inMemoryResult) {
     if (isEventTooLarge() && slice.cutBeforeLast()) {
       if (inMemoryResult) {
@@ -240,8 +243,9 @@ final class CommitBatch {
    * Returns the batch's size as a fraction of the preferred size, which the last round may exceed.
    */
   double fill() {
-    // A large commit delays other writes, so the extra capacity is for changes that a long batch
-    // can merge.
+    // Messages that cannot be merged are held to the standard commit size, because a large commit
+    // delays other writes. Any capacity beyond that size is only for changes that a long batch can
+    // merge.
     return Math.max(usedCapacity(), (double) outputBuffer.unmerged() / StreamLimits.COMMIT_CHANGES);
   }
 

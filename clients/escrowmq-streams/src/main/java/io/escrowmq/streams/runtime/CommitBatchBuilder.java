@@ -253,7 +253,8 @@ final class CommitBatchBuilder {
         partitionMerger != null && repartitionRouter.isAllDirect()
             ? partitionMerger.nextTimer(assigned.partitions())
             : sourceMerger.window().processedBefore();
-    // The events that the partitions wait for always pass.
+    // Even if the histories are full, the sources may take events up to processedBefore, because
+    // the partitions are waiting for those events.
     return watermarks.trim(assigned.sources(), processedBefore, commitBatch)
         ? processedBefore
         : ArrivalPosition.UNLIMITED;
@@ -286,8 +287,8 @@ final class CommitBatchBuilder {
   }
 
   /**
-   * Handles a position outside the queue's bounds. Messages are missing and results would be wrong
-   * without them.
+   * Handles a position outside the queue's bounds. Parks the task, because results would be wrong
+   * without the missing messages, unless an operator has asked to skip the gap.
    */
   private void handleGap(InputQueue inputQueue) {
     ActiveTask task = inputQueue.source.activeTask();

@@ -30,8 +30,8 @@ final class EventFetcher {
   private static final int WAIT_WHILE_FULL_MS = 50;
 
   /**
-   * The age up to which a frontier suffices while no event waits. A new frontier costs the broker a
-   * round trip to its store.
+   * The maximum age of the frontier that the broker may return while no event is waiting. A fresh
+   * frontier costs the broker a round trip to its store.
    */
   private static final int IDLE_FRONTIER_AGE_MS = 1_000;
 
@@ -171,8 +171,8 @@ final class EventFetcher {
   }
 
   /**
-   * Other task runners of an ordered topology wait for the reports, which must not wait for a long
-   * poll.
+   * Whether the frontier reports have changed since the pending long poll was sent. Other task
+   * runners of an ordered topology wait for these reports, so the poll must not delay them.
    */
   private boolean hasNewReports(InFlightFetch earlier) {
     return runnerContext.compiledTopology().ordered()

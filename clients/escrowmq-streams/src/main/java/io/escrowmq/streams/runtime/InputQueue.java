@@ -192,8 +192,9 @@ final class InputQueue {
   }
 
   /**
-   * Whether the event that the others wait for may be anywhere in the queue. {@link
-   * SourceMerger.HandOverWindow} limits the length of such a queue.
+   * Whether a blocked repartition queue must be fetched beyond the buffer limit, because the next
+   * event in arrival order may be anywhere in the queue. {@link SourceMerger.HandOverWindow} limits
+   * the length of such a queue.
    */
   private boolean mustFetchAll() {
     return blocked && source.activeTask().name().isPartition();

@@ -167,8 +167,8 @@ record PartitionEventProcessor(
               new Commit.Letter(
                   event.origin().task(), event.origin().number(), event.route(step), body, cause));
     } catch (RuntimeException unwritable) {
-      // When the event is sent through the queue, it fails for this same reason in the task that
-      // produced it.
+      // The event cannot be encoded for a dead letter. Rerun the batch through the repartition
+      // queue, so that the encoding fails in the task that produced the event.
       throw new CommitBatch.RerunException(step.name());
     }
   }

@@ -99,7 +99,8 @@ final class PartitionMerger {
     }
     int waiting = waitingStep(processor.partitions());
     if (waiting >= 0) {
-      // The events need a place in a queue, where they can wait for the remaining timers.
+      // Some events still wait for timers, but events in memory cannot outlive the batch. Rerun the
+      // batch through the repartition queues, where the events can wait.
       throw new CommitBatch.RerunException(graph.steps.get(waiting).name());
     }
     return fired;

@@ -95,7 +95,8 @@ public final class ProcessingContext {
   public <V> void isolate(
       String name, V value, Function<V, byte[]> encoder, CompiledTopology.Sink<V> next) {
     InstanceSettings.PoisonPolicy policy = commitBatch.poisonPolicy();
-    // A resent result is a message, which becomes a dead letter again.
+    // A resent result needs no isolation: it arrives as an input message, so a failure makes that
+    // message a dead letter again.
     if (policy == InstanceSettings.PoisonPolicy.PARK || message != null) {
       next.accept(value, this);
       return;

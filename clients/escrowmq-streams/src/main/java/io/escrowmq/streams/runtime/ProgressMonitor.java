@@ -139,7 +139,8 @@ final class ProgressMonitor {
         home.sources().stream()
             .filter(it -> hasAwaitedWatermark(it) && limitsWatermark(it, all))
             .filter(it -> ahead.watermarkMs() - heldAtMs(it) > MIN_LAG_MS && !home.isIdle(it))
-            // A queue that is only read more slowly is behind in its arrival time too.
+            // Ignore a queue that merely has a backlog: its last processed event is old by arrival
+            // time too.
             .filter(it -> it.drained() || ahead.activeMs() - it.activeMs() < idleAfterMs)
             .min(Comparator.comparingLong(SourceProgress::watermarkMs))
             .map(it ->
@@ -153,7 +154,10 @@ final class ProgressMonitor {
                         Instant.ofEpochMilli(ahead.watermarkMs()))));
   }
 
-  /** Returns the watermark that a queue holds. The watermark may have passed an idle queue. */
+  /**
+   * Returns the time at which a queue holds the watermark back. That is later than the queue's own
+   * watermark if the steps' watermarks advanced while the queue was idle.
+   */
   private long heldAtMs(SourceProgress source) {
     Map<String, Long> reachedMs = source.history().get().checkpoint().watermarksMs();
     return Math.max(

@@ -11,8 +11,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets other task runners know how far this runner's tasks are. Frontiers are only reported to the
- * broker, so that idle tasks cause no writes. Not thread-safe.
+ * Reports the progress of this runner's tasks to other task runners. Frontiers are sent to the
+ * broker but not stored, so that idle tasks cause no writes. Not thread-safe.
  */
 final class ProgressPublisher {
   /** A frontier is valid only once its batch has been committed. */
@@ -33,7 +33,7 @@ final class ProgressPublisher {
       @Nullable Function<ActiveTask, Map<String, Long>> partitions) {
     List<ReadEvents.Report> reports = new ArrayList<>();
     for (InputQueue queue : assigned.sources()) {
-      // The broker knows the frontier of a drained queue.
+      // A drained queue needs no report, because the broker already knows its frontier.
       if (!queue.isDrained()) {
         reports.add(
             new ReadEvents.Report(

@@ -23,7 +23,7 @@ record SourceEventProcessor(
     ActiveTask task = inputQueue.source.activeTask();
     ReadEvents.Event event = requireNonNull(inputQueue.peek(0));
     if (inputQueue.skipCompacted()) {
-      // The count belongs to the removed message.
+      // Compaction has removed the message whose results were being counted, so reset the count.
       task.current.sentResults = 0;
     }
     RepartitionedEvent.Origin origin =

@@ -92,7 +92,8 @@ final class SourceMerger {
     if (batch.repartitionRouter.isAllDirect()) {
       return home.brokerFrontier() - 1;
     }
-    // The repartition queues drain only when all events of the last stamp are in them.
+    // Paused sources still take the remaining events of the last stamp, because the repartition
+    // queues cannot drain until they have all events of that stamp.
     return Math.min(window.maxStamp(), paused ? lastStamp : ArrivalPosition.UNLIMITED);
   }
 
@@ -126,8 +127,8 @@ final class SourceMerger {
   }
 
   private boolean take(SourceEventProcessor processor, InputQueue queue, ArrivalPosition arrival) {
-    // Events in memory are sorted within a round, so the round includes all events of its last
-    // stamp.
+    // Events in memory are sorted only within a round. The round must therefore take all events of
+    // its last stamp, even beyond the round's limit.
     boolean whole =
         processor.repartitionRouter().isAllDirect()
             && !runnerContext.compiledTopology().commutative();
@@ -180,8 +181,8 @@ final class SourceMerger {
     }
 
     /**
-     * Returns the highest stamp that the sources may take. The events that the partitions wait for
-     * always pass.
+     * Returns the highest stamp that the sources may take. The limit never excludes events that the
+     * partitions are waiting for.
      */
     long maxStamp() {
       return bytes < MAX_BYTES ? ArrivalPosition.UNLIMITED : processedBefore;

@@ -180,7 +180,8 @@ final class StateChanges {
   }
 
   /**
-   * Returns the size of the key's record before the batch's first change, and 0 for later changes.
+   * Returns the size of the key's changelog record if the batch has not changed the key yet, and
+   * otherwise 0, so that the record is counted once.
    */
   private static int changelogRecordBytes(ChangedKey key) {
     return key.first == null && key.part.store.hasChangelog()

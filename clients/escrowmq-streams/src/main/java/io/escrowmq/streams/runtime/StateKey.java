@@ -14,8 +14,8 @@ public final class StateKey implements Comparable<StateKey> {
   private final int hash;
 
   /**
-   * With the first 16 bytes, which follow, the length lets most comparisons avoid a cache miss on
-   * the array.
+   * The length and the first 16 bytes are copied into fields, so that most comparisons avoid a
+   * cache miss on the array.
    */
   private final int length;
 

@@ -85,7 +85,8 @@ public record StateQueries(String application, Layout layout, Map<String, Stream
     long share = MIN_PAGE_ROWS + 2L * expectedKeys / layout.partitions();
     int pageRows = (int) Math.min(share, ReadState.MAX_ROWS);
     if (from != null && !store.hasSlots()) {
-      // A range starts after a row, so the first key's only row needs its own request.
+      // A range excludes its start row. In a store without slots, that is the first key's only row,
+      // so the key is read separately.
       KeyState first = read(store, from);
       if (first.get(StateSlot.ONLY) != null && !visitor.test(first)) {
         return;

@@ -249,7 +249,8 @@ final class TaskRunner {
       fetch();
       commits.add(commit.get(), commitBatchBuilder.number());
     }
-    // Paused sources wait for the events that earlier batches have sent.
+    // If the sources are paused, wait for the commits of all earlier batches. The sources resume
+    // when the events that those batches repartitioned have been processed.
     int ofThisBatch = commit.isPresent() ? 1 : 0;
     awaitCommits(
         commitBatchBuilder.areSourcesPaused() ? ofThisBatch : CommitPipeline.MAX_UNCONFIRMED);
@@ -349,7 +350,8 @@ final class TaskRunner {
           "This instance resumes if that topology has no instance left. Stop this instance if it is obsolete.");
     }
     for (TaskRow row : answer.tasks()) {
-      // Without that broker's events, windows would close too early.
+      // Fail if the task has read from a broker that is now unknown. Without that broker's events,
+      // windows would close too early.
       Optional<String> missing = ActiveTask.missingBroker(row, fetchers.keySet());
       if (missing.isPresent()) {
         throw new IllegalStateException(

@@ -34,7 +34,8 @@ final class UpstreamWatermarks {
    */
   UpstreamWatermarks(
       ReadEvents.Answer answer, Set<TaskName> own, TaskRunner.RunnerContext runnerContext) {
-    // Without the pages, because the events are released earlier than this object.
+    // Copy the response without its pages of events, so that this object does not keep the events
+    // in memory.
     this.answer =
         new ReadEvents.Answer(
             answer.nowMs(),
@@ -131,8 +132,8 @@ final class UpstreamWatermarks {
    * @param untilMs the arrival time up to which the pause is known to last
    */
   long idleFromMs(String topic, long activeMs, boolean drained, long untilMs) {
-    // A pause before further results of another application may have been an outage of that
-    // application.
+    // If another stream application writes the topic, a pause that further events follow never
+    // counts as idle. The pause may have been an outage of that application.
     if (!drained && !writers.isEmpty() && writers.containsKey(topic)) {
       return Long.MAX_VALUE;
     }
@@ -140,7 +141,8 @@ final class UpstreamWatermarks {
     // A time that is in the future by both clocks was recorded while one of them was wrong.
     boolean future = activeMs > answer.nowMs() && activeMs > settings.latestMs();
     long sinceMs = future ? servingSinceMs : activeMs;
-    // No client could send before the broker served.
+    // The time before the broker began serving does not count as idle, because no client could
+    // send.
     sinceMs = servingSinceMs <= untilMs ? Math.max(sinceMs, servingSinceMs) : sinceMs;
     return sinceMs + settings.idleAfter().toMillis();
   }

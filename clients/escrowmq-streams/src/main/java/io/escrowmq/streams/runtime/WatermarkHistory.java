@@ -51,7 +51,8 @@ final class WatermarkHistory {
             new ByteReader(Base64.getUrlDecoder().decode(name.substring(NAME_PREFIX.length()))));
       }
     }
-    // The first release stored only the newest watermark.
+    // A row that the first release wrote has only the newest watermark. Add that watermark as a
+    // point if the history lacks it.
     long newestMs = progress.watermarks().getOrDefault(TaskRow.SOURCE, ActiveTask.NO_TIME);
     if (newestMs > history.watermarkBeforeMs(history.size)) {
       if (history.watermarkBeforeMs(history.size) == ActiveTask.NO_TIME) {

@@ -101,7 +101,8 @@ final class WatermarkTimeline {
    */
   void append(long first, long last, long[] limitsMs, long maxArrivalMs) {
     Segment previous = segments.get(segments.size() - 1);
-    // Nothing is trimmed while a partition is parked, so time alone must not add segments.
+    // Extend the last segment if possible. The timeline is not trimmed while a partition is parked,
+    // so it must not grow merely because time passes.
     Segment segment =
         canExtend(previous, limitsMs, maxArrivalMs)
             ? new Segment(previous.start(), previous.floorsMs(), limitsMs, maxArrivalMs)

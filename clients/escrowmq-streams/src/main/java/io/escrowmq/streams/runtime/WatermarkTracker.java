@@ -22,7 +22,10 @@ final class WatermarkTracker {
 
   private static final int MAX_POINTS = 32_768;
 
-  /** Every fetch response has the rows, so a row with more obsolete points is written again. */
+  /**
+   * A task's row is rewritten if it stores more obsolete points than this, because the rows are
+   * sent in every fetch response.
+   */
   private static final int MAX_OBSOLETE_POINTS = 32;
 
   /** The limit of a queue that is idle. Only the arrival time then limits the watermark. */
@@ -62,7 +65,10 @@ final class WatermarkTracker {
       return history.watermarkBeforeMs(point);
     }
 
-    /** The row's time is lower for a message that was stored while the clock was ahead. */
+    /**
+     * Returns the arrival time of the last event before the cursor, capped by the time in the
+     * task's row. The cap matters for a message that was stored while the broker's clock was ahead.
+     */
     private long activeMs() {
       return Math.min(history.activeBeforeMs(point), source.activeMs());
     }
@@ -284,9 +290,9 @@ final class WatermarkTracker {
   }
 
   /**
-   * Limits the steps that receive the results of timers to the timers that other task runners have
-   * fired. This has an effect only where the timelines of task runners differ; a result would
-   * otherwise be late because its sender's watermark was held back.
+   * Caps the watermark of each step that receives timer results at the time up to which other task
+   * runners have fired their timers. The cap matters only if the runners' timelines differ: a
+   * result from a runner with a lower watermark would otherwise be late.
    */
   private static final class FiredWatermarks {
     private final CompiledTopology topology;

@@ -51,8 +51,8 @@ public final class ArchiveException extends RuntimeException {
   }
 
   /**
-   * Returns a copy of a damage that names the object's store times, and the command that skips
-   * them.
+   * Returns a copy of this error about a damaged object. The copy names the store times of the
+   * object's messages, and the command that skips those messages.
    */
   public ArchiveException withContents(String topic, long firstStoreMs, long lastStoreMs) {
     return new ArchiveException(
@@ -68,7 +68,9 @@ public final class ArchiveException extends RuntimeException {
         this);
   }
 
-  /** Returns a copy for the failed read of a message that was stored at about this time. */
+  /**
+   * Returns a copy of this error that carries the estimated store time of the unreadable message.
+   */
   public ArchiveException withEstimatedStoreMs(OptionalLong storeMs) {
     ArchiveException copy = new ArchiveException(reason, getMessage(), remedy, this);
     storeMs.ifPresent(it -> copy.estimatedStoreMs = it);

@@ -20,7 +20,10 @@ public record DirectoryBucket(Path root) implements Bucket {
 
   private static final String UNFINISHED = ".uploading";
 
-  /** The JDK copies each transfer into a direct buffer of the same size, and caches that buffer. */
+  /**
+   * The maximum size of one file read or write. The JDK copies each transfer into a direct buffer
+   * of the same size, and caches that buffer.
+   */
   private static final int MAX_TRANSFER_BYTES = 1 << 20;
 
   public DirectoryBucket {

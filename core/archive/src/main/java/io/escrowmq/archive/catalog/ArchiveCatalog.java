@@ -28,9 +28,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The archive's rows in a store. Topic rows are cached, and are published only after their write.
- * Object rows are read on demand, so their number affects neither memory nor the time of a start.
- * Thread-safe.
+ * The archive's rows in a store. Topic rows are cached, and a change reaches the cache only after
+ * it is written. Object rows are read on demand, so their number affects neither memory use nor
+ * startup time. Thread-safe.
  */
 public final class ArchiveCatalog {
   private static final Logger LOG = LoggerFactory.getLogger(ArchiveCatalog.class);
@@ -117,7 +117,8 @@ public final class ArchiveCatalog {
   }
 
   /**
-   * If a dropped topic returned with such messages, they would count as archived but have no
+   * Whether the engine still has messages of the topic that were uploaded. A dropped topic must not
+   * be archived again while such messages exist, because they would count as archived but have no
    * readable object.
    */
   private boolean hasUploadedLocalMessages(TopicRow row) {
@@ -205,7 +206,7 @@ public final class ArchiveCatalog {
     topics.put(topic, changed);
   }
 
-  /** Publishes trims whose row has been written. Never blocks. */
+  /** Makes trims visible to readers, after their {@link TrimRow} has been written. Never blocks. */
   public void onTrimmed(TrimRow trims) {
     trims
         .offsets()
@@ -243,7 +244,10 @@ public final class ArchiveCatalog {
     }
   }
 
-  /** Writes with the strongest durability, because the engine deletes messages on this basis. */
+  /**
+   * Writes with the strongest durability, because the engine deletes its own copies of the messages
+   * that these rows record as archived.
+   */
   static void write(Storage storage, List<Mutation> mutations) {
     Durability durability =
         storage.capabilities().contains(Capability.REPLICATION)

@@ -19,9 +19,10 @@ public final class MaxAgeRow {
   private MaxAgeRow() {}
 
   /**
-   * Stores the retention of this start. Blocks.
+   * Stores the retention with which the server is starting. Blocks.
    *
-   * @throws StorageException if the retention is shorter than the stored one, and may not be
+   * @throws StorageException if the retention is shorter than the stored one, and {@code
+   *     mayShorten} is false
    */
   public static void update(Storage engine, Duration maxAge, boolean mayShorten) {
     long seconds = maxAge.toSeconds();

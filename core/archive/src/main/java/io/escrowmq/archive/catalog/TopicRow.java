@@ -47,8 +47,8 @@ public record TopicRow(
   }
 
   /**
-   * Finds the first object in use that has reached a condition, or else the last object, by binary
-   * search.
+   * Finds the first object in use that satisfies {@code reached}, by binary search. Returns the
+   * last object if none satisfies it.
    */
   public ObjectRow firstObject(LongFunction<ObjectRow> rows, Predicate<ObjectRow> reached) {
     long low = liveNumber;

@@ -22,7 +22,10 @@ public record BlockEntry(
     int plainBytes,
     int crc) {
 
-  /** Above the largest block: one message of the maximum size, after a nearly full block. */
+  /**
+   * An upper bound for the size of a block. The largest block results from adding a message of the
+   * maximum size to a nearly full block.
+   */
   private static final int MAX_BYTES = 2 * WriteBatch.MAX_BYTES;
 
   BlockEntry at(int newPosition) {

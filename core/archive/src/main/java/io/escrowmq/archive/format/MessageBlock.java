@@ -78,7 +78,8 @@ public record MessageBlock(BlockEntry entry, List<Message> records) {
         if (bytes > limits.maxBytes() && !found.isEmpty()) {
           return found;
         }
-        // A view would keep the whole block in memory after its eviction from the cache.
+        // The message is copied, because a view would keep the whole block in memory after the
+        // block's eviction from the cache.
         found.add(message.copy());
       }
     }

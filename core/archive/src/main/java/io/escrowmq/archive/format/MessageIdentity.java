@@ -4,9 +4,10 @@ import io.escrowmq.spi.storage.Message;
 import java.util.Optional;
 
 /**
- * Recognizes one message of a queue in several objects. The offset is not sufficient, because a
- * store that went back in time assigns offsets again. The bytes can differ, because a copied store
- * has other positions.
+ * Identifies a message of a queue that occurs in several objects. The offset alone is not
+ * sufficient, because a store that was reset to an earlier state reuses offsets. The message's
+ * bytes cannot be compared either, because a copied store gives the same message a different
+ * position.
  */
 public record MessageIdentity(long offset, long storeTimeMs, Optional<String> uniqueKey) {
 

@@ -17,7 +17,10 @@ public final class ObjectBuilder {
 
   private static final int MAX_BLOCKS = 4096;
 
-  /** Bounds the local data that waits for one object, however well the messages compress. */
+  /**
+   * The highest compression ratio that {@link #countedBytes} takes into account. This limit bounds
+   * the local data that must accumulate to fill one object, however well the messages compress.
+   */
   private static final int MAX_COUNTED_RATIO = 8;
 
   private final List<BlockEntry> blocks = new ArrayList<>();

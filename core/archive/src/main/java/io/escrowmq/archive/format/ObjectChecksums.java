@@ -21,7 +21,10 @@ public final class ObjectChecksums {
     return digestInSlices("MD5", content);
   }
 
-  /** A single update has no safepoint, so a whole object would prolong a GC pause of the server. */
+  /**
+   * Computes the digest in slices. A single update has no safepoint, so digesting a whole object at
+   * once would prolong a GC pause of the server.
+   */
   private static byte[] digestInSlices(String algorithm, byte[] content) {
     MessageDigest digest = digest(algorithm);
     int from = 0;

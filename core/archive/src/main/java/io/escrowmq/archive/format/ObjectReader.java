@@ -18,7 +18,10 @@ import java.util.function.Supplier;
  */
 public record ObjectReader(Bucket bucket, StoredObject object) {
 
-  /** Large enough for the index of a typical object, which then costs one request. */
+  /**
+   * The number of bytes that are first read from the end of an object. The index of a typical
+   * object fits, so reading the index takes one request.
+   */
   private static final int TAIL_GUESS_BYTES = 64 << 10;
 
   private static final int DIGEST_RANGE_BYTES = 4 << 20;

@@ -27,15 +27,19 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Reads a topic's messages from the bucket alone. Each message is reported once and each queue in
- * offset order, although a repeated upload leaves two objects. Single-use; blocks.
+ * Reads a topic's messages from the bucket, without a store. Each queue is reported in offset
+ * order, and each message once, even if a repeated upload has left the message in two objects.
+ * Single-use; blocks.
  */
 public final class ArchiveSearch {
 
   private static final int MAX_CONCURRENT_OBJECTS = 16;
   private static final int MAX_MARKER_BYTES = 1024;
 
-  /** The blocks of two full objects. */
+  /**
+   * The number of reported blocks that are remembered per queue to detect duplicates. Two full
+   * objects have this many blocks.
+   */
   private static final int MAX_REMEMBERED_BLOCKS = 8192;
 
   private final Bucket bucket;

@@ -41,7 +41,10 @@ public record BackupRepository(Bucket bucket) {
   private static final Logger LOG = LoggerFactory.getLogger(BackupRepository.class);
   private static final int MAX_OBJECT_BYTES = 64 << 20;
 
-  /** Kept regardless of their age, so that a wrong clock cannot delete all earlier backups. */
+  /**
+   * The number of backups that are kept regardless of their age, so that a wrong clock cannot
+   * delete all earlier backups.
+   */
   private static final int MIN_KEPT_BACKUPS = 3;
 
   /** Returns the finished backups, oldest first. */
@@ -59,7 +62,8 @@ public record BackupRepository(Bucket bucket) {
    */
   public void upload(String series, Instant takenAt, Path folder, LongConsumer progress)
       throws IOException {
-    // A chunk that no inventory lists may be left from an upload that failed its verification.
+    // Only chunks that an inventory lists are reused. Any other chunk may be left from an upload
+    // that failed its verification.
     Set<String> reusable = usedChunks(series);
     reusable.retainAll(storedChunks(series).keySet());
     List<FileEntry> files = new ArrayList<>();

@@ -17,7 +17,7 @@ public record BucketAccessCheck(Bucket bucket, ObjectLock.Mode lockMode, TimeSou
   private static final String FOLDER = "checks/";
   private static final int PROBE_BYTES = 64 << 10;
 
-  /** Longer than the clock skew that S3 tolerates. */
+  /** How long the test object is locked. The duration exceeds the clock skew that S3 tolerates. */
   private static final Duration LOCK_DURATION = Duration.ofMinutes(20);
 
   /**

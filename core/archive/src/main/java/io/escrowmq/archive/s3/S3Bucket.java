@@ -130,7 +130,10 @@ public final class S3Bucket implements Bucket {
         .toList();
   }
 
-  /** Entries without a valid time keep the server's order. */
+  /**
+   * Returns an entry's modification time. All entries without a valid time get the epoch, so that
+   * sorting keeps them in the server's order.
+   */
   private static Instant modifiedAt(S3Document entry) {
     try {
       return Instant.parse(entry.text("LastModified"));

@@ -44,7 +44,10 @@ record S3Error(int status, String code, String message) {
     };
   }
 
-  /** Without the permission to list, S3 also denies access to an object that is missing. */
+  /**
+   * Returns the remedy for a denied request. The remedy for a read includes {@code s3:ListBucket},
+   * because without that permission S3 reports a missing object as access denied.
+   */
   private static String permissionRemedy(String method, String key) {
     return "Check that the bucket exists, and allow the access key "
         + switch (method) {

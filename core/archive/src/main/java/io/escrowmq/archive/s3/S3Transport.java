@@ -89,7 +89,8 @@ final class S3Transport implements AutoCloseable {
             HttpResponse.BodyHandlers.limiting(
                 HttpResponse.BodyHandlers.ofByteArray(), request.maxResponseBytes()));
     try {
-      // The client's own timeout ends with the response headers, and would miss a stalled body.
+      // The timeout is applied to the future, because the HTTP client's own timeout ends with the
+      // response headers and would miss a stalled body.
       return response.get(options.timeout().toMillis(), TimeUnit.MILLISECONDS);
     } catch (TimeoutException e) {
       throw unreachable("no response within " + options.timeout().toMillis() + " ms", e);

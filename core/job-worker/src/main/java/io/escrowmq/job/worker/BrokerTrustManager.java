@@ -27,9 +27,10 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Trusts the certificate of the worker's own server under any host name. The certificate of another
- * server must match its host, and be issued by an authority of the Java runtime or of the own
- * server's chain. The file is read for every handshake, because certificates are renewed.
+ * Trusts the certificate of the worker's own server under any host name. The certificate of any
+ * other server must match its host name, and be issued by an authority that the Java runtime trusts
+ * or that is in the chain of the worker's server. The chain file is read for every handshake,
+ * because certificates are renewed.
  */
 final class BrokerTrustManager extends X509ExtendedTrustManager {
   private final Path chainFile;

@@ -27,7 +27,7 @@ final class FunctionLoader {
     }
     List<URL> urls = new ArrayList<>();
     for (Path jar : jars) {
-      // A class loader would skip a damaged jar silently.
+      // Open each jar to verify it, because a class loader would skip a damaged jar silently.
       try (JarFile _ = new JarFile(jar.toFile())) {
         urls.add(jar.toUri().toURL());
       } catch (IOException e) {

@@ -71,7 +71,7 @@ final class JobWorker {
     try {
       in.lines().forEach(line -> assigned = JsonLines.parse(line, WorkerAssignment.class));
     } catch (RuntimeException e) {
-      // The exception's message could quote a secret.
+      // Only the exception's class is logged, because its message could quote a secret.
       log.error("cannot read the server's message: {}", e.getClass().getName());
     } finally {
       inputEnded.countDown();

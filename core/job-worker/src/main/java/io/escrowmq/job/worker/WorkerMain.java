@@ -31,9 +31,11 @@ public final class WorkerMain {
   public static void main(String[] arguments) {
     OutputStream out = new BufferedOutputStream(new FileOutputStream(FileDescriptor.out));
     BufferedReader in = new BufferedReader(new InputStreamReader(System.in, UTF_8));
-    // A function that prints must not corrupt the messages to the server.
+    // Standard output carries the messages to the server, so text that a user function prints is
+    // redirected to standard error.
     System.setOut(System.err);
-    // The caller of a trial run gets its errors, which do not belong into the server's log.
+    // The planner turns the logging of streams off. The errors of a trial run go to the run's
+    // caller, and do not belong in the server's log.
     System.setProperty("streams.log.level", arguments[0].equals("planner") ? "OFF" : "WARN");
     int status = 0;
     try {

@@ -14,10 +14,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Reads a queue from the engine, and from the blocks below the engine's minimum offset. Every
- * method asks the engine first: blocks are published before the engine deletes its copies, so this
- * order cannot miss a message that moves in between. Only an archive that has uploaded the blocks
- * lowers the engine's minimum offset; a read that sees this is repeated. Thread-safe.
+ * Reads a queue from the engine and, below the engine's minimum offset, from the blocks. Every
+ * method reads the engine first. Blocks are published before the engine deletes its copies, so this
+ * order cannot miss a message that moves into a block between the two reads. The engine's minimum
+ * offset decreases only when an archive has uploaded the blocks; a read that sees such a decrease
+ * is repeated. Thread-safe.
  */
 record BlockLog(MessageLog engine, BlockQueueRegistry registry, BlockReader reader)
     implements MessageLog {
@@ -58,7 +59,8 @@ record BlockLog(MessageLog engine, BlockQueueRegistry registry, BlockReader read
     if (blocks == null) {
       return ofEngine;
     }
-    // A read that raced with the engine's retention is empty, and has the bounds from before.
+    // After an empty read, the minimum offset is fetched again. A read that raced with the engine's
+    // retention is empty, and reports the bounds from before the deletion.
     long engineMin =
         ofEngine.messages().isEmpty() ? engine.bounds(queue).min() : ofEngine.bounds().min();
     if (engineMin < ofEngine.bounds().min()) {
@@ -125,8 +127,8 @@ record BlockLog(MessageLog engine, BlockQueueRegistry registry, BlockReader read
     if (offset > blocks.endOffset()) {
       return offset;
     }
-    // The engine counts messages that it is just deleting as old, so the blocks may have an earlier
-    // result.
+    // The blocks are searched too, and may have an earlier result, because the engine treats
+    // messages that it is currently deleting as older than the requested time.
     List<Message> newer = reader.messagesFrom(blocks, reader.offsetAt(blocks, timeMs));
     return newer.isEmpty() ? offset : Math.min(offset, newer.getFirst().queueOffset());
   }

@@ -25,7 +25,7 @@ record BlockMessageIndex(Storage engine, BlockQueueRegistry registry, BlockReade
 
     static final ResultCursor START = new ResultCursor(Long.MAX_VALUE, Long.MAX_VALUE);
 
-    /** Distinguishes these continuations from the engine's. */
+    /** The prefix that distinguishes the continuation tokens of this index from the engine's. */
     static final Bytes PREFIX = Bytes.utf8("blocks:");
 
     static Optional<ResultCursor> decode(Bytes continuation) {

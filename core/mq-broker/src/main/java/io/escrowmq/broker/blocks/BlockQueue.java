@@ -83,7 +83,10 @@ public record BlockQueue(
     return FIRST_POSITION | (long) number << OFFSET_BITS | (offset & OFFSET_MASK);
   }
 
-  /** A position has only the low bits of an offset; the start offset supplies the others. */
+  /**
+   * Returns the offset of the message at a position. A position contains only the low bits of the
+   * offset; the high bits are derived from the start offset.
+   */
   long offsetOf(long position) {
     return startOffset + ((position - startOffset) & OFFSET_MASK);
   }

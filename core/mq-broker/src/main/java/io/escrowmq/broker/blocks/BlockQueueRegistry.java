@@ -76,14 +76,20 @@ final class BlockQueueRegistry {
     queues.computeIfPresent(trim.queue(), (_, queue) -> queue.trimmedTo(trim.offset()));
   }
 
-  /** Trims only the blocks of a queue, and not the store below them. Waits for the store. */
+  /**
+   * Trims only the blocks of a queue, and not the queue in the underlying engine. Waits for the
+   * store.
+   */
   void trimBlocks(TrimRow trim) {
     BrokerExceptions.await(
         engine.write(WriteBatch.of(new Mutation.Put(TrimRow.TABLE, trim.key(), Bytes.EMPTY))));
     publish(trim);
   }
 
-  /** Writes a batch together with the rows of its trims, which the receipt omits. */
+  /**
+   * Writes a batch, and adds a {@link TrimRow} for each trim of a registered queue. The receipt
+   * omits the results of the added rows.
+   */
   synchronized CompletionStage<WriteReceipt> writeWithTrims(WriteBatch batch) {
     List<TrimRow> trims = new ArrayList<>();
     List<Mutation> mutations = new ArrayList<>(batch.mutations());

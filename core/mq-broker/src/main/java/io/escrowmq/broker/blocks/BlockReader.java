@@ -76,7 +76,10 @@ final class BlockReader {
     return List.of();
   }
 
-  /** Reads a block past the cache. Only for the queue's writer, which excludes other rewrites. */
+  /**
+   * Reads a block, bypassing the cache. Only the queue's {@link BlockWriter} may call this method,
+   * because the block must not be rewritten concurrently.
+   */
   List<Message> messagesOf(BlockQueue queue, BlockHeader header) {
     return load(queue, header).orElseThrow(() -> missing(queue, header));
   }

@@ -29,10 +29,11 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * A store whose queues begin in blocks and continue in the engine. The contract of {@link Storage}
- * holds, with these differences: compaction leaves gaps in the offsets; a message's position
- * changes when the message moves into a block; and a trim counts as two mutations, and must not
- * exceed the end of its queue. Thread-safe.
+ * A store that keeps the oldest messages of a queue in blocks, which are compressed groups of
+ * messages in table rows, and the newer messages in the engine's log. The contract of {@link
+ * Storage} holds, with these differences: compaction leaves gaps in the offsets; a message's
+ * position changes when the message moves into a block; and a trim counts as two mutations, and
+ * must not exceed the end of its queue. Thread-safe.
  */
 public final class BlockStorage implements Storage {
 
@@ -63,9 +64,9 @@ public final class BlockStorage implements Storage {
   }
 
   /**
-   * Whether the engine still has the queue's first message. A new group that starts at the end
-   * reads such a queue from its beginning, as in RocketMQ; blocks and the archive must not extend
-   * that to years.
+   * Whether the engine still has the queue's first message. As in RocketMQ, a new group reads such
+   * a queue from its beginning even if the group asks to start at the end. Blocks and the archive
+   * do not count, because the group could otherwise receive years of messages.
    */
   public boolean isYoung(QueueId queue) {
     return engine.log().bounds(queue).min() == 0 && archive().localStartOffset(queue) == 0;
@@ -89,8 +90,9 @@ public final class BlockStorage implements Storage {
   }
 
   /**
-   * Extends the log below an archive by the blocks of a queue, unless compaction has left gaps in
-   * their offsets, which the archive's objects cannot have. Reads the store.
+   * Returns the log from which the archive uploads a queue: the local log together with the queue's
+   * blocks. The blocks are left out if compaction has left gaps in their offsets, because archived
+   * objects cannot have gaps. Reads the store.
    */
   public MessageLog withArchivableBlocks(MessageLog local, QueueId queue) {
     return blocksOf(queue).isPresent() && extent(queue).compactedOffsets() == 0
@@ -101,7 +103,8 @@ public final class BlockStorage implements Storage {
   /** Gives up a queue's blocks if the archive serves all of their messages. Waits for the store. */
   public void releaseArchived(BlockQueue blocks) {
     QueueId queue = blocks.id();
-    // In this order, because the engine's retention can raise both offsets in between.
+    // The local start offset must be read before the minimum offset, because the engine's retention
+    // can raise both between the two reads.
     if (archive().localStartOffset(queue) >= blocks.endOffset()
         && engine.log().bounds(queue).min() <= blocks.startOffset()) {
       registry.trimBlocks(new TrimRow(queue, blocks.endOffset()));

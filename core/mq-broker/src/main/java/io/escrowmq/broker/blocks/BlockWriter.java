@@ -38,7 +38,10 @@ public final class BlockWriter {
   private static final Duration OVERLOAD_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration OVERLOAD_BACKOFF = Duration.ofMillis(10);
 
-  /** The rest of a full disk is for decisions and consumer offsets. */
+  /**
+   * The disk usage at which a full store accepts no more blocks. The remaining space is reserved
+   * for transaction decisions and consumer offsets.
+   */
   private static final int MAX_DISK_PERCENT = 97;
 
   private final Storage engine;
@@ -62,7 +65,8 @@ public final class BlockWriter {
     this.reader = reader;
     this.cancelled = cancelled;
     this.queue = registry.register(id);
-    // The registry is behind if the outcome of a write was unknown.
+    // The queue's summary is reloaded from the store, because the registry may be out of date after
+    // a write with an unknown outcome.
     load();
     if (rowVersion == Mutation.Require.ABSENT) {
       // This write also waits for the trims that were submitted before the registration.
@@ -139,7 +143,10 @@ public final class BlockWriter {
     flushIfSmaller();
   }
 
-  /** Deletes the engine's copies below an offset that the blocks have reached, and writes a row. */
+  /**
+   * Deletes the engine's copies of the messages below {@code toOffset}, but not beyond the end of
+   * the blocks. Writes {@code row} in the same batch.
+   */
   public void trimEngine(long toOffset, Mutation row) {
     write(List.of(new Mutation.Trim(queue.id(), Math.min(toOffset, queue.endOffset())), row));
   }
@@ -253,7 +260,9 @@ public final class BlockWriter {
   }
 
   /**
-   * A failed move stops the retention of all topics, just when producers fill the store fastest.
+   * Writes a batch, and retries for a limited time while the store is overloaded. A failure to move
+   * messages into blocks would stop the retention of all topics, just when producers fill the store
+   * fastest.
    */
   private WriteReceipt writeWithBackoff(WriteBatch batch) {
     for (long retries = OVERLOAD_TIMEOUT.dividedBy(OVERLOAD_BACKOFF); ; retries--) {

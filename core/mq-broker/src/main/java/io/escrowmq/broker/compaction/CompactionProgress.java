@@ -35,7 +35,10 @@ record CompactionProgress(
    */
   record CompletedRound(long cleanOffset, long observedMs) {}
 
-  /** Reads the state. With another source of the key, compaction starts from the beginning. */
+  /**
+   * Reads the state. If the stored state is for a different {@code keySource}, compaction starts
+   * from the beginning.
+   */
   static CompactionProgress load(Tables tables, QueueId queue, KeySource keySource) {
     return tables
         .get(TABLE, BlockQueue.keyOf(queue))
@@ -62,7 +65,8 @@ record CompactionProgress(
       all.add(round);
     }
     if (all.size() > MAX_ROUNDS) {
-      // The tombstones of a dropped round expire with the next round, so never too early.
+      // Drop the round whose neighbours are closest in time. Its tombstones then expire with those
+      // of the next round, so they never expire too early.
       int densest =
           IntStream.range(1, MAX_ROUNDS)
               .boxed()

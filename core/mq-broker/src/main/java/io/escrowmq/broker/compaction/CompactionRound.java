@@ -31,7 +31,10 @@ final class CompactionRound {
   private final BooleanSupplier cancelled;
   private final KeyOffsetMap keys = new KeyOffsetMap();
 
-  /** The queue's last message stays, so that a read within the bounds is never empty. */
+  /**
+   * The offset below which tombstones are deleted. The queue's last message is always kept, so that
+   * a read within the queue's bounds is never empty.
+   */
   private final long tombstoneHorizon;
 
   private long endOffset;

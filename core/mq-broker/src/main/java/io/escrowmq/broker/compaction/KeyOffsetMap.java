@@ -33,7 +33,10 @@ final class KeyOffsetMap {
     return last != null && last > offset;
   }
 
-  /** Returns a test for the hashes in block headers. */
+  /**
+   * Returns a predicate that tests whether a key hash from a block header matches any key in this
+   * map.
+   */
   IntPredicate hashes() {
     int[] sorted = lastOffsets.keySet().stream().mapToInt(BlockHeader::hashOf).sorted().toArray();
     return hash -> Arrays.binarySearch(sorted, hash) >= 0;

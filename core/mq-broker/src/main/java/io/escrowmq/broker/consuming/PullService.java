@@ -110,7 +110,10 @@ public final class PullService implements ConsumeServices {
     return member.membership().type() == Heartbeat.ConsumeType.ACTIVELY;
   }
 
-  /** Moves the consumer if an operator has reset its offset, or the store went back in time. */
+  /**
+   * Responds with {@code OFFSET_MOVED} and returns true if an operator has reset the group's
+   * offset, or if the offset must be corrected after a rewind of the store.
+   */
   private boolean respondIfOffsetReset(PendingPull pull) {
     PullRequest request = pull.request;
     OptionalLong reset = pendingOffsetResets.take(request.consumerGroup(), request.queue());
@@ -159,8 +162,7 @@ public final class PullService implements ConsumeServices {
   private CompletionStage<PullAnswer> pull(PullRequest request, boolean recordBatches) {
     return BrokerExceptions.translateStage(() -> {
       readContext.admissionControl().checkOpen();
-      // Create the group first, because this also creates its retry topic, which may be the
-      // topic
+      // Create the group first, because this also creates its retry topic, which may be the topic
       // being pulled.
       readContext.checks().ensure(request.consumerGroup());
       checkQueue(request);

@@ -54,7 +54,8 @@ final class PullWaiters {
           return list;
         });
     pull.scheduleTimeout(readContext.runtime(), () -> unpark(pull, this::respondEmpty));
-    // An append between the last read and the registration above did not wake this pull.
+    // Check again, because an append or a close between the last read and the registration above
+    // would not have woken this pull.
     if (closed) {
       unpark(pull, this::respondEmpty);
     } else if (readContext.log().bounds(queue).max() > pull.nextOffset) {

@@ -109,7 +109,8 @@ final class DeviceMessageBatcher {
   }
 
   private void recordRefusal(BrokerException refusal) {
-    // A message that can never be stored is not resent, so later messages may follow.
+    // A USER error is not recorded. Such a message can never be stored and is not resent, so the
+    // sender's later messages may be written.
     if (refusal.code().kind() != ErrorCode.Kind.USER) {
       for (Sender sender : waitingSenders) {
         sender.refusal = refusal;

@@ -58,7 +58,8 @@ final class DevicePublisher implements DeviceServices.WriteBuffer {
 
   private CompletionStage<Boolean> publish(
       DeviceMessageBatcher.Sender sender, Caller caller, DeviceSend send) {
-    // A message whose topic is still to be created could reach the buffer after the caller's flush.
+    // A message is buffered only if its topic exists. If the topic had to be created first, the
+    // message could reach the buffer after the caller's flush.
     boolean mayWait =
         !send.retain()
             && send.rows().isEmpty()

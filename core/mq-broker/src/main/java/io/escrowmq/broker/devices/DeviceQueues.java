@@ -45,7 +45,8 @@ final class DeviceQueues implements DeviceLog {
     this.log = storage.log();
     this.topicManager = topicManager;
     this.settings = settings;
-    // A session may read any topic, so only an archive that selects topics by default counts.
+    // The archive's retention applies only if the archive selects topics by default ("*"), because
+    // a session may read any topic.
     this.retention = storage.archive().defaultPolicy("*", settings.retention().store()).maxAge();
   }
 

@@ -222,8 +222,9 @@ final class RetainedMessageStore implements RetainedMessages {
   }
 
   /**
-   * Asks with a precondition instead of a read, because a write with an unknown outcome may take
-   * effect until a later write has its receipt.
+   * Whether the store has no retained message for the path. The check writes a precondition instead
+   * of reading, because an earlier write with an unknown outcome may still take effect until a
+   * later write has completed.
    */
   private boolean isAbsent(String path) {
     return BrokerExceptions.await(storage.write(WriteBatch.of(RetainedTables.requireAbsent(path))))

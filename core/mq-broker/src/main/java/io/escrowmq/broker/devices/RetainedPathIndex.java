@@ -28,7 +28,7 @@ final class RetainedPathIndex {
   static final class PathEntry {
     final String path;
 
-    /** The user whose share the path counts against; empty for none. */
+    /** The user against whose limit the path counts; empty for none. */
     final String owner;
 
     /**
@@ -173,7 +173,10 @@ final class RetainedPathIndex {
     target.rebuildLevels();
   }
 
-  /** Returns the entries that follow a path in one block; none only if no path follows. */
+  /**
+   * Returns the entries after the given path, from the first block that has any. The result is
+   * empty only if the index has no later path.
+   */
   List<PathEntry> blockAfter(String path) {
     String start = path + '\0';
     for (Block block = blockOf(start).getValue(); block != null; block = block.next) {
@@ -203,7 +206,8 @@ final class RetainedPathIndex {
     long[] hashes = hashesOf(filter);
     List<PathEntry> found = new ArrayList<>();
     Block first = blockOf(start).getValue();
-    // No path contains U+FFFF. A start beyond the prefix ends the search after the first block.
+    // No path contains U+FFFF, so this string sorts after all paths with the prefix. If the start
+    // is beyond those paths, only the first block is searched.
     String last = prefix + Character.MAX_VALUE;
     Block end = start.compareTo(last) < 0 ? blockOf(last).getValue().next : first.next;
     for (Block block = first;
@@ -235,8 +239,8 @@ final class RetainedPathIndex {
   }
 
   /**
-   * Returns a hash of each level that is no wildcard, and of the number of levels. A path has every
-   * hash of each filter that matches the path.
+   * Returns one hash for each level that is not a wildcard, and one for the number of levels. If a
+   * filter matches a path, the path's hashes include all hashes of the filter.
    */
   private static long[] hashesOf(String text) {
     List<String> levels = DevicePaths.levels(text);

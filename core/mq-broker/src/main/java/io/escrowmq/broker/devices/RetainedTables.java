@@ -79,7 +79,7 @@ record RetainedTables(Tables tables) {
     return new Mutation.Require(PATHS, Bytes.utf8(path), Mutation.Require.ABSENT);
   }
 
-  /** Returns the precondition that the path's message stays the one that is stored. */
+  /** Returns the precondition that the path's retained message has not changed since this call. */
   Mutation requireUnchanged(String path) {
     Bytes key = Bytes.utf8(path);
     return new Mutation.Require(

@@ -21,7 +21,10 @@ import java.util.regex.Pattern;
  */
 public record KeyRing(List<Entry> entries, Set<String> lost) {
 
-  /** Stands for "not encrypted", in the file and in the place of a key's id. */
+  /**
+   * The marker for "not encrypted". The marker is used as a line of the key file, and in place of a
+   * key's id.
+   */
   public static final String PLAINTEXT = "plaintext";
 
   /** The keys of a server without a key file. */
@@ -29,7 +32,7 @@ public record KeyRing(List<Entry> entries, Set<String> lost) {
 
   public static final int MAX_KEYS = 100;
 
-  /** Tells how to create a key. */
+  /** The remedy text that tells an operator how to create a key. */
   public static final String KEY_REMEDY =
       "Write one key on each line: 32 random bytes in Base64 or in hexadecimal, as 'openssl rand"
           + " -base64 32' prints them.";

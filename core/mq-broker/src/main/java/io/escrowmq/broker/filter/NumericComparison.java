@@ -18,7 +18,10 @@ final class NumericComparison {
 
   private static final int RADIX = 10;
 
-  /** A positive sentinel, because {@link #parseNegated} never parses a positive value. */
+  /**
+   * The result of {@link #parseNegated} for an invalid number. The value is positive, because a
+   * valid result is never positive.
+   */
   private static final long NO_NUMBER = 1;
 
   private NumericComparison() {}

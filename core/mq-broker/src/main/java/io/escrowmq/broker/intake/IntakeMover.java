@@ -50,8 +50,8 @@ public final class IntakeMover implements Runnable {
   private static final int HIGH_RATE_ROWS = 6;
 
   /**
-   * A poll costs as much as moving thirty rows, so at high rates a longer interval spreads that
-   * cost over more rows.
+   * The poll interval at high row rates. A poll costs as much as moving thirty rows, so a longer
+   * interval spreads that cost over more rows.
    */
   private static final Duration HIGH_RATE_POLL_INTERVAL = Duration.ofMillis(20);
 

@@ -116,7 +116,10 @@ public final class IntakeRowConverter {
     return MessageProperties.format(all);
   }
 
-  /** Refuses a time in the wrong unit. Admission refuses a value that is not a number. */
+  /**
+   * Rejects a delivery time that is a number in the wrong unit. A value that is not a number is
+   * rejected later, by message admission.
+   */
   private static void checkDeliveryTime(String ms) {
     if (ms.matches("\\+?\\d{1,18}")) {
       long _ = EpochTimes.checkMs("deliver_at_ms", Long.parseLong(ms));

@@ -35,7 +35,9 @@ import org.slf4j.LoggerFactory;
 public final class JobTable implements JobAdmin {
   private static final Logger LOG = LoggerFactory.getLogger(JobTable.class);
 
-  /** Leaves room in the row for the text of a failure. */
+  /**
+   * The maximum size of a job's row. The limit leaves room to add the text of a failure to the row.
+   */
   private static final int MAX_ROW_BYTES = Tables.MAX_VALUE_BYTES - 4096;
 
   private final Storage storage;
@@ -56,8 +58,8 @@ public final class JobTable implements JobAdmin {
   }
 
   /**
-   * Returns the principal of a job, if the job's owner may log in. Each version has another secret,
-   * which fences the instances of earlier versions.
+   * Returns the principal of a job, if the job's owner may log in. Each version of a job has a
+   * different secret, which fences the instances of earlier versions.
    *
    * @param users returns the current principal of a user
    */

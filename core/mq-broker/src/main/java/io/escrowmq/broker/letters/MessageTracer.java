@@ -146,9 +146,8 @@ record MessageTracer(
     try {
       return readContext.filters().of(subscription).matches(message);
     } catch (BrokerException _) {
-      // pulls with an invalid filter are rejected, so the message has not been filtered
+      // Pulls with an invalid filter are rejected, so the message has not been filtered out.
       return true;
-      // out
     }
   }
 

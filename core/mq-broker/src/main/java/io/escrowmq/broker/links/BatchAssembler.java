@@ -18,8 +18,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Fills one batch with a share for each queue. Short backlogs come first, so that an urgent message
- * does not wait behind the backlog of another queue. For use by one request.
+ * Fills one link batch, and gives each queue a share of the batch's capacity. Short backlogs come
+ * first, so that an urgent message does not wait behind the backlog of another queue. For use by
+ * one request.
  */
 final class BatchAssembler {
 
@@ -49,7 +50,8 @@ final class BatchAssembler {
 
   LinkBatch assemble(List<Backlog> backlogs, int sequence) {
     List<Backlog> order = new ArrayList<>(backlogs);
-    // Only the first message of a batch may exceed the size limit, so each queue gets a turn.
+    // The queues take turns at being first, because only the first message of a batch may exceed
+    // the size limit.
     Backlog first = order.remove(sequence % order.size());
     order.sort(Comparator.comparingLong(it -> it.bounds().sizeFrom(it.from())));
     order.addFirst(first);
@@ -99,7 +101,10 @@ final class BatchAssembler {
     }
   }
 
-  /** Counts the offsets of a gap that may have had tombstones. */
+  /**
+   * Counts the offsets in a compaction gap that may have held tombstones which the receiving site
+   * has missed.
+   */
   private void countCompacted(Backlog backlog, long from, long to) {
     if (from < to) {
       QueueBounds expired =
@@ -113,7 +118,10 @@ final class BatchAssembler {
     }
   }
 
-  /** Keeps each record batch that can cross as a whole, and unpacks the others. */
+  /**
+   * Keeps each record batch that can be copied to the other site as a whole, and unpacks the
+   * others.
+   */
   private List<Message> candidates(
       List<Message> stored, long start, MessageFilter filter, ReadLimits share) {
     List<Message> candidates = new ArrayList<>();
@@ -151,7 +159,8 @@ final class BatchAssembler {
     empty = false;
     freeBytes -= record.size();
     freeMessages -= messages;
-    // The receiver assigns its own position and store time, and zeros compress better.
+    // The position and store time are set to zero, because the receiver assigns its own values and
+    // zeros compress better.
     records.add(
         (record.isRecordBatch() ? record : forTransfer(record, properties))
             .stamped(record.queueOffset(), 0, 0));

@@ -13,7 +13,10 @@ final class BatchMemoryLimiter {
 
   private static final long ACQUIRE_TIMEOUT_MS = 10_000;
 
-  /** A batch is in memory as compressed bytes, plain bytes, records and admitted messages. */
+  /**
+   * The number of copies of a batch in memory: compressed bytes, uncompressed bytes, records and
+   * admitted messages.
+   */
   private static final int COPIES = 4;
 
   private final int capacityBytes;

@@ -17,7 +17,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Carries out operators' requests. A repair for the connecting site travels in a report's response.
+ * Serves operators' requests about links. A repair command for the site that opens the connection
+ * is sent in the response to that site's next report.
  */
 record BrokerLinkAdmin(
     LinkDependencies dependencies, SiteRegistry sites, LinkInspector inspector, String ownSite)
@@ -114,7 +115,10 @@ record BrokerLinkAdmin(
             !it.stopReason().isEmpty() && it.sourceBroker().equals(dependencies.settings().name()));
   }
 
-  /** Returns false if no broker of the site has reported the problem. */
+  /**
+   * Queues a repair command for the brokers of the other site that have reported the problem.
+   * Returns false if no broker has reported it.
+   */
   private boolean forward(
       LinkedSite site,
       Predicate<SiteReport> affected,

@@ -7,9 +7,9 @@ import io.escrowmq.spi.storage.QueueId;
 import java.util.List;
 
 /**
- * Finds the offsets at which a site may have missed tombstones, and would keep deleted keys.
- * Tombstones that were compacted before the site linked the queue do not count, because the site
- * never received those keys.
+ * Finds the offsets at which compaction may have removed tombstones before a site copied them,
+ * which would leave deleted keys at that site. Tombstones that were compacted before the site
+ * linked the queue do not count, because the site never received those keys.
  */
 record CompactionGaps(LinkDependencies dependencies, String site) {
 

@@ -12,9 +12,10 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Verifies that a restarted source has only lost its end. A source that was resumed from a memory
- * snapshot also has new messages below the fork offset, and a link that resumed there would omit
- * them. So the receiver must have the source's last message before the fork.
+ * Verifies that a restarted source has lost only the end of a queue, by checking that the receiver
+ * has the source's last message before the fork offset (the queue's end at the restart). A source
+ * that was resumed from a memory snapshot also has new messages below the fork offset, and a link
+ * that resumed at that offset would omit them.
  */
 record ForkVerifier(LinkDependencies dependencies) {
 
@@ -24,7 +25,8 @@ record ForkVerifier(LinkDependencies dependencies) {
   private static final int MAX_COPIES = 4;
 
   /**
-   * At the source: returns the last unacknowledged message before the fork that crosses the link.
+   * Runs at the source. Of the unacknowledged messages below the fork offset, returns the last one
+   * that passes {@code crosses}, the test for the messages that the link copies.
    */
   Optional<ForkMessage> lastUnacknowledged(
       SourceDescription.SourceQueue queue, Predicate<Message> crosses) {

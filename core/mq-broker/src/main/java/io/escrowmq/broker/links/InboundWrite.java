@@ -38,12 +38,16 @@ import org.jspecify.annotations.Nullable;
  */
 final class InboundWrite implements AutoCloseable {
 
-  /** Leaves room for the positions, and for the rows of the last message. */
+  /**
+   * The number of mutations at which the write is full. The limit leaves room for the queues'
+   * positions, and for the rows of the last message.
+   */
   private static final int MAX_MUTATIONS =
       WriteBatch.MAX_MUTATIONS - LinkLimits.MAX_BATCH_QUEUES - 32;
 
   /**
-   * Leaves room for one more message of the maximum size, and for retained copies of all messages.
+   * The size at which the write is full. The limit leaves room for one more message of the maximum
+   * size, and for retained copies of all messages.
    */
   private static final int MAX_BYTES = 2 << 20;
 
@@ -107,7 +111,9 @@ final class InboundWrite implements AutoCloseable {
   }
 
   /**
-   * The usual remedy for an invalid message is meant for its producer, which has had its response.
+   * Describes why a refused message stops its queue. An invalid message gets a remedy for
+   * operators, because the usual remedy is meant for the producer, whose send has already succeeded
+   * at the source.
    */
   private static String stopReason(BrokerException refusal) {
     return refusal.code() == ErrorCode.MESSAGE_ILLEGAL

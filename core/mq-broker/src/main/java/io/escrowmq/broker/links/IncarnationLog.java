@@ -84,7 +84,10 @@ final class IncarnationLog {
         .orElseGet(() -> List.of(new Incarnation(0, storeId(), 0)));
   }
 
-  /** Identifies the store even in a backup that was made before the first link. */
+  /**
+   * Returns the store's id. The id is derived from the server secret, so it is the same even in a
+   * backup that was made before the first link.
+   */
   private long storeId() {
     return ByteBuffer.wrap(
             ServerSecret.derived(dependencies.storage().tables(), "link store id").orElseThrow())

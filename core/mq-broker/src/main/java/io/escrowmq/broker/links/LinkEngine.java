@@ -171,7 +171,9 @@ public final class LinkEngine {
     return new BrokerLinkAdmin(dependencies, sites, inspector, ownSite);
   }
 
-  /** Returns readers that also keep the messages that wait for a link. */
+  /**
+   * Wraps the readers, so that retention also keeps the messages that links have not copied yet.
+   */
   public QueueReaders guarding(QueueReaders readers) {
     return new GuardedQueueReaders(readers, source.outbound());
   }

@@ -32,7 +32,10 @@ public final class LinkFilters {
         && !isFromSaga(record);
   }
 
-  /** A service at another site could carry out a saga's command, but could not reply. */
+  /**
+   * Whether the record is a saga's command or end message. Links do not copy such messages, because
+   * a service at another site could execute a command but could not reply.
+   */
   private static boolean isFromSaga(Message record) {
     return !record.isRecordBatch()
         && SagaMessages.isCommandOrEnd(record.body())

@@ -87,7 +87,7 @@ final class LinkProperties {
       byte[] head = Base64.getDecoder().decode(envelope.substring(0, ENVELOPE_HEAD_CHARS));
       return head.length > 1 && head[0] == 1 ? head[1] : 0;
     } catch (IllegalArgumentException _) {
-      // No device wrote this property.
+      // The value is not valid Base64, so it is not a device's envelope and has no flags.
       return 0;
     }
   }

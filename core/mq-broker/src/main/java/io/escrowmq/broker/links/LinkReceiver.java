@@ -168,7 +168,8 @@ final class LinkReceiver {
         }
         LinkPosition after = write.add(position, part);
         long compacted = request.batch().compacted().getOrDefault(part.source(), 0L);
-        // A stopped queue gets the same part at each retry.
+        // The missed count is capped by the offsets that this write has passed. A stopped queue
+        // receives the same part at each retry, and would otherwise count the same offsets again.
         changed.add(
             after.withMissed(
                 Math.min(compacted, after.next() - part.from()), dependencies.nowMs()));
@@ -197,7 +198,10 @@ final class LinkReceiver {
     }
   }
 
-  /** Returns false unless the message at this offset stops the queue. */
+  /**
+   * Skips the refused message at this offset. Returns false, and changes nothing, unless that
+   * message is stopping the queue.
+   */
   synchronized boolean skip(QueueId queue, long offset) {
     PositionStore.Snapshot before = store.current();
     LinkPosition position = before.positions().get(queue);
@@ -220,7 +224,11 @@ final class LinkReceiver {
     return true;
   }
 
-  /** Accepts the refused source if there is one, and otherwise restarts the diverged queues. */
+  /**
+   * Resumes copying at a store time of the source. If a source was recently refused because of a
+   * conflicting history, accepts that source and resumes all queues; otherwise resumes only the
+   * diverged queues. Returns false if there is nothing to resume.
+   */
   synchronized boolean resume(long fromMs) {
     PositionStore.Snapshot before = store.current();
     RefusedSource accepted = hasConflict() ? refused : null;

@@ -32,7 +32,8 @@ record LinkRequestDispatcher(LinkEngine engine, LinkPermissions permissions)
           LocalEndpoint endpoint =
               engine.accept(
                   new LinkPeer(site, from.remoteAddress().getHostString(), permissions), from);
-          // A read must not hold memory permits while it waits.
+          // A read request of normal size bypasses the memory limiter here, because it must not
+          // hold permits while it waits for messages.
           return call == LinkCall.READ && sizeBytes <= SiteReport.MAX_BYTES
               ? LinkCodec.encode(endpoint.read(LinkCodec.decode(body, ReadRequest::read))::write)
               : endpoint

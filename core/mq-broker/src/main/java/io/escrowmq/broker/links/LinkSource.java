@@ -44,7 +44,8 @@ record LinkSource(
   SourceDescription describe(LinkPeer peer, DescribeRequest request) {
     dependencies.checkOpen();
     Map<String, String> refusals = refusals(peer, request.topics());
-    // A topic that is refused for a while keeps its offsets and its protection from retention.
+    // An active topic stays linked even if it is currently refused, so that it keeps its offsets
+    // and its protection from retention.
     outbound.link(
         peer.site(),
         request.topics().stream()
@@ -213,7 +214,10 @@ record LinkSource(
     return backlogs;
   }
 
-  /** The next session reports a refused topic, and continues with the other topics. */
+  /**
+   * Ends the session if the topic is no longer readable or its linked queues have changed. The next
+   * session reports an unreadable topic as refused, and continues with the other topics.
+   */
   private void requireUnchanged(LinkPeer peer, ReadRequest.TopicCursors topic) {
     try {
       requireReadable(peer, topic.topic());

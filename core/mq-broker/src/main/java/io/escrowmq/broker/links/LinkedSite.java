@@ -137,7 +137,8 @@ final class LinkedSite {
     lastContactMs = nowMs;
     SiteReport kept = report.withCommands(List.of());
     reports.put(broker, new ReceivedReport(kept, nowMs));
-    // A full disk must not end the connection, because copying is what frees the disk.
+    // The report is saved only while the store is writable. A full disk must not end the
+    // connection, because space is freed only after the link has copied the messages.
     if (Math.abs(nowMs - savedAtMs.getOrDefault(broker, 0L)) >= SAVE_INTERVAL_MS
         && dependencies.storage().maintenance().health().writable()) {
       savedAtMs.put(broker, nowMs);

@@ -54,7 +54,11 @@ public record MigratedQueue(
     return new QueueId(target.topic(), sourceQueue);
   }
 
-  /** Local sends only lengthen the target queue, so equal ends prove that there were none. */
+  /**
+   * Advances {@code alignedUntil} to {@code next} if no message was missed and the target queue
+   * ends at {@code next}. Local sends would have made the target queue longer, so equal ends prove
+   * that there were none.
+   */
   MigratedQueue withTargetEnd(long end) {
     return missed == 0 && end == next
         ? new MigratedQueue(target, sourceBroker, sourceQueue, next, next, 0)

@@ -96,8 +96,8 @@ public final class MigrationReceiver {
   }
 
   /**
-   * Whether a migrated group still gets its offsets from RocketMQ. Its first member here ends that
-   * for good.
+   * Whether a migrated group still gets its offsets from RocketMQ. The group stops following
+   * RocketMQ permanently once it has a member on this broker.
    */
   public boolean followsGroup(String group, boolean hasMembers) {
     if (hasMembers && !movedGroups.contains(group)) {
@@ -107,7 +107,10 @@ public final class MigrationReceiver {
     return !movedGroups.contains(group) && dependencies.sending().groups().contains(group);
   }
 
-  /** Moves a group's offset forward to RocketMQ's, but only as far as both queues are equal. */
+  /**
+   * Advances a group's offset to the group's offset in RocketMQ, but not beyond the range in which
+   * both queues have the same offsets.
+   */
   public void advanceOffset(String group, MigratedQueue queue, long sourceOffset) {
     long offset = Math.min(sourceOffset, queue.alignedUntil());
     OffsetTable offsets = dependencies.reading().offsets();

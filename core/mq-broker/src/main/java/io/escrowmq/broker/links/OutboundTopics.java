@@ -156,7 +156,8 @@ final class OutboundTopics {
   }
 
   /**
-   * A newly linked topic skips its archived history. A queue that appears later is copied whole.
+   * Returns the offset at which copying starts. A newly linked topic skips the messages that only
+   * the archive has. A queue that appears later is copied from its first message.
    */
   private long startOffset(QueueId queue, boolean newlyLinked) {
     BlockStorage storage = dependencies.reading().storage();
@@ -191,7 +192,9 @@ final class OutboundTopics {
     }
   }
 
-  /** Returns the first offset that retention must keep, for the guarded ones of these queues. */
+  /**
+   * Returns, for each given queue of a guarded topic, the first offset that retention must keep.
+   */
   Map<QueueId, Long> keptFrom(Set<QueueId> queues) {
     Map<QueueId, Long> kept = new HashMap<>();
     for (String site : bySite.keySet().stream().filter(this::isGuarded).toList()) {
@@ -214,7 +217,8 @@ final class OutboundTopics {
   }
 
   /**
-   * Deletes the site's group. Unless forgotten, the site's topics stay in the incarnation records.
+   * Unlinks a site's topics and deletes the site's consumer group. Unless {@code forget} is set,
+   * the topics are still included in the incarnation records.
    */
   void remove(String site, boolean forget) {
     replace(site, List.of(), false);

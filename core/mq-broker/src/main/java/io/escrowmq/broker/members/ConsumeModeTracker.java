@@ -71,7 +71,10 @@ public final class ConsumeModeTracker {
     groups.values().removeIf(Map::isEmpty);
   }
 
-  /** One change of the mode is a switch-over. A second change means that both modes are in use. */
+  /**
+   * The modes in which one group reads one topic. A single change of mode is a switch-over; a
+   * second change within {@link #MODE_TIMEOUT_MS} means that both modes are in use.
+   */
   private static final class TopicUse {
     private Mode lastMode;
     private long lastRequestMs;

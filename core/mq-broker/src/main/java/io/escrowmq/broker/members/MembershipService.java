@@ -97,8 +97,8 @@ public record MembershipService(
     try {
       registry.table().ensure(consumer.group(), topics);
     } catch (BrokerException e) {
-      // The client's other groups must not be affected. Pulls for this group will fail with the
-      // reason.
+      // The failure is only logged, so that the client's other groups are not affected. Pulls for
+      // this group will fail and report the cause.
       LOG.warn("client {} could not join its group: {}", member.clientId(), e.describe());
       return false;
     }

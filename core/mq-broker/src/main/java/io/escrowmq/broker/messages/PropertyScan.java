@@ -98,7 +98,8 @@ public final class PropertyScan {
   }
 
   private void pick(String text, int at, int nameEnd, int end) {
-    // Nearly every message has these two properties, so their names are not copied.
+    // Nearly every message has a unique key and tags, so these two names are compared in place,
+    // without creating a substring.
     if (hasName(text, at, nameEnd, MessageProperties.UNIQUE_KEY)) {
       uniqueKey = text.substring(nameEnd + 1, end);
       return;
@@ -107,8 +108,7 @@ public final class PropertyScan {
       return;
     }
     // All other known names begin with one of these characters, so most properties are skipped
-    // after one
-    // comparison.
+    // after one comparison.
     switch (text.charAt(at)) {
       case 'C', 'D', 'M', 'P', 'T', '_' -> {
         String name = text.substring(at, nameEnd);

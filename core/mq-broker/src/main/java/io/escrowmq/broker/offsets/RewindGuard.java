@@ -12,11 +12,12 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Corrects consumers whose positions date from before the store went back in time. New messages
- * reuse the offsets of the lost messages, so such a consumer would skip them. A position among the
- * reused offsets is trusted only if the consumer has reached it by pulling from this broker, or if
- * its group has already committed an offset there. A wrong correction causes duplicates, never a
- * loss. Thread-safe; may read the store, but only while a rewind is recorded.
+ * Corrects consumers whose positions date from before a rewind, in which the store went back to an
+ * earlier state and lost messages. New messages reuse the offsets of the lost messages, so such a
+ * consumer would skip the new ones. A position among the reused offsets is trusted only if the
+ * consumer has reached it by pulling from this broker, or if its group has already committed an
+ * offset there. A wrong correction causes duplicates, never a loss. Thread-safe; may read the
+ * store, but only while a rewind is recorded.
  */
 public final class RewindGuard {
 
@@ -109,8 +110,10 @@ public final class RewindGuard {
   }
 
   /**
-   * The consumer goes back to the group's offset, not only to the first reused offset, because a
-   * client that is moved drops the messages that it has fetched and not yet processed.
+   * Returns the offset to which a consumer at this position must go back, or empty if the position
+   * is trusted. If the group has a committed offset, the consumer goes back to that offset rather
+   * than to the first reused one, because a client that is moved drops the messages that it has
+   * fetched and not yet processed.
    */
   private OptionalLong correction(String group, QueueId queue, long position) {
     List<StoreRewind> suspected =

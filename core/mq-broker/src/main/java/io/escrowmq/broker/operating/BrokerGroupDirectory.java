@@ -161,7 +161,8 @@ public record BrokerGroupDirectory(
           offset == 0
               ? 0
               : queues.look(queue, offset - 1, 1).stream()
-                  // After compaction, the next remaining message gives the time.
+                  // If compaction has removed the last consumed message, the time of the next
+                  // remaining message is used.
                   .mapToLong(Message::storeTimeMs)
                   .findFirst()
                   .orElse(0);

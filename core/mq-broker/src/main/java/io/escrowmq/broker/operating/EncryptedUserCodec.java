@@ -73,7 +73,10 @@ final class EncryptedUserCodec {
             UserCodec.user(name, UserCodec.secret(secret, header[1]), header[1], header[2]));
   }
 
-  /** Decodes the attributes, which are not encrypted. No password matches the user's secret. */
+  /**
+   * Decodes only the attributes, which are not encrypted. The returned user has a placeholder
+   * secret that no password matches.
+   */
   static User decodeWithoutSecret(TableRow row) {
     byte[] header = reader(row).raw(HEADER_BYTES);
     return UserCodec.user(row.key().asUtf8(), Secret.NONE, header[1], header[2]);
@@ -83,7 +86,11 @@ final class EncryptedUserCodec {
     return ByteReader.ofRow("user " + row.key().asUtf8(), row.value().toArray());
   }
 
-  /** Omits the store's identity, so that backups and copies of the store remain readable. */
+  /**
+   * Returns the data that is authenticated together with the ciphertext: the table's name, the
+   * row's header and the user's name. The store's identity is omitted, so that backups and copies
+   * of the store remain readable.
+   */
   private static byte[] context(byte[] header, Bytes name) {
     return new ByteWriter()
         .raw(UserCodec.TABLE.getBytes(US_ASCII))

@@ -54,7 +54,10 @@ public final class StoredAuthority implements Authority {
   /** The enabled users with their permissions, derived from the two maps above. */
   private final Map<String, Principal> principals = new ConcurrentHashMap<>();
 
-  /** Has the entries of {@link Acl#ALL_DEVICES}. */
+  /**
+   * The principal with the ACL entries of {@link Acl#ALL_DEVICES}, which apply to certificates that
+   * name no stored user.
+   */
   private volatile Principal allDevices;
 
   /**
@@ -137,8 +140,9 @@ public final class StoredAuthority implements Authority {
   }
 
   /**
-   * A fleet may be larger than the limit on users, so a certificate needs no user. A certificate
-   * never stands for a super user, because an authority for devices may issue any name.
+   * Returns the principal for a client certificate. The common name need not be a stored user,
+   * because a fleet of devices may exceed the limit on users. A certificate never authenticates a
+   * super user, because a certificate authority for devices may issue any name.
    */
   private Optional<Principal> certificatePrincipal(String commonName) {
     Principal entries = users.containsKey(commonName) ? principals.get(commonName) : allDevices;
@@ -306,7 +310,10 @@ public final class StoredAuthority implements Authority {
     }
   }
 
-  /** A stored entry is not checked again, so that it does not block changes of other entries. */
+  /**
+   * Validates the entries that are not stored yet. Stored entries are skipped, so that an invalid
+   * stored entry does not block changes to other entries.
+   */
   private void checkNewEntries(Acl acl) {
     Acl before = acls.getOrDefault(acl.user(), new Acl(acl.user(), List.of(), List.of()));
     for (Acl.Policy policy : Acl.Policy.values()) {

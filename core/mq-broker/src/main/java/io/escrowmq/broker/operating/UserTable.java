@@ -47,7 +47,10 @@ public final class UserTable {
   private final RandomBytesSource random;
   private final Map<String, String> keyIdByUser = new ConcurrentHashMap<>();
 
-  /** Keeps a key that was removed from the file until no row needs it. Guarded by this. */
+  /**
+   * The keys by id. A key that was removed from the key file stays here until no row needs it.
+   * Guarded by this.
+   */
   private final Map<String, EncryptionKey> keys = new HashMap<>();
 
   private volatile KeyRingSource.Reading reading;

@@ -368,8 +368,8 @@ final class PopQueue {
               cursor.getAsLong(), rows.leases(storage.tables(), readContext.time()));
       writer.setWrittenPosition(cursor.getAsLong(), restored.committed());
       OptionalLong offset = readContext.offsets().findFlushed(group, queue);
-      // Both rows are written together, so a difference means that the group's offset was reset in
-      // the meantime.
+      // The POP rows and the group's offset are written together, so a difference means that the
+      // offset was reset in the meantime.
       if (offset.isPresent() && offset.getAsLong() != restored.committed()) {
         restored.reset(offset.getAsLong());
         writer.setWrittenOffset(offset.getAsLong());

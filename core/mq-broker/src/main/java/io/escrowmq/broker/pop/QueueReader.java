@@ -138,8 +138,8 @@ record QueueReader(String group, QueueId queue, ReadContext readContext, int max
   }
 
   /**
-   * Drops the candidates before the offset that a read returned. Returns the next candidate's
-   * index.
+   * Marks as lost the candidates below {@code offset}, the offset that a read returned, because
+   * their messages no longer exist. Returns the index of the next candidate.
    */
   private static int skipCompacted(
       PopPlan plan, List<RedeliveryCandidate> sorted, int from, long offset) {
@@ -177,8 +177,8 @@ record QueueReader(String group, QueueId queue, ReadContext readContext, int max
       return false;
     }
     if (readContext.storage().maintenance().health().state() == StorageHealth.State.FULL) {
-      // A full store would reject the whole batch because of the dead letter, including the
-      // request's other changes.
+      // The dead letter is postponed, because a full store would reject the whole batch, including
+      // the request's other changes.
       return false;
     }
     try {

@@ -26,10 +26,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Enforces the quotas of one broker. The broker wraps its own services with the quotas of topics,
- * and each caller's view adds the quota of the user. Permissions are checked before both, so a
- * caller cannot use up the quota of a topic that is closed to the caller. The broker's own writes
- * do not pass through these services. Thread-safe.
+ * Enforces the quotas of one broker. Topic quotas wrap the broker's own services, and the user's
+ * quota wraps the services that each caller receives. Permissions are checked before both, so a
+ * caller cannot use up the quota of a topic that it may not access. The broker's own writes do not
+ * pass through these services. Thread-safe.
  */
 public final class QuotaManager implements QuotaLimiter, AutoCloseable {
 

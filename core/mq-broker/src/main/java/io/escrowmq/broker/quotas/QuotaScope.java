@@ -12,8 +12,9 @@ import org.jspecify.annotations.Nullable;
 record QuotaScope(RateQuotas inbound, RateQuotas outbound, String user, TopicManager topics) {
 
   /**
-   * Returns the quota for a send, or null. A message for a retry or dead-letter topic is a
-   * consumer's negative acknowledgement, and the saga topic receives the decisions of saga steps.
+   * Returns the quota for a send, or null if none applies. Retry and dead-letter topics are exempt,
+   * because a message for them is a consumer's negative acknowledgement. The saga topic is exempt,
+   * because it receives the decisions of saga steps.
    */
   @Nullable RateQuota ofSend(String topic) {
     RateQuota quota = inbound.find(user.isEmpty() ? topic : user);

@@ -18,22 +18,28 @@ import java.util.stream.Stream;
  */
 final class RateQuota {
 
-  /** The longest delay. The official clients time out after 3 s, and a send may meet two quotas. */
+  /**
+   * The longest delay of a request. The official clients time out after 3 s, and a send may be
+   * delayed by two quotas: the user's and the topic's.
+   */
   static final long MAX_DELAY_MS = 1_000;
 
   /**
-   * The official remoting producers retry at once, so the refusal itself has to provide the
-   * backoff.
+   * How long the response to a refused request is delayed. The official remoting producers retry at
+   * once, so this delay is their only backoff.
    */
   static final long REFUSAL_DELAY_MS = 500;
 
   /**
-   * Without unused tokens, a read gets at most a tenth of a second's quota, so that its debt is
-   * small.
+   * Limits a read to a tenth of one second's quota, unless the bucket has unused tokens. This keeps
+   * the debt (the negative token balance) that one read causes small.
    */
   private static final int READS_PER_SECOND = 10;
 
-  /** Concurrent reads share half a second's quota, so that their debt causes no refusal. */
+  /**
+   * The number of shares into which one second's quota is divided for each open read. Concurrent
+   * reads therefore get half a second's quota in total, so that their debt causes no refusal.
+   */
   private static final int SHARES_PER_READ = 2;
 
   private final QuotaEntity entity;
@@ -44,7 +50,10 @@ final class RateQuota {
   private int openReads;
   private long refusingUntilMs = Long.MIN_VALUE;
 
-  /** The mean size of the last counted messages; until then, a pop gets one message. */
+  /**
+   * The mean size of the most recently counted messages. The initial value limits a pop to one
+   * message until a size is known.
+   */
   private long messageBytes = Long.MAX_VALUE;
 
   RateQuota(QuotaEntity entity, QuotaKind messageKind, QuotaKind byteKind, TimeSource time) {
@@ -82,9 +91,9 @@ final class RateQuota {
   }
 
   /**
-   * Whether to refuse a send. The sends behind a refused one are refused too, until its client has
-   * the refusal; otherwise they would overtake it. The debt outlasts that time, so no quota is
-   * lost.
+   * Whether to refuse a send. After one refusal, all sends are refused until the delayed refusal
+   * has been sent to the client; otherwise later sends would overtake the refused one. The debt
+   * lasts longer than that period, so no quota is wasted.
    */
   synchronized boolean refusesSend() {
     long nowMs = time.steadyMs();
@@ -103,7 +112,7 @@ final class RateQuota {
     return Math.min(MAX_DELAY_MS, delayMs());
   }
 
-  /** Counts messages that have passed already. */
+  /** Charges the quota for messages that have already been let through, without delaying them. */
   synchronized void take(long messageCount, long byteCount) {
     long _ = debtMs();
     messages.take(messageCount);
@@ -168,7 +177,10 @@ final class RateQuota {
     return bucket.isLimited() ? (int) Math.min(requested, share(bucket)) : requested;
   }
 
-  /** A reader with slow round trips needs the unused tokens to reach the quota. */
+  /**
+   * Returns the number of tokens that one read may use. The share grows with the unused tokens,
+   * because a reader with slow round trips could otherwise not reach its quota.
+   */
   private long share(TokenBucket bucket) {
     int shares = SHARES_PER_READ * Math.max(1, openReads);
     long base = Math.max(1, bucket.limit() / Math.max(READS_PER_SECOND, shares));

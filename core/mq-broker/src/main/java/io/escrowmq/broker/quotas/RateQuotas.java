@@ -16,7 +16,10 @@ import org.jspecify.annotations.Nullable;
 /** The rate quotas of all users, or of all topics, in one direction. Thread-safe. */
 final class RateQuotas {
 
-  /** A default applies to any number of entities, so an unused entity must not keep its memory. */
+  /**
+   * The time after which an idle user or topic is forgotten. A default quota applies to any number
+   * of entities, so idle entities must not stay in memory.
+   */
   private static final Duration IDLE_TIME = Duration.ofMinutes(10);
 
   private final QuotaEntity.Type type;

@@ -40,8 +40,9 @@ final class RequestThrottler implements AutoCloseable {
   }
 
   /**
-   * Delays the send itself. For a half message, whose first check-back must not come closer to the
-   * start of the producer's local transaction.
+   * Delays the send itself instead of its response. This is for half messages: a delayed response
+   * would shorten the time between the start of the producer's local transaction and the first
+   * check-back.
    */
   <T> CompletionStage<T> sendAfterDelay(
       RateQuota quota,
@@ -60,7 +61,10 @@ final class RequestThrottler implements AutoCloseable {
         after(delayMs).thenCompose(_ -> refundIfRefused(quota, 1, bytes, () -> send.apply(owned))));
   }
 
-  /** A send that the topic's quota refuses does not count against the user. */
+  /**
+   * Runs the send, and refunds its charge if another quota refuses the send. A send that the
+   * topic's quota refuses therefore does not count against the user.
+   */
   private static <T> CompletionStage<T> refundIfRefused(
       RateQuota quota, long messages, long bytes, Supplier<CompletionStage<T>> send) {
     CompletionStage<T> result = BrokerExceptions.translateStage(send);
@@ -120,7 +124,8 @@ final class RequestThrottler implements AutoCloseable {
     return BrokerExceptions.unwrapped(
         after(delayMs)
             .thenComposeAsync(
-                // Readers take turns: one that has waited for the whole debt does not wait again.
+                // A reader that has waited for the whole debt proceeds even if there is new debt,
+                // so that readers take turns.
                 _ ->
                     delayMs >= debtMs
                         ? read.apply(remainingMs)

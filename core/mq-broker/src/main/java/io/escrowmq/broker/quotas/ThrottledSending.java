@@ -76,7 +76,8 @@ record ThrottledSending(SendServices sending, QuotaScope scope, RequestThrottler
   }
 
   /**
-   * Sends only the first messages, because the debt of all would hold up other senders for long.
+   * Sends only the first messages, until their delay reaches half of the maximum. Charging all
+   * messages at once could create a debt that delays other senders for a long time.
    */
   private CompletionStage<ManualSends.Result> sendUntilDelay(
       RateQuota quota, List<SendRequest> requests, SendKey firstKey) {

@@ -65,7 +65,10 @@ record ThrottledStreams(StreamServices streams, QuotaScope scope, RequestThrottl
         throttler.delay(CompletableFuture.completedFuture(answer), delayMs));
   }
 
-  /** Repartitioned events were counted when the application read its input. */
+  /**
+   * Returns the quota for a cursor, or null. Repartitioned events have no quota, because they were
+   * counted when the application read its input.
+   */
   private @Nullable RateQuota quotaOf(ReadEvents.Cursor cursor) {
     return cursor.handedOver() ? null : scope.ofRead(cursor.name());
   }

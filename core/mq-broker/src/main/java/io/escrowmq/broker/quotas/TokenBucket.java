@@ -69,7 +69,10 @@ final class TokenBucket {
     total += amount;
   }
 
-  /** Returns tokens. The total stays, because monitoring reads a lower total as a restart. */
+  /**
+   * Puts tokens back into the bucket. The usage total is not reduced, because monitoring systems
+   * interpret a decreasing counter as a restart.
+   */
   void refund(long amount) {
     tokens += (double) amount;
   }

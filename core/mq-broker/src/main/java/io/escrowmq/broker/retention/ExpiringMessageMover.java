@@ -65,7 +65,10 @@ record ExpiringMessageMover(
     return moved[0];
   }
 
-  /** A topic that has returned to the store's retention loses its blocks before newer messages. */
+  /**
+   * Deletes the blocks below {@code end} for a topic that no longer outlives the store's retention.
+   * The blocks hold the oldest messages, so they must be deleted before the engine's messages.
+   */
   private void expireBlocks(QueueId queue, long end) {
     storage
         .blocksOf(queue)
@@ -81,7 +84,8 @@ record ExpiringMessageMover(
   @Override
   public Map<QueueId, Long> readUntil(Set<QueueId> queues) {
     Map<QueueId, Long> read = new HashMap<>(consumers.readUntil(queues));
-    // A move loses nothing, so an unread topic with blocks need not keep a full disk full.
+    // Topics that use blocks are reported as completely read, so that the engine may free their
+    // space on a full disk. No message is lost, because the messages are moved into blocks first.
     queues.stream()
         .filter(queue -> outlivesStore.test(queue.topic()))
         .forEach(queue -> read.put(queue, Long.MAX_VALUE));

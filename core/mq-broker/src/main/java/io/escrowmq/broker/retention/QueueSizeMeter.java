@@ -7,8 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Measures the size of a range of a queue by reading its messages, because engines know no sizes of
- * queues. Spans of earlier measurements are reused. Blocks; stateless.
+ * Measures the size of a range of a queue by reading its messages, because engines do not track the
+ * sizes of queues. The {@link SizeSpan}s of earlier measurements are reused. Blocks; stateless.
  */
 record QueueSizeMeter(MessageLog log) {
 

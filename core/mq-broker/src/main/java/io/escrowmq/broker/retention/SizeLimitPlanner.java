@@ -23,7 +23,7 @@ final class SizeLimitPlanner {
   private final long maxBytes;
   private long remainingBytes;
 
-  /** The sum of the first remaining span of every queue. */
+  /** The total size of the first remaining span of every queue. */
   private long firstSpanBytes;
 
   private record RemainingSpans(QueueId queue, Deque<SizeSpan> spans) {
@@ -38,7 +38,9 @@ final class SizeLimitPlanner {
       remainingBytes += SizeSpan.bytesOf(ofQueue);
       offer(new RemainingSpans(queue, new ArrayDeque<>(ofQueue)));
     });
-    // Every message that is older than the end of the oldest span is in some queue's first span.
+    // Delete the oldest span without reading it, as long as the first spans of all queues together
+    // fit into the excess. This is safe because those spans contain every message that is older
+    // than the end of the oldest span.
     while (!queues.isEmpty() && firstSpanBytes <= excessBytes()) {
       RemainingSpans oldest = queues.remove();
       SizeSpan skipped = oldest.spans().removeFirst();

@@ -141,7 +141,10 @@ public final class TopicCleaner {
                 }));
   }
 
-  /** If a tombstone expired before a link copied it, the receiver would keep the key for good. */
+  /**
+   * Returns the first offset that readers such as links still need, and that compaction must leave
+   * alone. If a tombstone expired before a link copied it, the receiver would keep the key forever.
+   */
   private long firstKeptOffset(QueueId queue) {
     long end = storage.log().bounds(queue).max();
     return retention.readers().keptFrom(Map.of(queue, end)).getOrDefault(queue, Long.MAX_VALUE);

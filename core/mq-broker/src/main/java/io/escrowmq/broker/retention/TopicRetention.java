@@ -25,8 +25,9 @@ import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 
 /**
- * Enforces the limits on age and size of topics that have their own. Also applies the store's
- * maximum age to blocks of other topics, which the engine does not know. Blocks.
+ * Enforces the age and size limits of topics that have their own limits. Also applies the store's
+ * maximum age to the blocks of other topics, because the engine's retention does not cover blocks.
+ * Waits for the store.
  */
 public record TopicRetention(
     BlockStorage storage,
@@ -118,7 +119,8 @@ public record TopicRetention(
         deleted.put(queue, new QueueBounds(min, first));
       }
     });
-    // Measuring can take minutes, during which an operator may have corrected the limit.
+    // The policy is checked again, because measuring can take minutes, during which an operator may
+    // have corrected the limit.
     if (deleted.isEmpty() || !policy.equals(topics.cleanupPolicyOf(topic))) {
       return 0;
     }

@@ -89,7 +89,10 @@ public final class TopicSizes {
             .toList());
   }
 
-  /** Compaction changes the size of blocks, so their size is never stored here. */
+  /**
+   * Returns one span for the part of the queue that is in blocks, if there is such a part. This
+   * span is never stored, because compaction changes the size of blocks.
+   */
   private List<SizeSpan> inBlocks(QueueId queue, QueueBounds bounds) {
     BlockStorage.Extent extent = storage.extent(queue);
     List<SizeSpan> spans = new ArrayList<>();

@@ -108,7 +108,8 @@ public record UnreadMessageTracker(
   @Override
   public synchronized void forgotten(Map<QueueId, QueueBounds> messages) {
     TopicReaders readers = readersOf(messages.keySet());
-    // A device session that has missed messages is reported when it reconnects.
+    // No loss is recorded here for queues that only devices read. A device session that has missed
+    // messages is reported when it reconnects.
     Set<QueueId> ofDevices =
         readByDevices(
                 messages.keySet().stream()

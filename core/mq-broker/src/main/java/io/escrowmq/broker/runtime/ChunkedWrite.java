@@ -17,7 +17,8 @@ public final class ChunkedWrite {
 
   /** Writes the mutations in order. Blocks. Does nothing if the list is empty. */
   public static void write(Storage storage, List<Mutation> mutations) {
-    // The blocks and the archive of a queue each add a row to a trim.
+    // Batches with trims are limited to a third of the usual size, because the block storage and
+    // the archive can each add one row per trim.
     boolean trims = mutations.stream().anyMatch(Mutation.Trim.class::isInstance);
     int size = trims ? WriteBatch.MAX_MUTATIONS / 3 : WriteBatch.MAX_MUTATIONS;
     for (int from = 0; from < mutations.size(); from += size) {

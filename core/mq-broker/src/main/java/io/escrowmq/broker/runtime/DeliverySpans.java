@@ -61,7 +61,8 @@ public final class DeliverySpans {
         }
       }
     } catch (InvalidRecordBatchException e) {
-      // Tracing must not change the response. The consumer verifies the batch and reports it.
+      // The error is only logged, because tracing must not change the response. The consumer
+      // verifies the batch and reports the corruption.
       LOG.debug("the spans of a corrupt record batch in {} are omitted", envelope.queueId(), e);
     }
   }

@@ -7,16 +7,18 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Detects whether a client with much data in flight shares the broker with other senders. The store
- * writes in order of arrival, so such a client delays the others by the time that its data takes.
- * While no client is watched, a send costs the read of one field. Thread-safe.
+ * writes in order of arrival, so the other senders wait until that client's data is written. A call
+ * of {@link #hasOtherSenders} starts watching for their sends; at other times, a send costs only
+ * the read of one field. Thread-safe.
  */
 public final class SenderContention {
 
-  /** How long a send of another client counts. */
+  /** How long the broker counts as shared after a send of another client. */
   static final long SHARED_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   /**
-   * A client that has not asked for this long has ended its burst, and competes with no later send.
+   * The watched client's burst counts as ended this long after the last call of {@link
+   * #hasOtherSenders}. Later sends of other clients are not contention.
    */
   private static final long WATCH_NANOS = TimeUnit.SECONDS.toNanos(1);
 

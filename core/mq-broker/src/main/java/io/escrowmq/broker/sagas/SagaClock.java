@@ -11,7 +11,10 @@ import java.time.Duration;
  * value. Thread-safe.
  */
 final class SagaClock {
-  /** The longest time that a crash can lose while sagas are open. */
+  /**
+   * The interval at which the clock is saved while sagas are open. A crash sets the clock back by
+   * at most this time.
+   */
   private static final long SAVE_INTERVAL_MS = Duration.ofMinutes(1).toMillis();
 
   private final TimeSource time;
@@ -39,7 +42,10 @@ final class SagaClock {
     }
   }
 
-  /** Returns the time of the timers; 0 before the clock has started. */
+  /**
+   * Returns the current value of this clock, by which saga timers run; 0 before the clock has
+   * started.
+   */
   synchronized long timerMs() {
     return started ? time.steadyMs() + offsetMs : 0;
   }
@@ -48,13 +54,14 @@ final class SagaClock {
     return new SagaTime(time.nowMs(), timerMs(), storeMs);
   }
 
-  /** Returns the time of the timers at which this broker started serving. */
+  /** Returns the value that this clock had when this broker started serving. */
   synchronized long servingSinceMs() {
     return createdSteadyMs + offsetMs;
   }
 
   /**
-   * Called with the time of the timers that a batch has stored, and with the batch's store time.
+   * Called after a batch was written, with the clock value that the batch saved and the batch's
+   * store time.
    */
   synchronized void written(long timerMs, long storeTimeMs) {
     savedMs = timerMs;

@@ -181,8 +181,8 @@ public final class SagaEngine implements AutoCloseable {
       }
       if (failing) {
         failing = false;
-        wakes.incrementAndGet(); // for events that arrived during the failure and did not wake the
-        // engine
+        // Run again, because events that arrived during the failure did not wake the engine.
+        wakes.incrementAndGet();
         LOG.info("saga processing has resumed");
       }
     } catch (RuntimeException e) {
@@ -283,7 +283,9 @@ public final class SagaEngine implements AutoCloseable {
           batch.readUntil(++next);
         }
       }
-      // While the wall clock is behind the store's time, the age of an event is unknown.
+      // Once all events are processed, fire the timers that are due now. The call above fires none
+      // while the wall clock is behind the store's time, because the age of an event is then
+      // unknown.
       if (!fired && next >= events.bounds().max()) {
         fired = fireTimers(batch, batch.time.timerMs());
       }
@@ -369,7 +371,7 @@ public final class SagaEngine implements AutoCloseable {
     try {
       metrics.addWaiting(statistics, dependencies.storage(), isUsed(), nowMs());
     } catch (StorageException e) {
-      // The store's health check reports the cause.
+      // The failure is only counted, because the store's health check reports the cause.
       dependencies.counters().backgroundErrors.increment();
     }
   }

@@ -72,8 +72,8 @@ record SagaEventProcessor(
 
   private void begin(Message message, SagaInputMessage.Start start) {
     String id = SagaDigests.sagaId(storeSecret, start.saga(), start.key());
-    // Deterministic, so that services recognize their steps if a restored store processes the start
-    // again.
+    // The saga's secret is deterministic, so that services recognize their steps if a restored
+    // store processes the start message again.
     String sagaSecret =
         SagaDigests.of(
             storeSecret, id, message.uniqueKey().orElse(""), Long.toString(message.bornTimeMs()));

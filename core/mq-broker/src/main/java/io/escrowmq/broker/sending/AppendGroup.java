@@ -24,7 +24,10 @@ import java.util.concurrent.CompletionStage;
  */
 final class AppendGroup {
 
-  /** Larger groups save no more time, but keep the engine waiting for their first message. */
+  /**
+   * The maximum number of messages in a group. A larger group would save no more time, and would
+   * delay the write of its first message.
+   */
   static final int MAX_MESSAGES = 64;
 
   static final int MAX_BYTES = 64 << 10;
@@ -97,7 +100,8 @@ final class AppendGroup {
     try {
       return writer.storage().write(batch);
     } catch (RuntimeException | Error e) {
-      // The senders of the earlier messages are not on the stack, but must get a response too.
+      // Return the failure instead of throwing it. An exception would reach only the current
+      // caller, but the senders of the group's earlier messages need a response too.
       return CompletableFuture.failedFuture(e);
     }
   }

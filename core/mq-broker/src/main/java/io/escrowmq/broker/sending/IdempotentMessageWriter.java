@@ -156,7 +156,10 @@ public final class IdempotentMessageWriter {
         : new SentOnce.OtherMessage(receipt.uniqueKey());
   }
 
-  /** Omits the sender, which earlier servers did not add to a device's message. */
+  /**
+   * Returns the content to compare, without the delivery time and the sending user. The user is
+   * omitted because a device's message that an older server version stored lacks that property.
+   */
   private static PlainMessage contentOf(Message message) {
     PlainMessage content = PlainMessage.of(message).withDeliverAtMs(0);
     Map<String, String> properties = new HashMap<>(content.properties());
@@ -171,8 +174,8 @@ public final class IdempotentMessageWriter {
     if (atPosition.isPresent()) {
       return atPosition;
     }
-    // A message in a block has another position, and a copy that an earlier release made has no
-    // positions of released holds.
+    // Fall back to a search by unique key. A message gets a new position when it moves into a
+    // block, and a store that an older server version copied lacks the positions of released holds.
     MessageIndex.Query query =
         new MessageIndex.Query(
             resent.topic(),

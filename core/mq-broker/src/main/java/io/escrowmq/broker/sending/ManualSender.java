@@ -42,7 +42,8 @@ record ManualSender(SendServices sending, AuditLog audit) implements ManualSends
       SendKey key = firstKey.numbered(firstKey.number() + writes.size());
       CompletableFuture<SentOnce> write = sending.sendOnce(request, key).toCompletableFuture();
       writes.add(write);
-      // Admission fails at once, so no later message overtakes a refused one.
+      // Stop at the first refused message. A refusal by admission fails the future immediately, so
+      // no later message can overtake the refused one.
       if (write.isCompletedExceptionally()) {
         break;
       }

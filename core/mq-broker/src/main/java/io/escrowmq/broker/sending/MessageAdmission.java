@@ -41,8 +41,9 @@ public final class MessageAdmission {
   private static final PropertyScan PLAIN = new PropertyScan("");
 
   /**
-   * Properties that need the rules for single messages, and the replacement character, which stands
-   * for invalid UTF-8.
+   * A message whose properties contain one of these texts cannot be stored in a record batch. The
+   * texts are the names of properties that need the rules for single messages, and the replacement
+   * character, which indicates invalid UTF-8.
    */
   private static final List<String> BATCH_EXCLUDED_TEXTS =
       List.of(
@@ -219,7 +220,8 @@ public final class MessageAdmission {
    * @throws io.escrowmq.spi.storage.batch.InvalidRecordBatchException if the batch is malformed
    */
   boolean admitsUnchanged(RecordBatch batch, TopicConfig topic) {
-    // Compressed bodies that cannot be read would stop every consumer of the queue.
+    // Decompress the bodies to verify them, because unreadable bodies would stop every consumer of
+    // the queue.
     ByteBuffer _ = batch.bodies();
     int maxMessageBytes = settings.limits().maxMessageBytes();
     for (EntryCursor entry = batch.entries(); entry.next(); ) {

@@ -34,7 +34,10 @@ import java.util.function.Predicate;
  */
 final class RecordBatchSender {
 
-  /** With 256 entries each, the payloads of a request fit one write even as single messages. */
+  /**
+   * The maximum number of record batches in one request. Even if each has 256 entries that must be
+   * stored as single messages, the request fits into one write.
+   */
   private static final int MAX_PAYLOADS = WriteBatch.MAX_MUTATIONS / RecordBatch.MAX_ENTRIES;
 
   private final SendService.Dependencies dependencies;

@@ -200,9 +200,9 @@ public final class SendService implements SendServices {
       PropertyScan scan = PropertyScan.sentBy(request.producerGroup(), request.propertiesText());
       String key = SendDeduplicator.requireKey(scan.uniqueKey);
       if (scan.isTransactional()) {
-        return send(
-            request); // the handle is derived from the message, so a retry is held only once
-        // anyway
+        // A half message needs no deduplication here. Its transaction handle is derived from the
+        // message, so a retry is held only once.
+        return send(request);
       }
       if (scan.hasDelay()) { // a held message is not in the index, so deduplicate by hold id
         return BrokerExceptions.unwrapped(
@@ -321,8 +321,7 @@ public final class SendService implements SendServices {
             .hold(queue, message, key, deliverAtMs, record)
             .thenApply(id -> {
               dependencies.counters().sent(queue.topic(), 1, size);
-              // A held message has no position yet, so use a placeholder derived from the hold
-              // id,
+              // A held message has no position yet, so use a placeholder derived from the hold id,
               // which keeps message ids distinct.
               return new SendReceipt(
                   queue.queue(),

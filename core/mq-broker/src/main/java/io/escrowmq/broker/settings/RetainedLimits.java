@@ -13,7 +13,10 @@ public record RetainedLimits(
     long memoryBytes,
     long memoryBytesPerUser,
     long bodyBytes) {
-  /** A message is stored twice in one batch: in its queue, and as the retained message. */
+  /**
+   * The upper bound for {@code bodyBytes}. A message must fit into one batch twice: once for its
+   * queue, and once as the retained message.
+   */
   public static final int MAX_BODY_BYTES = 7 << 20;
 
   private static final long DEFAULT_MESSAGES = 1_000_000;

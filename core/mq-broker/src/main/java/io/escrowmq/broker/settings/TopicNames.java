@@ -95,7 +95,10 @@ public final class TopicNames {
     }
   }
 
-  /** Names the topic of a path, because users of MQTT write the path in place of the topic. */
+  /**
+   * Returns an error hint that names the topic of an MQTT path, because MQTT users may enter the
+   * path in place of the topic.
+   */
   private static String devicePathHint(String path) {
     String topic = DevicePaths.topicOf(path);
     return " If this is an MQTT path, its topic is "

@@ -153,7 +153,8 @@ final class ApplicationRegistry {
       }
     }
     if (!started.isEmpty()) {
-      // Rejects more queues than an application may read, which one batch could not hold.
+      // This call rejects an application with more input queues than allowed, whose task rows might
+      // not fit into one batch.
       List<TaskName> _ = row.tasks(dependencies.broker(), topic -> queues.of(topic).size());
     }
     return started;
@@ -272,7 +273,8 @@ final class ApplicationRegistry {
         }
       }
     }
-    // The inputs will be read again, so resent dead letters would be counted twice.
+    // Empty the retry topic too. The inputs will be read again, so the resent dead letters in the
+    // retry topic would be counted twice.
     QueueId retries = new QueueId(TopicNames.retryOf(row.name()), 0);
     rest.add(new Mutation.Trim(retries, dependencies.readContext().log().bounds(retries).max()));
     rest.add(new Mutation.Delete(StreamTables.APPLICATIONS, Bytes.utf8(row.name())));

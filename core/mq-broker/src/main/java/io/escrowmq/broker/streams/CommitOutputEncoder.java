@@ -39,7 +39,10 @@ final class CommitOutputEncoder {
 
   private static final String KEY_PREFIX = PropertyNames.ORDERING_KEY + MessageProperties.NAME_END;
 
-  /** Leaves room for the properties that the broker adds. */
+  /**
+   * The maximum length of the properties of a message in a record batch. The limit leaves room for
+   * the properties that the broker adds.
+   */
   private static final int MAX_BATCHED_PROPERTIES_LENGTH = 4_096;
 
   private final StreamEngine.Dependencies dependencies;

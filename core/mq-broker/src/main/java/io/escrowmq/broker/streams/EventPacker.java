@@ -32,7 +32,10 @@ final class EventPacker {
    */
   private static final int READ_BATCH_SIZE = 1_024;
 
-  /** The properties of a message that was stored sooner after it was sent are not examined. */
+  /**
+   * A message that was stored less than this long after it was sent is assumed not to have been
+   * held for a delay or a transaction, so its properties are not examined.
+   */
   private static final long MIN_HOLD_MS = 500;
 
   private final QueueId queue;
@@ -132,7 +135,8 @@ final class EventPacker {
       List<Message> messages = batch.unpack(from, to, limits.maxBytes() - storedBytes);
       pack(messages);
       count += messages.size();
-      // The rest of the batch did not fit if the list is shorter.
+      // Fewer messages than requested mean that the rest of the batch did not fit, so the byte
+      // limit counts as reached.
       storedBytes +=
           messages.size() < to - from
               ? limits.maxBytes() - storedBytes
@@ -171,7 +175,11 @@ final class EventPacker {
     return packer.pack();
   }
 
-  /** An entry is never delayed or transactional, but may be a forwarded copy of such a message. */
+  /**
+   * Returns the default event time of an entry of a record batch. An entry is never delayed or
+   * transactional itself, but may be a forwarded copy of such a message, and then gets its store
+   * time.
+   */
   private static long sendTimeMs(long bornMs, long storedMs, String properties) {
     boolean held =
         storedMs - bornMs >= MIN_HOLD_MS
@@ -204,8 +212,8 @@ final class EventPacker {
   }
 
   /**
-   * Returns the default event time. A delayed or transactional message counts from its delivery,
-   * because it would otherwise be late.
+   * Returns the default event time, which is normally the time of the send. A delayed or
+   * transactional message gets its store time instead, because it would otherwise be a late event.
    */
   private static long sendTimeMs(Message message) {
     if (message.storeTimeMs() - message.bornTimeMs() < MIN_HOLD_MS) {

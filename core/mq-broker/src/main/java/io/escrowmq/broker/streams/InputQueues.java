@@ -62,7 +62,8 @@ record InputQueues(StreamEngine.Dependencies dependencies) {
   }
 
   /**
-   * Returns the first rows of the tasks that skip archived messages; the other tasks need no row.
+   * Returns the initial rows of the tasks that start after a topic's archived messages. The other
+   * tasks need no row.
    */
   List<TaskRow> startingAtLocal(String topic, ApplicationRow application) {
     List<QueueId> archived = of(topic).stream().filter(it -> archivedBelow(it) > 0).toList();

@@ -18,13 +18,17 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Deletes the stores that are marked in an application's row; see {@link StoreDeletion}. Blocks.
+ * Deletes the state stores that an application's row marks for deletion; see {@link StoreDeletion}.
+ * Blocks.
  */
 record StoreDeleter(StreamTables tables, ApplicationState application) {
 
   private static final int PAGE_ROWS = 256;
 
-  /** A former owner can apply commits only until the first write has fenced it. */
+  /**
+   * The maximum number of attempts of a write that conflicts with commits. A task's former owner
+   * can apply commits only until the first successful write has fenced that owner.
+   */
   private static final int MAX_ATTEMPTS = 20;
 
   /** Does nothing unless a store is marked. Continues a deletion that was interrupted. */

@@ -7,16 +7,21 @@ import io.escrowmq.spi.storage.WriteBatch;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Determines a store time before which no further message can become visible. The clock alone is no
- * such time, because a message gets its store time before it is durable. Thread-safe; blocks.
+ * Determines the frontier: a time such that all messages with an earlier store time are already
+ * visible. The current time is not a valid frontier, because a message gets its store time before
+ * it is durable. Thread-safe; blocks.
  */
 final class StoreFrontier {
   /**
-   * A store time that is further ahead of the clock stays unchanged until the clock has caught up.
+   * If the store time is further ahead of the clock than this, the clock is assumed to have been
+   * set back. The store time then stays unchanged until the clock has caught up.
    */
   private static final long MAX_STORE_LEAD_MS = 1_000;
 
-  /** Changes nothing. No task has this key. */
+  /**
+   * A batch that changes nothing, and is written only for its receipt. No task has the key in its
+   * precondition.
+   */
   private static final WriteBatch BARRIER =
       WriteBatch.of(
           new Mutation.Require(StreamTables.TASKS, Bytes.utf8("/"), Mutation.Require.ABSENT));
@@ -62,8 +67,9 @@ final class StoreFrontier {
     long submittedMs = dependencies.nowMs();
     long storeMs =
         BrokerExceptions.await(dependencies.readContext().storage().write(BARRIER)).storeTimeMs();
-    // After the clock was set back, all messages get the same store time, and must not wait for the
-    // next millisecond.
+    // After the clock was set back, all new messages get the same store time. The frontier is then
+    // placed just after that time, so that these messages need not wait until the clock has caught
+    // up.
     boolean setBack = storeMs - dependencies.nowMs() > MAX_STORE_LEAD_MS;
     return new Frontier(number, setBack ? storeMs + 1 : submittedMs, steadyMs);
   }

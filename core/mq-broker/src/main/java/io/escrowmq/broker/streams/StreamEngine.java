@@ -266,7 +266,8 @@ public final class StreamEngine implements StreamServices {
     application.changeLock.lock();
     try {
       if (request.version() != application.version()) {
-        // The topology was replaced during the wait for the lock, and may have lost its stores.
+        // The topology was replaced during the wait for the lock. The instance gets no tasks,
+        // because the state stores of its topology may have been deleted.
         return new Take.Answer(
             application.withAssignment(TaskAssignment::revision), true, List.of());
       }

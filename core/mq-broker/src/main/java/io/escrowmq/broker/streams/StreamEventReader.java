@@ -48,7 +48,8 @@ record StreamEventReader(
     application.progress.add(
         options, application.withAssignment(TaskAssignment::tasks), dependencies.steadyMs());
     if (options.frontierAgeMs() == 0) {
-      // The other instances report their frontiers only after a response with a newer one.
+      // Renew the frontier and wake the idle instances, because they report their progress only
+      // after they have received a newer frontier.
       long _ = storeFrontier.timeMs(0);
       fetchWaiters.wakeIdle(application.name());
     }
@@ -129,7 +130,8 @@ record StreamEventReader(
   private ReadEvents.Answer answer(
       ApplicationState application, ReadEvents request, List<QueueId> queues) {
     int ageMs = request.options().frontierAgeMs();
-    // A request with the age 0 has renewed the frontier before its wait.
+    // Without new input, a frontier from before the wait is recent enough. A request that demands
+    // an age of 0 has already renewed the frontier before waiting.
     OptionalLong frontierMs =
         ageMs == ReadEvents.Options.NO_FRONTIER
             ? OptionalLong.empty()

@@ -9,12 +9,16 @@ import io.escrowmq.spi.storage.TableRow;
 import io.escrowmq.stream.coordinator.TaskRow;
 
 /**
- * Takes every task from its instance after the store went back in time. An instance may have read
- * lost messages, and its next commit would move the task past the new messages at their offsets.
+ * Revokes every task from its instance after the store went back to an earlier state. An instance
+ * may have read messages that are now lost, and its next commit would skip the new messages that
+ * reuse their offsets.
  */
 public final class StreamTaskFence {
 
-  /** More epochs than the lost writes can have assigned. */
+  /**
+   * The amount by which each epoch is raised. The step exceeds the number of epochs that the lost
+   * writes can have assigned.
+   */
   private static final long EPOCH_STEP = 1_000_000;
 
   private StreamTaskFence() {}

@@ -3,13 +3,14 @@ package io.escrowmq.broker.streams;
 import java.util.stream.IntStream;
 
 /**
- * Delays the watermark of a topic's writers until one reader has committed all results that were
- * stored before that watermark was determined. Thread-safe.
+ * Holds back the watermark of the applications that write a topic, for one application that reads
+ * the topic. A watermark applies only after the reader has committed all messages that were stored
+ * before that watermark was determined. Thread-safe.
  */
 final class WriterGate {
   /**
-   * A reader that was away for longer starts with the current watermark. It would otherwise keep
-   * all windows of its backlog open.
+   * A reader that has not requested the watermark for longer than this gets the current watermark
+   * at once. With the old watermark, the reader would keep all windows of its backlog open.
    */
   private static final long MAX_ABSENCE_MS = 60_000;
 

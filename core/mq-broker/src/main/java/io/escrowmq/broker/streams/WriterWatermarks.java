@@ -18,14 +18,14 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Determines how far the applications are that write the inputs of another application, so that the
- * reader does not mistake their outage for idleness. Uses only stored progress, so it also covers
- * stopped applications. An instance serves one request. Blocks.
+ * Determines the event-time progress of the applications that write another application's inputs,
+ * so that the reading application does not mistake a writer's outage for an idle input. Uses only
+ * stored progress, so stopped applications are covered too. An instance serves one request. Blocks.
  */
 final class WriterWatermarks {
   /**
-   * A running application may hold its readers back this long, for example during a grace period,
-   * before it is named.
+   * How long a running application may hold back its readers' watermarks, for example during a
+   * grace period, before it is reported to the readers as the cause.
    */
   private static final long MAX_SILENT_HOLD_MS = Duration.ofDays(1).toMillis();
 
@@ -61,7 +61,8 @@ final class WriterWatermarks {
   List<ReadEvents.Writer> of(ApplicationState reader) {
     List<ReadEvents.Writer> writers = new ArrayList<>();
     for (String topic : reader.row().plan().inputs()) {
-      // Applications in a cycle would wait for each other forever.
+      // Writers that consume this reader's output, directly or indirectly, are ignored, because
+      // applications in a cycle would wait for each other forever.
       applications.stream()
           .filter(it ->
               it.row().plan().outputs().contains(topic)
@@ -106,8 +107,9 @@ final class WriterWatermarks {
   }
 
   /**
-   * Follows the path of the events, so that an event that moves on meanwhile is seen at its next
-   * stage.
+   * Returns the earliest event time of the results that the writer has yet to send. The stages are
+   * examined in the order in which events pass through them, so that an event that moves on
+   * meanwhile is seen at its next stage.
    */
   private Bound boundOf(ApplicationState writer) {
     Bound known = bounds.get(writer.name());

@@ -16,8 +16,8 @@ import java.util.Optional;
 
 /**
  * Validates the attributes of retention and compaction. Other brokers' names for these settings are
- * refused, because a topic that only stored them would keep its messages for another time than its
- * owner believes. Stateless.
+ * refused, because they would be stored without any effect, and the topic's retention would differ
+ * from the one that its owner expects. Stateless.
  */
 final class CleanupAttributeRules {
 
@@ -27,7 +27,10 @@ final class CleanupAttributeRules {
 
   private CleanupAttributeRules() {}
 
-  /** Returns the problem of one attribute; empty also for an attribute of another subject. */
+  /**
+   * Returns the problem of one attribute; empty if the attribute is valid or does not concern
+   * retention or compaction.
+   */
   static Optional<Problem> problemOf(TopicConfig topic, String name, String value) {
     return remedy(topic, name, value).map(remedy -> new Problem(name, value, remedy));
   }
@@ -83,7 +86,11 @@ final class CleanupAttributeRules {
                 .formatted(TopicAttributes.FOREVER.toMillis()));
   }
 
-  /** Source of the names: Apache Kafka's topic and broker configurations, and RocketMQ's. */
+  /**
+   * Returns the remedy if the name is another broker's name for a cleanup setting, or a different
+   * spelling of such a setting (source of the names: the topic and broker configurations of Apache
+   * Kafka and RocketMQ).
+   */
   private static Optional<String> foreignNameRemedy(String name) {
     String plain =
         name.strip()

@@ -16,7 +16,10 @@ import java.util.OptionalLong;
 public record CleanupPolicy(
     Optional<Duration> maxAge, OptionalLong maxBytes, Optional<CompactionPolicy> compaction) {
 
-  /** Reads the attributes. An invalid value, which an older server may have stored, is absent. */
+  /**
+   * Reads the policy from the topic's attributes. An invalid value, which an older server may have
+   * stored, is treated as absent.
+   */
   public static CleanupPolicy of(TopicConfig topic) {
     return new CleanupPolicy(
         TopicAttributes.reserveTime(topic),

@@ -43,7 +43,8 @@ public final class GroupRateLimiter {
   public void admit(GroupConfig group) {
     String text = group.attributes().get(ATTRIBUTE);
     if (text == null) {
-      // A remaining bucket would accumulate a debt that stalls the group under a later limit.
+      // The group has no limit, so its bucket is removed. The bucket would otherwise accumulate a
+      // debt that stalls the group when a limit is set again.
       buckets.remove(group.name());
       return;
     }

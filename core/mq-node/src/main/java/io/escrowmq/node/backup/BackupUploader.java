@@ -18,7 +18,8 @@ record BackupUploader(ArchiveOptions archive) {
   private static final String SERIES_FILE = ".archive-series";
 
   /**
-   * Deletes the folder even after a failure, because its hard links keep the disk from emptying.
+   * Uploads the backup and deletes its folder. The folder is deleted even after a failure, because
+   * its hard links would keep the space of deleted store files allocated.
    */
   void upload(BackupFolder backup, BackupProgress progress) {
     Path folder = backup.folder();

@@ -38,7 +38,10 @@ final class FileTree {
     }
   }
 
-  /** Throws {@link StorageException.Full} if the directory's file system has less usable space. */
+  /**
+   * Throws {@link StorageException.Full} if the directory's file system has less than {@code bytes}
+   * of usable space.
+   */
   static void requireSpace(Path directory, long bytes) throws IOException {
     long usable = Files.getFileStore(directory).getUsableSpace();
     if (usable < bytes) {

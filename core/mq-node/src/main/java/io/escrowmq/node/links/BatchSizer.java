@@ -7,8 +7,9 @@ import io.escrowmq.spi.storage.batch.RecordBatch;
 import java.util.List;
 
 /**
- * Adapts the batch size to the line. A batch should take long enough to hide the round trip, but an
- * urgent message waits for up to two batches. Not thread-safe.
+ * Adapts the batch size to the throughput of the connection. A batch must be large enough to
+ * amortize the round trip, but not much larger, because an urgent message waits for up to two
+ * batches. Not thread-safe.
  */
 final class BatchSizer {
 
@@ -17,7 +18,10 @@ final class BatchSizer {
   private static final int MIN_BYTES = 2 << 10;
   private static final int MAX_GROWTH = 8;
 
-  /** A full batch is smaller than the limit, which also counts properties that are not sent. */
+  /**
+   * The fraction of the size limit at which a batch counts as full. The fraction is below 1,
+   * because the limit also counts properties that are not sent.
+   */
   private static final double MIN_FULL_FRACTION = 0.6;
 
   private int maxBytes = INITIAL_BYTES;

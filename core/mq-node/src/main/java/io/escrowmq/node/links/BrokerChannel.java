@@ -28,7 +28,10 @@ final class BrokerChannel implements RemoteEndpoint.Transport {
   private volatile String error = "";
   private volatile boolean refused;
 
-  /** Uses {@code established} first, if it is not null. */
+  /**
+   * Creates a channel. If {@code established} is an open connection, the channel uses that
+   * connection before it opens a new one.
+   */
   BrokerChannel(LinkContext link, String broker, @Nullable LinkConnection established) {
     this.link = link;
     this.broker = broker;
@@ -82,7 +85,8 @@ final class BrokerChannel implements RemoteEndpoint.Transport {
     }
     LinkConnection opened = new LinkConnection(address, link.settings().remote(), attempt);
     try {
-      // The address of a broker that has moved may belong to another broker by now.
+      // Verify the broker's name, because the address of a broker that has moved may belong to
+      // another broker by now.
       if (!link.exchangeReports(opened, ownReport()).broker().equals(broker)) {
         throw new BrokerException(
             ErrorCode.NOT_SERVING, "broker " + broker + " has moved from " + address, "");

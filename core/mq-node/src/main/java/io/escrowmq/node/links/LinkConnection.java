@@ -46,7 +46,10 @@ final class LinkConnection implements AutoCloseable {
   private static final int CONNECT_TIMEOUT_MS = 15_000;
   private static final long RESPONSE_TIMEOUT_MS = 40_000;
 
-  /** Requests get the time that they need at 16 kbit/s. */
+  /**
+   * The lowest expected bandwidth, 16 kbit/s. A request's timeout is extended by the time that all
+   * unanswered requests take to send at this rate.
+   */
   private static final int MIN_BYTES_PER_MS = 2;
 
   private static final int MAX_TIMEOUT_EXTENSIONS = 30;
@@ -134,7 +137,7 @@ final class LinkConnection implements AutoCloseable {
             + RESPONSE_TIMEOUT_MS
             + unansweredBytes.addAndGet(request.body().length) / MIN_BYTES_PER_MS;
     try {
-      // A write to a dead peer blocks without a timeout, so the caller must not be the writer.
+      // Write on another thread, because a write to a dead peer blocks without a timeout.
       Thread.startVirtualThread(() -> write(id, request));
       return await(response, timeoutMs);
     } catch (ExecutionException | TimeoutException e) {

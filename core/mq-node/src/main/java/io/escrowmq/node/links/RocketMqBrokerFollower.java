@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a connection to one RocketMQ master, runs its queues, and copies its consumer offsets.
+ * Keeps a connection to one RocketMQ master, and copies that broker's queues and consumer offsets.
  * Thread-safe.
  */
 final class RocketMqBrokerFollower {
@@ -116,7 +116,10 @@ final class RocketMqBrokerFollower {
     lastContactMs = link.time().nowMs();
   }
 
-  /** Returns a condition that holds once the messages that the topic has now are copied. */
+  /**
+   * Returns a condition that becomes true once the topic has been copied up to its current end
+   * offsets.
+   */
   BooleanSupplier caughtUp(String topic) {
     Map<RocketMqQueueFollower, Long> ends = new HashMap<>();
     for (RocketMqQueueFollower queue : queues) {

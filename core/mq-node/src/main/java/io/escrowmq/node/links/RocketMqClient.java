@@ -22,7 +22,10 @@ record RocketMqClient(LinkConnection connection, String broker) {
 
   private static final int GET_ALL_CONSUMER_OFFSETS = 43;
 
-  /** Every broker has this group, and the pulls commit no offsets. */
+  /**
+   * The consumer group for pulls. Every RocketMQ broker has this group. The pulls commit no offsets
+   * for the group.
+   */
   private static final String GROUP = "TOOLS_CONSUMER";
 
   private static final int SUSPEND_AND_SUBSCRIPTION_FLAGS = 0x2 | 0x4;

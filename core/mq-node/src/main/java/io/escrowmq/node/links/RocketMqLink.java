@@ -72,8 +72,8 @@ final class RocketMqLink implements ConnectorState {
   }
 
   /**
-   * A queue that was added after the migration has no counterpart here, which must not go
-   * unnoticed.
+   * Periodically finds the topics that have gained queues in RocketMQ since the migration. These
+   * topics are reported to operators, because the new queues are not copied.
    */
   private void watchRoutes() {
     String error = "";

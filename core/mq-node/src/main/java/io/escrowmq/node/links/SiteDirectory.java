@@ -22,7 +22,10 @@ import org.jspecify.annotations.Nullable;
  */
 record SiteDirectory(SortedMap<String, String> brokers, @Nullable LinkConnection connection) {
 
-  /** Tries each name server. The error names all causes, so that a dead server hides no refusal. */
+  /**
+   * Queries the name servers in turn until one query succeeds. If all fail, the error lists every
+   * cause, so that an unreachable server does not hide another server's rejection.
+   */
   static SiteDirectory query(LinkContext link, int attempt) {
     int servers = link.settings().remote().addresses().size();
     List<BrokerException> failures = new ArrayList<>();
@@ -55,7 +58,7 @@ record SiteDirectory(SortedMap<String, String> brokers, @Nullable LinkConnection
               .require(nameServer.call(new OutboundRequest(ProtocolCodes.LINK_SHARDS), 0))
               .number("shards");
       if (shards > 0) {
-        // Every broker has this topic.
+        // The route of this topic lists all brokers, because every broker has the topic.
         SortedMap<String, String> brokers = nameServer.brokersOf(ProtocolCodes.TRANSACTION_TOPIC);
         if (brokers.size() < shards) {
           throw new BrokerException(

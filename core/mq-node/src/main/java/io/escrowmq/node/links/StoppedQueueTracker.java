@@ -16,12 +16,16 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Keeps a large message that cannot be stored from occupying a slow line. Such a message is retried
- * rarely, and stops its queue visibly if it never reaches the receiver. Not thread-safe.
+ * Keeps the retries of a large message that cannot be stored from saturating a slow connection.
+ * Such a message is retried rarely. If the message repeatedly fails to reach the receiver, its
+ * queue is reported as stopped. Not thread-safe.
  */
 final class StoppedQueueTracker {
 
-  /** Retries of a large message take at most this fraction of the line's time. */
+  /**
+   * The retry of a large message is delayed by this multiple of the time spent on the message, so
+   * that retries use at most a tenth of the connection's time.
+   */
   private static final int RETRY_TIME_DIVISOR = 10;
 
   private static final int MAX_TRANSFER_FAILURES = 3;

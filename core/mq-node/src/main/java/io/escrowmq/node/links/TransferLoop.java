@@ -10,10 +10,13 @@ import io.escrowmq.spi.protocol.BrokerException;
 import java.util.List;
 import java.util.Set;
 
-/** Copies along one route until the link is closed, and retries whatever stops the copying. */
+/** Copies messages along one route until the link is closed, and retries after every failure. */
 final class TransferLoop {
 
-  /** A local read costs no traffic, so it returns often enough to notice a new connection. */
+  /**
+   * The maximum wait of a read from the local broker. The wait is short, so that the loop soon
+   * notices a new connection; local reads cause no network traffic.
+   */
   private static final int LOCAL_WAIT_MS = 1_000;
 
   private static final int FAILURES_BEFORE_OBSTACLE = 8;
@@ -68,7 +71,7 @@ final class TransferLoop {
       sizer.onFailure();
       boolean stale =
           e instanceof BrokerException known && known.code() == LinkEndpoint.STALE_SESSION;
-      // The channel reports a lost connection.
+      // A lost connection is not reported here, because BrokerChannel reports it.
       if (connection.isOpen() && !stale) {
         lastError = link.threads().report(e, lastError);
         if (++failures >= FAILURES_BEFORE_OBSTACLE || BrokerChannel.isRefusal(e)) {
@@ -97,7 +100,10 @@ final class TransferLoop {
     }
   }
 
-  /** Returns when it is time to retry the stopped queues in a new session. */
+  /**
+   * Copies batches until the link or the connection closes, or until the stopped queues are due for
+   * a retry in a new session.
+   */
   private void copy(LinkSession session, LinkConnection connection) {
     long reopenAtMs = link.time().steadyMs() + reopenBackoff.nextDelayMs();
     boolean backlog = true;
@@ -127,7 +133,8 @@ final class TransferLoop {
     long readAtMs = link.time().steadyMs();
     LinkBatch batch = session.read(sizer.maxBytes(), waitMs);
     if (batch.parts().isEmpty()) {
-      // Retention can remove a backlog while the source reads it.
+      // A batch can be empty and still report a backlog, because retention can delete messages
+      // while the source reads them. Pause before the next read in that case.
       link.threads().pause(batch.hasMore() ? LOCAL_WAIT_MS : 0);
       return false;
     }

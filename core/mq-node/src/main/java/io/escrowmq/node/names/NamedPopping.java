@@ -42,7 +42,7 @@ record NamedPopping(PopServices delegate, QueueNumberMapping queueNumberMapping)
     return delegate.peek(toInternal(request)).thenApply(this::toExternal);
   }
 
-  /** A request for any queue counts for every name. */
+  /** Waiting requests that accept any queue are counted under every broker name. */
   @Override
   public int waiting(String consumerGroup, String topic, int queue) {
     return delegate.waiting(consumerGroup, topic, innerQueue(queue));

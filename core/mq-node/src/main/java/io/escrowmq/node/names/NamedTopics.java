@@ -20,8 +20,8 @@ record NamedTopics(BrokerServices broker, QueueNumberMapping queueNumberMapping,
     if (found.isEmpty() && names.contains(topic)) {
       return Optional.of(TopicConfig.of(topic, queueNumberMapping.of(1)));
     }
-    // Every name accepts saga starts, because a transaction's first message has already determined
-    // its broker.
+    // The saga topic is writable under every broker name. A saga start within a transaction must go
+    // to the name that received the transaction's first message.
     return found.map(it ->
         isShared(it)
             ? QueueNumberMapping.withQueues(it, queueNumberMapping.of(1), 1)

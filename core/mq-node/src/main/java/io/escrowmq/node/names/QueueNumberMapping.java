@@ -73,8 +73,8 @@ record QueueNumberMapping(int index, int count, Supplier<InetSocketAddress> addr
   }
 
   /**
-   * Returns the total number of queues that gives this name the requested number. Keeps the current
-   * total if it already does.
+   * Returns the total number of queues that a topic needs for this name to have {@code wantedHere}
+   * of them. Returns the current total, {@code now}, if this name already has that many.
    */
   int total(int wantedHere, int now) {
     return of(now) == wantedHere ? now : wantedHere * count;

@@ -17,7 +17,10 @@ public interface PayloadStore {
     return sagaId + "/input";
   }
 
-  /** Returns the key of the start's headers, which are a properties text instead of JSON. */
+  /**
+   * Returns the key of the start message's headers. The headers are stored in the text form of
+   * message properties, not as JSON.
+   */
   static String headers(String sagaId) {
     return sagaId + "/headers";
   }

@@ -23,7 +23,7 @@ public record SagaCancellation(SagaStateMachine stateMachine) {
     }
   }
 
-  /** Turns the saga back if that is still possible. */
+  /** Cancels the saga if the saga can still be compensated. */
   public Result execute(String reason) {
     Cancellation cancellation =
         switch (stateMachine.sagaInstance.phase) {
@@ -45,7 +45,10 @@ public record SagaCancellation(SagaStateMachine stateMachine) {
     return current.state == StepState.SETTLING ? Cancellation.UNDECIDED : Cancellation.ACCEPTED;
   }
 
-  /** Returns the cause for a refused step: the cancellation that preceded it, or its own reason. */
+  /**
+   * Returns the cause to record when a step is refused: the reason of an earlier cancellation if
+   * there was one, otherwise the reason of the refusal.
+   */
   static String causeOfRefusal(SagaInstance sagaInstance, String reason) {
     return sagaInstance.notes.stream()
         .filter(note -> note.event() == SagaDetails.Event.CANCELLED)

@@ -31,7 +31,8 @@ public final class SagaInstance {
   long wakeAtMs = NEVER;
 
   /**
-   * The step at which the saga turned back, and the reason; both are empty if it did not turn back.
+   * The step at which the saga's compensation began, and the reason. Both are empty if compensation
+   * has not begun.
    */
   String causeStep = "";
 

@@ -19,7 +19,7 @@ public final class SagaMessages {
               .replace("TEXT", "'(?:[^'\\\\]++|\\\\.)*+'")
               .replace('\'', '"'));
 
-  /** The maximum total size of the replies in a compose request or an end. */
+  /** The maximum total size of the step replies in a compose request or an end message. */
   private static final int MAX_ANSWER_BYTES = 512 << 10;
 
   private SagaMessages() {}
@@ -118,7 +118,7 @@ public final class SagaMessages {
   }
 
   /**
-   * Builds the end of a saga.
+   * Builds the end message, which reports the outcome of a saga.
    *
    * @param repeated true if the message responds to a later start with the same key
    */
@@ -175,7 +175,9 @@ public final class SagaMessages {
     return body.append('}').toString();
   }
 
-  /** Whether a body begins like a command or an end. Does not move the buffer's position. */
+  /**
+   * Whether a body begins like a command or an end message. Does not move the buffer's position.
+   */
   public static boolean isCommandOrEnd(ByteBuffer body) {
     for (int i = 0; i < BODY_START.length(); i++) {
       if (i >= body.remaining() || body.get(body.position() + i) != BODY_START.charAt(i)) {

@@ -57,9 +57,10 @@ public record SagaStarter(
   }
 
   /**
-   * Handles a start whose name and key belong to an existing saga. No step runs again. The start is
-   * recorded as a conflict if it differs from the first. If the saga has ended, the end is sent
-   * again, unless the message is a duplicate of the first start or its sender expects only one end.
+   * Handles a start message whose name and key belong to an existing saga. No step runs again. A
+   * start message that differs from the first one is recorded as a conflict. If the saga has ended,
+   * the end message is sent again, unless the start message is a duplicate of the first one or its
+   * sender expects only one end message.
    */
   public SagaStateMachine.Effects startAgain(SagaStateMachine existing) {
     SagaInstance sagaInstance = existing.sagaInstance;

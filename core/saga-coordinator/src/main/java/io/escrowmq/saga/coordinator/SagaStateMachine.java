@@ -134,7 +134,11 @@ public final class SagaStateMachine {
     }
   }
 
-  /** Handles a late reply. Most are duplicates, or were overtaken by an undo that covers them. */
+  /**
+   * Handles a reply for which the step no longer waits, and records a conflict if the reply
+   * contradicts the step's state. Most late replies are harmless: they are duplicates, or an undo
+   * command already compensates their effect.
+   */
   private void onLateReply(StepProgress stepProgress, boolean done, boolean wantsConfirmation) {
     boolean assumed =
         stepProgress.has(StepProgress.Mark.BY_HAND)
@@ -174,12 +178,9 @@ public final class SagaStateMachine {
   }
 
   private void composed(StepProgress stepProgress, SagaInputMessage.Answer answer) {
-    if (!answer
-        .step()
-        .equals(
-            stepProgress
-                .name())) { // The sender's permission was checked only for the step name in the
-      // reply.
+    // The sender's permission was checked only for the step name in the reply, so that name must
+    // match this step.
+    if (!answer.step().equals(stepProgress.name())) {
       failed(stepProgress, StepAction.COMPOSE, "the answer names the step " + answer.step());
     } else if (answer.text().equals("null")) {
       stepProgress.transitionTo(StepState.LEFT_OUT);
@@ -278,8 +279,9 @@ public final class SagaStateMachine {
   }
 
   /**
-   * Gives up on a step that has a time limit. A pivot that does not reply is never treated as
-   * refused; it is asked to settle.
+   * Gives up on a step that has a time limit, and starts compensating the saga. A pivot that does
+   * not reply is never treated as refused; its service instead gets a settle command, which asks
+   * for the step's final outcome.
    */
   void giveUp(StepProgress stepProgress, String reason) {
     if (stepProgress.plan.place() == StepPlan.Place.PIVOT
@@ -369,7 +371,8 @@ public final class SagaStateMachine {
     }
     boolean complete = sagaInstance.phase == SagaInstance.Phase.CONFIRMING;
     sagaInstance.phase = complete ? SagaInstance.Phase.COMPLETE : SagaInstance.Phase.UNDONE;
-    // A wall clock that was set back must not shorten the time for which the key is known.
+    // Use the later time, so that a wall clock that was set back does not shorten the retention of
+    // the ended saga and its key.
     sagaInstance.endedAtMs = Math.max(time.wallMs(), time.storeMs());
     note(complete ? SagaDetails.Event.COMPLETE : SagaDetails.Event.UNDONE, "", "");
     sendEnd(false);

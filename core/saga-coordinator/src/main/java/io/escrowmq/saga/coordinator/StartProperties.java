@@ -7,10 +7,11 @@ import io.escrowmq.spi.storage.MessageProperties;
 import java.util.Map;
 
 /**
- * The message properties of a saga's start.
+ * The properties of a saga's start message.
  *
  * @param headers the application's own properties, in the text form of {@link MessageProperties}
- * @param detailedEnd true if the sender accepts an end that has the steps' replies, or is repeated
+ * @param detailedEnd true if the sender accepts end messages that contain the steps' replies, and
+ *     repeated end messages
  */
 public record StartProperties(String headers, boolean detailedEnd) {
   /** The properties of a start that has none. */
@@ -26,7 +27,7 @@ public record StartProperties(String headers, boolean detailedEnd) {
     Map<String, String> all = MessageProperties.parse(text);
     boolean detailedEnd = "detailed".equals(all.get(END_FORMAT));
     all.keySet().removeIf(name -> PropertyNames.isReserved(name) || name.startsWith("EMQ_"));
-    // These headers describe only the body of the start.
+    // The content type is not passed on, because it describes only the start message's body.
     all.remove("contentType");
     all.remove("Content-Type");
     return new StartProperties(MessageProperties.format(all), detailedEnd);

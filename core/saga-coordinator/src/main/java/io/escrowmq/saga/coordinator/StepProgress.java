@@ -22,7 +22,10 @@ final class StepProgress {
 
   int failures;
 
-  /** Whether the start named a time limit that equals the default, which must not be extended. */
+  /**
+   * Whether the start message explicitly set a time limit that equals the default. Unlike the
+   * default, an explicit limit is not extended when the service announces a later reply.
+   */
   boolean limitIsExplicit;
 
   /** The flags of a step. The names are stored, and must not change. */
@@ -86,7 +89,8 @@ final class StepProgress {
     if (hasTimeLimit()) {
       return sinceMs + limitMs();
     }
-    // A pivot that is asked to settle must not wait unnoticed, even for a later reply.
+    // An announced later reply prevents parking only in the state DOING. A pivot that got a settle
+    // command is still parked, so that operators notice the wait.
     return has(Mark.PENDING) && state == StepState.DOING
         ? SagaInstance.NEVER
         : sinceMs + PARKED_AFTER_MS;

@@ -174,7 +174,8 @@ final class HttpCheck implements ExternalCheck {
           .firstValue("Retry-After")
           .map(text -> Duration.ofSeconds(Math.clamp(Long.parseLong(text.strip()), 1, 86_400)));
     } catch (NumberFormatException _) {
-      // A date is valid but rare; the configured check interval is used instead.
+      // Retry-After may also be a date, which is rare and is not parsed. The configured check
+      // interval applies instead.
       return Optional.empty();
     }
   }

@@ -79,7 +79,7 @@ public record ArchiveSettings(
         .check();
   }
 
-  /** Whether a setting that only an S3 bucket has differs from its default. */
+  /** Whether any S3-specific setting differs from its default. */
   boolean hasS3Settings() {
     return !accessKey.isEmpty()
         || secretFile != null
@@ -90,7 +90,7 @@ public record ArchiveSettings(
         || !timeout.equals(Duration.ofMinutes(DEFAULT_TIMEOUT_MINUTES));
   }
 
-  /** Whether a setting that every kind of bucket has differs from its default. */
+  /** Whether any of the settings that apply to all bucket types differs from its default. */
   boolean hasCommonSettings() {
     return maxAge != null
         || confirmMaxAge != null

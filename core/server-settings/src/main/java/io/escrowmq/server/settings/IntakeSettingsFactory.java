@@ -29,9 +29,9 @@ final class IntakeSettingsFactory {
   }
 
   /**
-   * Returns the intakes whose rows one shard moves into queues: the shard's part of each table in
-   * the store's database. An external table is handled by the first shard alone, whose own rows
-   * record the last move.
+   * Returns the intakes whose rows one shard moves into queues. A table in the store's database is
+   * divided among all shards. A table in another database is handled only by the first shard, which
+   * records the last move in its own store.
    */
   static Map<String, IntakeSettings> ofShard(
       Map<String, IntakeSettings> intakes, int shard, int shards) {

@@ -109,7 +109,7 @@ public final class NodeSettingsFactory {
     NodeSettings node = from(settings);
     return new ClusterSettings(
         cluster.shards(),
-        // Unique, so that a restarted server is not mistaken for its previous process.
+        // The random suffix keeps a restarted server from being mistaken for its previous process.
         readable + "/" + HexFormat.of().formatHex(RandomBytesSource.system().bytes(4)),
         cluster.lease(),
         (shard, anyPort) -> shardNode(settings, node, shard, anyPort),
@@ -204,8 +204,9 @@ public final class NodeSettingsFactory {
   }
 
   /**
-   * The topics' retention and compaction follow a shorter retention interval of the engine, down to
-   * a second. The engine validates the option.
+   * Returns the broker's timings. If the engine's {@code retention-interval-ms} is shorter than the
+   * default, per-topic retention and compaction also run at that interval, but at most once a
+   * second. The engine validates the option.
    */
   private static BrokerSettings.Timings timings(EscrowSettings.Storage storage) {
     BrokerSettings.Timings defaults = BrokerSettings.Timings.DEFAULT;

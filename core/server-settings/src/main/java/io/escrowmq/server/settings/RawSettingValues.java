@@ -26,7 +26,10 @@ final class RawSettingValues {
   private static final Set<String> SECRETS =
       Set.of("password", "admin-secret", "bind-password", "client-secret");
 
-  /** Never shown; the URL of a database may have a password in it. */
+  /**
+   * The settings whose values are omitted from error messages. URLs are among them, because a
+   * database URL may contain a password.
+   */
   private static final Set<String> HIDDEN =
       Set.of("endpoint", "password", "admin-secret", "bind-password", "client-secret", "url");
 

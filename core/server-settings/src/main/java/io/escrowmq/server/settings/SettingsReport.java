@@ -36,7 +36,10 @@ public record SettingsReport(
 
   private static final int DEFAULT_HTTP_PORT = 8080;
 
-  /** Matches the settings whose names are not all in the catalog. */
+  /**
+   * Matches the settings under prefixes for which the catalog does not list every key. These
+   * settings are found by scanning the property sources.
+   */
   private static final Pattern NAMED =
       Pattern.compile("(escrowmq\\.intake|escrowmq\\.link|server|management|logging)\\..*");
 

@@ -48,8 +48,8 @@ public final class DevGalera implements AutoCloseable {
     }
 
     /**
-     * When started by root, rsync runs as the user {@code nobody}, and must be able to write a new
-     * node's data.
+     * Returns the system user that runs the server, which is {@code nobody} in place of root. An
+     * rsync that root starts runs as {@code nobody}, and must be able to write a new node's data.
      */
     private static String user() {
       String self = System.getProperty("user.name");

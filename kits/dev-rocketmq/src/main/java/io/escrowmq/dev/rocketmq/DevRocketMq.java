@@ -64,9 +64,9 @@ public final class DevRocketMq implements AutoCloseable {
           "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED");
 
   /**
-   * Settings for small files, no failure on a nearly full disk, and little idle work: one thread
-   * spins until the first flush of the transaction metrics, and another copies the timer wheel at
-   * each flush.
+   * Settings that keep files small, tolerate a nearly full disk, and reduce idle CPU use. The
+   * transaction metrics are flushed early, because a thread spins until their first flush. The
+   * timer wheel is flushed rarely, because each flush copies the wheel.
    */
   private static final Map<String, String> SMALL_BROKER_SETTINGS =
       Map.of(

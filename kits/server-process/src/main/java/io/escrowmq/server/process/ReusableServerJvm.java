@@ -97,7 +97,10 @@ final class ReusableServerJvm implements ServerJvm {
     return jvm;
   }
 
-  /** Servers of earlier versions have everything in one jar. */
+  /**
+   * Returns the server's jar, plus {@link #MAIN_JAR} if that file exists. Earlier releases have all
+   * classes in the server's jar.
+   */
   private static String classPath(Path jar) {
     Path main = jar.resolveSibling(MAIN_JAR);
     return Files.exists(main) ? jar + File.pathSeparator + main : jar.toString();
@@ -246,7 +249,8 @@ final class ReusableServerJvm implements ServerJvm {
     try {
       Files.writeString(log, line + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
     } catch (NoSuchFileException deleted) {
-      // The last server's test has finished and deleted its directory.
+      // Drop the line: the test that last used this JVM has finished and deleted the log's
+      // directory.
     }
   }
 

@@ -66,7 +66,7 @@ public final class SeaweedFsProcess implements AutoCloseable {
         new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start();
     long deadline = System.nanoTime() + START_TIMEOUT.toNanos();
     HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-    // A folder of the filer is a bucket, and creating the folder needs no signature.
+    // Create the bucket as a folder through SeaweedFS's filer API, which needs no signed request.
     while (!succeeds(http, "GET", "s3", "/status")
         || !succeeds(http, "POST", "filer", "/buckets/" + BUCKET + "/")) {
       if (!process.isAlive() || System.nanoTime() - deadline > 0) {

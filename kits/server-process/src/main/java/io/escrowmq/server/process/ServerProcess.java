@@ -42,8 +42,9 @@ public final class ServerProcess implements AutoCloseable {
   private static final String PORT_TAKEN = "A port is taken";
 
   /**
-   * Minimizes the memory touched at startup: a small young generation and a small commitlog ring
-   * save a sixth of the startup time. A setting from the caller overrides the property.
+   * JVM options that minimize the memory touched at startup: a small young generation and a small
+   * commitlog ring buffer save a sixth of the startup time. A setting from the caller overrides the
+   * ring buffer's size.
    */
   private static final List<String> QUICK_JVM =
       List.of(

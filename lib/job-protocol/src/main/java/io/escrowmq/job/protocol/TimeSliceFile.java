@@ -42,7 +42,8 @@ public final class TimeSliceFile {
 
   /** Writes a new file with a free slot for each concurrent slice. */
   public static void create(Path file, int cores) throws IOException {
-    // The worker of a killed server may still have the old file mapped.
+    // Delete the old file instead of overwriting it, because the worker of a killed server may
+    // still have that file mapped.
     Files.deleteIfExists(file);
     Files.write(file, new byte[cores * SLOT_BYTES]);
   }

@@ -13,7 +13,7 @@ public final class BackgroundWritePacer implements AutoCloseable {
 
   private static final long MAX_BYTES_PER_SECOND = 128L << 20;
 
-  /** The rate is kept within periods of this length, which limits a burst to 640 KiB. */
+  /** The refill period of the rate limiter. This period limits a burst to 640 KiB. */
   private static final long REFILL_MICROS = 5_000;
 
   /** A file is written back in steps of this size, instead of all at once when it is synced. */

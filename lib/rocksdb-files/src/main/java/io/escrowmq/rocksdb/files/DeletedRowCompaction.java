@@ -39,7 +39,8 @@ public final class DeletedRowCompaction<F extends Enum<F>>
 
   private static final long OUTPUT_FILE_BYTES = 64L << 20;
 
-  // A compaction must be expected to free these fractions of the store's limit and of the family.
+  // A family is compacted only if the estimated space to be freed exceeds both 1/64 of the store's
+  // size limit and 1/8 of the family's size.
   private static final int STORE_DIVISOR = 64;
   private static final int FAMILY_DIVISOR = 8;
 
@@ -92,7 +93,7 @@ public final class DeletedRowCompaction<F extends Enum<F>>
       return;
     }
     try (CompactionOptions options = new CompactionOptions()) {
-      // This constant selects the family's own compression.
+      // Despite its name, DISABLE_COMPRESSION_OPTION selects the family's own compression.
       options
           .setCompression(CompressionType.DISABLE_COMPRESSION_OPTION)
           .setOutputFileSizeLimit(OUTPUT_FILE_BYTES);
@@ -108,7 +109,9 @@ public final class DeletedRowCompaction<F extends Enum<F>>
   }
 
   /**
-   * Assumes that the deleted rows have the average size, or that the newer rows have replaced them.
+   * Estimates the space that a compaction would free, as the larger of two figures. One assumes
+   * that each tombstone deletes a row of average size. The other assumes that the data above the
+   * last level replaces as much deleted data.
    */
   private long estimateDeletedBytes(ColumnFamilyHandle family, ColumnFamilyMetaData metadata)
       throws RocksDBException {

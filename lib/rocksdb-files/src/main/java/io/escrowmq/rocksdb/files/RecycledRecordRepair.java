@@ -65,8 +65,8 @@ public final class RecycledRecordRepair {
     if (recyclableRecord.isEmpty()) {
       return;
     }
-    // Locks only when a repair is needed, because closing this file would release the lock of a
-    // database that this process has open.
+    // The LOCK file is opened only when a repair is needed, because closing the file would release
+    // the lock of a database that this process has open.
     Path lockFile = directory.resolve("LOCK");
     try (FileChannel channel =
             FileChannel.open(lockFile, StandardOpenOption.CREATE, StandardOpenOption.WRITE);

@@ -18,7 +18,10 @@ public final class SizeRetentionTrigger implements BackgroundScheduler.PeriodicT
   private final LongSupplier sizeBytes;
   private final Runnable retention;
 
-  /** The smallest size since a run that did not shrink the store; 0 after any other run. */
+  /**
+   * If the last triggered retention run did not shrink the store, this is the store's smallest size
+   * since that run; otherwise it is 0.
+   */
   private long smallestBytes;
 
   public SizeRetentionTrigger(long maxBytes, LongSupplier sizeBytes, Runnable retention) {

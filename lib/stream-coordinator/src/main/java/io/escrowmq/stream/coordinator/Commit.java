@@ -12,7 +12,10 @@ import java.util.List;
  */
 public record Commit(
     String application, String id, List<Task> tasks, List<Output> outputs, List<Letter> letters) {
-  /** Each task's row takes one precondition and one write. */
+  /**
+   * The number of changes that each task adds to a commit: one precondition and one write for the
+   * task's row.
+   */
   public static final int CHANGES_PER_TASK = 2;
 
   /** The outcome of a commit. */

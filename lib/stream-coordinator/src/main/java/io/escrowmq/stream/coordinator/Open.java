@@ -25,7 +25,10 @@ public record Open(String application, Optional<Definition> definition) {
     /** The start time that selects the end of each queue. */
     public static final long NOW = Long.MAX_VALUE;
 
-    /** The start time that skips the messages that only an archive has. Needs format 3. */
+    /**
+     * The start time that selects the oldest message in the broker's own store, and skips messages
+     * that exist only in the archive. Needs request format 3.
+     */
     public static final long OLDEST_LOCAL = Long.MIN_VALUE;
 
     /** Creates a definition whose new inputs are read from their oldest message. */

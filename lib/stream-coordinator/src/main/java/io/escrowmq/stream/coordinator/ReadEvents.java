@@ -93,10 +93,11 @@ public record ReadEvents(
   }
 
   /**
-   * The frontiers of a task. The broker keeps them in memory, and lists them among the task's
-   * watermarks.
+   * The frontiers of a task. A frontier is a position in the arrival order (a stamp) before which
+   * the task has committed all its events. The broker keeps the frontiers in memory, and lists them
+   * among the task's watermarks.
    *
-   * @param frontiers by name, the arrival stamp before which the task has committed all its events
+   * @param frontiers the frontiers by name
    */
   public record Report(TaskName name, Map<String, Long> frontiers) {
     void write(ByteWriter out) {

@@ -22,8 +22,8 @@ public final class StoreDeletion {
   private StoreDeletion() {}
 
   /**
-   * A repartition step or an input table is never marked, because tasks keep their positions in its
-   * queues.
+   * Returns the step marked for deletion. A repartition step or an input table is returned
+   * unchanged, because tasks keep their positions in its queues.
    */
   static Plan.Step marked(Plan.Step step) {
     return step.handsOver() ? step : new Plan.Step(step.name(), MARK, false);

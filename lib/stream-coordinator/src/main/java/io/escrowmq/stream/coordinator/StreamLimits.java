@@ -16,8 +16,8 @@ public record StreamLimits(long stateBytes, long stateRows, int applications) {
   public static final int COMMIT_CHANGES = 4_000;
 
   /**
-   * The same limit for a store that accepts large batches, which let a commit merge more changes of
-   * a key.
+   * Replaces {@link #COMMIT_CHANGES} for a store that accepts large batches. A larger commit can
+   * merge more changes of the same key.
    */
   public static final int LARGE_COMMIT_CHANGES = 32_000;
 

@@ -85,7 +85,8 @@ public final class TaskAssignment {
     Map<String, List<TaskName>> kinds = new LinkedHashMap<>();
     tasks.forEach(it -> kinds.computeIfAbsent(it.topic(), topic -> new ArrayList<>()).add(it));
     List<TaskName> mine = new ArrayList<>();
-    // Remainders rotate across the members instead of always going to the first members.
+    // If a topic's tasks do not divide evenly, the extra tasks rotate across the members from topic
+    // to topic, instead of always going to the first members.
     int place = members.headMap(member).size();
     for (List<TaskName> kind : kinds.values()) {
       int rest = kind.size() % members.size();

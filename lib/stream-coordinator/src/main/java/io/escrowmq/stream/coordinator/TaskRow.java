@@ -35,15 +35,21 @@ public record TaskRow(
   public static final String ARRIVAL = "(arrival)";
 
   /**
-   * Among a partition's watermarks: the earliest event time of the results that its timers may
-   * still produce.
+   * The name of the entry in a partition's watermarks that holds the earliest event time of the
+   * results that the partition's timers may still produce.
    */
   public static final String PENDING = "(pending)";
 
-  /** Among a partition's watermarks: the event time of the last event that it dropped as late. */
+  /**
+   * The name of the entry in a partition's watermarks that holds the event time of the last event
+   * that was dropped as late.
+   */
   public static final String LATE_EVENT = "(late event)";
 
-  /** Among a partition's watermarks: when it dropped that event, by the broker's clock. */
+  /**
+   * The name of the entry in a partition's watermarks that holds the time at which the last late
+   * event was dropped, by the broker's clock.
+   */
   public static final String LATE_AT = "(late at)";
 
   /** How long a dropped event is reported to operators. */

@@ -8,8 +8,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
- * What a broker knows about a running application only in memory. Instances repeat their reports,
- * so a restart of the broker loses nothing. All times are by one monotonic clock. Thread-safe.
+ * The progress of a running application that a broker keeps only in memory. Instances repeat their
+ * reports, so a restart of the broker loses nothing. All times are by one monotonic clock.
+ * Thread-safe.
  */
 public final class VolatileProgress {
   /**
@@ -29,8 +30,8 @@ public final class VolatileProgress {
   private record Stall(String reason, long atMs) {}
 
   /**
-   * Called when a plan has been stored or loaded. A new plan may have inputs that are behind the
-   * reported frontiers.
+   * Called when a plan has been stored or loaded. Discards the reported frontiers, because a new
+   * plan may have inputs that are behind them.
    */
   public void planChanged(long nowMs) {
     frontiers.clear();
@@ -48,8 +49,8 @@ public final class VolatileProgress {
   }
 
   /**
-   * Records the reports of a request. A frontier stays true when its task moves, so its sender need
-   * not be the owner.
+   * Records the reports of a request. The sender need not own the reported tasks, because a
+   * frontier stays valid when its task moves to another instance.
    *
    * @param tasks the broker's tasks, sorted
    */

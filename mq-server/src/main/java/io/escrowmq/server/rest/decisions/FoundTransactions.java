@@ -59,8 +59,8 @@ record FoundTransactions(Collection<TransactionEntry> entries, @Nullable String 
       int max,
       BooleanSupplier expired) {
     Predicate<TransactionEntry> wanted = proposed.map(it -> proposedTo(desk, it)).orElse(_ -> true);
-    // Held transactions still get check-backs, so by default they count only if an operator
-    // proposed a decision.
+    // By default, held transactions are included only in a search for proposed decisions, because
+    // held transactions still get check-backs.
     Set<State> defaultStates =
         proposed.isPresent() ? Set.of(State.PARKED, State.HELD) : Set.of(State.PARKED);
     Set<State> states = filter.states().isEmpty() ? defaultStates : filter.states();

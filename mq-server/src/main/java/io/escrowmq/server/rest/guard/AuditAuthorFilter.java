@@ -40,7 +40,10 @@ final class AuditAuthorFilter extends OncePerRequestFilter {
     }
   }
 
-  /** Evaluated when an audit record is written, at which point the request has been read. */
+  /**
+   * The author of a request's changes. The values are looked up only when an audit record is
+   * written, at which point the request has been read.
+   */
   private record Sender(HttpServletRequest request) implements Author {
 
     @Override

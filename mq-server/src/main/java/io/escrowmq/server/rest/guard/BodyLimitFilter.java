@@ -66,7 +66,8 @@ final class BodyLimitFilter extends OncePerRequestFilter {
     try {
       chain.doFilter(limitedRequest, response);
     } catch (ApiException e) {
-      // Thrown by a filter. Exceptions from controllers are rendered by the exception handler.
+      // The exception comes from a later filter. Exceptions from controllers are rendered by the
+      // exception handler.
       e.write(response);
     } finally {
       limitedRequest.releaseMemory();

@@ -41,7 +41,10 @@ record RestAuthenticator(
 
   private static final String BEARER = "Bearer ";
 
-  /** Not "Basic", which would make a browser show its own login dialog. */
+  /**
+   * The authentication challenge for sessions. Its scheme is not "Basic", which would make a
+   * browser show its own login dialog.
+   */
   private static final String SESSION_CHALLENGE = "Session realm=\"EscrowMQ\"";
 
   private static final Set<String> SAFE_METHODS = Set.of("GET", "HEAD", "OPTIONS", "TRACE");
@@ -135,8 +138,8 @@ record RestAuthenticator(
   }
 
   /**
-   * Returns the user if the secret is correct and there were not too many failed attempts. The
-   * directory is not asked about the name of a local user, who therefore does not depend on it.
+   * Returns the user if the secret is correct and there were not too many failed attempts. A local
+   * user is never looked up in LDAP, and so can log in while the LDAP directory is unavailable.
    *
    * @throws ApiException otherwise; the headers for the rejection are already set on the response
    */

@@ -15,7 +15,10 @@ final class SessionCookie {
 
   static final String NAME = "escrowmq_session";
 
-  /** The cookie with the seed of an unfinished login by OpenID Connect. */
+  /**
+   * The cookie with the seed of an unfinished login by OpenID Connect. The seed is the random
+   * secret from which the login's state, nonce and code verifier are derived.
+   */
   private static final String FLOW = "escrowmq_login";
 
   private static final Duration FLOW_TIMEOUT = Duration.ofMinutes(15);

@@ -41,7 +41,8 @@ record JobChangeResult(
         newest.unboundedState,
         parts.stream().mapToLong(JobChangeResult::waiting).sum(),
         parts.stream().flatMap(it -> it.warnings.stream()).distinct().toList(),
-        // A broker that lacks a delivery proposes a new epoch, but must continue the existing one.
+        // Takes the oldest epoch of each delivery. A broker that lacks the delivery proposes a new
+        // epoch, but must use the epoch that the other brokers already have.
         IntStream.range(0, newest.deliveryEpochs.size())
             .mapToObj(
                 i -> Collections.min(parts.stream().map(it -> it.deliveryEpochs.get(i)).toList()))

@@ -30,8 +30,9 @@ import org.springframework.http.HttpStatus;
 import org.springframework.stereotype.Component;
 
 /**
- * Applies and deletes jobs on the current request's broker, one change at a time. A change of
- * several writes pauses the job first, so an interrupted change is visible and can be repeated.
+ * Applies and deletes jobs on the current request's broker, one change at a time. A change that
+ * needs several writes pauses the job first, so an interrupted change is visible and can be
+ * repeated.
  */
 @Component
 final class JobChangeService {
@@ -156,15 +157,16 @@ final class JobChangeService {
   }
 
   /**
-   * Retries the parked tasks of an existing job that the caller has just been allowed to change.
+   * Retries the parked tasks of an existing job. The user's permission to change the job must
+   * already have been checked.
    */
   void retryParkedTasks(String name) {
     var _ = brokers.unchecked().operations().streamDesk().resume(name, "", false);
   }
 
   /**
-   * Lets consumers subscribe before the worker has started. The job is valid, so a topic is only
-   * missing if auto-creation is on.
+   * Creates the job's missing output topics, so that consumers can subscribe before the worker has
+   * started. The job has been validated, so a topic can be missing only if auto-creation is on.
    */
   private void createOutputTopics(BrokerServices broker, StoredJob job) {
     int queues = brokers.lifecycle().require().settings().broker().topics().queues();

@@ -26,8 +26,8 @@ import java.util.stream.Stream;
 record JobGroups(BrokerServices broker, String name, Optional<StoredJob> before) {
 
   /**
-   * The broker's maximum. Each restart of a worker during an outage uses one attempt of the waiting
-   * messages.
+   * The retry limit of a job's groups. It is the highest that the broker allows, because each
+   * restart of a worker during an outage costs the waiting messages one attempt.
    */
   private static final int MAX_RETRIES = 10_000;
 
@@ -47,8 +47,9 @@ record JobGroups(BrokerServices broker, String name, Optional<StoredJob> before)
   }
 
   /**
-   * A new delivery of the job's own results begins at the end of the topic, and a delivery of
-   * another topic where the job begins.
+   * Creates the job's missing groups, and sets the start offsets of new deliveries. A delivery of
+   * the job's own results begins at the end of the topic; a delivery of any other topic begins at
+   * the job's starting point.
    */
   void create(StoredJob job, Predicate<JobDelivery> isNew) {
     for (String group : job.plan().groups(name)) {

@@ -28,9 +28,9 @@ import org.springframework.http.HttpStatus;
 record JobRequirements(BrokerServices broker, StoredJob job) {
 
   /**
-   * The worker connects from the server's address. An owner who applies the job needs the
-   * permissions from the own address too, because a job could otherwise bypass an address
-   * restriction.
+   * Checks that the owner has the job's permissions from the server's address, from which the
+   * worker connects. If the caller is the owner, the permissions are also checked for the caller's
+   * address, because a job could otherwise bypass an address restriction.
    */
   void checkPermissions(Caller caller) {
     if (!broker.authority().enforced()) {
@@ -105,8 +105,8 @@ record JobRequirements(BrokerServices broker, StoredJob job) {
   }
 
   /**
-   * A database is not checked again for an unchanged script, so that an interrupted change can be
-   * completed during an outage.
+   * Checks the destinations of the job's deliveries. A database is not checked again if the script
+   * is unchanged, so that an interrupted change can be completed while the database is down.
    */
   void checkDestinations(DestinationRegistry destinations, PlannerSession planner) {
     destinations.reload();

@@ -72,7 +72,11 @@ record JobRevision(BrokerServices broker, Optional<StoredJob> before, JobChange 
         JobControl.ACTIVE);
   }
 
-  /** A reset could mean the job's first start or the oldest message, so the caller must choose. */
+  /**
+   * Returns the starting point for a request without {@code from}. Rejects the reset of a job that
+   * did not begin at the oldest message, because the caller could mean either the original starting
+   * point or the oldest message.
+   */
   private String defaultFrom() {
     String from = before.map(StoredJob::from).orElse(OLDEST);
     if (change.resets() && !from.equalsIgnoreCase(OLDEST)) {
@@ -109,7 +113,11 @@ record JobRevision(BrokerServices broker, Optional<StoredJob> before, JobChange 
     return before.stream().flatMap(it -> it.plan().deliveries().stream());
   }
 
-  /** Includes the topics of the previous version, which may be starting at this moment. */
+  /**
+   * Returns the input or output topics of the job's earlier versions; none after a reset. The
+   * topics of the stored plan are added to those of the stream application, because the stored
+   * version may still be starting.
+   */
   private List<String> former(List<String> ofApplication, Function<JobPlan, List<String>> topics) {
     return continued().stream()
         .flatMap(job -> Stream.concat(ofApplication.stream(), topics.apply(job.plan()).stream()))

@@ -111,7 +111,8 @@ final class SqlController {
           planner
               .call(new PlannerRequest.ListInputs(script), PlannerResponse.Inputs.class)
               .topics();
-      // One further message shows the planner whether the sample omits older messages.
+      // Samples one message more than requested, so that the planner can detect whether older
+      // messages are omitted.
       TopicSampler sampler = new TopicSampler(sources(), topics, last + 1);
       sampler.copyTo(planner);
       PlannerResponse.TrialStarted started =

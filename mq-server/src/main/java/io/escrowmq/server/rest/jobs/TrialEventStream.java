@@ -55,8 +55,8 @@ record TrialEventStream(
   }
 
   /**
-   * Returns the limit that has ended the run, if any. Every round writes an event, which detects a
-   * closed connection.
+   * Runs the trial to its end, and returns a description of the limit that ended it, if any. Every
+   * iteration writes an event, so that a closed connection is detected.
    */
   private Optional<String> advance(boolean follow) throws IOException {
     long deadlineMs = time.steadyMs() + MAX_FOLLOW_TIME.toMillis();

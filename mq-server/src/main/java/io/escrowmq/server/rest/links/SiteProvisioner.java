@@ -120,7 +120,10 @@ record SiteProvisioner(BrokerServices broker, String site) {
     return known.isPresent();
   }
 
-  /** An existing user keeps its secret, and an application's user does not become a site. */
+  /**
+   * Rejects the request if it would change an existing user's secret, or turn an application's user
+   * into a site's user.
+   */
   private void requireUnchanged(User user, @Nullable String secret) {
     if (!hasLinkGroup() && broker.authority().acls().find(site).isPresent()) {
       throw ApiException.conflict(

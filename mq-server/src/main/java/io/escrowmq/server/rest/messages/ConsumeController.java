@@ -39,7 +39,10 @@ record ConsumeController(BrokerResolver brokers, RestCaller caller) {
   private static final long DEFAULT_LEASE_MS = Duration.ofMinutes(1).toMillis();
   private static final long MAX_LEASE_MS = Duration.ofHours(12).toMillis();
 
-  /** Shorter than the timeout of a request that one server forwards to another. */
+  /**
+   * The maximum wait for messages. It is shorter than the timeout of a request that one server
+   * forwards to another.
+   */
   private static final long MAX_WAIT_MS = 10_000;
 
   /**
@@ -146,7 +149,10 @@ record ConsumeController(BrokerResolver brokers, RestCaller caller) {
         await(brokers.current().consuming().popping().leases().hold(group, deliveries(input), 0)));
   }
 
-  /** Protects a running application from a mistyped group name. */
+  /**
+   * Rejects the request if the group has connected members, so that a mistyped group name cannot
+   * take messages away from a running application.
+   */
   private static void requireNoMembers(BrokerServices broker, String group) {
     int members = broker.groups().members(group).size();
     if (members > 0) {

@@ -126,8 +126,8 @@ final class OldestFirstReader {
       if (needsLoad()) {
         loaded.addAll(offsets.look(queue, offset, batchSize));
         loaded.forEach(message -> readBytes += message.size());
-        // Without a message, either the queue ends in a gap, or retention has just deleted the
-        // offset, which the next page reports.
+        // An empty read means that the queue ends in a gap, unless retention has just deleted the
+        // offset. The next page reports such a deletion.
         if (loaded.isEmpty() && offsets.bounds(queue).min() <= offset) {
           end = offset;
         }

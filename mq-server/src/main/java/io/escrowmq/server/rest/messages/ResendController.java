@@ -232,8 +232,8 @@ record ResendController(BrokerResolver brokers, RestCaller caller) {
         body.cursor() == null
             ? ResendCursor.first(request.broker().offsets(), request.queues())
             : ResendCursor.parse(body.cursor(), request.queues().size());
-    // A cursor limits the request to the dead letters that existed at the first request, so their
-    // number cannot have grown.
+    // A request with a cursor skips the check of the expected number. The cursor covers only the
+    // dead letters that existed at the first request, so their number cannot have grown.
     if (body.isPreview() || (body.expected() != null && body.cursor() == null)) {
       boolean namesGroups = body.isPreview() && request.target() == Target.TOPIC;
       boolean readsMessages = namesGroups || caller.isDeniedTopics();

@@ -112,7 +112,10 @@ record TailController(BrokerResolver brokers) {
     return start;
   }
 
-  /** Counts messages instead of subtracting offsets, because offsets may have gaps. */
+  /**
+   * Returns the offset in each queue at which the newest {@code count} messages begin. Counts
+   * messages instead of subtracting offsets, because offsets may have gaps.
+   */
   private static Map<Integer, Long> beforeNewest(
       OffsetServices offsets, List<QueueId> queues, int count) {
     if (count < 0 || count > MessageRequestValidator.MAX_LIMIT) {

@@ -193,7 +193,8 @@ record ClusterStatusController(NodeLifecycle lifecycle, ServerAuditRecorder audi
           "Stop the server without draining: clients continue after its restart. With"
               + " several servers, clients do not have to wait: docs/operating/cluster.md.");
     }
-    // Recorded first, while this server still has a broker that can write the record.
+    // The audit record is written before the drain, while this server still has a broker that can
+    // store the record.
     auditRecorder.write(
         drained ? "server.drain" : "server.undrain", cluster.serverName(), Map.of());
     cluster.drain(drained);

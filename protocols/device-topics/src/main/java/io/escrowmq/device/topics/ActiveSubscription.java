@@ -29,7 +29,10 @@ final class ActiveSubscription {
   @Nullable String retainedAfter;
   long sinceMs;
 
-  /** The messages that precede the retained messages; null if none do. */
+  /**
+   * The messages that are older than this subscription and must be delivered before its retained
+   * messages; null if there are none.
+   */
   @Nullable SubscriptionBacklog backlog;
 
   /**

@@ -4,7 +4,10 @@ import io.escrowmq.device.topics.rows.QueueOffsets;
 import java.util.HashSet;
 import java.util.Set;
 
-/** The position of a session in a topic while the session lags behind the head reader. */
+/**
+ * The position of a session in a topic while the session lags behind the head reader, which
+ * delivers the topic's new messages. See {@link SessionQueueReaders}.
+ */
 final class CatchUpCursor {
   final ConnectedSession session;
   final TopicFeed feed;

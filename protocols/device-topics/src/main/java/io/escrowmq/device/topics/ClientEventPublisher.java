@@ -98,7 +98,7 @@ final class ClientEventPublisher {
     sendWaiting();
   }
 
-  /** Percent-encodes the characters of a client id that a level cannot contain. */
+  /** Percent-encodes the characters of a client id that are not allowed in a level of a path. */
   private static String levelOf(String clientId) {
     StringBuilder level = new StringBuilder();
     clientId
@@ -114,8 +114,8 @@ final class ClientEventPublisher {
   }
 
   /**
-   * Sends one event at a time until the topic exists, because later events would overtake those
-   * that wait for the topic.
+   * Sends the waiting events. Until the topic exists, only one event is in flight, because later
+   * events would overtake an event that waits for the topic's creation.
    */
   private void sendWaiting() {
     while (!waiting.isEmpty() && (inFlight == 0 || !creating)) {

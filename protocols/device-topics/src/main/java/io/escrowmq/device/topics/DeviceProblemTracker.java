@@ -68,7 +68,7 @@ final class DeviceProblemTracker {
     }
   }
 
-  /** Records that a user asks for the given amount of a limit, if that amount is near the limit. */
+  /** Records a problem if the amount that a user requests is near the limit or above it. */
   void recordUse(DeviceQuota.Limit limit, String user, long amount) {
     long percent = Math.min(100, amount * 100 / limit.value());
     if (percent >= DeviceQuota.WARNING_PERCENT) {

@@ -65,8 +65,8 @@ final class DeviceSubscriptions {
   }
 
   /**
-   * Adds a subscription whose topics are open. If the subscription does not fit into the heap,
-   * closes the topics again.
+   * Adds a subscription whose topics have been opened for reading. If the subscription exceeds a
+   * memory limit for filters, closes the topics again and throws.
    *
    * @throws BrokerException with {@link ErrorCode#THROTTLED}
    */
@@ -105,8 +105,8 @@ final class DeviceSubscriptions {
       ConnectedSession session,
       SubscribeRequest request,
       Map<String, SubscriptionBacklog> backlogs) {
-    // Another member may receive a message after its lease expires, so exactly-once delivery cannot
-    // be guaranteed.
+    // A shared subscription is capped at QoS 1. Exactly-once delivery cannot be guaranteed, because
+    // another member may receive a message after its lease expires.
     TopicFilter filter =
         request.filter().isShared() ? request.filter().withMaxQos(1) : request.filter();
     ActiveSubscription subscription = session.filters.find(filter.text());

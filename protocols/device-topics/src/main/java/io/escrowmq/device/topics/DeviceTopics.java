@@ -108,8 +108,7 @@ public final class DeviceTopics implements AutoCloseable {
           if (request.will().isPresent()) {
             ClientIdentity clientIdentity = request.clientIdentity();
             DeviceMessage will = request.will().get().message();
-            // Validates the will here, because an error cannot be reported to the client when
-            // the
+            // Validates the will here, because an error cannot be reported to the client when the
             // will is due.
             SendRequest _ = sessionContext.requestOf(clientIdentity, 0, will);
             sessionContext.rights().requireToPublish(clientIdentity.caller(), will.path());

@@ -163,8 +163,8 @@ final class GroupConsumer {
     if (!sessionDispatcher.mayRead(session, path)
         || !member.mayShare()
         || !sessionContext.services().isReadable(DevicePaths.topicOf(path))) {
-      // The permission has just been revoked. Skipping the message would lose it for the members
-      // that may read it.
+      // The permission has just been revoked, so the message is returned to the group. Skipping the
+      // message would lose it for the members that may read it.
       leases.settle(List.of(delivery));
       return;
     }
@@ -280,7 +280,8 @@ final class GroupConsumer {
       return;
     }
     BrokerException refusal = BrokerFailures.of(failure);
-    // Disconnecting would not help: a persistent session would return with the same subscription.
+    // After these errors the fetch is retried until an operator fixes the cause. Disconnecting
+    // would not help, because a persistent session would return with the same subscription.
     boolean needsOperator =
         refusal.code() == ErrorCode.NO_PERMISSION || refusal.code() == ErrorCode.GROUP_NOT_FOUND;
     if (needsOperator && !refused) {

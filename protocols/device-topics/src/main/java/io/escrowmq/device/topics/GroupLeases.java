@@ -33,8 +33,8 @@ final class GroupLeases {
   private static final long RENEWAL_INTERVAL_MS = 10_000;
 
   /**
-   * The time around the expiry of its leases in which the consumer does not fetch, so that other
-   * members get the messages.
+   * The consumer does not fetch for this long before and after its leases expire, so that other
+   * members get the released messages.
    */
   private static final long HANDOVER_MS = 2_000;
 
@@ -98,8 +98,8 @@ final class GroupLeases {
   }
 
   /**
-   * Acknowledgements for the session's other subscriptions count too, because all messages share
-   * one connection.
+   * Returns a counter that grows when the client acknowledges a message. Acknowledgements for the
+   * session's other subscriptions count too, because all messages share one connection.
    */
   private long progress() {
     return finishedCount + session.inFlightMessages.finishedCount();
@@ -109,7 +109,10 @@ final class GroupLeases {
     return !waiting.isEmpty();
   }
 
-  /** Returns whether a message waits that no other member can have received. */
+  /**
+   * Returns whether a waiting message still has a valid lease, so that no other member can have
+   * received the message.
+   */
   boolean hasDeliverable() {
     return hasWaiting() && remainingMs() > 0;
   }
@@ -200,7 +203,8 @@ final class GroupLeases {
     if (session.isAttached()) {
       session.wake();
     } else {
-      // The renewal may have overtaken the return of the messages.
+      // The session has detached. Its messages are returned to the group again, because the renewal
+      // may have been applied after they were first returned.
       settle(held);
     }
   }

@@ -78,7 +78,10 @@ final class InFlightMessages {
     this.lastId = Math.floorMod(idSeed, MAX_PACKET_ID);
   }
 
-  /** Returns whether a delivery or a consumer group waits for an acknowledgement. Thread-safe. */
+  /**
+   * Returns whether acknowledgements must be processed at once, because the in-flight window is
+   * full or the session has a shared subscription. Thread-safe.
+   */
   boolean isAwaited() {
     return awaited;
   }

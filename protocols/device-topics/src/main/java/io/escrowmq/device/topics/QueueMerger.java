@@ -154,7 +154,10 @@ final class QueueMerger {
     return new TopicPageCache.Page(feed, from.copy(), first, end, entries, bytes);
   }
 
-  /** Returns whether the next message of the page can be determined. */
+  /**
+   * Puts the reader back into the merge if its queue has more messages. Returns false if the page
+   * must end, because no queue has more messages or this queue's next message has been deleted.
+   */
   private boolean advance(QueueReader reader, long offset) {
     if (offset < until.get(reader.queue)) {
       if (!reader.load()) {
@@ -178,8 +181,8 @@ final class QueueMerger {
         reader.enqueue();
         bytes += reader.buffer.stream().mapToLong(Message::size).sum();
         if (bytes > 2L * limits.maxBytes() && readers.size() > 1) {
-          // Large messages are read again when they are next, so that memory does not grow with the
-          // number of queues.
+          // Drops the buffered messages, so that memory does not grow with the number of queues.
+          // They are read again when this queue is next in the merge.
           reader.buffer.clear();
         }
       }

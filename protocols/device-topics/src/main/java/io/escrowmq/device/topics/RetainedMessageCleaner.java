@@ -22,7 +22,10 @@ final class RetainedMessageCleaner {
     this.lastRunMs = sessionContext.steadyMs();
   }
 
-  /** Never blocks. Only the protocol with persistent sessions has messages that expire. */
+  /**
+   * Starts a cleanup if one is due. Does nothing for a protocol without persistent sessions, whose
+   * messages never expire. Never blocks.
+   */
   void runIfDue() {
     long nowMs = sessionContext.steadyMs();
     if (running

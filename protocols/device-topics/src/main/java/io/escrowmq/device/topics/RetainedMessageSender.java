@@ -69,7 +69,8 @@ record RetainedMessageSender(
   private void deliver(ActiveSubscription subscription, String path, Message retained) {
     PublishedMessage message = DeviceMessageCodec.of(retained, path);
     if (!isDeliveredFromQueue(message, subscription)) {
-      // Only a redelivery to a later connection compares the digest.
+      // The digest is computed only for a persistent session, because only a redelivery on a later
+      // connection needs it.
       SessionRow.RetainedAt source =
           subscription.session.identity.stored()
               ? SessionRow.RetainedAt.of(path, retained)

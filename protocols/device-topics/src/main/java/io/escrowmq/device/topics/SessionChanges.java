@@ -29,8 +29,9 @@ final class SessionChanges {
   }
 
   /**
-   * Begins to track changes. The square root balances the size of each write against the frequency
-   * of snapshots.
+   * Begins to track the changes since a snapshot. The number of tracked changes is limited to about
+   * the square root of the snapshot's number of entries, which balances the size of each write
+   * against the frequency of snapshots.
    */
   void onSnapshot(SessionRow snapshot) {
     stopTracking();

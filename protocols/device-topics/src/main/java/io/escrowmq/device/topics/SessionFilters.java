@@ -13,8 +13,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The subscriptions of a connected session, indexed so that a delivery or an acknowledgement visits
- * none of the others.
+ * The subscriptions of a connected session. They are indexed, so that a delivery or an
+ * acknowledgement does not iterate over all of them.
  */
 final class SessionFilters {
   /** The subscriptions that have retained messages left to send, oldest first. */
@@ -46,7 +46,10 @@ final class SessionFilters {
     sendingRetained.remove(subscription);
   }
 
-  /** Tells all backlogs, so that two subscriptions never wait for each other's messages. */
+  /**
+   * Records in the backlog of every subscription that a message waits for retained messages, so
+   * that two subscriptions never wait for each other's messages.
+   */
   void onWaitingForRetained(QueueId queue, long offset) {
     for (ActiveSubscription subscription : sendingRetained) {
       if (subscription.backlog != null) {

@@ -45,7 +45,10 @@ public final class SessionHandle {
    */
   private final BitSet received = new BitSet(0);
 
-  /** Null until a message is buffered; all later messages pass through it to keep their order. */
+  /**
+   * The buffer of {@link #publishBuffered}; null until its first use. All later messages pass
+   * through the buffer too, so that they stay in order.
+   */
   private DeviceServices.@Nullable WriteBuffer writeBuffer;
 
   private boolean fenced;
@@ -245,7 +248,8 @@ public final class SessionHandle {
   /** Records that the client has acknowledged a QoS 1 message. */
   public void acknowledged(int packetId) {
     enqueue(() -> sessionEventLoop.sessionDispatcher.acknowledged(session, packetId, 1));
-    // Read after the task is queued: if the loop begins to wait later, the loop finds the task.
+    // The flag is read after the task is queued, so no wake-up is lost: if the event loop sets the
+    // flag later, the task is already in its queue.
     if (session.inFlightMessages.isAwaited()) {
       sessionEventLoop.sessionContext.sessionTaskQueue().wakeUp();
     }

@@ -233,8 +233,9 @@ final class SessionLifecycle {
     if (entry != null && entry.isStored()) {
       SessionWriter sessionWriter = sessionContext.sessionWriter();
       sessionContext.sessionStore().delete(key);
-      // Once the deletion is durable, all writes of the session's connection are visible. Rows that
-      // a crash leaves behind are deleted at the next startup.
+      // The session's QoS 2 rows are deleted once the session's deletion is durable, because all
+      // writes of its connection are visible by then. Rows that a crash leaves behind are deleted
+      // at the next startup.
       Bytes received = Bytes.wrap(key.childKey(entry.incarnation()).toArray());
       sessionWriter.whenDurable(() ->
           sessionWriter.scan(

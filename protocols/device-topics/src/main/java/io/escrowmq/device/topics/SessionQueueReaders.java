@@ -92,7 +92,8 @@ final class SessionQueueReaders {
   private boolean readHead(TopicFeed feed) {
     QueueOffsets ends = TopicFeedRegistry.endsOf(sessionContext.services().log(), feed.topic);
     if (ends.queues() > feed.head.queues()) {
-      // The rows of lagging sessions must list the new queues before those queues get reader rows.
+      // The topic has new queues. The lagging sessions are marked as changed, because their rows
+      // must list the new queues before reader offsets are stored for those queues.
       feed.head.set(ends.queues() - 1, 0);
       feed.lagging.forEach(CatchUpCursor::markChanged);
     }
@@ -133,7 +134,8 @@ final class SessionQueueReaders {
       return false;
     }
     if (!sessionContext.services().isReadable(feed.topic)) {
-      // Cached pages would bypass the check that the topic is readable.
+      // An unreadable topic counts as a failed read. The check is needed here, because a read from
+      // the page cache does not make it.
       failed.add(feed);
       return false;
     }

@@ -86,7 +86,8 @@ record SessionRecovery(
     return () -> {
       SessionStore store = sessionContext.sessionStore();
       if (store.put(key, left) == SessionStore.Layout.TOO_LARGE) {
-        // Without the reader offsets the session receives duplicates, but is not lost.
+        // The session is too large with the reader offsets, so it is stored without them. The
+        // client then receives duplicates, but keeps its session.
         var _ = store.put(key, row.afterCrash(left.awaySinceMs(), Map.of()));
       }
       sessionRegistry.put(key, disconnected);

@@ -24,7 +24,10 @@ record SharedGroupStarter(SessionContext sessionContext) {
   private static final int MAX_ROWS = 1_000;
   private static final Bytes STARTED = Bytes.of((byte) 1);
 
-  /** Changes nothing if the group exists. Blocks. */
+  /**
+   * Starts the filter's group at the end of its topics, unless the group exists or shared
+   * subscriptions are configured to begin at the oldest message. Blocks.
+   */
   void start(TopicFilter filter) {
     if (sessionContext.settings().sharedFromOldest() || hasRow(filter)) {
       return;

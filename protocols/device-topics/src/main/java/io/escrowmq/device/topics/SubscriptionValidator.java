@@ -78,7 +78,8 @@ record SubscriptionValidator(SessionContext sessionContext, Optional<DeviceClust
   /** Writes what must exist before an accepted filter is added. Blocks. */
   private void prepare(TopicFilter filter) {
     if (others.isPresent()) {
-      // The first producer could otherwise create the topic on any broker.
+      // Creates the topic on this broker, because the first producer could otherwise create it on a
+      // broker from which devices do not read.
       sessionContext.services().log().createIfAllowed(DevicePaths.topicOf(filter.paths()));
     }
     if (filter.isShared()) {

@@ -84,8 +84,9 @@ final class TopicFeedRegistry {
   }
 
   /**
-   * Reads the end offsets until they are stable, so that no message is above them while a later
-   * message is below them.
+   * Returns a consistent snapshot of a topic's end offsets. The offsets are reread, a limited
+   * number of times, until they stop changing; a single pass could include a message of one queue
+   * and miss an earlier message of another.
    */
   QueueOffsets snapshotOfEnds(String topic) {
     QueueOffsets ends = endsOf(log, topic);

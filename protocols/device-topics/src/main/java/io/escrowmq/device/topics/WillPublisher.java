@@ -51,7 +51,10 @@ final class WillPublisher {
     private final Bytes row;
     private final long delaySeconds;
 
-    /** A time of the monotonic clock, so that a wrong wall clock does not move the will. */
+    /**
+     * When the will is due, by the monotonic clock, so that a wrong wall clock cannot publish the
+     * will early or late.
+     */
     private long dueAtMs = Long.MAX_VALUE;
 
     /** Whether the connection ended because the server stopped, rather than the client. */

@@ -18,7 +18,10 @@ import tools.jackson.core.json.JsonFactory;
 /** Converts JSON in any charset to UTF-8 without a byte-order mark. Stateless. */
 public final class JsonEncoding {
 
-  /** The marks and first bytes of UTF-32 begin like those of UTF-16, so UTF-32 comes first. */
+  /**
+   * The Unicode charsets in the order of detection. UTF-32 comes first, because its byte-order
+   * marks and first bytes can begin like those of UTF-16.
+   */
   private static final List<Charset> UNICODE =
       List.of(UTF_32BE, UTF_32LE, UTF_16BE, UTF_16LE, UTF_8);
 
@@ -87,13 +90,14 @@ public final class JsonEncoding {
    */
   public static JsonParser open(JsonFactory factory, byte[] utf8) {
     if (utf8.length > 1 && (utf8[0] <= 0 || utf8[1] == 0)) {
-      // The parser would detect another charset or skip a second mark, and then count differently.
+      // With these first bytes, the parser could detect another charset or skip a second byte-order
+      // mark, and its locations would no longer be offsets in the array.
       throw JsonRequests.malformed("The request body is not valid JSON", JsonRequests.HINT);
     }
     return factory.createParser(ObjectReadContext.empty(), utf8);
   }
 
-  /** Decodes bytes, and refuses those that would be replaced. */
+  /** Decodes bytes. Rejects bytes that are invalid in the charset instead of replacing them. */
   static String decode(ByteBuffer bytes, Charset charset) {
     try {
       return charset.newDecoder().decode(bytes.duplicate()).toString();

@@ -128,7 +128,8 @@ public final class MessageJsonNormalizer {
       } else if (name.equals("properties") && value == JsonToken.START_OBJECT) {
         properties(parser);
       } else if (name.equals("deliverAt") && value == JsonToken.VALUE_NUMBER_FLOAT) {
-        // The parser of times then refuses the fraction, and names the valid forms.
+        // A fractional time becomes a string, so that the time parser rejects it with an error that
+        // lists the valid formats.
         quote(parser);
       } else {
         parser.skipChildren();

@@ -138,7 +138,8 @@ final class CoapObservation extends CoapResource implements DeviceConnection {
       finish(response);
     } else if (!ended.isDone()) {
       last = message;
-      // A message that may have expired is not repeated; the client then registers again.
+      // A message with an expiry is not repeated, because it may have expired by then. The client
+      // gets no refresh, and registers again.
       refreshes =
           message == null
               || message.publishProperties().expirySeconds() == PublishProperties.NO_EXPIRY;
@@ -174,8 +175,9 @@ final class CoapObservation extends CoapResource implements DeviceConnection {
   }
 
   /**
-   * Ends the observation if it was cancelled or has reached its maximum lifetime, and otherwise
-   * keeps the client from registering again. Called periodically.
+   * Ends the observation if it was cancelled or has reached its maximum lifetime. Otherwise repeats
+   * the last notification when due, so that the client need not register again. Called
+   * periodically.
    */
   void checkExpiry() {
     ObserveRelation relation = exchange.getRelation();

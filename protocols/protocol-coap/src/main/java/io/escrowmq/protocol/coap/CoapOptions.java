@@ -37,8 +37,9 @@ final class CoapOptions {
       return refusal(CoAP.ResponseCode.PROXY_NOT_SUPPORTED, "This server is not a proxy.");
     }
     if (request.getCode() != CoAP.Code.GET && asksForLaterBlock(request)) {
-      // Californium serves the transfers that it knows, so this one is gone. The text is shorter
-      // than a block, because Californium would send only the requested block of a longer text.
+      // The block-wise transfer no longer exists, or Californium would have served the block
+      // itself. The error text is shorter than a block, because Californium would send only the
+      // requested block of a longer text.
       return refusal(CoAP.ResponseCode.REQUEST_ENTITY_INCOMPLETE, "Transfer gone.");
     }
     if (leases && options.hasAccept()) {

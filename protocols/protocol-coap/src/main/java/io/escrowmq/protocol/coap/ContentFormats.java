@@ -32,7 +32,7 @@ final class ContentFormats {
     if (format != MediaTypeRegistry.UNDEFINED) {
       return format;
     }
-    // The text formats of CoAP are UTF-8.
+    // A UTF-8 charset parameter is ignored, because the text formats of CoAP are always UTF-8.
     String plain =
         type.toLowerCase(Locale.ROOT).replace(" ", "").replaceFirst(";charset=\"?utf-8\"?$", "");
     String number = plain.startsWith(NUMBERED) ? plain.substring(NUMBERED.length()) : "";

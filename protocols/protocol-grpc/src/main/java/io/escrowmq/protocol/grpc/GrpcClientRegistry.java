@@ -154,7 +154,8 @@ final class GrpcClientRegistry {
   /** Registers the client's groups and subscriptions with the broker. Blocks. */
   void register(GrpcClientSession grpcClientSession) {
     if (grpcClientSession.grpcCaller().services().isNameServer()) {
-      // Some clients also keep a stream to the name server, in addition to those to the brokers.
+      // A name server registers nothing. Some clients keep a stream to the name server in addition
+      // to their streams to the brokers.
       return;
     }
     grpcClientSession

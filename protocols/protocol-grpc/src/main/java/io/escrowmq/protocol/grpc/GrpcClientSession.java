@@ -236,8 +236,8 @@ final class GrpcClientSession implements ClientConnection {
       return false;
     }
     traffic.count(TrafficMetric.PUSHES_TOTAL);
-    // Bytes that are sent immediately are not counted; for the rest, the stream signals when they
-    // have been read.
+    // The command counts as unsent until the stream is ready again: either right after this send,
+    // or when the client has read the command.
     caller.memory().unsent(command.getSerializedSize());
     stream.sendMessage(command);
     if (stream.isReady()) {

@@ -76,8 +76,8 @@ final class GrpcEngine {
             .bossEventLoopGroup(loops)
             .workerEventLoopGroup(loops)
             .directExecutor()
-            // The call's memory account rejects oversized requests, with a proper error for the
-            // client.
+            // gRPC's own size limit is disabled. CallMemoryTracker rejects oversized requests
+            // instead, with a proper error for the client.
             .maxInboundMessageSize(Integer.MAX_VALUE)
             .maxInboundMetadataSize(MAX_HEADER_BYTES)
             .maxConcurrentCallsPerConnection(limits.calls())

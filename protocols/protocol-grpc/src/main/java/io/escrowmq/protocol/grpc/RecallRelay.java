@@ -124,8 +124,8 @@ final class RecallRelay {
       context.trustManager(
           PeerTrustManager.ofOwnCertificate(Path.of(settings.certificate().get().certificate())));
     } else {
-      // Each server has made a certificate for itself, which neither clients nor servers can
-      // verify.
+      // The peer is not verified. Without a configured certificate, each server uses a self-signed
+      // one, which neither clients nor servers can verify.
       context.trustManager(InsecureTrustManagerFactory.INSTANCE);
     }
     return context.build();

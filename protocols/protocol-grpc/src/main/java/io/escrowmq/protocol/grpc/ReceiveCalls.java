@@ -32,7 +32,8 @@ final class ReceiveCalls {
   void receive(ReceiveMessageRequest call, GrpcCaller from, Waiter<ReceiveMessageResponse> waiter) {
     PopRequest request = request(call, from, waiter);
     from.memory().requireRoomToRespond();
-    // The callback must not retain the request, which may be large.
+    // The flag is copied, so that the callback does not retain the gRPC request, which may be
+    // large.
     boolean renewed = call.getAutoRenew();
     var _ =
         from.services()
@@ -53,8 +54,9 @@ final class ReceiveCalls {
     String group = ResourceNames.group(call.getGroup());
     String topic = ResourceNames.topic(call.getMessageQueue().getTopic());
     boolean ordered = RouteCalls.isOrdered(group, from);
-    // Only push consumers are assigned individual queues. Other consumers rotate through the queues
-    // of the route, and would wait on an empty queue while the next one has messages.
+    // The requested queue is honored only for ordered push consumers, which are assigned individual
+    // queues. Other consumers read from any queue: they rotate through the queues of the route, and
+    // would otherwise wait on an empty queue while the next one has messages.
     int queue = call.getMessageQueue().getId();
     boolean oneQueue = ordered && call.getAutoRenew() && queue >= 0;
     long pollMs =
@@ -130,8 +132,8 @@ final class ReceiveCalls {
     found.close();
     deliveries.forEach(delivery -> leaseRenewer.released(request.consumerGroup(), delivery));
     if (request.ordered() && !request.attemptId().isEmpty()) {
-      // The consumer retries with the same attempt id and gets the same messages; until then no
-      // other consumer may overtake it.
+      // The leases are kept. An ordered consumer retries with the same attempt id and gets the same
+      // messages; until then no other consumer may overtake it.
       return;
     }
     var _ =

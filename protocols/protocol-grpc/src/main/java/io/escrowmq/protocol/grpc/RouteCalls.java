@@ -61,7 +61,9 @@ final class RouteCalls {
     boolean ordered = isOrdered(ResourceNames.group(request.getGroup()), from);
     QueryAssignmentResponse.Builder response =
         QueryAssignmentResponse.newBuilder().setStatus(GrpcStatuses.OK);
-    // Clients send this request to a broker, but name the endpoints that they were configured with.
+    // In a cluster with shards, the request's endpoints are ignored. Clients send this request to a
+    // broker, but name the endpoints that they were configured with, which need not be that
+    // broker's.
     Endpoints reached =
         from.routes().shardCount() > 0 ? Endpoints.getDefaultInstance() : request.getEndpoints();
     for (TopicBroker broker : brokers(request.getTopic(), reached, from)) {

@@ -113,7 +113,7 @@ final class TelemetryCalls
 
     @Override
     public void onHalfClose() {
-      // The client first receives the response to its last command.
+      // The stream ends only after the client has been sent the response to its last command.
       var _ =
           working.thenRunAsync(
               () -> grpcClientRegistry.onStreamLost(grpcClientSession, Status.OK), node.blocking());

@@ -46,7 +46,8 @@ record HttpReceipt(Delivery delivery, String broker) {
                   Long.parseLong(parts[3], HEX),
                   Integer.parseInt(parts[4], HEX)),
               parts[6]);
-      // The parsers also accept signed numbers, which no server writes.
+      // Only the canonical form is accepted, because the number parsers also allow a sign, which no
+      // server writes.
       return receipt.text().equals(text) ? Optional.of(receipt) : Optional.empty();
     } catch (IllegalArgumentException _) {
       return Optional.empty();

@@ -331,7 +331,8 @@ final class HttpRequestHandler extends ChannelInboundHandlerAdapter {
     if (context.channel() instanceof Http2StreamChannel) {
       if (!complete) {
         closing = true;
-        // An immediate reset would overtake the response.
+        // The stream is reset only after the response is written, because an immediate reset would
+        // overtake the response.
         var _ = written.addListener(_ -> resetStream(context));
       }
     } else if (!keepAlive) {

@@ -70,7 +70,10 @@ final class IncomingRequest {
     }
   }
 
-  /** Returns whether the route takes no body, so that clients without a login occupy no memory. */
+  /**
+   * Returns whether the route needs no login. The body of such a request is not kept, so that
+   * unauthenticated clients occupy no memory.
+   */
   private boolean isPublic() {
     return request != null && request.route().kind() == HttpRoute.Kind.PUBLIC;
   }

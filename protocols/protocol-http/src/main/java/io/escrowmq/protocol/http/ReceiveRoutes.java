@@ -141,7 +141,8 @@ final class ReceiveRoutes {
           node.traffic().add(TrafficMetric.RECEIVES_WAITING, -1);
         });
     if (node.traffic().requests().isClosed()) {
-      // The poll may have been registered after the other polls were ended.
+      // The server is stopping, and may have completed the other long polls before this one was
+      // registered.
       routeResponse.complete(responseFormat.nothing());
     }
   }
@@ -185,8 +186,8 @@ final class ReceiveRoutes {
     /** Makes messages that the consumer did not receive available to others immediately. Blocks. */
     void releaseLeases(List<Delivery> deliveries) {
       if (pop.ordered() && !pop.attemptId().isEmpty()) {
-        // The consumer retries with the same attempt id and gets the same messages; until then no
-        // other consumer may overtake it.
+        // The leases are kept. An ordered consumer retries with the same attempt id and gets the
+        // same messages; until then no other consumer may overtake it.
         return;
       }
       var _ =

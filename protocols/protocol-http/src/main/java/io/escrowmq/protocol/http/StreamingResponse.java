@@ -25,7 +25,10 @@ final class StreamingResponse {
   /** The unsent bytes up to which a stream takes further messages. */
   private static final int WINDOW_BYTES = 256 * 1024;
 
-  /** The unsent responses to commands and pings at which the consumer is read no further. */
+  /**
+   * The limit on unsent responses to commands and pings. At this limit, the server stops reading
+   * from the consumer's connection.
+   */
   private static final int MAX_UNSENT_REPLY_BYTES = 64 * 1024;
 
   /** The memory that a queued frame takes beside its content. */
@@ -154,7 +157,10 @@ final class StreamingResponse {
     end();
   }
 
-  /** Counts the frame at once, so that {@link #room} includes frames on their way to the loop. */
+  /**
+   * Sends a frame on the event loop. The frame counts as unsent immediately, so that {@link #room}
+   * includes the frames that are still queued for the event loop.
+   */
   private void send(ByteBufHolder frame, boolean isReply) {
     int bytes = frame.content().readableBytes();
     count(bytes, isReply, 1);

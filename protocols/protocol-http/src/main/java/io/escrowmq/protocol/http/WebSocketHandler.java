@@ -176,7 +176,8 @@ final class WebSocketHandler extends SimpleChannelInboundHandler<WebSocketFrame>
   }
 
   private void updateAutoRead(ChannelHandlerContext context) {
-    // Unsent messages do not count: a consumer with a backlog must still be able to acknowledge.
+    // Unsent replies suspend reading, but unsent messages do not, because a consumer with a backlog
+    // must still be able to acknowledge.
     Http1Shutdown.read(context, !busy && streamingResponse.hasRoomForReplies());
   }
 

@@ -65,7 +65,8 @@ final class MqttServer implements ProtocolServer {
     this.relayKey = place.cluster().map(MqttServer::keyOf);
     this.packets = memory.viewWithLimit(settings.limits().unfinishedBytes());
     this.pages = settings.port().pages(authority.enforced());
-    // In a cluster, the relaying servers read the headers of the load balancers.
+    // In a cluster, this listener expects no PROXY headers from load balancers, because the servers
+    // that relay the connections read those headers.
     this.listener =
         new TcpListener(
             relayKey.isPresent()

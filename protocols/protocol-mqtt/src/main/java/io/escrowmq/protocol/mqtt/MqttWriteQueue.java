@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
 final class MqttWriteQueue implements DeviceConnection {
 
   /**
-   * The limit per connection, beyond which delivery to its session pauses. One message always fits.
+   * The limit on a connection's unsent bytes, beyond which delivery to the connection's session
+   * pauses. A single message may exceed the limit.
    */
   private static final int MAX_UNSENT_BYTES = 256 * 1024;
 

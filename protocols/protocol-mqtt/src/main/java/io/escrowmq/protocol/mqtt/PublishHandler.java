@@ -78,7 +78,8 @@ final class PublishHandler {
       case MqttPacket.Subscribe _, MqttPacket.Unsubscribe _ -> pendingResponses.isEmpty();
       case MqttPacket.PubAck _, MqttPacket.PubRec _, MqttPacket.PubComp _, MqttPacket.PingReq _ ->
           true;
-      // These packets end the connection, and the will must follow the client's messages.
+      // These packets end the connection, which may publish the client's will message. They wait
+      // for pending messages to missing topics, so that the will does not overtake those messages.
       case MqttPacket.Connect _,
           MqttPacket.Disconnect _,
           MqttPacket.Malformed _,
@@ -94,7 +95,10 @@ final class PublishHandler {
     return throttle.tryAcquire(DevicePaths.topicOf(path), message.sizeBytes());
   }
 
-  /** The path is empty if a topic alias replaces it. */
+  /**
+   * Returns whether a publish must wait for a pending message whose topic did not exist. A publish
+   * that has a topic alias instead of a path waits for all such messages.
+   */
   private boolean waitsForTopic(String path) {
     return !missingTopics.isEmpty()
         && (path.isEmpty() || missingTopics.contains(DevicePaths.topicOf(path)));
@@ -149,7 +153,8 @@ final class PublishHandler {
     }
     String path = message.path();
     if (!path.isEmpty()) {
-      // A path that is truncated here is too long to be valid anyway.
+      // Truncation bounds the memory of an alias. A truncated path still exceeds the maximum
+      // length, so it remains invalid.
       aliases.put(
           packet.alias(), path.substring(0, Math.min(path.length(), DevicePaths.MAX_BYTES + 1)));
       return message;
@@ -180,8 +185,8 @@ final class PublishHandler {
     }
     connection.report(refusal);
     byte[] response = writer.publishNack(qos, id, reasonCode, refusal.describe());
-    // The client treats the packet id as free after this response, even if an earlier copy of the
-    // message was stored.
+    // For QoS 2, release the packet id first. The client treats the id as free after a negative
+    // acknowledgement, even if an earlier copy of the message was stored.
     return qos == 2
         ? session.release(id).thenApply(_ -> response)
         : CompletableFuture.completedFuture(response);

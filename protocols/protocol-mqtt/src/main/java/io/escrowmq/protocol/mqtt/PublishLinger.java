@@ -7,10 +7,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Decides which messages wait for others. A sync of the store and the thread wake-ups around it
- * cost several times as much as a small message, so a fleet's messages are written together. A
- * message waits only if others are likely to join it, and if its client has been quiet: a client
- * that sends its next message after each acknowledgement keeps its rate. Thread-safe.
+ * Decides which messages wait briefly to share one write with the messages of other clients. A sync
+ * of the store and the thread wake-ups around it cost several times as much as a small message.
+ *
+ * <p>A message waits only if other messages are likely to arrive, and if its client has been quiet.
+ * A client that sends its next message after each acknowledgement is therefore not slowed down.
+ * Thread-safe.
  */
 final class PublishLinger {
   /** The length of the window in which the rate is measured, in linger times. */
@@ -58,7 +60,8 @@ final class PublishLinger {
         inBurst = countAndCheckBusy(nowNanos);
       }
       lastMessageNanos = nowNanos;
-      // Messages that follow a waiting one would otherwise end the wait of all clients.
+      // The client's further messages within the linger time wait too. Writing one of them at once
+      // would also flush the waiting messages of all other clients.
       return inBurst && nowNanos - burstStartNanos < lingerNanos;
     }
   }
@@ -74,7 +77,12 @@ final class PublishLinger {
     return busy;
   }
 
-  /** Call after a message was buffered. The caller's event loop needs no wake-up to set a timer. */
+  /**
+   * Schedules a flush after the linger time, unless one is scheduled. Call after a message was
+   * buffered.
+   *
+   * @param eventLoop the caller's own event loop, on which setting a timer needs no thread wake-up
+   */
   void scheduleFlush(ScheduledExecutorService eventLoop) {
     if (flushScheduled.compareAndSet(false, true)) {
       var _ = eventLoop.schedule(this::onTimer, lingerNanos, TimeUnit.NANOSECONDS);

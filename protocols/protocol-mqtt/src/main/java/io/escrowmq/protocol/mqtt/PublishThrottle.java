@@ -15,7 +15,7 @@ final class PublishThrottle {
   private final SessionHandle session;
   private boolean waiting;
 
-  /** Whether the next packet has been counted already. */
+  /** Whether the next packet has already been counted against the quota. */
   private boolean granted;
 
   PublishThrottle(MqttConnection connection, SessionHandle session) {

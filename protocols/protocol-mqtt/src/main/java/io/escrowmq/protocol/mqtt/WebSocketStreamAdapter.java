@@ -89,8 +89,9 @@ final class WebSocketStreamAdapter extends ChannelDuplexHandler {
 
   private void open(ChannelHandlerContext context, FullHttpRequest request) {
     UpgradeRequest upgradeRequest = new UpgradeRequest(request);
-    // A web page must know a password, because a browser adds none to a CONNECT. A browser does
-    // present its client certificate for any page, so the origin is checked in that case too.
+    // The host and origin checks are skipped if the client must send a password, because a browser
+    // never adds a password to a CONNECT by itself. A browser does present its client certificate
+    // for any web page, so connections with a certificate are always checked.
     Optional<PageRules.Refusal> foreign =
         pages.asksUsers() && ClientCertificates.of(context.channel()).isEmpty()
             ? Optional.empty()
@@ -151,7 +152,10 @@ final class WebSocketStreamAdapter extends ChannelDuplexHandler {
       return request.headers().get(HttpHeaderNames.HOST, "");
     }
 
-    /** Hides the navigation header, because this port serves no page that a link could lead to. */
+    /**
+     * Hides {@code Sec-Fetch-Mode}, so that {@link PageRules} does not exempt the request as
+     * navigation by a link. This port serves no pages.
+     */
     @Override
     public @Nullable String header(String name) {
       return name.equals("Sec-Fetch-Mode") ? null : request.headers().get(name);

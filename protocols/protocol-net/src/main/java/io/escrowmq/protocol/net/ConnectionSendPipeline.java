@@ -9,8 +9,8 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a {@link SendPipeline} open for the sends that a connection reads in one turn of its event
- * loop. A task on the event loop flushes the pipeline at the latest, however the turn ends.
+ * Collects the sends that a connection reads in one iteration of its event loop in a {@link
+ * SendPipeline}. A task on the event loop flushes the pipeline if the caller has not done so.
  * Confined to the event loop.
  */
 public final class ConnectionSendPipeline {

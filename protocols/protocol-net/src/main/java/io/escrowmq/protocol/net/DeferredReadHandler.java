@@ -19,7 +19,8 @@ final class DeferredReadHandler extends ChannelOutboundHandlerAdapter {
     context
         .executor()
         .execute(() -> {
-          // If reading was paused meanwhile, resuming it requests another read.
+          // Skip the read if reading was paused meanwhile. Netty requests a new read when reading
+          // resumes.
           if (context.channel().config().isAutoRead()) {
             context.read();
           }

@@ -8,8 +8,11 @@ import java.util.function.BooleanSupplier;
 
 /**
  * Limits the memory for partially received and unprocessed frames across all connections of this
- * process. So that no peer can exhaust it, unauthenticated connections share one half, and one
- * address gets at most half of the memory available to it. One frame always fits. Thread-safe.
+ * process. Thread-safe.
+ *
+ * <p>Two further limits keep a single peer from exhausting the memory: unauthenticated connections
+ * together get at most half of the total, and one address gets at most half of each limit. A single
+ * frame may exceed a limit against which nothing else is reserved.
  */
 public final class FrameMemory {
 

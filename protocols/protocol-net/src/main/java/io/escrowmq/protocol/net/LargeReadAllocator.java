@@ -7,10 +7,10 @@ import java.util.concurrent.Semaphore;
 import java.util.function.BooleanSupplier;
 
 /**
- * Sizes the socket reads of one connection. Netty reads at most 64 KiB at once, which splits nearly
- * every frame of a producer that sends record batches. Here a busy connection reads more, if it is
- * authenticated and gets one of the listener's permits; the permits bound the memory. Confined to
- * the connection's event loop.
+ * Sizes the socket reads of one connection. By default Netty reads at most 64 KiB at once, which
+ * splits nearly every frame of a producer that sends record batches. This allocator gives larger
+ * buffers to a busy connection that is authenticated and acquires one of the listener's permits.
+ * The number of permits bounds the memory. Confined to the connection's event loop.
  */
 public final class LargeReadAllocator extends DefaultMaxMessagesRecvByteBufAllocator {
 
@@ -24,7 +24,9 @@ public final class LargeReadAllocator extends DefaultMaxMessagesRecvByteBufAlloc
   private static final int INITIAL_BYTES = 2048;
   private static final int GROWTH_FACTOR = 4;
 
-  /** After this much, the event loop serves its other connections. */
+  /**
+   * After reading this many bytes from one connection, the event loop serves its other connections.
+   */
   private static final int MAX_TURN_BYTES = 1024 * 1024;
 
   private static final int MAX_TURN_READS = 16;
@@ -56,7 +58,10 @@ public final class LargeReadAllocator extends DefaultMaxMessagesRecvByteBufAlloc
     return new SizingHandle();
   }
 
-  /** A connection holds a permit exactly while its size is large. */
+  /**
+   * Sets the read size. The connection holds a permit exactly while that size exceeds {@link
+   * #MAX_SMALL_BYTES}.
+   */
   private void resize(int wantedBytes) {
     boolean large = sizeBytes > MAX_SMALL_BYTES;
     int bytes = Math.clamp(wantedBytes, MIN_BYTES, MAX_LARGE_BYTES);

@@ -33,7 +33,7 @@ public record ProtocolOptions(String prefix, Map<String, String> values) {
     }
   }
 
-  /** Rejects options that the protocol does not publish. */
+  /** Rejects all options except the given ones and {@link #EVENT_LOOPS}. */
   public void refuseUnpublished(List<StorageOption> published) {
     refuseUnknown(
         Stream.concat(published.stream().map(StorageOption::key), Stream.of(EVENT_LOOPS)).toList());

@@ -66,7 +66,7 @@ final class ProxyHeaderHandler extends ChannelInboundHandlerAdapter {
 
   private void accept(ChannelHandlerContext context, HAProxyMessage header) {
     Channel channel = context.channel();
-    // The load balancer's own health checks name no client.
+    // The header has no client address if the connection is a health check by the load balancer.
     boolean namesClient =
         switch (header.proxiedProtocol()) {
           case TCP4, TCP6 -> header.command() == HAProxyCommand.PROXY;

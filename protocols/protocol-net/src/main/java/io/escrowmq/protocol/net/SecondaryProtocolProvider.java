@@ -3,8 +3,8 @@ package io.escrowmq.protocol.net;
 import io.escrowmq.spi.protocol.ProtocolProvider;
 
 /**
- * A protocol that is served in addition to RocketMQ's remoting protocol. It identifies the caller
- * of each call, and the broker's own address is not one of its ports.
+ * A protocol that is served in addition to RocketMQ's remoting protocol. Such a protocol identifies
+ * the caller of each broker call, and its advertised address applies only to its own clients.
  */
 public interface SecondaryProtocolProvider extends ProtocolProvider {
 

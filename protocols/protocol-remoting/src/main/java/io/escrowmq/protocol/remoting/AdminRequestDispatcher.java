@@ -52,8 +52,8 @@ final class AdminRequestDispatcher {
   }
 
   /**
-   * Requires at least one of the given permissions on the cluster. For requests whose permission no
-   * broker service checks.
+   * Requires at least one of the given permissions on the cluster. Call this method for requests
+   * that bypass the permission checks of the broker's services.
    */
   static void requireClusterPermission(BrokerServices services, Action... anyOf) {
     Resource cluster = Resource.cluster(services.identity().cluster());

@@ -58,7 +58,8 @@ final class ClientStateHandler {
     fields.put("IS_SUB_CHANGE", Boolean.toString(sendAll));
     // Only the light client reads the following fields.
     fields.put("recordBatches", "true");
-    // Each of the light client's heartbeats names one group.
+    // Mixed-mode topics are reported only for a heartbeat with one consumer group, because the
+    // light client sends a separate heartbeat for each group.
     if (effective.consumers().size() == 1) {
       List<String> mixed =
           services.groups().mixedModeTopics(effective.consumers().getFirst().group());
@@ -101,8 +102,8 @@ final class ClientStateHandler {
   }
 
   RemotingResponse consumerList(ConsumerList list, RemotingConnection from) {
-    // Must be called before the members are read: the client computes its queue assignment from
-    // this response, and sees no later change.
+    // Record the query for the queue handover before reading the members. The client computes its
+    // queue assignment from this response, which reflects no later membership change.
     services.consuming().handover().shares(list.group(), from.clientId());
     List<String> members = services.groups().members(list.group());
     if (members.isEmpty()) {

@@ -31,12 +31,12 @@ final class ConnectionMemberships {
   private record Size(int entries, long characters) {}
 
   /**
-   * Registers the memberships of a heartbeat.
+   * Registers the memberships of a heartbeat. If the total would exceed the limits, evicts the
+   * client's earlier memberships that this heartbeat no longer lists.
    *
    * @param maxEntries the maximum number of groups and subscriptions
-   * @return the client's earlier memberships that this heartbeat no longer lists, if they do not
-   *     fit next to the new ones; the caller must unregister them from the broker
-   * @throws BrokerException if the limits are exceeded even without them; nothing is changed
+   * @return the evicted memberships, which the caller must unregister from the broker
+   * @throws BrokerException if the limits would be exceeded even after eviction; nothing is changed
    */
   List<Membership> add(Heartbeat beat, int maxEntries) {
     Map<Membership, Size> current = new HashMap<>();

@@ -143,7 +143,7 @@ final class ConsumerAdminHandler {
       Map<String, String> requestFields,
       List<ByteBuffer> body) {
     Map<String, String> fields = new HashMap<>(requestFields);
-    // Otherwise the consumer could replay the admin tool's signed request.
+    // Remove the signature, so that the consumer cannot replay the admin tool's signed request.
     fields.keySet().removeAll(AclSignatureVerifier.FIELDS);
     Optional<RemotingConnection> client =
         services.operations().groups().consumers(group).stream()

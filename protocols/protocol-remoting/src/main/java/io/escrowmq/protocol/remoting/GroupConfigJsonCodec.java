@@ -111,7 +111,8 @@ final class GroupConfigJsonCodec {
     try {
       return Long.valueOf(value);
     } catch (NumberFormatException _) {
-      // An earlier version stored any text. One such group must not prevent listing all groups.
+      // A stored value may be arbitrary text. Use the default instead, so that one such group does
+      // not prevent listing all groups.
       String absent = IGNORED_SETTINGS.get(name);
       return absent == null ? value : typedValue(name, absent);
     }

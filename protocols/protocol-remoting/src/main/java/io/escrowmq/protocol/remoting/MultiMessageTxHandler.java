@@ -96,7 +96,8 @@ final class MultiMessageTxHandler {
     if (key.isEmpty()) {
       return add(id, sequence, message, body, from);
     }
-    // The request buffer is reused before the transaction has been opened.
+    // Copy the body, because the request buffer may be reused before the asynchronous open
+    // completes.
     ByteBuffer copy = ByteBuffer.allocate(body.remaining()).put(body.duplicate()).flip();
     return multiMessage()
         .open(

@@ -88,7 +88,8 @@ final class PopHandleParser {
       throw new ProtocolException(
           Fault.BAD_BODY, "the bit set of a batch acknowledgement is not base64", e);
     }
-    // Only the set bits are limited, because a compacted topic has long gaps between offsets.
+    // The length of the bit set is not limited, because a compacted topic has long gaps between
+    // offsets. MAX_ACKS limits only the number of bits that are set.
     return BitSet.valueOf(bytes);
   }
 

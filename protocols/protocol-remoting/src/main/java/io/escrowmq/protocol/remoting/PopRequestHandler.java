@@ -38,7 +38,10 @@ final class PopRequestHandler {
 
   private static final int INIT_FROM_END = 1;
 
-  /** Every message comes from the topic itself, never from a separate retry topic. */
+  /**
+   * The retry marker in the entries of a pop response. The marker is constant, because every
+   * message comes from the topic itself and never from a separate retry topic.
+   */
   private static final String NOT_A_RETRY = "0";
 
   private final BrokerServices services;

@@ -102,7 +102,8 @@ final class PullRequestHandler {
     Map<Integer, FileRange> ranges = new HashMap<>();
     try {
       for (int i = 0; i < found.messages().size(); i++) {
-        // Envelopes are never filtered, so they have the same index in the source.
+        // Record batches are never filtered, so a batch has the same index in the response as in
+        // found.source().
         if (found.messages().get(i).isRecordBatch()) {
           int index = i;
           found.source().fileRange(i).ifPresent(range -> ranges.put(index, range));

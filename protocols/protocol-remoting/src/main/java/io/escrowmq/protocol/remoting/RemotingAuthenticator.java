@@ -98,8 +98,9 @@ final class RemotingAuthenticator {
   }
 
   /**
-   * A heartbeat needs a slot, because a member that cannot pull would block its share of the
-   * queues.
+   * Returns whether the request makes the connection count against the user's connection quota.
+   * Heartbeats do, because a consumer that may join its group but not pull would block the queues
+   * assigned to it.
    */
   private static boolean needsQuotaSlot(int code, RemotingRequest request) {
     return request instanceof RemotingRequest.Send

@@ -239,7 +239,8 @@ final class RemotingConnection extends SimpleChannelInboundHandler<RemotingFrame
       markAuthenticated();
       RemotingRequest request = node.parser().parse(command, body);
       accept(command, request, frame.body().readableBytes());
-      // A pipelining client can send again while the rest of this read is handled.
+      // Flush completed responses periodically, so that a pipelining client can send further
+      // requests while the rest of this read is handled.
       boolean _ = writeQueue.drainPeriodically();
     } catch (ProtocolException e) {
       rejectMalformed(command, e);
@@ -479,8 +480,8 @@ final class RemotingConnection extends SimpleChannelInboundHandler<RemotingFrame
     Throwable reason =
         cause instanceof DecoderException && cause.getCause() != null ? cause.getCause() : cause;
     if (closing) {
-      // A response that came too late to be sent must not cause the earlier responses to be
-      // discarded.
+      // Only log the error, which a write after the output was shut down can cause. Closing the
+      // channel now could discard the responses that were written earlier.
       LOG.debug(
           "Error on connection from {} during graceful close: {}",
           remoteAddress,

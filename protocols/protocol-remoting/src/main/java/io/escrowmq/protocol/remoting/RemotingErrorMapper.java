@@ -21,8 +21,9 @@ final class RemotingErrorMapper {
   private static final Logger LOG = LoggerFactory.getLogger(RemotingErrorMapper.class);
 
   /**
-   * Release 5.0.0. Older producers do not retry after SYSTEM_BUSY, although the rejected send had
-   * no effect (source: {@code DefaultMQProducer.retryResponseCodes} of 4.9.8 and 5.3.2).
+   * The version ordinal of release 5.0.0, from which producers retry after SYSTEM_BUSY. Older
+   * clients get SERVICE_NOT_AVAILABLE instead (source: {@code DefaultMQProducer.retryResponseCodes}
+   * of 4.9.8 and 5.3.2).
    */
   private static final int RETRY_WHEN_BUSY_SINCE = 413;
 
@@ -106,7 +107,11 @@ final class RemotingErrorMapper {
         : RemotingResponse.error(ResponseCodes.SYSTEM_BUSY, "[OVERLOAD]" + remark);
   }
 
-  /** The official consumers retry after FLOW_CONTROL, but the official producers do not. */
+  /**
+   * Returns whether the code is a send request of the official producers. If such a send is
+   * throttled, the server reports an overload, because these producers do not retry after
+   * FLOW_CONTROL.
+   */
   private static boolean isOfficialSend(int code) {
     return code == RequestCodes.SEND_MESSAGE
         || code == RequestCodes.SEND_MESSAGE_V2

@@ -24,7 +24,10 @@ final class SendResponseFields extends AbstractMap<String, String> {
     this.receipt = receipt;
   }
 
-  /** The encoders call only this method and {@link #isEmpty}; all others build a map. */
+  /**
+   * Passes the fields to the action without building a map. The encoders call only this method and
+   * {@link #isEmpty}; all other methods build a map.
+   */
   @Override
   public void forEach(BiConsumer<? super String, ? super String> action) {
     action.accept("msgId", OffsetMessageId.joined(broker.address(), receipt.positions()));

@@ -27,7 +27,8 @@ record CheckedConsuming(
   }
 
   /**
-   * Retry and dead-letter topics, whose messages are checked one by one, have no record batches.
+   * Applies the same checks as a plain pull. The batches need not be unpacked: messages are checked
+   * one by one only in retry and dead-letter topics, which have no record batches.
    */
   @Override
   public CompletionStage<PullAnswer> pullRecordBatches(PullRequest request) {

@@ -14,8 +14,9 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 
 /**
- * Checks one caller's permissions on SQL jobs, which are those on the group with the job's name.
- * Denied input topics apply, because the errors of a job may quote its input.
+ * Checks one caller's permissions on SQL jobs. A job is protected by the permissions on the
+ * consumer group of the same name. An ACL entry that denies an input topic also denies access to
+ * the job, because the job's errors may quote its input.
  */
 record CheckedJobs(JobAdmin jobs, PermissionChecker permissionChecker) implements JobAdmin {
   private static final Set<Action> VIEW =
@@ -66,7 +67,8 @@ record CheckedJobs(JobAdmin jobs, PermissionChecker permissionChecker) implement
 
   @Override
   public void control(String name, UnaryOperator<JobControl> change) {
-    // On several brokers, a job is created paused, and its creator then resumes the job.
+    // The Create permission is enough for the owner to unpause a new job. With several brokers, a
+    // job is created paused, and unpausing the job completes the creation.
     boolean completesCreation =
         jobs.find(name)
             .filter(job ->

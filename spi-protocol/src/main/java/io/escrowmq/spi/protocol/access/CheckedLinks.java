@@ -6,7 +6,10 @@ import io.escrowmq.spi.protocol.links.LinkAdmin;
 import io.escrowmq.spi.protocol.links.LinkCall;
 import io.escrowmq.spi.protocol.security.Caller;
 
-/** Checks that a site is its own user. {@link LinkPermissions} checks the topics and messages. */
+/**
+ * Checks that a linked site is logged in as the user of the same name, and may consume as its
+ * link's group. {@link LinkPermissions} checks the topics and messages.
+ */
 record CheckedLinks(LinkServices links, PermissionChecker permissionChecker)
     implements LinkServices {
 

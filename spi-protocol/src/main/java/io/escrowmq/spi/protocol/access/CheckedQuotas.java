@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Checks one caller's permissions on quotas. A change needs the administrator's role, because an
- * operator could otherwise lift the operator's own quota, or throttle a topic that is denied.
+ * Checks one caller's permissions on quotas. A change needs the role ADMIN, because operators could
+ * otherwise lift their own quotas, or throttle a topic that an ACL entry denies them.
  */
 record CheckedQuotas(QuotaAdmin quotas, PermissionChecker permissionChecker) implements QuotaAdmin {
 

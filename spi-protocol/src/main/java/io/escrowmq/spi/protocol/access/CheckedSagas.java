@@ -41,8 +41,9 @@ record CheckedSagas(SagaDesk desk, PermissionChecker permissionChecker) implemen
   }
 
   /**
-   * Whether the caller may see and decide a held message. Every service may send to {@link
-   * SagaDesk#TOPIC}, so a held start requires the same permissions as sending that start.
+   * Whether the caller may see and decide a half message or delayed message. For a message to
+   * {@link SagaDesk#TOPIC}, the caller needs the Pub permission on all step topics, as the sender
+   * did. Permission on the saga topic is not enough, because every service may send to that topic.
    */
   static boolean mayDecide(
       BrokerServices broker, PermissionChecker permissionChecker, Message held) {
@@ -121,7 +122,7 @@ record CheckedSagas(SagaDesk desk, PermissionChecker permissionChecker) implemen
         it -> permissionChecker.denial(Resource.topic(it.step()), PermissionChecker.READ));
   }
 
-  /** Requires the permissions with which the saga was started. */
+  /** Requires the same permissions as starting the saga. */
   @Override
   public Optional<Report> report(String saga, String key, Duration wait) {
     permissionChecker.requireTopic(TOPIC, PermissionChecker.PUB);

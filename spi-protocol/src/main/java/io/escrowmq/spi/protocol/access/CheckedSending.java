@@ -280,7 +280,8 @@ record CheckedSending(BrokerServices broker, PermissionChecker permissionChecker
         () -> {
           permissionChecker.requireTopic(topic, PermissionChecker.PUB);
           if (MessageOrigin.holdsFailed(topic)) {
-            // The message may come from any topic, and recalling it would lose it for the group.
+            // Only a super user may recall a retry or dead letter. The message may come from any
+            // topic, and a recall would lose the message for the group.
             permissionChecker.requireSuperUser(
                 "recall a message from a retry or dead-letter topic");
           }

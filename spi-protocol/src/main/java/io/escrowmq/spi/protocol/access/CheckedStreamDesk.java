@@ -12,8 +12,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Checks one operator's permissions on stream applications. Denied input topics apply, because the
- * reason why a task is parked may quote an input.
+ * Checks one operator's permissions on stream applications. An ACL entry that denies an input topic
+ * also denies access to the application, because the error of a parked task may quote the input.
  */
 record CheckedStreamDesk(StreamDesk desk, PermissionChecker permissionChecker)
     implements StreamDesk {

@@ -91,7 +91,10 @@ record CheckedStreams(StreamServices streams, PermissionChecker permissionChecke
     }
   }
 
-  /** The state of a topology without outputs is its result, so the group stands for the outputs. */
+  /**
+   * Requires the Pub permission on the output topics. A topology without outputs has its state as
+   * its only result, and requires the Pub permission on the application's group instead.
+   */
   private void requireToPublishResults(String application, List<String> outputs) {
     require(outputs, PermissionChecker.PUB);
     if (outputs.isEmpty()

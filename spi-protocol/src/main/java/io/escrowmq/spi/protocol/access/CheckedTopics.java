@@ -31,7 +31,8 @@ record CheckedTopics(
   @Override
   public void createOrUpdate(TopicConfig topic) {
     permissionChecker.requireTopic(topic.name(), PermissionChecker.CREATE);
-    // Settings such as the retention also affect the topic's messages.
+    // For a retry or dead-letter topic, also check the origin topics of the messages, because
+    // settings such as the retention affect those messages.
     new RetryAndDeadLetterGuard(broker, permissionChecker)
         .require(topic.name(), PermissionChecker.UPDATE);
     topics.createOrUpdate(topic);

@@ -112,9 +112,7 @@ record CheckedTransactionDesk(
     };
   }
 
-  /**
-   * Removes the message from the part if the caller could not read the message once it is visible.
-   */
+  /** Removes the message from the part unless the caller may read the destination topic. */
   private Part asReadable(Part part) {
     boolean readable =
         permissionChecker.allows(

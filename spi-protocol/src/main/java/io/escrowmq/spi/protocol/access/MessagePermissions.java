@@ -79,7 +79,8 @@ final class MessagePermissions {
     if (missing.isEmpty()
         && MessageOrigin.isRetry(cacheKey.topic())
         && !cacheKey.origins().isEmpty()) {
-      // A dead-letter topic has its own permission, so only denials on the origins apply there.
+      // A retry also needs permission on its origin topic. A dead letter does not, because a
+      // dead-letter topic has its own permission; only denials on the origins apply there.
       missing = missing(cacheKey.origins().getFirst());
     }
     return missing.or(() -> denial(cacheKey.topic(), cacheKey.origins()));

@@ -44,10 +44,10 @@ public final class PathRights {
   }
 
   /**
-   * Throws unless the caller may read the part of the filter before the first wildcard. If that
-   * part is empty, the caller must be allowed to read at least one resource. An entry with a
-   * wildcard or placeholder suffices if it opens some path of the filter. Each message must also
-   * pass {@link #mayRead}.
+   * Throws unless the caller may subscribe to the filter. The caller needs permission to read the
+   * part of the filter before the first wildcard, or any one resource if that part is empty. An ACL
+   * entry with a wildcard or placeholder also suffices if the entry allows at least one path that
+   * the filter matches. Each delivered message must still pass {@link #mayRead}.
    */
   public void requireToSubscribe(Caller caller, String filter) {
     if (!anonymous.authority().enforced()) {

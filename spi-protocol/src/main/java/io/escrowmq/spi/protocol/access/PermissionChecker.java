@@ -180,16 +180,16 @@ record PermissionChecker(Authority authority, Caller caller, Resource cluster) {
   }
 
   /**
-   * Throws unless the caller may do this to messages of the topic. A denying entry overrides a
-   * role.
+   * Throws unless the caller is allowed one of the actions on the topic's messages. A denying entry
+   * overrides a role.
    */
   void requireMessages(String topic, Set<Action> anyOf) {
     throwIfRejected(messages(anyOf).refusal(topic, List.of()));
   }
 
   /**
-   * Throws unless the caller may do this to the message. The error may name the topic, because the
-   * caller has named the message.
+   * Throws unless the caller is allowed one of the actions on the message. The error may name the
+   * topic, because the caller has named the message.
    */
   void requireMessage(Message message, Set<Action> anyOf) {
     throwIfRejected(messages(anyOf).refusal(message));

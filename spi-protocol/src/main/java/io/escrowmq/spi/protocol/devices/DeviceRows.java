@@ -38,8 +38,9 @@ public interface DeviceRows {
   }
 
   /**
-   * Returns the minimum timestamp that a new row must carry for {@link #writtenBefore} to apply to
-   * it. Never blocks.
+   * Returns a lower bound for the store time of new writes. A new row must carry at least this
+   * timestamp, so that {@link #writtenBefore} does not make the row appear older than it is. Never
+   * blocks.
    */
   default long reachedMs() {
     return 0;

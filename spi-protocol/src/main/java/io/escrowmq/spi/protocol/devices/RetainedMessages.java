@@ -11,7 +11,7 @@ import java.util.function.ToLongFunction;
  */
 public interface RetainedMessages {
 
-  /** The number of retained messages that earlier servers allowed. The limit is a setting. */
+  /** Not enforced: the maximum number of retained messages is a server setting. */
   int MAX_PATHS = 100_000;
 
   /**
@@ -19,7 +19,7 @@ public interface RetainedMessages {
    */
   @Deprecated int MOST = MAX_PATHS;
 
-  /** The body size that earlier servers allowed. The limit is a setting. */
+  /** Not enforced: the maximum body size of a retained message is a server setting. */
   int MAX_BODY_BYTES = 256 * 1024;
 
   /**

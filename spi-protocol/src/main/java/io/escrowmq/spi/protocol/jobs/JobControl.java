@@ -1,14 +1,15 @@
 package io.escrowmq.spi.protocol.jobs;
 
 /**
- * The reasons why a job must not run.
+ * The conditions that keep a job from running.
  *
  * @param stopped whether an operator has stopped the job
- * @param paused whether a change of several steps has begun and has not finished
+ * @param paused whether a multi-step change to the job, such as its creation or deletion, is
+ *     unfinished
  * @param failure why the server has stopped the job; otherwise empty
  */
 public record JobControl(boolean stopped, boolean paused, String failure) {
-  /** The control of a job that runs. */
+  /** The value for a job that may run. */
   public static final JobControl ACTIVE = new JobControl(false, false, "");
 
   /** Returns a copy that an operator has stopped or started. Either action clears a failure. */

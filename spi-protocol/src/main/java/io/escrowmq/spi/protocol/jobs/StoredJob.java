@@ -30,7 +30,10 @@ public record StoredJob(
     List<String> formerOutputs,
     JobControl control) {
 
-  /** Begins the name under which a job logs in. The name of a user cannot contain a slash. */
+  /**
+   * The prefix of a job's login name. The login cannot collide with a user's, because user names
+   * cannot contain a slash.
+   */
   public static final String LOGIN_PREFIX = "job/";
 
   /** The setting of a consumer group that names the job to which the group belongs. */

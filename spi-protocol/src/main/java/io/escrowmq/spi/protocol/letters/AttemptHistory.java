@@ -17,7 +17,10 @@ public final class AttemptHistory {
   /** Older attempts are dropped to keep the property short. */
   static final int MAX_ATTEMPTS = 20;
 
-  /** Leaves room for other added properties, even if every character takes three bytes. */
+  /**
+   * The length of the properties text up to which metadata is still added. Even at three bytes per
+   * character, a quarter of the size limit stays free.
+   */
   private static final int MAX_PROPERTIES_CHARACTERS = MessageFormat.MAX_PROPERTIES_BYTES / 4;
 
   private AttemptHistory() {}
@@ -66,7 +69,7 @@ public final class AttemptHistory {
                   Integer.parseInt(word, 0, colon, 10),
                   Long.parseLong(word, colon + 1, word.length(), 10)));
         } catch (NumberFormatException _) {
-          // The sender may have put arbitrary text into the property.
+          // Skip the entry, because the sender may have put arbitrary text into the property.
         }
       }
     }

@@ -7,11 +7,13 @@ import java.time.Instant;
 import java.util.regex.Pattern;
 
 /**
- * The rule for points in time on the routes and protocols that this server defines. A time in
- * seconds or microseconds is a valid number of milliseconds too, so the rule refuses the ranges
- * that only a wrong unit produces: 1970 to March 1973, and the years after 9999. The conventional
- * values for "the beginning" (up to 1) and "the end" ({@link Long#MAX_VALUE}) pass. Requests of
- * RocketMQ's own clients are not subject to this rule. Stateless.
+ * Parses and validates the timestamps in requests to EscrowMQ's own APIs. Requests of RocketMQ's
+ * clients are not validated. Stateless.
+ *
+ * <p>A time given in seconds or microseconds by mistake is also a valid number of milliseconds, so
+ * the ranges that only a wrong unit produces are rejected: 1970 to March 1973, and the years after
+ * 9999. The conventional values for "the beginning" (up to 1) and "the end" ({@link
+ * Long#MAX_VALUE}) are accepted.
  */
 public final class EpochTimes {
 
@@ -60,10 +62,10 @@ public final class EpochTimes {
   }
 
   /**
-   * Returns the given milliseconds since the epoch.
+   * Validates a time in milliseconds since the epoch, and returns the time unchanged.
    *
    * @param name the name of the parameter, for the error message
-   * @throws BrokerException if the number can only be meant in another unit
+   * @throws BrokerException if the number is plausible only in another unit
    */
   public static long checkMs(String name, long ms) {
     if (ms > 1 && ms < MIN_MS) {

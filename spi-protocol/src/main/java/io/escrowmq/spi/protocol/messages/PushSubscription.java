@@ -212,7 +212,8 @@ public final class PushSubscription implements AutoCloseable {
       if (open) {
         listener.deliver(message);
       } else {
-        // The message was not delivered, so other members need not wait for its lease to expire.
+        // The subscription is closed. End the lease of the undelivered message, so that other
+        // members need not wait for the lease to expire.
         var _ = message.extend(Duration.ZERO);
       }
     }

@@ -34,10 +34,11 @@ public interface SagaDesk {
   Verdict steer(String id, SagaWish action, String operator, String reason);
 
   /**
-   * Returns the step topics to which the broker would forward sender-supplied content of this
-   * message for {@link #TOPIC}. Does not block.
+   * Returns the step topics to which the broker would forward parts of this message if the message
+   * were sent to {@link #TOPIC}. Does not block.
    *
-   * <p>Throws the same exception as a send if the message is neither a start nor a reply.
+   * <p>Throws the same exception as a send if the message is neither a saga start nor a step's
+   * reply.
    */
   List<String> topicsOf(ByteBuffer body, int systemFlag);
 
@@ -82,11 +83,14 @@ public interface SagaDesk {
 
   /** The result of {@link #cancel}. The names are sent to applications, and must not change. */
   enum Cancellation {
-    /** The saga will end undone, or has ended undone. */
+    /** The saga's steps will be undone, or have been undone. */
     ACCEPTED,
-    /** The pivot has been sent. The saga is undone unless the pivot has already taken effect. */
+    /**
+     * The command of the pivot, the step that cannot be undone, has been sent. The saga will be
+     * undone unless the pivot has already taken effect.
+     */
     UNDECIDED,
-    /** The saga will end complete, or has ended complete. */
+    /** The saga will complete, or has completed. */
     TOO_LATE,
     /** This broker has no such saga. */
     NOT_FOUND

@@ -15,9 +15,12 @@ public record SagaWish(Kind kind, String step, String answer) {
     WITHDRAW,
     /** Acts as if the saga's time limit had expired. */
     TURN_BACK,
-    /** Replies on behalf of a step that is being executed or settled. */
+    /**
+     * Reports success on behalf of a step that is {@link StepState#DOING} or {@link
+     * StepState#SETTLING}.
+     */
     DONE,
-    /** Replies on behalf of a pivot that is being settled. */
+    /** Reports a refusal on behalf of a pivot step that is {@link StepState#SETTLING}. */
     REFUSED,
     /** Replies on behalf of a step that is being undone. */
     UNDONE,

@@ -9,9 +9,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * The entries of an access control list, prepared for checks. Immutable.
  *
- * @param byName the entries that compare names, in every spelling that they can mean
+ * @param byName the entries that match by resource name, with one copy for each of their {@link
+ *     ResourcePattern#spellings}
  * @param pathRules the entries that apply to device paths only
- * @param sharedRules the entries of {@link Acl#ALL_DEVICES}, which never override an own denial
+ * @param sharedRules the entries of {@link Acl#ALL_DEVICES}, which never override a denial by the
+ *     user's own entries
  */
 record EntryList(List<PolicyEntry> byName, List<PathRule> pathRules, List<PathRule> sharedRules) {
 
@@ -30,7 +32,7 @@ record EntryList(List<PolicyEntry> byName, List<PathRule> pathRules, List<PathRu
     return new EntryList(List.copyOf(byName), List.copyOf(pathRules), List.of());
   }
 
-  /** Returns this list with the path rules of another. */
+  /** Returns a copy whose shared rules are the path rules of the other list. */
   EntryList withPathRulesOf(EntryList other) {
     return new EntryList(byName, pathRules, other.pathRules);
   }
@@ -55,7 +57,11 @@ record EntryList(List<PolicyEntry> byName, List<PathRule> pathRules, List<PathRu
     return best;
   }
 
-  /** A device's request for a path, whose name as a resource has an encoded first level. */
+  /**
+   * A device's request for a path.
+   *
+   * @param resource the same path as a topic resource, with the first level percent-encoded
+   */
   record PathRequest(
       Resource resource,
       String path,

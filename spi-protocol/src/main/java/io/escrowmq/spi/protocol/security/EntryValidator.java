@@ -44,7 +44,11 @@ public final class EntryValidator {
         : ofOtherName(pattern);
   }
 
-  /** In a topic's name, such as shop%users, a percent sign separates the namespace. */
+  /**
+   * Whether the first level combines {@code %u} or {@code %c} with other text. In a plain topic
+   * name only a trailing placeholder counts, because a percent sign also separates the namespace,
+   * as in {@code shop%users}.
+   */
   private static boolean hasEmbeddedPlaceholder(ResourcePattern pattern) {
     String first = PathLevels.of(pattern.name()).getFirst();
     boolean isPath = pattern.match() == Match.FILTER || pattern.name().contains("/");

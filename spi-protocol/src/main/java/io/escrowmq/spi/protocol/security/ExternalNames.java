@@ -11,7 +11,10 @@ import java.util.regex.Pattern;
  */
 public final class ExternalNames {
 
-  /** Begins every external name. The name of a local user cannot contain a slash. */
+  /**
+   * The prefix of every external name. Such a name cannot collide with a local user's name, which
+   * cannot contain a slash.
+   */
   public static final String PREFIX = "sso/";
 
   /** The maximum number of characters in an account's name. */
@@ -19,7 +22,10 @@ public final class ExternalNames {
 
   private static final Pattern BLANKS = Pattern.compile("\\p{Z}+");
 
-  /** Audit records separate a name from an address by a comma. */
+  /**
+   * The characters that an account name must not contain: invisible characters, and the comma,
+   * which separates the name from the address in audit records.
+   */
   private static final Pattern FORBIDDEN = Pattern.compile("[\\p{C},]");
 
   private ExternalNames() {}

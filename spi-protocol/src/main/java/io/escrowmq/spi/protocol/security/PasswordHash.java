@@ -18,7 +18,10 @@ import javax.crypto.spec.PBEKeySpec;
  */
 final class PasswordHash {
 
-  /** A login is verified on an event loop, where 10,000 iterations take about 10 ms. */
+  /**
+   * The maximum number of PBKDF2 iterations. Logins are verified on an event loop, which 10,000
+   * iterations block for about 10 ms.
+   */
   static final int MAX_ITERATIONS = 10_000;
 
   private static final int HASH_BYTES = 64;

@@ -15,7 +15,10 @@ public final class PathLevels {
   /** The wildcard for zero or more levels, at the end of a filter. */
   public static final String ALL = "#";
 
-  /** A topic name cannot be empty. No other level is encoded as this placeholder. */
+  /**
+   * The encoding of an empty level, because a topic name cannot be empty. No other level has this
+   * encoding.
+   */
   public static final String EMPTY_NAME = "%00";
 
   private static final HexFormat HEX = HexFormat.of().withUpperCase();

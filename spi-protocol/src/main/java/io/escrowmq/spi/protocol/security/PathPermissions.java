@@ -13,9 +13,11 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The permissions of one client on device paths. A filter matches infinitely many paths, so it is
- * judged by sample paths: the filter filled in from each entry, in which a remaining {@code +}
- * stands for a level that no entry names. Immutable.
+ * The permissions of one client on device paths. Immutable.
+ *
+ * <p>A filter with wildcards matches infinitely many paths, so only sample paths are checked. A
+ * sample is built by replacing the filter's wildcards with the levels of an ACL entry. A {@code +}
+ * that remains in a sample stands for any level that no entry names.
  */
 public final class PathPermissions {
 
@@ -39,7 +41,10 @@ public final class PathPermissions {
     return user.refusalOfPath(new Resource(ResourceType.TOPIC, name), path, action, from, clientId);
   }
 
-  /** Whether an entry with a wildcard or placeholder, or a Path, opens some path of the filter. */
+  /**
+   * Whether the client may read at least one path that the filter matches. Only {@code Path}
+   * entries and entries with a wildcard or placeholder supply the sample paths.
+   */
   public boolean mayReadSome(String filter) {
     List<String> levels = PathLevels.of(filter);
     return ruleFilters(Decision.ALLOW)
@@ -70,7 +75,10 @@ public final class PathPermissions {
     return PathLevels.of(pattern.name() + (open ? ONE : ""));
   }
 
-  /** Returns the filter's paths that no entry names, at each depth that the rules distinguish. */
+  /**
+   * Returns sample paths that stand for the filter's matches that no ACL entry names. A trailing
+   * {@code #} yields one sample for each depth that the rules can distinguish.
+   */
   private Stream<String> unnamedPaths(List<String> filter) {
     if (!filter.getLast().equals(ALL)) {
       return Stream.of(String.join("/", filter));

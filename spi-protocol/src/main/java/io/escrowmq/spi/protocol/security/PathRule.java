@@ -23,7 +23,10 @@ record PathRule(PolicyEntry entry, List<String> levels) {
   private static final String CLIENT = "%c";
   private static final Pattern PLACEHOLDER = Pattern.compile("%[uc]");
 
-  /** A wildcard does not open MQTT's reserved paths, nor the server's own topics. */
+  /**
+   * The prefixes of MQTT's reserved paths and of the server's own topics. A wildcard or placeholder
+   * in an entry's first level never grants access to them.
+   */
   private static final List<String> RESERVED_PREFIXES = List.of("$", "EMQ_", "RMQ_");
 
   /** The result of {@link #rank} for a path that the rule does not match. */
@@ -93,8 +96,8 @@ record PathRule(PolicyEntry entry, List<String> levels) {
 
   /**
    * Returns the specificity of this rule for a path, on the scale of {@link ResourcePattern#rank},
-   * or {@link #NO_MATCH}. Wildcards never help an entry that allows: such an entry is only as
-   * specific as its levels before the first wildcard. A {@code Path} entry that denies always wins.
+   * or {@link #NO_MATCH}. For an allowing entry, only the levels before the first wildcard count. A
+   * denying {@code Path} entry has the highest possible rank.
    */
   int rank(List<String> path, String user, String clientId) {
     List<String> filter = filterFor(user, clientId).orElse(List.of());
@@ -128,7 +131,10 @@ record PathRule(PolicyEntry entry, List<String> levels) {
     return filter.size() == path.size();
   }
 
-  /** The first level may be written as in a path or as in the topic's name. */
+  /**
+   * Matches the first level of a path. The entry may spell that level literally, or percent-encoded
+   * as in the topic's name.
+   */
   private boolean matchesFirstLevel(String wanted, String level) {
     boolean wildcard = wanted.equals(ONE) || wanted.equals(ALL);
     if (!wildcard && !isPlaceholder(levels.getFirst())) {

@@ -25,7 +25,10 @@ import org.jspecify.annotations.Nullable;
  * as long as {@link Authority#principal} returns this instance.
  */
 public final class Principal {
-  /** No user name contains an equals sign. */
+  /**
+   * The prefix of a certificate's login name. The login cannot collide with a user's, because user
+   * names cannot contain an equals sign.
+   */
   private static final String CERTIFICATE_PREFIX = "CN=";
 
   private final User user;
@@ -245,7 +248,10 @@ public final class Principal {
     return new SecretKeySpec(user.secret().reveal().getBytes(StandardCharsets.UTF_8), "PSK");
   }
 
-  /** A hash must not serve as a key, because a reader of the password file could then log in. */
+  /**
+   * Throws if only the secret's hash is known. A hash must not serve as a key, because a reader of
+   * the password file could then log in.
+   */
   private void requireToSign() {
     if (!canSign()) {
       throw new IllegalStateException("only a hash of the secret of " + this + " is known");

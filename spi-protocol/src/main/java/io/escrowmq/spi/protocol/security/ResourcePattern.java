@@ -20,7 +20,10 @@ public record ResourcePattern(@Nullable ResourceType type, Match match, String n
 
   private static final String ANY = "*";
 
-  /** Greater than the length of any name. */
+  /**
+   * The rank of an exact name. The value exceeds the length of any name, so an exact name outranks
+   * every prefix.
+   */
   static final int LITERAL_RANK = 1 << 16;
 
   private static final String PATH_LABEL = "Path";
@@ -74,8 +77,9 @@ public record ResourcePattern(@Nullable ResourceType type, Match match, String n
   }
 
   /**
-   * Returns the patterns that this one can mean. Devices write the first level of a path, or the
-   * group of a shared subscription, with characters that the resource's name has percent-encoded.
+   * Returns this pattern as written and, if different, with its first level percent-encoded.
+   * Devices may use characters in a path's first level, or in the group of a shared subscription,
+   * that are percent-encoded in the name of the topic or group.
    */
   List<ResourcePattern> spellings() {
     if (type == null || type == ResourceType.CLUSTER || match == Match.ANY) {
@@ -84,7 +88,8 @@ public record ResourcePattern(@Nullable ResourceType type, Match match, String n
     String written = nameWithoutSubtree();
     int slash = written.indexOf('/');
     String first = slash < 0 ? written : written.substring(0, slash);
-    // Without a slash, a percent sign belongs to a topic's name, such as %DLQ%billing.
+    // A name with a percent sign and no slash, such as %DLQ%billing, is already a topic name and is
+    // not encoded again.
     boolean isEncoded = slash < 0 && first.contains("%");
     String encoded =
         isEncoded ? written : PathLevels.toName(first) + written.substring(first.length());

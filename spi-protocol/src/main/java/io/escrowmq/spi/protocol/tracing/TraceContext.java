@@ -35,16 +35,22 @@ public record TraceContext(String parent, String state) {
   /** The names of all user properties that carry a trace context. */
   public static final List<String> PROPERTIES = List.of(PARENT, STATE, EVENT_PARENT, EVENT_STATE);
 
-  /** The standard asks for at least 512 characters. More could crowd out the user's properties. */
+  /**
+   * The maximum length of {@code tracestate}, which leaves room for the user's properties. The
+   * standard asks for at least 512 characters.
+   */
   private static final int MAX_STATE_LENGTH = 2048;
 
-  /** When a state is shortened, longer entries are removed first. */
+  /** When {@code tracestate} is shortened, entries above this length are removed first. */
   private static final int MAX_KEPT_ENTRY_LENGTH = 128;
 
   private static final int MAX_STATE_ENTRIES = 32;
   private static final int FLAGS_AT = 53;
 
-  /** Neither id may be zero. Only later versions may append fields. */
+  /**
+   * The format of {@code traceparent}. The trace id and the span id must not be all zeros, and only
+   * versions after 00 may have additional fields.
+   */
   private static final Pattern VALID_PARENT =
       Pattern.compile(
           "(?!ff|00.{54})[0-9a-f]{2}-(?!0{32})[0-9a-f]{32}-(?!0{16})[0-9a-f]{16}-[0-9a-f]{2}"

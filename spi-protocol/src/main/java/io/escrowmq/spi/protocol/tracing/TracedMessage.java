@@ -15,7 +15,10 @@ import java.util.Optional;
  */
 public record TracedMessage(TraceContext context, QueueId queue, String id, int bodyBytes) {
 
-  /** Producers choose the id, and a long one must not fill the heap while its span waits. */
+  /**
+   * Longer message ids are truncated, because producers choose the ids, and spans that wait for
+   * export must not fill the heap.
+   */
   private static final int MAX_ID_LENGTH = 128;
 
   public TracedMessage {

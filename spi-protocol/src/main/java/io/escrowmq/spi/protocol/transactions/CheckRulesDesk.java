@@ -37,7 +37,10 @@ public interface CheckRulesDesk {
   /** The action for a transaction that is still undecided when check-backs end. */
   enum OnGiveUp {
     PARK,
-    /** Unsafe, and for groups only. */
+    /**
+     * Rolls the transaction back. This is unsafe, because the producer's local transaction may have
+     * committed. Only the rules of a group may choose this action.
+     */
     ROLLBACK
   }
 

@@ -25,7 +25,10 @@ final class EntryUnpacker {
   /** The topic with its length. */
   private final byte[] topic;
 
-  /** The properties after an entry's own: the sequential id, if any, and the envelope's. */
+  /**
+   * The properties that are appended to each entry's own properties: the sequential id, if any, and
+   * the envelope's properties.
+   */
   private final byte[] sharedProperties;
 
   /** The index of the id's last two digits in the shared properties; -1 without sequential ids. */
@@ -39,7 +42,8 @@ final class EntryUnpacker {
     head = new byte[MessageFormat.bodyLengthAt(envelope.systemFlag())];
     envelope.bytes().get(0, head);
     byte[] name = envelope.topic().getBytes(UTF_8);
-    // Clients of RocketMQ 4.x read only the first layout.
+    // Use the V2 layout only if the topic is too long for V1, because clients of RocketMQ 4.x read
+    // only V1.
     boolean wide = name.length > Byte.MAX_VALUE;
     ByteBuffer.wrap(head)
         .putInt(MessageFormat.MAGIC, wide ? MessageFormat.MAGIC_V2 : MessageFormat.MAGIC_V1);

@@ -29,7 +29,10 @@ final class PayloadLayout {
   /** Attribute bit: the id of an entry is the first id plus the entry's index. */
   static final int SEQUENTIAL_IDS = 0x8;
 
-  /** Bits of an entry's second number, below the length of the entry's properties. */
+  /**
+   * A flag in the second varint of an entry. The two low bits of that varint are flags, and the
+   * higher bits hold the length of the entry's properties.
+   */
   static final int HAS_TIME_DELTA = 0x1;
 
   static final int HAS_FLAG = 0x2;

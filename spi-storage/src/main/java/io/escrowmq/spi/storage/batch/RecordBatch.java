@@ -245,7 +245,8 @@ public final class RecordBatch {
         payload.getInt(PayloadLayout.LENGTH) == length && length <= MAX_PAYLOAD_BYTES,
         "the stated length is wrong or too large");
     int afterHeader = length - PayloadLayout.TABLE;
-    // Two bytes for each entry also guarantee that the entries' positions lie within the record.
+    // Each entry takes at least two bytes of the table. This minimum also guarantees that every
+    // entry's position (the batch's position plus the index) lies within the record.
     require(
         tableBytes >= 2 * count && tableBytes <= afterHeader, "the entry table's length is wrong");
     require(
@@ -256,7 +257,7 @@ public final class RecordBatch {
   }
 
   private ByteBuffer inflate(ByteBuffer compressed) {
-    // The spare byte reveals a stream that is longer than stated.
+    // Allocate one extra byte to detect a stream that is longer than its stated length.
     byte[] plain = new byte[bodiesBytes + 1];
     try (Inflater inflater = new Inflater()) {
       inflater.setInput(compressed);

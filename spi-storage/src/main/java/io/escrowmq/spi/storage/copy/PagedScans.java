@@ -16,7 +16,7 @@ final class PagedScans {
 
   private static final int PAGE_SIZE = 1000;
 
-  /** Rows may be a megabyte each. */
+  /** The page size for table rows, which is small because each row may take a megabyte. */
   private static final int ROW_PAGE_SIZE = 64;
 
   private PagedScans() {}

@@ -169,8 +169,9 @@ public final class StoreCopy {
 
   /**
    * Returns the status with the position that the released message has in the target. The lookup
-   * takes two reads, so it is skipped for transactions, whose audit records name their messages.
-   * The id of a transaction never has the sign bit; an id that is derived from a key always has it.
+   * takes two reads and is skipped for transactions, because their audit records already identify
+   * their messages. The sign bit of the hold id is never set for a transaction, and always set for
+   * an id that is derived from a key.
    */
   private HoldStatus inTarget(DecidedHold decided) {
     HoldStatus status = decided.status();

@@ -16,7 +16,8 @@ public final class HeapScaling {
 
   static long scale(long fullBytes, long heapBytes) {
     long heap = Math.min(heapBytes, FULL_SIZE_HEAP_BYTES);
-    // Some collectors report the heap without one survivor space.
+    // Add a sixth before rounding down to a power of two, because some garbage collectors exclude
+    // one survivor space from the reported heap size.
     long rounded = Long.highestOneBit(heap + heap / 6);
     return fullBytes / Math.min(MAX_DIVISOR, FULL_SIZE_HEAP_BYTES / rounded);
   }

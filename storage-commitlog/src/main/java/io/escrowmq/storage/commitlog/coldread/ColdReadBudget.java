@@ -4,8 +4,9 @@ import io.escrowmq.spi.storage.TimeSource;
 import java.util.function.LongSupplier;
 
 /**
- * Limits the rate of cold reads while producers are sending. The limit is the log's write rate plus
- * a fixed rate, so that a consumer catches up however fast the producers are. Thread-safe.
+ * Limits the rate of cold reads (reads of log data that is not in the page cache) while producers
+ * are sending. The limit is the log's write rate plus a fixed rate, so that a consumer catches up
+ * however fast the producers are. Thread-safe.
  */
 final class ColdReadBudget {
 
@@ -14,7 +15,10 @@ final class ColdReadBudget {
   /** The minimum duration over which the write rate is measured. */
   private static final long SAMPLE_NANOS = 250_000_000;
 
-  /** A log that grows more slowly counts as idle, because consumers also write their offsets. */
+  /**
+   * The write rate below which producers count as idle. The threshold is above zero because
+   * consumers' offset commits also grow the log.
+   */
   private static final long MIN_WRITE_BYTES_PER_SECOND = 256 * 1024;
 
   private final long extraBytesPerSecond;

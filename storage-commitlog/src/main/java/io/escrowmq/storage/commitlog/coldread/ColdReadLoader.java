@@ -37,13 +37,19 @@ public final class ColdReadLoader implements AutoCloseable {
 
   private static final int READ_AHEAD_WINDOWS = 3;
 
-  /** Reading is sequential if this many chunks of the preceding window's length were read. */
+  /**
+   * A read counts as sequential if at least this many chunks were read within the {@link
+   * #WINDOW_BYTES} before its position.
+   */
   private static final int MIN_SEQUENTIAL_CHUNKS = 4;
 
   private static final int THREADS = 4;
   private static final int CHECK_SLOTS = 4096;
 
-  /** A residency check is valid until the clock has changed above this bit: about a second. */
+  /**
+   * The shift that converts nanoseconds to periods of about a second. The result of a page cache
+   * residency check is reused until the period ends.
+   */
   private static final int PERIOD_SHIFT = 30;
 
   private static final int PERIOD_BITS = 16;
@@ -60,7 +66,10 @@ public final class ColdReadLoader implements AutoCloseable {
   /** The latest residency checks, by chunk number modulo the length; see {@link #stamp}. */
   private final AtomicLongArray checks = new AtomicLongArray(CHECK_SLOTS);
 
-  /** Each reader has at most one chunk and its read-ahead in the queue of these threads. */
+  /**
+   * The threads that wait for the disk. Each reader has at most one chunk and its read-ahead in
+   * their task queue.
+   */
   private final ExecutorService threads =
       Executors.newFixedThreadPool(
           THREADS, Thread.ofPlatform().daemon().name("commitlog-cold-read-", 0).factory());
@@ -147,7 +156,8 @@ public final class ColdReadLoader implements AutoCloseable {
     try {
       CompletableFuture<Void> readAhead = loaded.find(window);
       if (readAhead != null) {
-        // If the read-ahead has failed, the chunk is loaded again, which reports a lasting error.
+        // Ignore a failed read-ahead. The chunk is then loaded again below, and that load reports
+        // the error if the error persists.
         readAhead.exceptionally(_ -> null).join();
       }
       boolean missing = !cache.isResident(range.from(), writtenEnd(range));

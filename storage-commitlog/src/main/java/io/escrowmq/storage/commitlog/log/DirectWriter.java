@@ -46,7 +46,10 @@ public final class DirectWriter implements AutoCloseable {
         file, StandardOpenOption.READ, StandardOpenOption.WRITE, directOption());
   }
 
-  /** The JDK exports the option, but javac's warning about its package cannot be suppressed. */
+  /**
+   * Looks up the direct I/O option by reflection. The JDK exports the option, but a direct
+   * reference causes a javac warning that cannot be suppressed.
+   */
   private static OpenOption directOption() throws IOException {
     try {
       return (OpenOption)
@@ -61,9 +64,10 @@ public final class DirectWriter implements AutoCloseable {
   }
 
   /**
-   * Reads a block of the segment directly, which needs no free space.
+   * Checks that the file system supports direct I/O by reading one block of the segment. Unlike a
+   * write, the read needs no free space.
    *
-   * @throws StorageException.Unavailable if the file system refuses
+   * @throws StorageException.Unavailable if the file system refuses direct I/O
    */
   void probe(LogSegment segment) {
     if (opener == null) {

@@ -25,7 +25,10 @@ final class FormatMarker {
   private static final Pattern NAME =
       Pattern.compile("0-format-version-([0-9]{1,9})-needs-a-newer-server\\.seg");
 
-  /** Backups and the copies between members contain only files, so the directory needs one. */
+  /**
+   * The name of a file inside the marker directory. Backups and copies between members contain only
+   * files, so they would omit an empty directory.
+   */
   private static final String FILE = "README";
 
   private static final String TEXT =

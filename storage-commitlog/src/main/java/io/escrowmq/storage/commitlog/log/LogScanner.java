@@ -197,8 +197,9 @@ public final class LogScanner {
   }
 
   /**
-   * A recycled segment has old data everywhere. Only frame headers need removing there, because
-   * records count only together with their own header.
+   * Returns whether the bytes at the buffer index hold no remains of a write. In a new segment, the
+   * bytes must be zeros. A recycled segment is full of old data, so only a frame header counts as
+   * remains there: records are never valid without their own header.
    */
   private boolean isUnused(LogSegment segment, int index) {
     StoredFrames frames = segment.frames();

@@ -23,7 +23,10 @@ public final class LogSegment {
 
   private static final int CACHE_LINE_BYTES = 64;
 
-  /** Beyond this many bytes of a record, the processor prefetches by itself. */
+  /**
+   * The number of bytes that are prefetched at the start of each record. The processor prefetches
+   * the rest by itself.
+   */
   private static final int PREFETCH_BYTES = 512;
 
   private final Path path;
@@ -194,8 +197,8 @@ public final class LogSegment {
   }
 
   /**
-   * Releases the log's own reference before the file loses its name. Remaining readers cannot open
-   * the file afterwards, so it is opened for them here.
+   * Releases the log's own reference before the file is deleted or renamed. If readers remain, the
+   * file is mapped and opened for them first, because they cannot open it afterwards.
    */
   void detach() throws IOException {
     if (references.compareAndSet(1, 0)) {

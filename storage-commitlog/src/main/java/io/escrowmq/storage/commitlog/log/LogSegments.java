@@ -35,7 +35,10 @@ public final class LogSegments implements AutoCloseable {
   private final SegmentFactory factory;
   private final SpareFiles spares;
 
-  /** The file of a removed segment, until the file has lost its name. */
+  /**
+   * The file of a segment that was removed from the log, until the file is deleted or renamed;
+   * otherwise null.
+   */
   private volatile @Nullable Path unregistered;
 
   private final AtomicLong recycled = new AtomicLong();
@@ -53,7 +56,8 @@ public final class LogSegments implements AutoCloseable {
             : null;
     this.access = new SegmentAccess(kind, realDisk, direct);
     this.factory = new SegmentFactory(disk, directory, access);
-    // The files of all members are identical, which the salt of a recycled segment would prevent.
+    // A replicated log does not recycle segments. The files of all members must be identical, and
+    // each recycled segment has a random salt.
     long spareBytes = kind == LogKind.SINGLE ? options.spareBytes() : 0;
     this.spares = new SpareFiles(disk, directory, options.segmentBytes(), spareBytes);
   }

@@ -75,7 +75,10 @@ public final class LogWriter implements LogOutput, AutoCloseable {
   /** Held while a group is written and synced. */
   private final ReentrantLock writing = new ReentrantLock();
 
-  /** Set by a failed group. A later group would leave a gap in the log. */
+  /**
+   * Whether writing or syncing a group has failed. No later group is written, because that would
+   * leave a gap in the log.
+   */
   private volatile boolean failed;
 
   /**

@@ -21,7 +21,10 @@ public record MappedPageCache(LogSegments segments) implements PageCache {
 
   private static final boolean LINUX = System.getProperty("os.name", "").equals("Linux");
 
-  /** With larger pages, madvise refuses some ranges, which are then read and not dropped. */
+  /**
+   * The assumed page size. On a system with larger pages, madvise rejects some ranges; those ranges
+   * are loaded by an ordinary read, and are not dropped from the cache.
+   */
   private static final long PAGE_BYTES = 4096;
 
   private static final int MADV_WILLNEED = 3;
@@ -52,7 +55,8 @@ public record MappedPageCache(LogSegments segments) implements PageCache {
           // WILLNEED reads exactly this range. A page fault alone would also read its neighbours.
           advise(pages, MADV_WILLNEED);
           if (!advise(pages, MADV_POPULATE_READ)) {
-            // Also reached after an I/O error, which the read then reports.
+            // Fall back to an ordinary read. If madvise failed because of an I/O error, this read
+            // reports the error.
             segment.readFully(ByteBuffer.allocate((int) pages.byteSize()), position);
           }
           return true;
@@ -75,7 +79,7 @@ public record MappedPageCache(LogSegments segments) implements PageCache {
       long end = Math.min(to, segment.end());
       try {
         if (segment.isMapped(position)) {
-          // From an aligned address, because madvise needs one.
+          // Round down to a page boundary, because madvise requires an aligned address.
           long start = position - (position - segment.base()) % PAGE_BYTES;
           more = visitor.visit(segment, start, segment.mapped(start, Math.toIntExact(end - start)));
         }
@@ -99,7 +103,9 @@ public record MappedPageCache(LogSegments segments) implements PageCache {
     }
   }
 
-  /** Linked at the first cold read, because linking takes time. */
+  /**
+   * Holds the madvise handle. Linking takes time, so this class defers it to the first cold read.
+   */
   @SuppressWarnings("restricted") // The server runs with native access.
   private static final class Libc {
     static final MethodHandle MADVISE =

@@ -21,7 +21,10 @@ public final class MessageSeries {
    */
   public static final int MAX_MESSAGES = 256;
 
-  /** Shorter ids are chosen by applications and have too few distinct prefixes. */
+  /**
+   * The minimum length of an id in a series. Shorter ids are chosen by applications and have too
+   * few distinct prefixes.
+   */
   private static final int MIN_ID_LENGTH = 32;
 
   private static final int COUNTING_CHARACTERS = 2;

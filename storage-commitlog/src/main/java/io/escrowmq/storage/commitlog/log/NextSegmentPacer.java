@@ -18,8 +18,8 @@ final class NextSegmentPacer {
   private static final double READY = 0.8;
 
   /**
-   * With this many bytes per sync, writing every byte twice costs more than the metadata that a
-   * sync writes in a file without zeros.
+   * The average number of bytes per sync from which new segments are not zero-filled. Zero-filling
+   * saves each sync a metadata write, but writes every byte twice, which costs more at this size.
    */
   private static final int LARGE_SYNC_BYTES = 32 * 1024;
 

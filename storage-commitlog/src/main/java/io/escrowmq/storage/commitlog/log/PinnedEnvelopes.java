@@ -19,7 +19,8 @@ import java.util.Optional;
 public final class PinnedEnvelopes implements AutoCloseable {
 
   /**
-   * Copying a smaller envelope costs less than the system call that would send it from its file.
+   * The minimum size of an envelope for a zero-copy read. Copying a smaller envelope costs less
+   * than the system call that would send the envelope from its file.
    */
   private static final int MIN_PINNED_BYTES = 12 * 1024;
 

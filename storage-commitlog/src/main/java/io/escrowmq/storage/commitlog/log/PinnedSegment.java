@@ -32,8 +32,8 @@ public final class PinnedSegment implements AutoCloseable {
   }
 
   /**
-   * Returns whether the bytes at the position are best sent from {@link #channel()}. Otherwise
-   * {@link #bytes} returns a copy, and is the cheaper or the only way.
+   * Returns whether the bytes at the position should be sent from {@link #channel()}. If not, use
+   * {@link #bytes}, which then returns a copy; the channel would be slower or unavailable.
    */
   public boolean isTransferable(long position) {
     return segment.isMapped(position);

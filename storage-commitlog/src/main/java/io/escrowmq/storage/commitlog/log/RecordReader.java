@@ -17,7 +17,10 @@ import java.util.function.Predicate;
  * cold data is loaded.
  */
 public record RecordReader(LogSegments segments, ColdReadLoader coldReads) {
-  /** A payload, plus the largest topic, properties and fixed fields of an envelope. */
+  /**
+   * An upper bound for the size of a stored record batch: the largest payload, plus the largest
+   * topic, properties and fixed fields of an envelope.
+   */
   private static final int MAX_BATCH_RECORD_BYTES = 2 * RecordBatch.MAX_PAYLOAD_BYTES;
 
   /** The largest position to which a record length can be added without an overflow. */
@@ -104,8 +107,9 @@ public record RecordReader(LogSegments segments, ColdReadLoader coldReads) {
   }
 
   /**
-   * Returns whether the record has the length of a release, or a message that names this position.
-   * Arbitrary bytes can announce a length of many megabytes, which must not be read.
+   * Returns whether the bytes at the position look like a record: they have the length of a release
+   * record, or contain a message stamped with this position. The check avoids a read of many
+   * megabytes when arbitrary bytes are taken for a length.
    */
   private boolean isPlausible(long position, int length) {
     int positionAt = RecordType.APPEND.fixedBytes() + MessageFormat.POSITION;
@@ -136,7 +140,8 @@ public record RecordReader(LogSegments segments, ColdReadLoader coldReads) {
       QueueId _ = envelope.queueId();
       return Optional.of(RecordBatch.of(envelope));
     } catch (IllegalArgumentException imitation) {
-      // The engine stores only valid batches, so these bytes are part of a message body.
+      // These bytes are part of a message body that only looks like a record batch, because the
+      // engine stores only valid batches.
       return Optional.empty();
     }
   }

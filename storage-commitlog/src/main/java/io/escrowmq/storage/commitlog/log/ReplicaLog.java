@@ -69,8 +69,8 @@ public final class ReplicaLog {
     if (base != device.written()) {
       throw mismatch("an unexpected segment of " + capacity + " bytes begins", base);
     }
-    // Such segments were prepared with this member's own size settings, or were started by this
-    // member and never replicated.
+    // Delete any local segments from this position on. They were preallocated with this member's
+    // own size settings, or were started by this member and never replicated.
     deleteFrom(base);
     LogSegment begun = preallocator.await(base, capacity);
     segments.add(begun);

@@ -19,8 +19,9 @@ final class RingMemory {
   private static final int PAGE_BYTES = 4096;
 
   /**
-   * For a smaller ring, linking the C library would cost more than it saves. An arena's memory
-   * counts against the limit of direct memory, which a small heap makes small too.
+   * The smallest ring that is allocated with calloc. For a smaller ring, linking the C library
+   * would cost more than it saves. Smaller rings come from the arena and count against the JVM's
+   * direct memory limit, which is low if the heap is small.
    */
   static final int MIN_LAZY_BYTES = 8 << 20;
 

@@ -25,8 +25,8 @@ record SegmentAccess(LogKind kind, boolean realDisk, @Nullable DirectWriter dire
       write(segment, frames, position);
       return;
     }
-    // A replica's buffer is also sent to other members. Its log has a recycled segment only if it
-    // began as the log of a single node.
+    // A replica converts a copy of the frames, because the original buffer is also sent to other
+    // members. A replica has a recycled segment only if its log began as the log of a single node.
     ByteBuffer stored =
         kind == LogKind.SINGLE
             ? frames
@@ -35,7 +35,8 @@ record SegmentAccess(LogKind kind, boolean realDisk, @Nullable DirectWriter dire
     boolean endsSegment = segment.frames().toStoredForm(stored);
     clearLastPage(segment, position, end);
     write(segment, stored, position);
-    // Otherwise deleted messages would stay behind the padding frame, and get into backups.
+    // After a padding frame, fill the rest of the recycled segment with zeros. Otherwise deleted
+    // messages would remain there and end up in backups.
     for (long at = end; endsSegment && at < segment.end(); at += ZEROS.capacity()) {
       write(segment, ZEROS.slice(0, (int) Math.min(ZEROS.capacity(), segment.end() - at)), at);
     }
@@ -60,8 +61,9 @@ record SegmentAccess(LogKind kind, boolean realDisk, @Nullable DirectWriter dire
   }
 
   /**
-   * Overwrites a page that the write is the first to touch and does not fill. The kernel would
-   * otherwise read the page's old content from the device first.
+   * Fills the last page of a write with zeros if the write starts that page but does not fill it.
+   * The kernel would otherwise read the page's old content from the device before the partial
+   * write.
    */
   private void clearLastPage(LogSegment segment, long position, long end) throws IOException {
     long page = end & -PAGE_BYTES;

@@ -19,21 +19,27 @@ record SegmentFactory(Disk disk, Path directory, SegmentAccess access) {
    */
   private static final int ZERO_CHUNK_BYTES = 256 * 1024;
 
-  /** Shared, because a buffer that lives as long as a paced creation is freed only by a full GC. */
+  /**
+   * The zeros that are written to all new segments. The buffer is shared, because a buffer per
+   * segment would live so long that only a full GC would free it.
+   */
   private static final ByteBuffer ZEROS =
       ByteBuffer.allocateDirect(ZERO_CHUNK_BYTES).asReadOnlyBuffer();
 
   /**
-   * The bytes per sync while the segment is needed urgently, because a slow disk manages only a few
-   * syncs per second.
+   * The number of bytes between syncs while the segment is needed urgently. The steps are large
+   * because a slow disk manages only a few syncs per second.
    */
   private static final int URGENT_SYNC_BYTES = 8 * 1024 * 1024;
 
   /** How the next part of a new file is made. */
   enum Pace {
-    /** Zeros, synced in small steps. A small sync of the log then changes no metadata. */
+    /**
+     * Writes zeros and syncs them in small steps. Later syncs of the log then need not update file
+     * metadata.
+     */
     STEADY,
-    /** Zeros, synced in large steps. */
+    /** Writes zeros and syncs them in large steps. */
     URGENT,
     /** {@code fallocate} for the rest of the file; where that is missing, like {@link #URGENT}. */
     ALLOCATE
@@ -73,7 +79,8 @@ record SegmentFactory(Disk disk, Path directory, SegmentAccess access) {
    */
   LogSegment recycle(Path spare, Path path, SegmentHeader header) throws IOException {
     try {
-      // The last segment of a restored backup may have holes.
+      // Allocate all blocks, because the file may be sparse if it was the last segment of a
+      // restored backup.
       var _ = allocate(spare, header.capacity());
       try (DiskFile file = disk.open(spare)) {
         file.write(header.encode(), 0);
@@ -99,7 +106,8 @@ record SegmentFactory(Disk disk, Path directory, SegmentAccess access) {
     boolean allocationTried = false;
     for (long at = 0; at < capacity; at += ZERO_CHUNK_BYTES) {
       Pace pace = pacer.await((double) at / capacity);
-      // A replicated log is synced only in large steps, so zeros would gain nothing.
+      // A replicated log always tries fallocate first. Such a log is synced only in large steps, so
+      // zero-filling would gain nothing.
       if (!allocationTried && (pace == Pace.ALLOCATE || access.kind() == LogKind.REPLICATED)) {
         allocationTried = true;
         if (allocate(path, capacity) && file.size() >= capacity) {

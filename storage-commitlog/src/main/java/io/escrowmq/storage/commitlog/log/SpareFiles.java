@@ -16,7 +16,10 @@ import java.util.stream.Stream;
  */
 public final class SpareFiles {
 
-  /** A log that needs no segment for this long is slow enough for zero-filled segments. */
+  /**
+   * The time after which an unused spare file is deleted. A log that needs no new segment for this
+   * long grows slowly enough to zero-fill new files instead.
+   */
   static final long MAX_AGE_MS = 10 * 60_000;
 
   private static final String SUFFIX = ".spare";
@@ -117,15 +120,19 @@ public final class SpareFiles {
   }
 
   /**
-   * {@code sendfile} returns while the socket still refers to the file's cached pages (see the
-   * notes of sendfile(2)), so a slow client would receive the bytes that overwrite them.
+   * Returns whether neither a backup nor a socket refers to the file, so that the file may be
+   * overwritten. A socket can still refer to the file's cached pages after {@code sendfile} returns
+   * (see the notes of sendfile(2)), and a slow client would then receive the new bytes.
    */
   private static boolean isExclusive(Spare spare) throws IOException {
     return hasOneLink(spare.path())
         && (!spare.former().mayBeInSockets() || NativeFiles.evict(spare.path()));
   }
 
-  /** Backups are hard links. Returns false if the file system cannot count them. */
+  /**
+   * Returns whether the file has exactly one hard link, which means that no backup shares the file.
+   * Returns false if the file system cannot count links.
+   */
   private static boolean hasOneLink(Path file) throws IOException {
     return file.getFileSystem().supportedFileAttributeViews().contains("unix")
         && Files.isRegularFile(file)

@@ -5,11 +5,11 @@ import java.nio.ByteBuffer;
 /**
  * The form in which one segment stores its frames. A new segment stores them unchanged.
  *
- * <p>A recycled segment contains old frames, records and message bodies, so it changes the first
- * two fields of each frame. The header checksum is XORed with the segment's salt, which was chosen
- * after the old content was written: no old bytes pass for a header. The magic is replaced by a
- * digest of the records' checksums: an intact old record that shows through a torn write does not
- * pass for a record of the frame.
+ * <p>A recycled segment still contains old frames, records and message bodies. Two fields of each
+ * new frame are changed so that the old data cannot be mistaken for new data. The header checksum
+ * is XORed with the segment's salt, a random number chosen after the old data was written, so old
+ * bytes do not form a valid header. The magic is replaced by a digest of the records' checksums,
+ * which detects an intact old record that a torn write has left inside the frame.
  *
  * @param salt 0 if the segment is not recycled
  */

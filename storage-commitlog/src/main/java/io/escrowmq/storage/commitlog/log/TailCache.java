@@ -83,7 +83,10 @@ final class TailCache {
     return memory.asSlice(blocksStart % capacity, blocksEnd - blocksStart).asByteBuffer();
   }
 
-  /** Takes the memory for the next bytes away from the readers of the oldest ones. */
+  /**
+   * Returns the memory for the next bytes. The oldest cached bytes are invalidated first if they
+   * occupy that memory, so that readers notice the reuse.
+   */
   private MemorySegment claim(long length) {
     start = Math.max(start, end + length - capacity);
     VarHandle.storeStoreFence();

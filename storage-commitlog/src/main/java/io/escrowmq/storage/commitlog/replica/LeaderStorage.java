@@ -51,8 +51,9 @@ final class LeaderStorage extends AssembledStorage {
       Set.of(Capability.PUSH_NOTIFICATIONS, Capability.REPLICATION, Capability.RETENTION_GUARD);
 
   /**
-   * Large batches also wait for all members, because a stream instance keeps its limit when the
-   * leader changes.
+   * The capabilities once every member can read record batches. Large batches are also enabled only
+   * then, because a stream instance keeps its commit size limit when another member becomes the
+   * leader.
    */
   private static final Set<Capability> WITH_RECORD_BATCHES =
       Set.of(
@@ -69,7 +70,10 @@ final class LeaderStorage extends AssembledStorage {
   private final AtomicLong inFlight = new AtomicLong();
   private final CompletableFuture<Boolean> idle = new CompletableFuture<>();
 
-  /** Once true, stays true after the leadership has ended, because callers may rely on it. */
+  /**
+   * Whether record batches are allowed. Once true, the value stays true even after the leadership
+   * has ended, because callers may rely on the capability.
+   */
   private volatile boolean recordBatches;
 
   /** Creates the view for the given leader epoch, or for {@link ReplicatingOutput#ANY} epoch. */

@@ -26,7 +26,7 @@ record LeaderTermReaders(QueueReaders readers, LeaderReadGuard term, Tables tabl
     Map<QueueId, Long> kept = new HashMap<>();
     if (term.isCurrent()) {
       kept.putAll(readers.keptFrom(expiringBelow));
-      // The call may have outlasted the term.
+      // Check again, because the leadership term may have ended during the call.
       if (term.isCurrent()) {
         return kept;
       }

@@ -352,7 +352,8 @@ public final class ReplicaStore implements AutoCloseable {
     boolean own = output.isOwn(chunk);
     List<LogFrame> frames = write(chunk, !own);
     if (own) {
-      // No wait is needed: the writes complete only after the commit, and later tasks run after it.
+      // Do not wait for the engine thread. The writes complete only after this task has committed
+      // them, and later tasks are queued behind this one.
       engine.post(() -> commitOwn(appliedEntry));
     } else {
       onEngine(() -> replay(frames, appliedEntry));
@@ -441,8 +442,8 @@ public final class ReplicaStore implements AutoCloseable {
   }
 
   private void onProposalFailed(long epoch) {
-    // If this member's own log has failed, all writes have already been failed, and reads may
-    // continue.
+    // Do not step down if this member's own log has failed: all writes have then already been
+    // failed, and reads may continue.
     if (output.failure().isEmpty()) {
       LOG.warn(
           "a proposal of epoch {} may not have been committed: this member steps down as leader",

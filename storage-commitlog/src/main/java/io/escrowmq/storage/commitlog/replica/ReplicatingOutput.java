@@ -183,8 +183,8 @@ final class ReplicatingOutput implements LogOutput {
   }
 
   /**
-   * Returns 0, because another member may have lost its unsynced data, and then receives that data
-   * again.
+   * Returns 0, so that replicated frames claim no durable position. Another member may lose its
+   * unsynced data, and then receives that data again.
    */
   @Override
   public long provenDurable() {

@@ -11,8 +11,8 @@ final class DirtyQueueWriter {
   static final int QUEUES_PER_STEP = 512;
 
   /**
-   * If queues change faster than they are written, the checkpoint writes the remainder after this
-   * many times the initial number of queues.
+   * Limits the steps before a checkpoint to this many passes over the initial number of dirty
+   * queues. If queues change faster than they are written, the checkpoint itself writes the rest.
    */
   private static final int MAX_PASSES = 3;
 

@@ -19,7 +19,10 @@ public final class ExpiredIndexCleaner {
   private static final int PASSES_PER_LOG = 8;
   private static final long MAX_STEP_BYTES = 256L << 20;
 
-  /** A row counts with at least this size, which bounds the rows and tombstones of a step. */
+  /**
+   * The minimum size that each row is charged against a step's byte budget. The minimum bounds the
+   * number of rows and tombstones per step.
+   */
   private static final int MIN_ROW_BYTES = 512;
 
   private static final int MAX_BATCH_BYTES = 16 << 10;

@@ -32,7 +32,10 @@ public final class KeyIndex {
   private static final int WORDS = 3;
   private static final int MAX_BUFFERED_ROWS = 1 << 20;
 
-  /** Fewer rows than this are inserted faster than the whole buffer is sorted. */
+  /**
+   * The minimum number of unpacked rows for which the buffer is sorted. Inserting fewer rows
+   * unsorted is faster than sorting the whole buffer.
+   */
   private static final int MIN_SORTED_ROWS = 16_384;
 
   /** The order of search results: the latest day first, and byte order within a day. */
@@ -95,7 +98,8 @@ public final class KeyIndex {
         after
             .map(last -> RowKeys.after(key(hash, last.timeMs(), last.position())))
             .orElseGet(() -> key(dayOf(toMs), hash, toMs, Long.MAX_VALUE));
-    // The buffers are taken before the database is read, so that no key on its way is missed.
+    // Get the buffers before reading the database, so that a key that moves from a buffer to the
+    // database meanwhile is not missed.
     List<KeyCursor> cursors =
         List.of(
             new BufferedKeyCursor(buffered.both(), hash, fromMs, from),
@@ -184,7 +188,10 @@ public final class KeyIndex {
     return newest;
   }
 
-  /** Days are counted from 0 and fit 31 bits, so that byte order is time order. */
+  /**
+   * Returns the day since the epoch, clamped to a non-negative int so that the byte order of keys
+   * is time order.
+   */
   static int dayOf(long timeMs) {
     return Math.clamp(timeMs / DAY_MS, 0, Integer.MAX_VALUE - 1);
   }

@@ -13,12 +13,15 @@ import org.jspecify.annotations.Nullable;
 final class KeyRowPacker {
 
   /**
-   * A row ends with the message that brings it to this size, so that a page of a search for a very
-   * common key reads little more than the page.
+   * The size at which a row is closed, after the last key of the current message. With small rows,
+   * a search for a very common key reads little more than one page of results.
    */
   private static final int MAX_ROW_BYTES = 512 * KeyRowFormat.ENTRY_BYTES;
 
-  /** Later times share the last day, and their offset within that day would not fit an entry. */
+  /**
+   * Keys with this store time or a later one are not packed. All such times map to the last
+   * possible day, and their offset within that day might not fit into an entry.
+   */
   private static final long MAX_TIME_MS = (Integer.MAX_VALUE - 1) * KeyIndex.DAY_MS;
 
   private final RowBuffer keys;

@@ -11,7 +11,8 @@ import java.util.Map;
 import java.util.function.LongUnaryOperator;
 
 /**
- * All queryable state of a store, derived from its log. Lookups through the components are
+ * The views of a store: all queryable state, which is derived from the log. A change is first
+ * staged, and becomes visible to readers when it is published. Lookups through the components are
  * thread-safe; staging, publishing and checkpoints are confined to the sequencer thread.
  */
 public final class LogViews implements AutoCloseable {

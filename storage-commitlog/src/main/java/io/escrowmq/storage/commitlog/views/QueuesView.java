@@ -206,7 +206,8 @@ public final class QueuesView {
   }
 
   void stage(ViewEffect.BodyMoved moved, ViewWriteBatch viewWriteBatch) {
-    // The queue may have been evicted since the move was decided.
+    // Look the queue up again, because its cached state may have been evicted since the move was
+    // decided.
     QueueState queue = findForUpdate(moved.queue().id()).orElse(moved.queue());
     touch(queue);
     IndexBlock tail = tailOf(queue);

@@ -107,7 +107,10 @@ final class RowBufferDrainer implements AutoCloseable {
     return keys.buffered().current().size() + holdsView.bufferedDecisions().current().size();
   }
 
-  /** Later rounds pack fewer keys too, so that each round is much shorter than the one before. */
+  /**
+   * Returns whether there are enough keys to write packed rows. The threshold is lower once a round
+   * of this checkpoint has packed, so that each round stays much shorter than the one before.
+   */
   private boolean shouldPack(RowBuffer bufferedKeys) {
     return bufferedKeys.size() >= (packing ? KeyRowFormat.SLOTS : MIN_PACKED_KEYS);
   }

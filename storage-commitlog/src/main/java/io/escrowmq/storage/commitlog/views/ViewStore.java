@@ -130,7 +130,8 @@ public final class ViewStore implements AutoCloseable {
       table.setFilterPolicy(bloom);
     }
     if (CACHE_BYTES < FULL_CACHE_BYTES) {
-      // Indexes and filters grow with the backlog. Their partitions are paged through the cache.
+      // With a reduced cache, partition the indexes and filters so that they are paged through the
+      // cache. Their total size grows with the backlog.
       table.setIndexType(IndexType.kTwoLevelIndexSearch).setPartitionFilters(true);
     }
     ColumnFamilyOptions options =
@@ -168,7 +169,8 @@ public final class ViewStore implements AutoCloseable {
     } catch (IOException e) {
       throw openFailure(directory, e);
     } catch (RocksDBException e) {
-      // An error during opening loses its status code, but keeps its message.
+      // Detect a full disk by the error message, because an error during opening loses its status
+      // code.
       if (String.valueOf(e.getMessage()).contains(NO_SPACE)) {
         throw openFailure(directory, e);
       }

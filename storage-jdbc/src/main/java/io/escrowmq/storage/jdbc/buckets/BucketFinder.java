@@ -53,7 +53,7 @@ public final class BucketFinder {
     if (entry != null && entry.getValue() == no) {
       return;
     }
-    // The smallest offset of each bucket is sufficient.
+    // Keep only the smallest known offset of each bucket.
     Map.Entry<Long, Integer> next = known.higherEntry(offset);
     if (next != null && next.getValue() == no) {
       known.remove(next.getKey());

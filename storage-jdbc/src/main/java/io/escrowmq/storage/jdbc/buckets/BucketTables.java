@@ -17,7 +17,9 @@ public record BucketTables(Handle handle) {
   private static final int LOCK_TIMEOUT_MS = 200;
 
   /**
-   * PostgreSQL cancels an autovacuum only after a session has waited for {@code deadlock_timeout}.
+   * Sets the lock timeout to two seconds more than {@code deadlock_timeout}, and at most ten
+   * seconds. PostgreSQL cancels an autovacuum only after a session has waited for {@code
+   * deadlock_timeout}.
    */
   private static final String SET_AUTOVACUUM_LOCK_TIMEOUT =
       "select set_config('lock_timeout', least(setting::bigint + 2000, 10000)::text, true) from pg_settings where name = 'deadlock_timeout'";
@@ -25,7 +27,10 @@ public record BucketTables(Handle handle) {
   private static final String READ =
       "select bucket_no, first_position, end_position from mq_bucket order by bucket_no";
 
-  /** Only the owner of a table may attach partitions. */
+  /**
+   * Checks that the role owns the partitioned tables and may create tables in the schema. Only the
+   * owner of a table may attach partitions.
+   */
   private static final String MAY_CHANGE =
       "select bool_and(pg_has_role(relowner, 'usage')) and has_schema_privilege(current_schema(),"
           + " 'create') from pg_class where oid in ('mq_message'::regclass,"

@@ -26,7 +26,10 @@ public final class ConnectionFactory {
   private static final Logger LOG = LoggerFactory.getLogger(ConnectionFactory.class);
   private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
-  /** After a power failure, a database may report that it is recovering for several minutes. */
+  /**
+   * How long to retry while the database reports that it is starting or recovering. Recovery after
+   * a power failure can take several minutes.
+   */
   private static final long MAX_RECOVERY_MS = TimeUnit.MINUTES.toMillis(10);
 
   private final JdbcOptions options;

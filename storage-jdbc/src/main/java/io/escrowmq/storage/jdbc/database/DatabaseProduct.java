@@ -41,7 +41,8 @@ public record DatabaseProduct(Kind kind, String version) {
     }
     DatabaseProduct product = likeMySql(version);
     if (product.kind == Kind.MYSQL) {
-      // An administrator of TiDB or OceanBase can replace the version, but the comment remains.
+      // Also check version_comment, which still names TiDB or OceanBase if an administrator has
+      // overridden the version string.
       String comment = handle.select("select @@version_comment").mapTo(String.class).one();
       Kind kind = likeMySql(String.valueOf(comment)).kind;
       return kind == Kind.TIDB || kind == Kind.OCEANBASE

@@ -18,7 +18,7 @@ public final class DriverConnections {
 
   private static final String SSL_MODE = "sslMode";
 
-  // The driver has no error codes for these failures.
+  // These failures are recognized by their message, because the driver has no error codes for them.
   private static final String NO_TLS = "ssl not enabled in the server";
   private static final String NO_RSA_KEY = "RSA public key is not available";
   private static final String UNTRUSTED = "Self signed certificates";

@@ -14,7 +14,8 @@ record H2Driver() implements DatabaseDriver {
       properties.setProperty("user", "sa");
       properties.setProperty("password", "");
     }
-    // The store closes its connections itself, in the right order.
+    // Disable H2's shutdown hook, because the store closes its connections itself, in the right
+    // order.
     properties.setProperty("DB_CLOSE_ON_EXIT", "FALSE");
     return properties;
   }

@@ -118,9 +118,10 @@ public sealed interface IntakeDialect {
     }
 
     /**
-     * A prepared (XA) transaction keeps its name, except on old servers and after a restart, when
-     * it can no longer be identified. The lock also proves nothing if sessions cache ids in
-     * advance. In both cases the result is empty.
+     * Returns the transactions that hold the table's insert lock, or empty in two cases. First, a
+     * prepared (XA) transaction may have lost its name, which happens on old PostgreSQL versions
+     * and after a restart. Second, sessions may cache ids in advance, so that the lock does not
+     * show which ids can still appear.
      */
     @Override
     public Optional<Set<String>> writers(Handle handle, String table) {
@@ -227,7 +228,8 @@ public sealed interface IntakeDialect {
 
     @Override
     public List<String> advice(Handle handle, UnaryOperator<String> table) throws SQLException {
-      // CockroachDB follows the script's "cache 1", and other drivers have no pg_sequence.
+      // Skip the sequence check on CockroachDB, which honors the script's "cache 1", and with other
+      // drivers, whose databases have no pg_sequence.
       return handle.getConnection().isWrapperFor(PGConnection.class)
               && DatabaseProduct.of(handle).kind() != DatabaseProduct.Kind.COCKROACHDB
           ? sequenceAdvice(handle, table.apply(""))

@@ -172,7 +172,8 @@ public record JdbcUrl(
   }
 
   /**
-   * A backslash at the end of a value, as in a Windows path, joins the next setting to that value.
+   * Rejects a setting whose value contains the password setting. That happens if the value ends in
+   * a backslash, as a Windows path may, because the backslash escapes the next semicolon.
    */
   private static String withoutPassword(String setting, String form) {
     if (setting.toLowerCase(Locale.ROOT).contains(";password=")) {

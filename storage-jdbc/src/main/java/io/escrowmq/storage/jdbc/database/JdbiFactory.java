@@ -17,8 +17,8 @@ import org.jdbi.v3.core.statement.StatementExceptions.MessageRendering;
 public final class JdbiFactory {
 
   /**
-   * Truncates the recorded arguments to an ellipsis and a brace. With a lower value, statements
-   * fail during a flight recording.
+   * The length to which statement arguments are truncated in JFR recordings, which leaves only an
+   * ellipsis and a brace. With a lower value, statements fail during a recording.
    */
   private static final int MIN_RECORDED_ARGUMENTS_LENGTH = 2;
 
@@ -27,12 +27,12 @@ public final class JdbiFactory {
   /** Returns an instance whose handles close their connections when they are closed. */
   public static Jdbi create(ConnectionFactory connections) {
     Jdbi jdbi = Jdbi.create(connections);
-    // Arguments include message bodies and secrets. By default, Jdbi copies arguments into
-    // exception messages and flight recordings.
+    // Keep statement arguments out of exception messages and flight recordings, where Jdbi copies
+    // them by default. The arguments include message bodies and secrets.
     jdbi.getConfig(StatementExceptions.class).setMessageRendering(MessageRendering.NONE);
     jdbi.getConfig(SqlStatements.class).setJfrParamMaxLength(MIN_RECORDED_ARGUMENTS_LENGTH);
-    // The database rolls back when the connection closes. By default, Jdbi sends a rollback first,
-    // which blocks on an unresponsive database, and then throws.
+    // Leave the rollback to the database when a connection closes. By default, Jdbi sends a
+    // rollback first, which blocks on an unresponsive database, and then throws.
     jdbi.getConfig(Handles.class).setForceEndTransactions(false);
     return jdbi;
   }

@@ -40,10 +40,7 @@ public final class MariaDbDialect implements SqlDialect {
    */
   private static final String SYNC_WAIT = "set wsrep_sync_wait = 7, wsrep_dirty_reads = off";
 
-  /**
-   * Every literal is written by {@link #literal}. A table row's key determines which row is
-   * replaced.
-   */
+  /** Inserts a table row, or replaces the row with the same table name and key. */
   static final String PUT_ROW =
       "replace into mq_row (table_name, row_key, row_value, version) values (?, ?, ?, ?)";
 
@@ -198,8 +195,8 @@ public final class MariaDbDialect implements SqlDialect {
   public void prepareWriter(Handle handle) throws SQLException {
     handle.getConnection().setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
     packetBytes = (int) Math.min(number(handle, "max_allowed_packet"), 1 << 30);
-    // A server that was stopped in the middle of a write must not block others forever, and a
-    // server whose machine has failed must not keep the store.
+    // Set timeouts, so that a server that is paused in the middle of a write does not block others
+    // forever, and a server whose machine has failed loses its lock on the store.
     handle.execute(
         "set idle_transaction_timeout = 15, innodb_lock_wait_timeout = 10, lock_wait_timeout = 10,"
             + " wait_timeout = 180");
@@ -217,8 +214,8 @@ public final class MariaDbDialect implements SqlDialect {
   }
 
   /**
-   * A Galera node that loses its cluster may report a deadlock for a commit that other nodes have
-   * applied.
+   * Returns false on Galera, where a node that loses contact with its cluster may report a deadlock
+   * for a commit that other nodes have applied.
    */
   @Override
   public boolean isRolledBack(SQLException failedCommit) {
@@ -236,8 +233,8 @@ public final class MariaDbDialect implements SqlDialect {
   }
 
   /**
-   * The database loses commits that it has not flushed, and there is no guarantee that replicas
-   * have them.
+   * Includes a power cut only if the database's settings make commits durable on disk. Never
+   * includes node loss, because there is no guarantee that replicas have a commit.
    */
   @Override
   public Set<Mishap> survives(Handle writer, boolean durable) {

@@ -33,7 +33,8 @@ record MariaDbDriver() implements DatabaseDriver {
     // As in other databases, row counts include all matched rows, whether or not they changed.
     properties.setProperty("useAffectedRows", "false");
     properties.setProperty("allowLocalInfile", "false");
-    // A server that truncates values instead of rejecting them would lose data.
+    // Use a strict SQL mode, because a database that truncates values instead of rejecting them
+    // would lose data.
     properties.setProperty("sessionVariables", SQL_MODE);
     return properties;
   }

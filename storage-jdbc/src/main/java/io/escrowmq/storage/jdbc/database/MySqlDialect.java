@@ -31,7 +31,10 @@ final class MySqlDialect implements SqlDialect {
 
   private static final int UNKNOWN_COLLATION = 1273;
 
-  /** Until the server has been queried, this is the smallest value that any server accepts. */
+  /**
+   * The maximum packet size. Until the server has been queried, this is the smallest value that any
+   * server accepts.
+   */
   private volatile int packetBytes = 1024;
 
   private final DatabaseProduct product;
@@ -71,9 +74,9 @@ final class MySqlDialect implements SqlDialect {
   }
 
   /**
-   * Avoids {@code max}. MySQL 8.0.33 evaluates a condition on a derived table with an aggregate
-   * wrongly when a prepared statement is executed again: it rejects the right number, and accepts
-   * that of the first execution.
+   * Uses {@code order by} instead of {@code max} to avoid a bug in MySQL 8.0.33. When a prepared
+   * statement is executed again, a condition on a derived table with an aggregate accepts the
+   * number of the first execution and rejects the current number.
    */
   @Override
   public String nextGroupNumber() {
@@ -120,20 +123,24 @@ final class MySqlDialect implements SqlDialect {
   /** Makes every read see all acknowledged commits, whatever the database's defaults are. */
   @Override
   public void prepare(Handle handle) throws SQLException {
-    // Again, because the URL's sessionVariables replace those of the engine.
+    // Set the SQL mode again, because sessionVariables in the URL replace those of the engine.
     handle.execute("set " + MariaDbDriver.SQL_MODE);
     if (product.kind() == DatabaseProduct.Kind.TIDB) {
       // TiDB has READ COMMITTED only for pessimistic transactions.
       handle.execute("set tidb_txn_mode = 'pessimistic'");
     } else if (product.kind() == DatabaseProduct.Kind.OCEANBASE) {
-      // A backup is one transaction; the timeout is a day in microseconds.
+      // Raise the transaction timeout to one day (in microseconds), because a backup runs as a
+      // single transaction.
       handle.execute("set ob_read_consistency = 'STRONG', ob_trx_timeout = 86400000000");
     } else {
       requirePrimary(handle);
     }
   }
 
-  /** A privileged user can write despite {@code read_only}, so the variable is checked. */
+  /**
+   * Rejects a read-only host by checking its variables. Waiting for a write to fail is not enough,
+   * because a privileged user can write despite {@code read_only}.
+   */
   private static void requirePrimary(Handle handle) throws SQLException {
     MySqlSettings settings = MySqlSettings.of(handle);
     Optional<String> readOnly = settings.readOnlyVariable();
@@ -150,7 +157,8 @@ final class MySqlDialect implements SqlDialect {
 
   @Override
   public void prepareWriter(Handle handle) throws SQLException {
-    // The configuration may have changed since the start.
+    // Check the database's configuration again, because it may have changed since this server
+    // started.
     Optional<MySqlSettings.Refusal> refusal = settings(handle).flatMap(MySqlSettings::refusal);
     if (refusal.isPresent()) {
       throw new SQLNonTransientConnectionException(
@@ -159,8 +167,9 @@ final class MySqlDialect implements SqlDialect {
     handle.getConnection().setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
     long allowed = handle.select("select @@max_allowed_packet").mapTo(long.class).one();
     packetBytes = (int) Math.min(allowed, 1 << 30);
-    // A paused or vanished server must keep neither the store nor row locks. MySQL has no timeout
-    // for idle transactions, but an idle writer sends a statement every second.
+    // Close idle sessions, so that a paused or failed server loses its store lock and row locks.
+    // MySQL has no timeout just for idle transactions. A healthy writer is not affected, because it
+    // sends a statement every second.
     handle.execute("set wait_timeout = 15");
     // OceanBase bounds the wait for a lock by its timeout for statements, 10 s by default.
     if (product.kind() != DatabaseProduct.Kind.OCEANBASE) {
@@ -172,23 +181,27 @@ final class MySqlDialect implements SqlDialect {
   }
 
   /**
-   * TiDB can lose a lock when a storage node fails, and cannot always name a lock's holder. Older
-   * versions of OceanBase have no {@code get_lock}.
+   * Returns empty on TiDB and OceanBase. TiDB can lose a lock when a storage node fails, and cannot
+   * always name a lock's holder. Older versions of OceanBase have no {@code get_lock}.
    */
   @Override
   public Optional<SessionLocks> locks() {
     return isDistributed() ? Optional.empty() : Optional.of(SessionLocks.Named.MYSQL);
   }
 
-  /** After an error, a commit may still be in flight between the nodes. */
+  /**
+   * Returns false on TiDB and OceanBase, where a commit may still be in flight between the nodes
+   * after an error.
+   */
   @Override
   public boolean isRolledBack(SQLException failedCommit) {
     return !isDistributed();
   }
 
   /**
-   * TiDB from 5.0 and OceanBase always sync the logs of a majority of their replicas. No product
-   * tells a session how many replicas there are.
+   * Includes a power cut unless MySQL's settings can lose commits; TiDB from 5.0 and OceanBase
+   * always sync the logs of a majority of their replicas. Never includes node loss, because no
+   * product reports the number of replicas to a session.
    */
   @Override
   public Set<Mishap> survives(Handle writer, boolean durable) {

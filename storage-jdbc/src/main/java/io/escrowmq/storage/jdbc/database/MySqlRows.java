@@ -29,12 +29,15 @@ record MySqlRows(Connection connection, int packetBytes) {
   private static final Pattern DELETE = Pattern.compile("(delete from \\w+ where )(.+)");
   private static final Pattern BY_KEY = Pattern.compile("(.+) where (\\w+) = \\?");
 
-  /** Up to this number, one statement takes all rows. */
+  /** Up to this many rows are sent in one statement; more rows are split into powers of two. */
   private static final int MAX_EXACT_ROWS = 8;
 
   private static final int MAX_PREPARED_ROWS = 512;
 
-  /** The time for a {@code case} expression grows with the square of its rows. */
+  /**
+   * The maximum number of rows in a {@code case} expression, whose execution time grows with the
+   * square of that number.
+   */
   private static final int MAX_CASE_ROWS = 128;
 
   /** Keeps a statement within the memory that a distributed database gives to one request. */
@@ -45,7 +48,8 @@ record MySqlRows(Connection connection, int packetBytes) {
     String sql =
         statement.equals(BulkStatement.PUT_ROW) ? MariaDbDialect.PUT_ROW : statement.byRow();
     int changed = 0;
-    // A quarter, because a hexadecimal literal is twice as long as its value.
+    // Fill only a quarter of the packet with raw values, because a hexadecimal literal is twice as
+    // long as its value.
     for (List<@Nullable Object[]> packet :
         PacketSplitter.of(rows, Math.min(packetBytes / 4, MAX_STATEMENT_BYTES))) {
       // Only a row that is alone in its packet can be too large.

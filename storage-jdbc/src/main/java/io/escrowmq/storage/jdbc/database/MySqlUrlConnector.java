@@ -63,7 +63,10 @@ final class MySqlUrlConnector {
     }
   }
 
-  /** A refused password is not sent again, and an unreachable host costs only one timeout. */
+  /**
+   * Returns whether the other variant of the URL is worth trying after this failure. The check
+   * avoids sending a rejected password again, and waiting twice for an unreachable host.
+   */
   private boolean mayOtherVariantSucceed(SQLException failure) {
     for (Throwable cause : failure) {
       if (cause instanceof ConnectException

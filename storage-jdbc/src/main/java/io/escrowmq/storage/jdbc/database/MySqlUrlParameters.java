@@ -53,7 +53,10 @@ final class MySqlUrlParameters {
               + " prepStmtCacheSqlLimit cacheResultSetMetadata cacheServerConfiguration"
               + " elideSetAutoCommits maintainTimeStats permitMysqlScheme");
 
-  /** The parameters that are accepted with the engine's own value only, which comes first. */
+  /**
+   * The parameters whose value the engine fixes, each with the accepted spellings of that value.
+   * Error messages show the first spelling.
+   */
   private static final Map<String, List<String>> FIXED =
       Map.of(
           "useunicode", List.of("true", "yes"),
@@ -98,7 +101,10 @@ final class MySqlUrlParameters {
   /** The options that the driver reads, but does not list. */
   private static final Set<String> UNLISTED = names("userKey pwdKey password2 password3");
 
-  /** Parameters of MySQL Connector/J, whose names are therefore no part of a password. */
+  /**
+   * The known but unsupported parameters of MySQL Connector/J. Their names are safe to show,
+   * because a known name is not a fragment of a password.
+   */
   private static final Set<String> UNSUPPORTED =
       names(
           "maxReconnects initialTimeout useConfigs useCursorFetch queryInterceptors"
@@ -165,7 +171,10 @@ final class MySqlUrlParameters {
     forMariaDb.put(name, value);
   }
 
-  /** Text after a password may be the rest of a password that contains an ampersand. */
+  /**
+   * Describes an unsupported parameter. An unknown name after the password is not shown, because
+   * the name may be the rest of a password that contains an ampersand.
+   */
   private String describeUnknown(String name, String key) {
     if (UNSUPPORTED.contains(key) || (!afterPassword && PLAIN_NAME.matcher(name).matches())) {
       return describe(name + " is not supported: remove it");

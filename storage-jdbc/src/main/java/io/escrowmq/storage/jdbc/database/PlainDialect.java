@@ -92,7 +92,10 @@ record PlainDialect(DatabaseProduct.Kind product) implements SqlDialect {
     return Optional.empty();
   }
 
-  /** After a timeout, a commit may still be in flight between the nodes. */
+  /**
+   * Returns true only for a serialization failure. After a timeout, a commit may still be in flight
+   * between the nodes.
+   */
   @Override
   public boolean isRolledBack(SQLException failedCommit) {
     return SqlFailure.isSerializationFailure(failedCommit);
@@ -104,9 +107,9 @@ record PlainDialect(DatabaseProduct.Kind product) implements SqlDialect {
   }
 
   /**
-   * An ordinary transaction that reads while others write can be forced to restart, but a backup
-   * cannot take back the data that it has already written. Each product has a kind of transaction
-   * that never restarts.
+   * Begins a kind of read-only transaction that the database never restarts. Concurrent writes can
+   * force an ordinary transaction to restart, but a backup cannot take back the data that it has
+   * already written.
    */
   @Override
   public void beginSnapshot(Handle handle) throws SQLException {
@@ -123,8 +126,9 @@ record PlainDialect(DatabaseProduct.Kind product) implements SqlDialect {
   }
 
   /**
-   * CockroachDB syncs the logs of its replicas before it responds. YugabyteDB does so only with the
-   * flag {@code durable_wal_write}. Neither tells a session how many replicas there are.
+   * Includes a power cut on CockroachDB, which syncs the logs of its replicas before it responds,
+   * but not on YugabyteDB, which syncs only with the flag {@code durable_wal_write}. Includes node
+   * loss on neither, because neither reports the number of replicas to a session.
    */
   @Override
   public Set<Mishap> survives(Handle writer, boolean durable) {

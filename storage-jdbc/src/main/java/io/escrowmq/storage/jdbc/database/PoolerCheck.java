@@ -18,7 +18,8 @@ public final class PoolerCheck {
   private PoolerCheck() {}
 
   /**
-   * Checks the way to the database. Opens a second connection only if there is a proxy.
+   * Checks that each connection keeps its own database session. Opens a second connection only if
+   * there is a proxy.
    *
    * @param handle a connection that is not in a transaction
    * @throws StorageException.Unavailable if a pooler does not keep sessions
@@ -29,7 +30,8 @@ public final class PoolerCheck {
         || DatabaseProduct.of(handle).kind() != DatabaseProduct.Kind.POSTGRESQL) {
       return;
     }
-    // A pooler gives its clients process ids of its own, so that it can route cancel requests.
+    // Different process ids reveal a pooler, which reports ids of its own to clients so that it can
+    // route cancel requests.
     if (handle.getConnection().unwrap(PGConnection.class).getBackendPID() != session(handle)) {
       try (Handle other = connectionFactory.open("schema")) {
         requireSessions(() -> session(handle), () -> session(other));

@@ -26,7 +26,10 @@ record PostgresDialect() implements SqlDialect {
     return "postgresql";
   }
 
-  /** With SQL_ASCII, the database stores the given bytes without interpreting them. */
+  /**
+   * Accepts UTF8 and also SQL_ASCII, with which the database stores the given bytes without
+   * interpreting them.
+   */
   @Override
   public Optional<String> encodingLimitation(Handle handle) {
     String encoding = show(handle, "server_encoding");
@@ -77,7 +80,10 @@ record PostgresDialect() implements SqlDialect {
     }
   }
 
-  /** A server that was stopped in the middle of a write must not block others forever. */
+  /**
+   * Sets the timeouts for idle transactions and lock waits, so that a server that is paused in the
+   * middle of a write does not block others forever.
+   */
   static void setTimeouts(Handle handle) {
     handle.execute("set idle_in_transaction_session_timeout = 15000");
     handle.execute("set lock_timeout = 10000");
@@ -109,9 +115,9 @@ record PostgresDialect() implements SqlDialect {
   }
 
   /**
-   * The first query fixes the rows that the transaction sees, but not the set of tables: retention
-   * could drop partitions that were not read yet. The partitions are therefore locked first, in a
-   * mode that blocks only that.
+   * Begins the transaction, and locks the partitions against being dropped before any query runs.
+   * The first query fixes the rows that the transaction sees, but not the set of tables, so
+   * retention could otherwise drop partitions that were not read yet.
    */
   @Override
   public void beginSnapshot(Handle handle) throws SQLException {

@@ -28,8 +28,8 @@ record PostgresDriver() implements DatabaseDriver {
   }
 
   /**
-   * The driver would send the schema as the startup parameter {@code search_path}, which PgBouncer
-   * refuses or, if told to ignore it, drops.
+   * Omits the schema, which {@link #configure} sets after connecting. The driver would send the
+   * schema as the startup parameter {@code search_path}, which PgBouncer either refuses or ignores.
    */
   @Override
   public Map<String, String> parameters(JdbcUrl url) {

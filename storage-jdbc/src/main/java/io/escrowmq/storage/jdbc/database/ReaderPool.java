@@ -36,8 +36,8 @@ public final class ReaderPool implements SqlReads, AutoCloseable {
     config.setConnectionTimeout(CONNECTION_TIMEOUT_MS);
     config.setValidationTimeout(CONNECTION_TIMEOUT_MS / 2);
     config.setInitializationFailTimeout(-1);
-    // Set explicitly, because a pool that takes the level from its first connection never recovers
-    // if the database fails at that moment.
+    // Set the isolation level explicitly. Otherwise the pool reads the level from its first
+    // connection, and never recovers if the database fails at that moment.
     int isolation =
         connectionFactory
             .knownDialect()

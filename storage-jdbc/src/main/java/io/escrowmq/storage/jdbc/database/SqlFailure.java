@@ -57,8 +57,7 @@ public enum SqlFailure {
   private static final Set<String> MISSING_PRIVILEGE_STATES = Set.of("42501", "90096");
 
   // MariaDB and MySQL report HY000 for many important errors, so their error codes are used.
-  // PostgreSQL's
-  // driver has no error codes, and those of H2 have five digits.
+  // PostgreSQL's driver has no error codes, and those of H2 have five digits.
   /**
    * Record changed, lock wait timeout, deadlock; TiDB's write conflicts, failed commit and changed
    * schema; OceanBase's transaction that must be rolled back.
@@ -240,7 +239,8 @@ public enum SqlFailure {
     String message = String.valueOf(failure.getMessage());
     int end = message.indexOf('\n');
     String line = end < 0 ? message : message.substring(0, end);
-    // PostgreSQL's driver only reports that the connection attempt failed.
+    // Add the name of an unknown host, because PostgreSQL's driver only reports that the connection
+    // attempt failed.
     return failure.getCause() instanceof UnknownHostException unknown
         ? line + " (unknown host: " + unknown.getMessage() + ")"
         : line;

@@ -33,7 +33,9 @@ public final class RewindDetector {
   private final QueueHeadCache heads;
   private final TimeSource time;
 
-  /** Needed only until the first session. */
+  /**
+   * The content of the {@link LastCommitFile}, which is needed only until the first writer session.
+   */
   private LastCommitFile.Content saved;
 
   private volatile CommitMark committed = CommitMark.NONE;
@@ -123,7 +125,8 @@ public final class RewindDetector {
     if (isOpen()) {
       return Optional.of(committed).filter(mark -> mark.isLostIn(newest));
     }
-    // An operator who creates the tables anew starts another store.
+    // Tables without any commit do not count as a rewind: an operator who recreates the tables
+    // starts a new store.
     return Stream.of(saved.mark(), observed)
         .filter(mark -> newest.group() > 0 && mark.isLostIn(newest))
         .reduce(CommitMark::max);
@@ -140,7 +143,8 @@ public final class RewindDetector {
         queues.put(queue, new QueueBounds(next, end));
       }
     });
-    // The later store time tells other servers that this rewind has been recorded.
+    // Choose a store time after that of the lost commit, which shows other servers that this rewind
+    // has been recorded.
     long atMs = Math.max(time.nowMs(), lost.storeMs() + 1);
     StoreRewind rewind = new StoreRewind(atMs, newest.storeMs(), lost.storeMs(), exact, queues);
     log(rewind);

@@ -72,7 +72,8 @@ public final class ShardObserver {
           .ifPresent(newest ->
               marks.merge(shard, newest, (known, _) -> known.isLostIn(newest) ? known : newest));
     } catch (StorageException e) {
-      // The lease renewal reports a database that does not respond.
+      // Log at debug level only, because the lease renewal already reports an unresponsive
+      // database.
       LOG.debug("the newest commit of shard {} cannot be read", shard, e);
     }
   }

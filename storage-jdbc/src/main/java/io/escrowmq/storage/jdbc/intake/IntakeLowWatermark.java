@@ -7,12 +7,12 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Tracks the id up to which no intake row remains or can still appear. A transaction locks the
- * table before the database assigns an id to its row, and holds the lock until it ends. Once all
- * transactions that held the lock when an id was already assigned have ended, every lower id is
- * either visible or never will be. The first visible row that is still present bounds the range.
- * The watermark can be wrong, for example if replication writes rows with the ids of another
- * server, so a full scan corrects it once a minute.
+ * Tracks the id up to which no intake row remains or can still appear. An inserting transaction
+ * locks the table before its row gets an id, and holds the lock until the transaction ends. After
+ * seeing an id, this class therefore records the current lock holders; once they have all ended, no
+ * new row with a lower id can appear. The watermark also stays below the first row that is still in
+ * the table. The watermark can be wrong, for example if replication writes rows with the ids of
+ * another server, so a full scan corrects the watermark once a minute.
  *
  * <p>One thread modifies the watermark, and any thread may read it.
  */
@@ -23,8 +23,8 @@ final class IntakeLowWatermark {
   private static final long WRITER_QUERY_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
   /**
-   * After this many rows, the writers are queried immediately, because each poll scans all dead
-   * rows above the watermark.
+   * After this many rows, the inserting transactions are queried immediately so that the watermark
+   * can advance. Each poll has to scan all dead rows above the watermark.
    */
   private static final int WRITER_QUERY_ROWS = 500;
 
@@ -97,7 +97,7 @@ final class IntakeLowWatermark {
       return;
     }
     if (found.getFirst().id() <= beforeFullScan) {
-      // The id sequence was restarted.
+      // The full scan found a row at or below the watermark, as after a restart of the id sequence.
       reset();
     }
     beforeFullScan = EVERYTHING;

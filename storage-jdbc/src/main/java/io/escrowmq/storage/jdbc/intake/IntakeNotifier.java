@@ -13,10 +13,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Wakes an idle mover with database notifications. Every notifying commit takes a lock that all
- * such commits share, so applications notify only while a row in the table of movers says that a
- * mover is asleep, which under load is never the case. An application that commits between a poll
- * of the intake and the update of that row does not notify; the next poll finds its rows.
+ * Wakes an idle mover (the task that moves intake rows into the store) with database notifications.
+ * All notifying commits contend for one lock, so applications notify only while a row in the table
+ * of movers marks a mover as asleep, which never happens under load. An application that commits
+ * between a poll of the intake and the update of that row does not notify; the next poll finds the
+ * application's rows.
  *
  * <p>Not thread-safe.
  */

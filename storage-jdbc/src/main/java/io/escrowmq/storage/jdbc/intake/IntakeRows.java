@@ -93,7 +93,7 @@ public final class IntakeRows {
 
   /** Checks that the tables are usable, and claims them for this store. */
   public long check() {
-    // Another database server may have replaced the previous one.
+    // Resets the watermark, because another database server may have replaced the previous one.
     lowWatermark.reset();
     try {
       State found =
@@ -192,8 +192,8 @@ public final class IntakeRows {
   }
 
   /**
-   * Returns the condition for the rows that can belong to this part. Its parameter is the
-   * watermark.
+   * Returns the {@code where} clause for the rows that can belong to this reader's part of the
+   * table. The clause's parameter is the low watermark of the row ids.
    */
   private String where() {
     return " where id > ?" + (scope.parts() == 1 ? "" : " and " + dialect().intake().inPart(scope));

@@ -65,7 +65,8 @@ public final class JournalCheck implements AutoCloseable {
     Optional.ofNullable(location.password()).ifPresent(word -> properties.put("password", word));
     properties.putAll(url.parameters());
     if (url.text().startsWith("jdbc:postgresql:")) {
-      // A standby lacks the newest transactions and accepts no tombstones.
+      // Connects only to the primary, because a standby lacks the newest transactions and cannot
+      // insert the rollback row.
       properties.put("targetServerType", "primary");
     }
     config.setDataSource(DriverConnections.dataSource(url, properties));
@@ -165,14 +166,14 @@ public final class JournalCheck implements AutoCloseable {
     database.close();
   }
 
-  /** Inserts the tombstone, and returns true if this call created it. */
+  /** Inserts the rollback row {@code (key, 'R')}, and returns true if this call created the row. */
   private boolean tombstone(Handle handle, String key) {
     try {
       return handle.execute(insert, key) == 1;
     } catch (JdbiException e) {
       if (SqlFailure.isDuplicate(e)) {
-        // The row exists. If the insert violated another constraint, the read finds no row, which
-        // decides nothing.
+        // Usually the key already has a row. If the insert violated another constraint, the
+        // following read finds no row, and the transaction stays undecided.
         return false;
       }
       throw e;

@@ -21,7 +21,8 @@ record NetworkTimeouts(int connectSeconds, int readSeconds) {
           "connectTimeout", Integer.toString(connectSeconds),
           "loginTimeout", Integer.toString(connectSeconds),
           "socketTimeout", Integer.toString(readSeconds),
-          // A statement that timed out waits for its cancellation request.
+          // The cancellation request needs a timeout too, because a statement that timed out waits
+          // for that request.
           "cancelSignalTimeout", Integer.toString(CANCEL_SECONDS),
           "tcpKeepAlive", "true");
     }

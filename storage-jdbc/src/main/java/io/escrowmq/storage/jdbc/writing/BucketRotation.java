@@ -60,7 +60,8 @@ final class BucketRotation {
     BucketTables tables = new BucketTables(handle);
     boolean allowed = dialect.partitions() && tables.mayChange();
     bucketRegistry.publish(dialect.partitions() ? tables.read() : List.of(), allowed);
-    // Another owner of the store may have deleted messages in the meantime.
+    // Reports a deletion, because another owner of the store may have deleted messages in the
+    // meantime.
     bucketRegistry.deleted();
     BucketRotation rotation = new BucketRotation(bucketRegistry, handle, allowed);
     Optional<JdbcBucket> active = bucketRegistry.of(lastPosition + 1);

@@ -103,8 +103,8 @@ public final class GroupCommitWriter implements Runnable {
   }
 
   /**
-   * Writes a heartbeat row if necessary. A writer that is busy with batches that change nothing
-   * must do so like an idle one.
+   * Writes a heartbeat row if the session needs heartbeats and has not added a group recently. A
+   * busy writer may need one too, because batches that change nothing add no row.
    */
   private void heartbeatIfDue() {
     WriterSession open = session;

@@ -62,7 +62,8 @@ public final class JdbcRetentionTask {
     this.retentionDeleter = retentionDeleter;
     this.condition = condition;
     this.clock = clock;
-    // Decisions that expired before a restart may still be in the database.
+    // Marks old decisions as expired right away, because decisions that expired before a restart
+    // may still be in the database.
     RetentionDeleter.RetentionCutoffs _ = retentionDeleter.cutoffs(clock);
   }
 
@@ -96,8 +97,9 @@ public final class JdbcRetentionTask {
   }
 
   /**
-   * Plans and deletes one page in separate jobs, because the readers may need the writer in
-   * between. Returns true if there may be more.
+   * Deletes one page of expired messages, and returns true if there may be more. Planning and
+   * deleting are separate writer jobs, because the queues' readers are consulted in between and may
+   * need the writer themselves.
    */
   private boolean deleteMessagePage(RetentionDeleter.RetentionCutoffs cutoffs) {
     Map<Integer, Long> planned = new HashMap<>();
@@ -161,7 +163,7 @@ public final class JdbcRetentionTask {
         return true;
       });
     } catch (StorageException.Unavailable e) {
-      // The drop then fails for the same reason, and logs a warning.
+      // No warning is needed here: dropping the bucket fails for the same reason, and logs one.
       LOG.debug("the autovacuum of {} was not stopped", bucket.messages(), e);
     }
   }

@@ -154,8 +154,9 @@ public final class RetentionDeleter {
   }
 
   /**
-   * Applies a limit on end offsets by queue to a plan by queue id. Trimmed messages are exempt.
-   * Thread-safe.
+   * Returns the end offsets below which messages may be deleted, by queue id. The {@code limit}
+   * function may lower each planned offset, unless the plan covers only trimmed messages of that
+   * queue. Thread-safe.
    */
   Map<Integer, Long> limit(Map<Integer, Long> planned, UnaryOperator<Map<QueueId, Long>> limit) {
     Map<QueueId, Long> readable = new HashMap<>();

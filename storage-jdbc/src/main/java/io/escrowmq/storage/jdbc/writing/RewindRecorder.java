@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
 record RewindRecorder(Handle handle, SqlDialect dialect, BucketRegistry bucketRegistry) {
 
   /**
-   * Writes the rows of the rewind, and advances the counters to those of the next group. Positions
-   * are part of message ids, so the positions of lost messages are skipped, unless their bucket was
-   * lost too.
+   * Writes the rows that describe the rewind, and advances the counters to those of the next group.
+   * The positions of lost messages are not reused, because they are part of message ids. The
+   * exception is a rewind that also lost their bucket.
    */
   void record(RewindDetector.Detection detection, StoreCounters counters) throws SQLException {
     counters.lastGroup++;

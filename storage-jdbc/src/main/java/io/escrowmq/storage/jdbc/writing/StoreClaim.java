@@ -113,12 +113,13 @@ public final class StoreClaim {
   }
 
   /**
-   * Checks, within the first transaction, that the session may continue after this row. Any later
-   * owner either sees the session's row or takes its number.
+   * Checks, within the first transaction, that the session may continue after the newest row of the
+   * {@link GroupLog}. A later owner either sees the row that this session adds, or writes that
+   * row's number first, which makes this session fail.
    *
    * @throws StoreTakenOverException if another server has written to the store
    * @throws StoreRewoundException if the database went back in time, and the session must not
-   *     record that
+   *     record the rewind
    */
   void follow(Handle handle, Newest newest) throws SQLException {
     connectionFactory.requireLease(handle);
@@ -140,7 +141,8 @@ public final class StoreClaim {
       }
       rewound = true;
     } else if (rewound) {
-      // The commit of the previous attempt succeeded, although it reported a failure.
+      // The previous connection attempt has recorded the rewind, although its commit reported a
+      // failure.
       throw new StoreRewoundException(true);
     } else if (rewindDetector.lacksOwnCommits(mark) || isOfAnotherServer(newest)) {
       // Fails even if the other server is gone, because this server has cached topics and users
@@ -151,8 +153,9 @@ public final class StoreClaim {
   }
 
   /**
-   * Checks that tables that have changed under this server have all its messages. A restore loads
-   * the tables one by one, so the newest group may be there before the messages.
+   * Checks that none of this server's messages is missing, if the tables were changed externally. A
+   * restore loads the tables one by one, so the newest group's row may exist before the messages
+   * do.
    *
    * @throws StoreRewoundException if messages are missing, whose offsets a write would reuse
    */
@@ -162,7 +165,10 @@ public final class StoreClaim {
     }
   }
 
-  /** An earlier epoch is possible if the database lost only groups that it was allowed to lose. */
+  /**
+   * Whether another server wrote the newest row. An earlier epoch alone does not prove that,
+   * because the database may have lost groups that did not need to be durable.
+   */
   private boolean isOfAnotherServer(Newest newest) {
     return newest.epoch() > triedEpoch || (newest.epoch() < ownEpoch && newest.number() > ownGroup);
   }

@@ -32,7 +32,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TailCache {
 
-  /** Fills one region of the collector's heap, so that the slab is not moved. */
+  /**
+   * The maximum size of a slab. Such a slab fills one heap region, so the garbage collector does
+   * not move it.
+   */
   private static final int MAX_SLAB_BYTES = (1 << 20) - 64;
 
   private static final int MIN_SLAB_BYTES = 256;

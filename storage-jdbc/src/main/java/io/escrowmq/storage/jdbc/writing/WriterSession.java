@@ -128,7 +128,8 @@ public final class WriterSession {
           claim.rewindDetector().detect(newest.counters().mark(), ends);
       if (rewind.isPresent()) {
         new RewindRecorder(handle, dialect, bucketRegistry).record(rewind.get(), counters);
-        // A server that has to open the store again must not wait for its own heartbeats.
+        // If this server has to reopen the store, the row marks the store as unowned. Otherwise the
+        // server would wait for its own heartbeats to time out.
         groups.add(claim.isRewound() ? GroupLog.NO_OWNER : newest.nextEpoch(), counters);
       }
       claim.beforeFirstCommit(newest.nextEpoch());
@@ -218,7 +219,8 @@ public final class WriterSession {
         groupFlusher.write(overlay);
         write(overlay.counters);
       } else {
-        // A writer that has lost the store finds out before it sends all the data.
+        // Writes the counters first, so that a writer that has lost the store fails before it sends
+        // all the data.
         write(overlay.counters);
         groupFlusher.write(overlay);
       }

@@ -19,8 +19,9 @@ final class EntryFile implements Closeable {
   private static final int MAX_GROWTH_BYTES = 4 * 1024 * 1024;
 
   /**
-   * A write of this size extends the file without zeros behind it. Zeros save the next sync an
-   * update of the file's size, which costs less than writing so many bytes twice.
+   * After a write of at least this size, no space is preallocated with zeros. Preallocation saves
+   * the next sync an update of the file's size, but that update is cheaper than writing this many
+   * bytes twice.
    */
   private static final int LARGE_WRITE_BYTES = 128 * 1024;
 

@@ -31,7 +31,8 @@ final class EntryFileScanner {
     file.readWhole(start, 0);
     Optional<FileHeader> header = FileHeader.decode(start.flip());
     if (header.isEmpty()) {
-      // Records are written only after the header is durable.
+      // Any record data means that the header is damaged, because records are written only after
+      // the header is durable.
       for (int at = FileHeader.PAGE_BYTES; at < start.limit(); at++) {
         if (start.get(at) != 0) {
           throw new IOException("the header of " + path + " is damaged");

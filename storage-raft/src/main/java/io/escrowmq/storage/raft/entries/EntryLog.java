@@ -209,10 +209,9 @@ public final class EntryLog implements AutoCloseable {
       applyChange(() -> {
         int dropped = fileOf(Math.min(index, last));
         if (dropped > 0) {
-          files
-              .getLast()
-              .keep(index); // otherwise the dropped files would be reported missing when the log is
-          // opened
+          // Records the new first index, so that the dropped files are not reported missing when
+          // the log is opened.
+          files.getLast().keep(index);
         }
         lock.writeLock().lock();
         try {
@@ -291,7 +290,8 @@ public final class EntryLog implements AutoCloseable {
 
   private void deleteSpares() throws IOException {
     for (EntryFile file : List.copyOf(spare)) {
-      // A full file ends up to one entry before its limit.
+      // Small files are not kept for reuse. The threshold is half the size limit, because even a
+      // full file may end up to one entry before the limit.
       if (spare.size() > MAX_SPARE_FILES || file.size() < fileBytes / 2) {
         spare.remove(file);
         file.close();

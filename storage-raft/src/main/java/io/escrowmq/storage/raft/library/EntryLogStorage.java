@@ -98,9 +98,9 @@ public final class EntryLogStorage implements LogStorage {
   }
 
   /**
-   * Returns the bytes that precede the data in JRaft's encoding, which would copy the data. The
-   * data is the last Protobuf field of such an entry, so an entry without data ends with the length
-   * 0.
+   * Returns the bytes that precede the data in JRaft's encoding. JRaft's encoder would copy the
+   * data, so this method encodes an entry without data and replaces its last byte, the data length
+   * 0. This works because the data is the entry's last Protobuf field.
    */
   private static byte[] header(LogEntry entry, int dataBytes, LogEntryEncoder encoder) {
     LogEntry empty = new LogEntry(entry.getType());

@@ -135,8 +135,8 @@ public class LeaderStickyNode extends NodeImpl {
     PeerId leader = getLeaderId();
     boolean follows = leader != null && !leader.equals(getNodeId().getPeerId());
     if (follows && !request.getUnknownFields().hasField(TRANSFER_FIELD)) {
-      // A pre-vote request with the newest possible log can be denied only because the leader was
-      // heard from recently.
+      // Asks JRaft whether the leader was heard from recently, by simulating a pre-vote request
+      // with the newest possible log. Such a request can be denied for no other reason.
       Message answer =
           handlePreVoteRequest(
               request.toBuilder()

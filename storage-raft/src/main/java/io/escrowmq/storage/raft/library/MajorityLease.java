@@ -34,10 +34,13 @@ public final class MajorityLease {
   private final long trustedNanos;
   private final long origin;
 
-  /** Nanoseconds after {@link #origin}; {@link #NEVER} before the first response. */
+  /**
+   * The end of the lease in nanoseconds after {@link #origin}, or {@link #NEVER} before the first
+   * response.
+   */
   private final AtomicLong until = new AtomicLong(NEVER);
 
-  /** Nanoseconds after {@link #origin}. */
+  /** The time of the last renewal request, in nanoseconds after {@link #origin}. */
   private volatile long lastRequestNanos = NEVER;
 
   private volatile boolean revoked;
@@ -50,9 +53,9 @@ public final class MajorityLease {
   }
 
   /**
-   * Whether this member led a moment ago and no other member can have led since. Also checks the
-   * node, which knows immediately when it transfers its leadership to another member, because that
-   * member does not wait for the lease to expire.
+   * Whether this member led a moment ago and no other member can have led since. Also checks that
+   * the node still leads, because the target of a leadership transfer does not wait for the lease
+   * to expire.
    */
   public boolean isCurrent() {
     return !revoked && clock.nanos() - origin < until.get() && node.isLeader(false);
@@ -94,8 +97,8 @@ public final class MajorityLease {
     }
 
     /**
-     * A node that does not lead forwards the request, and the leader's response must not extend
-     * this lease.
+     * Extends the lease only if this node still leads. A follower forwards the request, so the
+     * response could come from another leader.
      */
     @Override
     public void run(Status status) {

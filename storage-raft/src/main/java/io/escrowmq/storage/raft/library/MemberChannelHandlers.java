@@ -15,14 +15,18 @@ import java.util.Optional;
 public final class MemberChannelHandlers implements ExtendedNettyChannelHandler {
 
   /**
-   * The transport fails a request while the connection is above this mark, and JRaft then sends the
-   * follower nothing for a heartbeat interval. JRaft's own mark of 512 KiB is below one entry; this
-   * one is above the requests that JRaft may have in flight.
+   * The limits of a connection's write buffer, which exceed the size of all requests that JRaft may
+   * have in flight. Above the high water mark, the transport fails requests, and JRaft then sends
+   * the follower nothing for a heartbeat interval. JRaft's default of 512 KiB is smaller than one
+   * full entry.
    */
   private static final WriteBufferWaterMark WRITE_BUFFER =
       new WriteBufferWaterMark(32 << 20, 64 << 20);
 
-  /** Netty reads at most 64 KiB by default, which takes many system calls for a chunk. */
+  /**
+   * The maximum size of one read. With Netty's default of 64 KiB, a log chunk takes many system
+   * calls.
+   */
   private static final int MAX_READ_BYTES = 2 << 20;
 
   private static final int MIN_READ_BYTES = 2048;
@@ -53,7 +57,8 @@ public final class MemberChannelHandlers implements ExtendedNettyChannelHandler 
               new AdaptiveRecvByteBufAllocator(MIN_READ_BYTES, MIN_READ_BYTES, MAX_READ_BYTES));
       AbstractBatchDecoder decoder = channel.pipeline().get(AbstractBatchDecoder.class);
       if (decoder != null) {
-        // The default copies the parts of a request into a buffer that grows in steps.
+        // Joins the parts of a request without copying. The default cumulator copies them into a
+        // buffer that grows in steps.
         decoder.setCumulator(ByteToMessageDecoder.COMPOSITE_CUMULATOR::cumulate);
       }
     }

@@ -42,9 +42,9 @@ final class NonBlockingRpcClient implements RpcClient {
   private static final long CONNECT_RESTART_NANOS = Duration.ofMillis(900).toNanos();
 
   /**
-   * A member that has not responded for this time is reconnected. After a network outage, a
-   * connection can stay silent for as long again because of retransmission backoff. A member with a
-   * slow disk responds within 3 s, and its vote must not be lost.
+   * The time without a response after which a member is reconnected. After a network outage,
+   * retransmission backoff can keep the old connection silent for as long as the outage lasted. The
+   * time exceeds the 3 s that a member with a slow disk may need, so that its vote is not lost.
    */
   private static final long RECONNECT_AFTER_NANOS = Duration.ofSeconds(4).toNanos();
 

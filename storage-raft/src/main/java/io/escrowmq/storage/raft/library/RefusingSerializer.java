@@ -11,7 +11,10 @@ final class RefusingSerializer implements Serializer {
 
   private static final byte[] NOTHING = {};
 
-  /** Only responses that report an exception get here. The peer still receives their status. */
+  /**
+   * Returns no bytes. This method is called only for responses that report an exception, and the
+   * peer still receives their status.
+   */
   @Override
   public byte[] serialize(Object object) {
     return NOTHING;

@@ -40,7 +40,8 @@ final class ServerHandshake extends ByteToMessageDecoder {
             .executor()
             .schedule(
                 () -> {
-                  // Members of earlier releases keep connections open that they do not use yet.
+                  // Members of earlier releases are exempt from the timeout, because they open
+                  // connections before they use them.
                   if (!context.isRemoved() && !secret.isLegacyMember(context.channel())) {
                     refuse(context, "it did not authenticate in time");
                   }

@@ -50,7 +50,8 @@ public final class BucketOptions {
     report.set().stream()
         .filter(it -> it.setting().startsWith(PREFIX))
         .forEach(it -> values.put(it.setting(), it.value()));
-    // These commands delete no messages, so the retention need not fit the store's.
+    // Ignores the archive's maximum age. These commands delete no messages, so that age need not
+    // fit the store's retention.
     values.remove(PREFIX + "max-age");
     overrides.forEach((key, value) ->
         values.put(

@@ -40,7 +40,10 @@ public record CommandEnvironment(
       this.path = path;
     }
 
-    /** Java tests input and output only together, but Linux also names each stream's device. */
+    /**
+     * Whether this stream is a terminal. On Linux, the name of the stream's device decides. The
+     * fallback is Java's test, which covers only standard input and output together.
+     */
     private boolean isTerminal() {
       try {
         String device = Path.of(path).toRealPath().toString();

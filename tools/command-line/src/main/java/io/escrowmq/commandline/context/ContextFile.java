@@ -62,7 +62,7 @@ public record ContextFile(Path path) {
     } catch (UnrecognizedPropertyException e) {
       throw unusable("it has the unknown member '" + e.getPropertyName() + "'");
     } catch (JacksonException e) {
-      // Jackson's message may quote a secret.
+      // Reports only the line number, because Jackson's message may quote a secret.
       int line = e.getLocation() == null ? 0 : e.getLocation().getLineNr();
       throw unusable(line > 0 ? "line " + line + " is not valid JSON" : "a value has a wrong type");
     } catch (IOException e) {
@@ -110,7 +110,7 @@ public record ContextFile(Path path) {
         "Correct or delete the file. A command with --server does not read it.");
   }
 
-  /** Replaces the file atomically. Commands that change the file at once take turns. */
+  /** Replaces the file atomically. Concurrent updates run one after another. */
   SavedContexts update(UnaryOperator<SavedContexts> change) throws IOException {
     Path folder = path.toAbsolutePath().resolveSibling("");
     OwnerOnlyPermissions.create(folder);

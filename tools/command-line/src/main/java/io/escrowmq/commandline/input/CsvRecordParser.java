@@ -118,7 +118,7 @@ final class CsvRecordParser implements RecordParser {
     return name.regionMatches(true, 0, PROPERTY, 0, PROPERTY.length());
   }
 
-  /** Spreadsheets add empty cells after the last column. */
+  /** Removes the empty cells that spreadsheets add after the last column. */
   private static List<String> withoutTrailingBlanks(List<String> cells, int keep) {
     int size = cells.size();
     while (size > keep && InputText.isBlank(cells.get(size - 1))) {

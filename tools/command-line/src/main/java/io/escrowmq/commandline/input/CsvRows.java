@@ -13,7 +13,9 @@ import tools.jackson.dataformat.csv.CsvMapper;
 import tools.jackson.dataformat.csv.CsvReadFeature;
 import tools.jackson.dataformat.csv.CsvSchema;
 
-/** Splits CSV (RFC 4180) into rows, with the separator that the first line shows. */
+/**
+ * Splits CSV (RFC 4180) into rows. Unless a separator is given, it is detected from the first line.
+ */
 final class CsvRows {
 
   private static final String SEPARATORS = ",;\t|";

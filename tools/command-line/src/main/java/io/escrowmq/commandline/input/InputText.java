@@ -205,7 +205,10 @@ final class InputText extends Reader {
     return (marked ? detected : declared.orElse(detected)).newDecoder();
   }
 
-  /** A typed line of one character must not wait for a third byte. */
+  /**
+   * Whether the buffer holds exactly one byte and a line feed. Encoding detection must not wait for
+   * a third byte after a user has typed such a line.
+   */
   private boolean hasLineEnd() {
     return bytes.remaining() == 2 && bytes.get(1) == '\n';
   }
@@ -221,7 +224,7 @@ final class InputText extends Reader {
     }
   }
 
-  /** The stream belongs to the caller. */
+  /** Does nothing, because the caller closes the stream. */
   @Override
   public void close() {}
 }

@@ -107,7 +107,10 @@ final class JsonLinesParser implements RecordParser {
     return draft;
   }
 
-  /** A record with only metadata counts too, so that its missing body is reported. */
+  /**
+   * Whether the object describes a message instead of being a body itself. An object with only
+   * metadata fields also describes a message, so that its missing body is reported.
+   */
   private static boolean describesMessage(List<JsonMember> members) {
     List<Optional<MessageField>> fields =
         members.stream().map(member -> MessageField.named(member.name())).toList();

@@ -39,7 +39,10 @@ final class MessageDraft {
     this.line = line;
   }
 
-  /** Sets a field that has text. An empty text counts only as a body. */
+  /**
+   * Sets a text field. Except for the body, the text is stripped of surrounding spaces and ignored
+   * if it is empty.
+   */
   MessageDraft set(MessageField field, String text) {
     String value = field == MessageField.BODY ? text : InputText.strip(text);
     if (value.isEmpty() && field != MessageField.BODY) {
@@ -61,7 +64,7 @@ final class MessageDraft {
     return set(MessageField.KEYS, key).set(MessageField.ORDERING_KEY, key);
   }
 
-  /** Sets the ordering key exactly, because its hash selects the queue. */
+  /** Sets the ordering key without stripping spaces, because the key's hash selects the queue. */
   void exactOrderingKey(String key) {
     set(MessageField.ORDERING_KEY, key);
     texts.computeIfPresent(MessageField.ORDERING_KEY, (_, _) -> key);

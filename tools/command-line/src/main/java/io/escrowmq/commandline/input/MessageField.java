@@ -16,7 +16,10 @@ enum MessageField {
   PROPERTIES("properties"),
   DELIVER_AT("deliverat"),
   TOPIC("topic"),
-  /** Marks the output of tail or consume, whose topic and origin are not the destination. */
+  /**
+   * Identifies a record as the output of {@code tail} or {@code consume}. The topic and origin
+   * fields of such a record describe its source, not its destination.
+   */
   UNIQUE_ID("uniqueid"),
   ORIGIN("broker", "queue", "offset", "storedat", "attempt");
 

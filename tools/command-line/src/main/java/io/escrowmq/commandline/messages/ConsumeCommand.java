@@ -121,7 +121,9 @@ public final class ConsumeCommand implements Callable<Integer> {
     return new ReadLoop.Batch(messages.size(), false);
   }
 
-  /** Returns when the group gets the messages again. */
+  /**
+   * Releases the messages, and returns a phrase that tells the user when the group gets them again.
+   */
   private String release(String broker, Map<String, Object> receipts) {
     try {
       JsonNode _ = client.send("POST", path("release", broker), receipts);

@@ -209,7 +209,10 @@ final class InputSend {
         name);
   }
 
-  /** A bar would overwrite the line that the user is typing. */
+  /**
+   * Returns a bar that displays nothing, because a visible bar would overwrite the line that the
+   * user is typing.
+   */
   private static ProgressBar noProgress() {
     return new ProgressBar(new PrintWriter(Writer.nullWriter()), TimeSource.system(), false, "");
   }

@@ -57,7 +57,8 @@ record MessageFormatter(String topic, Format format, boolean terminal) {
 
     private static Optional<byte[]> inflate(byte[] stored) {
       try (InflaterInputStream in = new InflaterInputStream(new ByteArrayInputStream(stored))) {
-        // An empty result may also mean that the data needs a preset dictionary.
+        // An empty result counts as a failure, because it may mean that the data needs a preset
+        // dictionary.
         return Optional.of(in.readNBytes(MAX_BODY_BYTES + 1))
             .filter(plain -> plain.length > 0 && plain.length <= MAX_BODY_BYTES);
       } catch (IOException _) {

@@ -117,7 +117,10 @@ final class ReadLoop {
     }
   }
 
-  /** Listing the brokers needs a role, which a consumer may lack; the refusal names them too. */
+  /**
+   * Returns the names of all brokers. Listing them needs a role that a consumer may lack, so a
+   * failure rethrows the original refusal, which also names the brokers.
+   */
   private List<String> allBrokers(CliException refusal) {
     try {
       JsonNode all = client.get("/api/v1/cluster").path("brokers");

@@ -16,7 +16,10 @@ import java.util.regex.Pattern;
  */
 record ResumeToken(String key, long stored, long uncertain, long checksum) {
 
-  /** A key needs no quoting in a shell, and does not look like an option. */
+  /**
+   * The pattern of an idempotency key. A matching key needs no quoting in a shell, and does not
+   * look like an option.
+   */
   static final String KEY = "\\w[\\w.-]{0,199}";
 
   private static final Pattern TEXT =

@@ -61,13 +61,20 @@ final class SendLedger {
     lastLine = line;
   }
 
-  /** Records a request. Returns false if the outcome has been reported, so that none may follow. */
+  /**
+   * Records the start of a request. Returns false if the run's outcome has already been reported,
+   * in which case the request must not be sent.
+   */
   synchronized boolean beginRequest(int messages) {
     inFlight = messages;
     return !closed;
   }
 
-  /** Records that a number of the messages after the stored ones may be stored. */
+  /**
+   * Records the end of a request.
+   *
+   * @param uncertain the number of messages after the stored ones whose outcome is unknown
+   */
   synchronized void endRequest(long uncertain) {
     inFlight = 0;
     reached = Math.max(reached, stored + uncertain);

@@ -55,7 +55,8 @@ final class ContextOption {
             .or(() -> environment.variable(ContextCommand.VARIABLE))
             .or(() -> Optional.ofNullable(saved.current()))
             .map(saved::require);
-    // The command line does not show which server the command is about to change.
+    // Prints an implicitly selected context, because the command line does not show which server
+    // the command is about to change.
     if (name == null && selected.isPresent() && environment.isTerminal(StandardStream.ERR)) {
       command.commandLine().getErr().println(TerminalText.escape("context " + selected.get()));
     }

@@ -31,7 +31,8 @@ record ServerLogin(CommandEnvironment environment, Optional<ServerContext> conte
 
   private Optional<String> secret(String user) {
     Optional<ServerContext> own = context.filter(it -> user.equals(it.user()));
-    // A variable from a Kubernetes Secret keeps the line break of the file that it was made from.
+    // Strips trailing line breaks, because a variable from a Kubernetes Secret keeps the line break
+    // of its source file.
     return environment
         .variable("MQ_SECRET")
         .map(secret -> secret.replaceFirst("\\R+\\z", ""))

@@ -21,7 +21,8 @@ import picocli.CommandLine.Option;
 /** Reads a script from a file, from standard input or from the command line. */
 final class ScriptOptions {
   /**
-   * The server's limit is 64 KiB of UTF-8, which take more space in UTF-16 with Windows line ends.
+   * The maximum size of a script file. It exceeds the server's limit of 64 KiB of UTF-8, because
+   * the same script is larger in UTF-16 with Windows line endings.
    */
   private static final int MAX_FILE_BYTES = 1 << 18;
 

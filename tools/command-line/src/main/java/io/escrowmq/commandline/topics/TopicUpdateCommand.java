@@ -78,7 +78,10 @@ public final class TopicUpdateCommand implements Callable<Integer> {
         });
   }
 
-  /** A PUT would create a topic whose name is misspelt. The list covers all brokers. */
+  /**
+   * Fails unless some broker has the topic. Without this check, the PUT request would create a new
+   * topic for a misspelt name.
+   */
   private void requireTopic() {
     JsonNode found = adminApiClient.get("/api/v1/topics", RestFields.of("search", topic));
     if (found

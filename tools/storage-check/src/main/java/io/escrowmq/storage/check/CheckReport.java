@@ -201,7 +201,8 @@ final class CheckReport {
   }
 
   private void print(String format, Object... values) {
-    // A test that did not stop when it was interrupted may still report.
+    // Prints nothing after the end of the report, because a test that ignored its interrupt may
+    // still deliver a result.
     if (!ended) {
       String line = target.maskSecrets(String.format(Locale.ROOT, format, values));
       out.println(line);

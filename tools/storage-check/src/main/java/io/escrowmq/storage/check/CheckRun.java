@@ -67,8 +67,8 @@ final class CheckRun {
   /**
    * Removes the tables that a killed check left, and describes the schema's state.
    *
-   * @throws CheckFailure if the schema has contents that no check left, or that check is still
-   *     running
+   * @throws CheckFailure if the schema's contents do not come from a check, or if a check is still
+   *     running there
    */
   static String clean(CheckedSchema schema, PrintWriter progress) {
     SortedSet<String> found = schema.everything();
@@ -212,7 +212,7 @@ final class CheckRun {
     activity = "measuring rates";
     long began = time.nanos();
     if (used) {
-      // The rows that the tests deleted would slow down the engine.
+      // Recreates the tables, because the dead rows that the tests left would slow down the engine.
       stores.closeAll();
       Set<Mishap> _ = tables.make();
     }

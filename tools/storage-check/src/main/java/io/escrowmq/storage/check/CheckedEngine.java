@@ -70,8 +70,8 @@ final class CheckedEngine implements EngineUnderTest {
     return true;
   }
 
-  // A test that calls one of the following methods would end early on "false" and count as passed,
-  // so it is aborted instead.
+  // The following methods abort the calling test. With a false or empty result, the test would end
+  // early and count as passed.
 
   @Override
   public boolean watchesDisk() {

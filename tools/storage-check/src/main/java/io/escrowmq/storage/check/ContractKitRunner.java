@@ -24,7 +24,10 @@ import org.junit.platform.launcher.core.LauncherFactory;
 /** Runs the tests of the contract kit one at a time, each on empty tables. Not thread-safe. */
 final class ContractKitRunner implements AutoCloseable {
 
-  /** The first store of this suite is unused, because the killed process writes the second. */
+  /**
+   * The name of the crash suite. Its tests use only their second store, which the killed process
+   * writes.
+   */
   private static final String CRASH = "Crash";
 
   /**

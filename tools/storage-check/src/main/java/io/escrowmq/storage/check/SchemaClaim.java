@@ -59,13 +59,13 @@ final class SchemaClaim implements AutoCloseable {
               TABLE,
               "id integer not null primary key, holder varchar(200) not null, beat bigint not null");
     } catch (CheckFailure e) {
-      // Another check may have been faster.
+      // Another check may have created the table first.
       requireEmpty(schema, schema.tables());
       throw e;
     }
     SchemaClaim claim = new SchemaClaim(schema);
     try {
-      // A server may also have been faster.
+      // Checks again, because a server may have created its tables in the meantime.
       SortedSet<String> others = schema.tables();
       others.remove(TABLE);
       requireEmpty(schema, others);

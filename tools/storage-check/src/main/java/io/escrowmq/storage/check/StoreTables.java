@@ -153,7 +153,8 @@ final class StoreTables {
    * store.
    */
   void removeMark() {
-    // The engine never assigns the version 0 to a row.
+    // Version 0 identifies the check's own marker, because the engine never assigns that version to
+    // a row.
     String delete = "delete from mq_row where table_name = ? and version = 0";
     int _ =
         checkSqlSession.run(

@@ -22,7 +22,8 @@ public final class ResourcePool {
   public ResourcePool(
       int cores, long memoryBytes, Consumer<String> sliceStarted, Consumer<String> sliceEnded) {
     this.slices = new Semaphore(cores, true);
-    // Pending commits can take as much memory as the prefetched events.
+    // A fifth of the memory is for prefetched events, and another fifth for pending commits, which
+    // can be as large. The rest is for state.
     this.fetchBytes = memoryBytes / 5;
     this.stateBytes = memoryBytes - 2 * fetchBytes;
     this.sliceStarted = sliceStarted;
@@ -130,8 +131,8 @@ public final class ResourcePool {
     }
 
     /**
-     * The next backlog may begin for all members at once, so a member without lag gets an equal
-     * part.
+     * Members with lag divide the fetch memory among themselves. For a member without lag, the
+     * memory is divided by all members, because all of them may get a backlog at once.
      */
     @Override
     public int fetchLimitBytes(int brokers) {

@@ -129,7 +129,7 @@ public final class FetchBuffer {
       addChunk(next, decoder, executor);
     }
     ReadAheadChunk first = chunks.peek();
-    // A batch that is run again begins before the first chunk.
+    // The event precedes the first chunk if its batch is being rerun.
     return first == null || number < first.firstNumber ? null : first.take(number);
   }
 

@@ -24,7 +24,7 @@ enum DatabaseProduct {
   void configure(HikariConfig pool, Duration timeout) {
     switch (this) {
       case POSTGRESQL -> {
-        // Lets a text go into a column of the types uuid, jsonb or an enumeration.
+        // This setting lets a string be written to a column of type uuid, jsonb or enum.
         pool.addDataSourceProperty("stringtype", "unspecified");
         pool.addDataSourceProperty("socketTimeout", Long.toString(timeout.toSeconds()));
       }

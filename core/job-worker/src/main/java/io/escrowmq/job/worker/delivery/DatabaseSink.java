@@ -38,7 +38,8 @@ public final class DatabaseSink implements DeliverySink {
   private static final Duration CLEAN_INTERVAL = Duration.ofMinutes(1);
 
   /**
-   * After a start or a failure, old messages may be redelivered, and their rows must still exist.
+   * How long the cleanup of the inbox is postponed after a start or an outage. Old messages may be
+   * redelivered then, and their inbox rows must still exist to detect the duplicates.
    */
   private static final Duration CLEAN_DELAY = Duration.ofHours(1);
 
@@ -144,7 +145,8 @@ public final class DatabaseSink implements DeliverySink {
                 + " characters too long for the inbox");
       }
       if (bodies.put(key, DeliveredTable.body(message)) != null) {
-        // The client then passes the messages one at a time, and the inbox compares their content.
+        // The batch fails if two messages have the same id. The client then passes the messages one
+        // at a time, and the inbox compares their content.
         throw DeliveryException.outage("two messages have the id " + message.id());
       }
     }

@@ -26,15 +26,16 @@ public final class DeliveryConsumer implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(DeliveryConsumer.class);
 
   /**
-   * How long the messages of a killed worker wait. A consumer by queue would keep its locks for a
-   * minute.
+   * The POP lease, which determines how long the messages of a killed worker wait for redelivery. A
+   * consumer that reads by queue would keep its queue locks for a minute.
    */
   private static final Duration LEASE = Duration.ofSeconds(10);
 
   private static final Duration MAX_BACKOFF = Duration.ofMinutes(1);
 
   /**
-   * A failure that is not repeated this long after its retry was due has moved to another worker.
+   * A failure is forgotten if it has not recurred this long after its retry was due. The message is
+   * then assumed to have moved to another worker.
    */
   private static final Duration FAILURE_EXPIRY = Duration.ofMinutes(2);
 
@@ -44,7 +45,10 @@ public final class DeliveryConsumer implements AutoCloseable {
   private final LongAdder delivered = new LongAdder();
   private final LongAdder rejected = new LongAdder();
 
-  /** By message id. A failed message blocks its queue, so each queue has at most one entry. */
+  /**
+   * The pending retries, by message id. A failed message blocks its queue, so each queue has at
+   * most one entry.
+   */
   private final Map<String, PendingRetry> retries = new ConcurrentHashMap<>();
 
   private volatile boolean closing;

@@ -36,7 +36,10 @@ record TargetTable(String statement, List<TargetColumn> columns) {
 
   /** A column as the database describes it. */
   record TargetColumn(String name, int jdbcType, String typeName, int precision, int scale) {
-    /** Databases round such values without an error. */
+    /**
+     * Whether the column may round a value with this many decimal places. Databases round such
+     * values without an error.
+     */
     boolean roundsDecimals(int decimals) {
       return switch (jdbcType) {
         case Types.DECIMAL, Types.NUMERIC -> precision > 0 && scale < decimals;

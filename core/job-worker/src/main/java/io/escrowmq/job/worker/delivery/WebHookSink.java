@@ -102,7 +102,8 @@ final class WebHookSink implements DeliverySink {
   private HttpRequest request(Received message) {
     byte[] body = DeliveredTable.body(message);
     table.checkForeignMessage(body);
-    // Producers choose the id, and dots separate the signed parts.
+    // The id is escaped, including its dots, because producers can choose any id and dots separate
+    // the parts of the signed text.
     String id = URLEncoder.encode(message.id(), UTF_8).replace(".", "%2E");
     String timestamp = Long.toString(Instant.now().getEpochSecond());
     return HttpRequest.newBuilder(URI.create(destination.url()))
@@ -126,7 +127,10 @@ final class WebHookSink implements DeliverySink {
     }
   }
 
-  /** Unlike the timeout of a request, this timeout also covers the response's body. */
+  /**
+   * Sends the request and waits for the whole response. The timeout is applied to the future,
+   * because the timeout of an {@code HttpRequest} does not cover the response's body.
+   */
   private HttpResponse<Void> call(HttpRequest request, ByteArrayOutputStream body)
       throws InterruptedException {
     CompletableFuture<HttpResponse<Void>> response =
@@ -157,7 +161,8 @@ final class WebHookSink implements DeliverySink {
     try {
       answers.accept(message.orderingKey().map(answer::orderedBy).orElse(answer));
     } catch (ClientException e) {
-      // If an earlier call has stored an answer, the first answer counts.
+      // A conflict means that an earlier call has stored an answer for this message. That first
+      // answer is kept.
       if (e.kind() != ClientException.Kind.CONFLICT) {
         throw DeliveryException.outage("the answer cannot be stored: " + e.getMessage());
       }

@@ -45,7 +45,8 @@ public final class ScriptPlanner {
 
   /** Runs until the input ends, even if a request is still in progress then. */
   public void serve(BufferedReader in, OutputStream out) throws IOException {
-    // Loading Calcite takes seconds, which must not count against the first request's timeout.
+    // A script is compiled in advance, because loading Calcite takes seconds, which must not count
+    // against the first request's timeout.
     CompiledScript _ = Sql.compile("warm-up", WARM_UP_SCRIPT, functions);
     JsonLines.write(out, new PlannerResponse.Done());
     Executor handler = Executors.newSingleThreadExecutor();

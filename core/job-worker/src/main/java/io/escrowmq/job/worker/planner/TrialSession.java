@@ -29,7 +29,7 @@ import tools.jackson.databind.json.JsonMapper;
 final class TrialSession {
   private static final int MAX_MESSAGES = 100_000;
 
-  /** Counted after decompression. */
+  /** The maximum size of the sampled messages, after decompression. */
   private static final long MAX_SAMPLE_BYTES = 32 << 20;
 
   private static final int MAX_RESULTS = 10_000;
@@ -48,7 +48,8 @@ final class TrialSession {
   /** Returns false if a limit has been reached. */
   boolean add(List<SampledMessage> more) {
     for (SampledMessage it : more) {
-      // The first sample has one further message, which only shows that the topic has older ones.
+      // One message above the limit is allowed. The first sample includes that extra message only
+      // to show that the topic has older messages.
       if (++messages > MAX_MESSAGES + 1) {
         return false;
       }

@@ -13,10 +13,10 @@ public final class LinkLimits {
   public static final int MAX_SITES = 2_000;
   public static final int MAX_BROKERS_PER_SITE = 64;
 
-  /** For each direction and pair of brokers. */
+  /** The maximum number of linked queues for each direction and pair of brokers. */
   public static final int MAX_QUEUES = 2_000;
 
-  /** The number of sites that a message can leave. */
+  /** The maximum number of links that one message can cross. */
   public static final int MAX_HOPS = 8;
 
   /** The number of incarnations that are kept in addition to the first. */
@@ -25,10 +25,12 @@ public final class LinkLimits {
   public static final int MAX_BATCH_QUEUES = 500;
   public static final int MAX_BATCH_MESSAGES = 3_000;
 
-  /** Before compression. A single larger message travels alone. */
+  /**
+   * The maximum size of a batch before compression. A larger message is sent in a batch of its own.
+   */
   public static final int MAX_BATCH_BYTES = 1 << 20;
 
-  /** The size of a request or response after decompression. */
+  /** The maximum size of a request or response after decompression. */
   public static final int MAX_BODY_BYTES = 5 << 20;
 
   public static final int MAX_WAIT_MS = 60_000;

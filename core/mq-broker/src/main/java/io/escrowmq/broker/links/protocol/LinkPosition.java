@@ -25,7 +25,7 @@ public record LinkPosition(
     long missed,
     long missedAtMs) {
 
-  /** The order is part of the stored format. */
+  /** The state of a position. The order of the constants is part of the stored format. */
   public enum State {
     ACTIVE,
     /**

@@ -7,9 +7,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides where a queue resumes. The rule: take the source's incarnation after the last one that
- * both sides know, and resume where the queue ended at that start, or at the position if the
- * position is lower. If the rule cannot be applied, the fingerprint must confirm the position.
+ * Decides where a link resumes copying a queue. The rule takes the source's first incarnation after
+ * the last one that both sides know. Copying resumes at the queue's end offset at the start of that
+ * incarnation, or at the receiver's position if that is lower. If the rule cannot be applied, the
+ * message fingerprint must confirm the position.
  */
 public final class ResumeRules {
 
@@ -45,8 +46,9 @@ public final class ResumeRules {
   }
 
   /**
-   * Whether the source contains a history that another store has replaced. The positions then
-   * describe that other store, so they cannot show which of this source's messages were copied.
+   * Whether the receiver has accepted another store in place of this source. The receiver's
+   * positions then describe that other store, so they cannot show which of this source's messages
+   * were copied.
    */
   public boolean isConflict() {
     if (source.stream().anyMatch(it -> history.abandoned().contains(it.id()))) {
@@ -57,7 +59,8 @@ public final class ResumeRules {
     }
     Optional<Incarnation> accepted = successor(history.incarnations(), common.get());
     Optional<Incarnation> offered = successor(source, common.get());
-    // A later backup of the common incarnation has messages that the accepted store never had.
+    // A higher sum of end offsets indicates a source that was restored from a later backup of the
+    // common incarnation. Such a source has messages that the accepted store never had.
     return common.get().equals(source.getLast())
         || (accepted.isPresent()
             && offered.isPresent()

@@ -68,7 +68,10 @@ public record SourceDescription(
     writeOptional(out);
   }
 
-  /** The optional field ends a body, so an {@link OpenRequest} has its own fields before it. */
+  /**
+   * Writes the optional field. This field must be the last in a body, so an {@link OpenRequest}
+   * writes its own fields first.
+   */
   void writeOptional(ByteWriter out) {
     LinkCodec.writeOptional(
         forkMessages, out, (it, to) -> it.getValue().write(LinkCodec.write(it.getKey(), to)));

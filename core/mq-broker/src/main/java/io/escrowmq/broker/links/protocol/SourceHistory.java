@@ -21,7 +21,8 @@ public record SourceHistory(List<Incarnation> incarnations, List<Long> abandoned
   public SourceHistory accept(List<Incarnation> source) {
     Set<Long> present = source.stream().map(Incarnation::id).collect(Collectors.toSet());
     long oldestKept = source.size() > 1 ? source.get(1).number() : 0;
-    // Ascending order keeps the id at which the histories fork if the limit cuts the list.
+    // The replaced ids are listed oldest first, so that the id at which the histories fork is kept
+    // if the limit truncates the list.
     Stream<Long> replaced =
         incarnations.stream()
             .filter(it -> it.number() == 0 || it.number() >= oldestKept)

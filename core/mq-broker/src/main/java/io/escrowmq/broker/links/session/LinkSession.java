@@ -131,7 +131,8 @@ public final class LinkSession {
 
   /** Stores a batch, and returns the queues that a refused message has stopped. */
   public List<QueueId> store(LinkBatch batch) {
-    // A source must not use the positions of topics that the settings no longer list.
+    // Reject queues that were not requested. A source could otherwise use the stored positions of
+    // topics that the settings no longer list.
     if (!batch.parts().stream().allMatch(it -> offsets.containsKey(it.source()))) {
       throw new IllegalArgumentException("the source sent a queue that was not requested");
     }

@@ -76,7 +76,8 @@ final class TargetAssigner {
                       ? own
                       : endpoint.positions(route.positionsRequest())));
     } catch (BrokerException _) {
-      // The route to the unavailable broker reports the failure. Queues with a position continue.
+      // The failure is not reported here, because the route to the unavailable broker reports it.
+      // Queues that already have a position are still copied.
       incomplete = true;
       return false;
     }
@@ -87,7 +88,10 @@ final class TargetAssigner {
     return true;
   }
 
-  /** A position never moves to another broker, even if its target topic or queue is gone. */
+  /**
+   * Returns the target for a source queue that already has a position on this broker. A position
+   * never moves to another broker, even if its target topic or queue is gone.
+   */
   private QueueId keep(QueueId source, QueueId old, String topic) {
     long queues = own.writeQueues().getOrDefault(topic, 0L);
     return old.topic().equals(topic) && (queues == 0 || old.queue() < queues)

@@ -145,7 +145,10 @@ record InProcessProtocol(BrokerServices broker) implements ProtocolUnderTest {
       message.ack().toCompletableFuture().join();
     }
 
-    /** Runs on a separate thread, so the JVM prints the reason why delivery has stopped. */
+    /**
+     * Rethrows the failure. This callback runs on a separate thread, so the JVM prints the uncaught
+     * exception, which shows why delivery has stopped.
+     */
     @Override
     public void failed(BrokerException reason) {
       throw reason;

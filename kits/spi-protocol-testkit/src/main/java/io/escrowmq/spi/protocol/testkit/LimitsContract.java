@@ -35,7 +35,10 @@ public abstract class LimitsContract extends ProtocolContract {
         protocol.mostPropertyBytes());
   }
 
-  /** The limit is in bytes, so this value exceeds it with fewer characters. */
+  /**
+   * The limit counts bytes, not characters, so a shorter value of multi-byte characters must be
+   * rejected too.
+   */
   @ParameterizedTest(name = "{0} has the same limit in every script")
   @MethodSource("each")
   void propertiesInAnyScriptHaveTheSameLimit(ProtocolUnderTest protocol) throws Exception {

@@ -27,7 +27,7 @@ final class ReceivedMessages implements Consumer<PlainMessage> {
 
   @Override
   public synchronized void accept(PlainMessage received) {
-    // The server adds the sender to the messages of devices.
+    // Remove the sender properties that the server adds to messages from devices.
     Map<String, String> properties = new HashMap<>(received.properties());
     properties.remove(PropertyNames.SENDER_CLIENT_ID);
     properties.remove(PropertyNames.SENDER_USER);

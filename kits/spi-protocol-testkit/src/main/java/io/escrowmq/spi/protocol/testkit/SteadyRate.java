@@ -32,8 +32,8 @@ public final class SteadyRate {
   }
 
   /**
-   * Returns the events per second: the median rate between events at least a third of the
-   * measurement apart.
+   * Returns the events per second, as the median of the rates between pairs of events. Only pairs
+   * that span at least a third of the measured events are used.
    */
   public synchronized double perSecond() {
     List<Double> rates = new ArrayList<>();

@@ -26,7 +26,8 @@ public abstract class TransactionsContract extends ProtocolContract {
     KitClients.deliver(protocol, sender, KitMessages.plain(topic, "after it"));
     assertThat(clients().server().messages(topic)).isEqualTo(1);
     held.commit();
-    // Some clients send their first decision without getting a response.
+    // Wait for the commit to take effect, because some clients send their first decision as a
+    // one-way request.
     KitAwaitility.await("the message is visible")
         .until(() -> clients().server().messages(topic) == 2);
 

@@ -45,7 +45,10 @@ public final class RecordBatchPacker {
     return result;
   }
 
-  /** Returns the first mutation, or a record batch that replaces the first appends. */
+  /**
+   * Packs the leading appends to one queue into a record batch. Returns the first mutation
+   * unchanged if fewer than two appends can be packed.
+   */
   private static Mutation pack(List<Mutation> mutations) {
     if (!(mutations.getFirst() instanceof Mutation.Append first)) {
       return mutations.getFirst();

@@ -118,7 +118,8 @@ public final class DeviceMessageCodec {
    */
   public static PublishedMessage of(Message message, String path) {
     Map<String, String> stored = MessageProperties.parse(message.propertiesText());
-    // The stamp and the publisher are valid only at the site where the device is connected.
+    // A message that was copied over a link loses its stamp and its publisher, because both are
+    // valid only at the site where the device is connected.
     boolean linked = stored.containsKey(PropertyNames.LINK_VIA);
     Optional<Stamped> stamped =
         Optional.ofNullable(stored.get(PropertyNames.DEVICE))
@@ -167,9 +168,10 @@ public final class DeviceMessageCodec {
 
   private record Stamped(DeviceEnvelope envelope, MessageStamp stamp) {
     /**
-     * Drops the stamp and the publisher, for a message without the client id that only the server
-     * sets. A producer has forwarded or forged such an envelope, or the sender has no session.
-     * Envelopes of earlier servers have neither a client id nor a stamp, and keep their publisher.
+     * Returns the envelope without its stamp and publisher. Used if the message came over a link,
+     * or lacks the client id that only the server sets: a producer has then forwarded or forged the
+     * envelope, or the sender has no session. Envelopes of earlier releases have neither a client
+     * id nor a stamp, and keep their publisher.
      */
     Stamped withoutOrigin() {
       return stamp.equals(MessageStamp.NONE)

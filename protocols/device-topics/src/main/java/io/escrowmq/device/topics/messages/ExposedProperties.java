@@ -32,7 +32,8 @@ final class ExposedProperties {
           REPLY_TAG);
 
   /**
-   * Longer values are only in the envelope, because the properties of a message have a size limit.
+   * The maximum length of a value that is exposed as a message property, because the properties
+   * have a size limit. Longer values are stored only in the {@link DeviceEnvelope}.
    */
   private static final int MAX_VALUE_LENGTH = 2_048;
 
@@ -105,8 +106,9 @@ final class ExposedProperties {
   }
 
   /**
-   * A property whose value is invalid stays a user property, so that the receiver can see the
-   * mistake.
+   * Returns the field that the device sent, or else the parsed property, and removes the property
+   * from the map. A property that cannot be parsed stays a user property, so that the receiver can
+   * see the mistake.
    */
   private static <T> @Nullable T take(
       Map<String, String> stored,

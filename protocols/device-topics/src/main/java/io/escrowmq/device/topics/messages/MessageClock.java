@@ -32,7 +32,8 @@ public final class MessageClock {
   public MessageClock(TimeSource time, DeviceRows rows) {
     this.time = time;
     this.rows = rows;
-    // The store time does not go back with the wall clock, so the numbers must not either.
+    // The sequence starts after the store's time, which never goes backwards, so that the sequence
+    // numbers keep increasing if the wall clock is set back.
     long startMs = Math.max(time.nowMs(), rows.reachedMs() + 1);
     this.sequence = new AtomicLong(startMs << SEQUENCE_BITS_PER_MS);
   }

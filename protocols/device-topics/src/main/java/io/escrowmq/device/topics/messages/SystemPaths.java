@@ -6,7 +6,10 @@ import io.escrowmq.spi.protocol.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The paths and filters that other brokers give a special meaning. Stateless. */
+/**
+ * The paths and filters, such as those below {@code $SYS}, that have a special meaning in other
+ * MQTT brokers. Stateless.
+ */
 public final class SystemPaths {
   /** The paths of the events that the server publishes begin with this prefix. */
   public static final String CLIENTS = "$SYS/clients/";

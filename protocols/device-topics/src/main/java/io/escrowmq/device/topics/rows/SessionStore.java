@@ -149,8 +149,8 @@ public final class SessionStore {
   }
 
   /**
-   * Repeats the read if the snapshot is replaced meanwhile. Returns empty if the session is deleted
-   * meanwhile.
+   * Reads a written session, and retries if its snapshot is replaced during the read. Returns empty
+   * if the session is deleted during the read.
    */
   private Optional<SessionRow> readWritten(SessionKey key, Bytes firstValue) {
     Optional<Bytes> value = Optional.of(firstValue);

@@ -131,9 +131,9 @@ public final class SessionWriter {
   }
 
   /**
-   * Returns the rank of a change within its round. The parts of a snapshot exist as long as a
-   * session row refers to them. Reader offsets go last, because they apply to every session whose
-   * row does not override them.
+   * Returns the write order of a change within its round. Snapshot parts are written before the
+   * session rows and deleted after them, so that a row never refers to a missing part. Reader
+   * offsets go last, because they apply to every session whose row does not override them.
    */
   private static int rankOf(Map.Entry<Row, Optional<Bytes>> change) {
     String table = change.getKey().table();

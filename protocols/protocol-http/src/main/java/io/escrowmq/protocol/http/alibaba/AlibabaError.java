@@ -40,7 +40,8 @@ public record AlibabaError(int status, String code, String message) {
    */
   public static AlibabaError of(int status, String code, String message) {
     if (status == UNAUTHORIZED) {
-      // On a 401 the SDKs' HTTP library would try another authentication scheme.
+      // Responds with 403, because on a 401 the SDKs' HTTP library would try another authentication
+      // scheme.
       return new AlibabaError(
           FORBIDDEN,
           "SignatureDoesNotMatch",

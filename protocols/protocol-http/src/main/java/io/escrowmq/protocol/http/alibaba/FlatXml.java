@@ -37,7 +37,7 @@ final class FlatXml {
   private static final Pattern DECLARED_ENCODING =
       Pattern.compile("<\\?xml\\s[^>]*encoding\\s*=\\s*[\"']([^\"']*)");
 
-  // One character per byte.
+  // The byte-order marks, written with one character per byte.
   private static final String UTF_8_MARK = "\357\273\277";
   private static final List<String> UTF_16_MARKS = List.of("\376\377", "\377\376");
 
@@ -101,8 +101,8 @@ final class FlatXml {
     XMLInputFactory factory = XMLInputFactory.newDefaultFactory();
     factory.setProperty(XMLInputFactory.IS_SUPPORTING_EXTERNAL_ENTITIES, false);
     factory.setProperty("jdk.xml.dtd.support", "deny");
-    // Without a DTD only the predefined entities such as &lt; exist, and a text may contain many of
-    // them.
+    // The entity size limits are disabled. Without a DTD only the predefined entities such as &lt;
+    // exist, and a valid text may contain many of them.
     factory.setProperty("jdk.xml.maxGeneralEntitySizeLimit", "0");
     factory.setProperty("jdk.xml.totalEntitySizeLimit", "0");
     return factory;

@@ -128,8 +128,8 @@ public final class HalfMessagePoller {
   }
 
   private Optional<DueHalfMessage> take(PullChecks checks, String group, TransactionEntry entry) {
-    // These producers have no connection that receives check-backs, so the next check-back time
-    // stays at that of the first.
+    // A message stays due from its first check-back time on. That time never advances, because
+    // these producers have no connection that receives check-backs.
     boolean isDue = entry.open().filter(it -> it.nextCheckAtMs() <= time.nowMs()).isPresent();
     Optional<CheckLease> checkLease = isDue ? next(entry.handle()) : Optional.empty();
     return checkLease.flatMap(it ->

@@ -30,8 +30,9 @@ import java.util.TreeMap;
 public record SignedLogin(String name, String signature, String signed) {
 
   /**
-   * A value that no request header can have, so that a signature never authenticates a later
-   * request on the connection.
+   * The value that a connection caches instead of the Authorization header of a signed request. No
+   * header can have this value, so a signature never authenticates a later request on the
+   * connection.
    */
   public static final String NO_HEADER = "\n";
 

@@ -58,12 +58,18 @@ public final class MetadataHeaders {
     return contentType;
   }
 
-  /** Adds the metadata to a message that the request's JSON describes. Its own properties win. */
+  /**
+   * Adds the metadata to a message that the request's JSON describes. The message's own properties
+   * take precedence.
+   */
   public PlainMessage applyToDescribed(PlainMessage message) {
     return trace.applyTo(withDefaults(message, attributes));
   }
 
-  /** Adds the metadata to a message whose body is the request's body. Its own properties win. */
+  /**
+   * Adds the metadata to a message whose body is the request's body. The message's own properties
+   * take precedence.
+   */
   public PlainMessage applyToRaw(PlainMessage message) {
     Map<String, String> all = new HashMap<>(attributes);
     boolean isEvent = all.containsKey(CLOUD_EVENTS_VERSION);
@@ -101,8 +107,8 @@ public final class MetadataHeaders {
   }
 
   /**
-   * Returns whether the body can be a form. Curl and Python's urllib label every body as a form
-   * unless the program names a type, and consumers would trust that label.
+   * Returns whether the body looks like URL-encoded form data. Curl and Python's urllib declare
+   * that content type for any body by default, so the type is stored only if the body matches it.
    */
   private static boolean isForm(ByteBuffer body) {
     boolean hasValue = false;

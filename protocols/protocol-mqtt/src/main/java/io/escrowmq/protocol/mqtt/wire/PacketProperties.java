@@ -11,7 +11,7 @@ import java.util.Map;
 /** The properties of one packet. MQTT 3.1.1 packets have none. */
 final class PacketProperties {
 
-  /** The maximum size of the properties, which is more than a message can store. */
+  /** The maximum size of a packet's properties. The limit for a stored message is lower. */
   private static final int MAX_BYTES = 128 * 1024;
 
   private final Map<MqttProperty, Object> single = new EnumMap<>(MqttProperty.class);

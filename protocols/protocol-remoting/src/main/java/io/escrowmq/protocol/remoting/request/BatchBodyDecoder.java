@@ -83,7 +83,8 @@ public final class BatchBodyDecoder {
 
   private static String text(byte[] utf8, List<Entry> before) {
     String text = new String(utf8, StandardCharsets.UTF_8);
-    // The replacement character stands for invalid bytes, unless the sender wrote that character.
+    // The lenient decoding above turns invalid bytes into U+FFFD. The sender may also have written
+    // that character, so a text that contains it is decoded again strictly.
     if (text.indexOf('\uFFFD') < 0) {
       return text;
     }

@@ -130,7 +130,8 @@ final class BinaryHeaderDecoder {
       return known;
     }
     String text = new String(bytes, from, length, StandardCharsets.UTF_8);
-    // The replacement character stands for invalid bytes, unless the sender wrote that character.
+    // The lenient decoding above turns invalid bytes into U+FFFD. The sender may also have written
+    // that character, so a text that contains it is decoded again strictly.
     return text.indexOf('\uFFFD') < 0 ? text : strictText(from, length, what);
   }
 

@@ -169,8 +169,8 @@ final class FastJsonHeaderDecoder {
         json[to++] = escaped();
       } else {
         ascii = false;
-        // A byte that is neither plain nor escaped belongs to a multi-byte character or is a
-        // control character.
+        // A negative byte belongs to a multi-byte character. Any other byte here is a control
+        // character, which is left to the full parser.
         unsupported |= json[position] >= 0;
         json[to++] = json[position++];
       }
@@ -245,7 +245,7 @@ final class FastJsonHeaderDecoder {
 
   private String utf8(int from, int to) {
     String text = new String(json, from, to - from, StandardCharsets.UTF_8);
-    // The replacement character for invalid bytes.
+    // U+FFFD may stand for invalid UTF-8, so leave such a header to the full parser.
     unsupported |= text.indexOf('\uFFFD') >= 0;
     return text;
   }

@@ -31,7 +31,10 @@ public final class FileBackedFrameWriter {
 
   private FileBackedFrameWriter() {}
 
-  /** Returns whether the channel can send file regions; TLS needs the bytes. */
+  /**
+   * Returns whether the channel can send file regions. A TLS channel cannot, because it must
+   * encrypt the bytes in memory.
+   */
   public static boolean isSupported(Channel channel) {
     return channel.pipeline().get(SslHandler.class) == null;
   }
@@ -63,7 +66,7 @@ public final class FileBackedFrameWriter {
       }
       writeCopied(channel, copied);
     } catch (RuntimeException | Error e) {
-      // A part of the frame may be written, after which the stream cannot continue.
+      // Close the connection, because a partially written frame would corrupt the stream.
       var _ = channel.close();
       throw e;
     } finally {
@@ -79,7 +82,10 @@ public final class FileBackedFrameWriter {
     }
   }
 
-  /** Runs an action after its creator and all later users have finished. Event loop only. */
+  /**
+   * A reference count that starts at 1 and runs an action when it reaches 0. Confined to the event
+   * loop.
+   */
   private static final class SharedRelease implements Runnable {
     private final Runnable action;
     private int users = 1;

@@ -89,7 +89,7 @@ public final class FrameDecoder extends ByteToMessageDecoder {
     try {
       ByteBuf begun = internalBuffer();
       if (begun.writableBytes() < missing && begun.refCnt() == 1 && !begun.isReadOnly()) {
-        // Growing the buffer would also copy the frames that were already decoded.
+        // Discard the decoded frames first, so that growing the buffer does not copy them.
         begun.discardReadBytes();
       }
       super.channelRead(context, in.readRetainedSlice(missing));
@@ -255,7 +255,8 @@ public final class FrameDecoder extends ByteToMessageDecoder {
     if (!checkScheduled) {
       return;
     }
-    // While the server has paused reading, the peer cannot complete the frame.
+    // A check does not count towards the timeout while the server has paused reading, because the
+    // peer cannot complete the frame then.
     boolean reading = context.channel().config().isAutoRead();
     int checks = frame == completedFrames ? previousChecks : 0;
     if (reading && frame == completedFrames) {
@@ -264,7 +265,8 @@ public final class FrameDecoder extends ByteToMessageDecoder {
     if (checks == TIMEOUT_CHECKS) {
       fail(context, "a frame was not complete after " + limits.frameTimeout().toMillis() + " ms");
     } else if (reading && !memory.reserve(internalBuffer().capacity())) {
-      // A few bytes may occupy a large buffer; from now on the whole capacity is counted.
+      // A slow frame must reserve its buffer's whole capacity, because a few bytes may occupy a
+      // large buffer.
       fail(context, "a frame is arriving slowly and there is no memory for more incomplete frames");
     } else {
       scheduleCheck(context, completedFrames, checks);

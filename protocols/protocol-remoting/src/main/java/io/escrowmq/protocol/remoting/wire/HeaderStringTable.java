@@ -90,7 +90,7 @@ final class HeaderStringTable {
     int slot = slot(first, second, third);
     while (KNOWN[slot] != null) {
       if (FIRST[slot] == first && SECOND[slot] == second && THIRD[slot] == third) {
-        // The lengths differ if the bytes end with zeros.
+        // Compare the lengths too, because trailing zero bytes in the input look like padding.
         return KNOWN[slot].length() == length ? KNOWN[slot] : null;
       }
       slot = next(slot);

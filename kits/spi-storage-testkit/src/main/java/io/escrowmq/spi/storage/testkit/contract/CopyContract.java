@@ -282,7 +282,8 @@ public abstract class CopyContract extends StorageContract {
 
   @Test
   void restoredMessagesAreAsOldAsTheyWere() {
-    // Messages that are written together may be deleted together.
+    // Allow extra slack, because an engine may delete messages that were written together only as a
+    // unit.
     long slackBytes = engine().retentionSlackBytes() + WRITTEN_TOGETHER_BYTES;
     int count = (int) (3 * slackBytes / BODY_BYTES) + 10;
     appendSized(ORDERS, count, BODY_BYTES);

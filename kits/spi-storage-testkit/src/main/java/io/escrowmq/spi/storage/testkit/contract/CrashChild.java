@@ -144,8 +144,8 @@ record CrashChild(Path directory, Storage storage, PrintStream out, Optional<Pat
   }
 
   /**
-   * Waits while batches are rejected for a full disk. The plan decides holds that it assumes to be
-   * acknowledged, so it must not run ahead.
+   * Waits while batches are rejected for a full disk. The thread must not start later batches
+   * meanwhile, because they release or discard holds that the plan assumes to be acknowledged.
    */
   private void awaitDiskSpace(WriterState writerState) {
     while (writerState.refused.get() > 0 && !isPaused()) {

@@ -154,8 +154,8 @@ public abstract class HoldContract extends StorageContract {
   }
 
   /**
-   * This is how a message with a key is stored: a repeated send returns the location of the first
-   * message.
+   * The broker stores an idempotent send by holding and releasing the message in one batch. A
+   * repeated send must return the location of the first message.
    */
   @Test
   void whatIsHeldAndReleasedInOneBatchIsThereOnceHoweverOftenItComes() {

@@ -133,7 +133,8 @@ final class PoweredDisk implements AutoCloseable {
   private void cleanUpOnShutdown(Runnable killUsers) {
     try {
       killUsers.run();
-      // Without the image, the test that is still running cannot mount it again.
+      // Delete the image first, so that the test, which is still running, cannot mount the image
+      // again.
       Files.deleteIfExists(image);
       for (Path mounted : List.of(root, shell)) {
         while (isMounted(mounted) && status("umount", "-l", mounted.toString()) == 0) {

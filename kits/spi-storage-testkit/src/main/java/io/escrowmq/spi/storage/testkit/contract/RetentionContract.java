@@ -305,7 +305,8 @@ public abstract class RetentionContract extends StorageContract {
     appendExpired();
     retainWith(expiring -> {
       long end = expiring.getOrDefault(ORDERS, 0L);
-      // Another thread would block on a lock that the engine holds.
+      // Write from another thread, which would block if the engine held a lock during this
+      // callback.
       await(
           CompletableFuture.supplyAsync(() -> apply(copiesBelow(end)), Thread::startVirtualThread));
       return Map.of();

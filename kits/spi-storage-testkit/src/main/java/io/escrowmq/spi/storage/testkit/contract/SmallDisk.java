@@ -49,7 +49,8 @@ record SmallDisk(Path root, boolean isSeparateFileSystem) implements AutoCloseab
         filler.write(block);
       }
     } catch (IOException e) {
-      // The files of a failed flush are deleted again, so there may be free space by this time.
+      // Detect a full disk by the error text, not by the free space. The store deletes the files of
+      // a failed flush, so there may be free space again by now.
       if (!String.valueOf(e.getMessage()).contains("No space left")) {
         throw e;
       }
