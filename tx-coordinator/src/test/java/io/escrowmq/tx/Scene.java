@@ -313,7 +313,7 @@ final class Scene implements AutoCloseable {
     CheckChannel channel = spoiledChannel.apply(producers);
     TransactionCoordinator opened =
         TransactionCoordinator.open(gate, time, this::bytes, policy, channel, events::add);
-    if (channel instanceof ExternalChecks checks) {
+    if (channel instanceof ExternalCheckChannel checks) {
       checks.decideWith(opened::end);
     }
     return opened;

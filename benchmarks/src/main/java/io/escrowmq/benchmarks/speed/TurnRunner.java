@@ -260,7 +260,7 @@ final class TurnRunner {
   Measurement readBack(Side side, TopicSpec topic, long acknowledged, ConcurrentWork meanwhile)
       throws Exception {
     UsageMeter meter = new UsageMeter(side.broker());
-    ReadBack readBack = new ReadBack(topic, acknowledged);
+    ReadBackVerifier readBack = new ReadBackVerifier(topic, acknowledged);
     ResourceUsage before = meter.now();
     ResourceUsage usage;
     try (AutoCloseable _ = side.broker().read(topic, readBack)) {

@@ -103,7 +103,7 @@ public final class StreamsBenchmark {
           switch (side) {
             case "kafka" -> KafkaModule.load(Contender.Provider.class);
             case "flink" -> new FlinkContender.Starter(KafkaModule.load(Contender.Provider.class));
-            case "loop" -> new EscrowContender.Starter("a bare loop", BareLoop.class);
+            case "loop" -> new EscrowContender.Starter("a bare loop", HandWrittenStreamJob.class);
             default ->
                 new EscrowContender.Starter(
                     "EscrowMQ", sql ? EscrowSqlApplication.class : EscrowApplication.class);

@@ -44,7 +44,7 @@ import org.springframework.util.StringUtils;
  * @param interceptor the advice that applies the declaration; empty if the bean has no proxy
  */
 record DeclaredTransaction(
-    MethodGuard guard,
+    HandlerMethodValidator guard,
     TransactionAttribute attribute,
     Optional<TransactionInterceptor> interceptor) {
 
@@ -60,7 +60,7 @@ record DeclaredTransaction(
       " A listener whose effects may happen twice can set once = false instead.";
 
   /** Returns the declaration on the method, its class or an interface; empty if there is none. */
-  static Optional<DeclaredTransaction> of(MethodGuard guard) {
+  static Optional<DeclaredTransaction> of(HandlerMethodValidator guard) {
     Optional<TransactionInterceptor> interceptor = guard.advice(TransactionInterceptor.class);
     TransactionAttributeSource source =
         interceptor
@@ -77,7 +77,7 @@ record DeclaredTransaction(
     }
   }
 
-  private static TransactionAttributeSource annotations(MethodGuard guard) {
+  private static TransactionAttributeSource annotations(HandlerMethodValidator guard) {
     AnnotationTransactionAttributeSource source = new AnnotationTransactionAttributeSource(false);
     source.setEmbeddedValueResolver(new EmbeddedValueResolver(guard.beans()));
     return source;

@@ -38,7 +38,7 @@ record ListenerFactory(
   }
 
   ListenerContainer container(AnnotatedMethod one, ListenerDefaults defaults) {
-    MethodGuard guard = MethodGuard.of(beans, one.bean(), one.method());
+    HandlerMethodValidator guard = HandlerMethodValidator.of(beans, one.bean(), one.method());
     ListenerConfigReader reader = new ListenerConfigReader(this::resolved, defaults);
     ListenerConfig listenerConfig =
         one.listener()
@@ -68,10 +68,10 @@ record ListenerFactory(
   }
 
   private ListenerInvoker.TransactionalCall transactionalCall(
-      MethodGuard guard, boolean once, ListenerMethod method, String group) {
+      HandlerMethodValidator guard, boolean once, ListenerMethod method, String group) {
     OnceInDatabase inbox = once ? database.getIfAvailable() : null;
     if (inbox == null) {
-      UnfencedCall unfenced = guard.callWithoutRow();
+      CommitVerifyingInvoker unfenced = guard.callWithoutRow();
       return (messages, attempt) -> unfenced.call(() -> method.call(messages));
     }
     MethodTransaction transaction = guard.transactionWithRow(inbox);

@@ -27,7 +27,7 @@ record ListenerMethod(InvocableHandlerMethod method, Optional<BatchPayloadBuilde
    * @param messages exactly one, unless the method is a batch listener
    */
   @Nullable Object call(List<IncomingMessage> messages) throws Exception {
-    return MethodGuard.invoke(() -> invoke(messages));
+    return HandlerMethodValidator.invoke(() -> invoke(messages));
   }
 
   private @Nullable Object invoke(List<IncomingMessage> messages) throws Exception {

@@ -14,7 +14,8 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 
 /**
  * Runs a listener, step, undo or confirm method in one transaction with its inbox or step row.
- * {@link MethodGuard} creates it from the method's own {@code @Transactional}. Thread-safe.
+ * {@link HandlerMethodValidator} creates it from the method's own {@code @Transactional}.
+ * Thread-safe.
  *
  * @param nested whether Spring calls the method after a savepoint
  */

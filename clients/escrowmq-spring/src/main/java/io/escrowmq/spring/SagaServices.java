@@ -104,7 +104,7 @@ public final class SagaServices implements SmartLifecycle {
     sagas.setApplicationName(
         Objects.requireNonNullElse(beans.resolveEmbeddedValue("${spring.application.name:}"), ""));
     sagas.addInterceptor(
-        new ObservedSteps(
+        new ObservingStepInterceptor(
             beans
                 .getBeanProvider(ObservationRegistry.class)
                 .getIfAvailable(() -> ObservationRegistry.NOOP),

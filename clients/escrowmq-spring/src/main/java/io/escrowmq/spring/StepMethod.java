@@ -21,13 +21,17 @@ import org.springframework.util.ReflectionUtils;
  * @param callable the corresponding method of the bean, which may be a proxy
  * @param caller verifies the method's own transaction, if the method runs without a step's row
  */
-record StepMethod(MethodGuard guard, Method method, Method callable, UnfencedCall caller) {
+record StepMethod(
+    HandlerMethodValidator guard, Method method, Method callable, CommitVerifyingInvoker caller) {
 
   static StepMethod of(ConfigurableBeanFactory beans, Object bean, Method method) {
     Method callable = AopUtils.selectInvocableMethod(method, bean.getClass());
     ReflectionUtils.makeAccessible(callable);
     return new StepMethod(
-        MethodGuard.of(beans, bean, method), method, callable, new UnfencedCall(Optional.empty()));
+        HandlerMethodValidator.of(beans, bean, method),
+        method,
+        callable,
+        new CommitVerifyingInvoker(Optional.empty()));
   }
 
   /**
@@ -37,7 +41,7 @@ record StepMethod(MethodGuard guard, Method method, Method callable, UnfencedCal
    * @param hasRow true if the step has such a row, but sets {@code transactional = false}
    */
   StepMethod withoutRow(boolean hasRow) {
-    UnfencedCall unfenced = guard.callWithoutRow();
+    CommitVerifyingInvoker unfenced = guard.callWithoutRow();
     if (hasRow && unfenced.transactionName().isPresent()) {
       throw new SetupException(
           method
@@ -84,7 +88,8 @@ record StepMethod(MethodGuard guard, Method method, Method callable, UnfencedCal
       first &= isCall;
     }
     try {
-      return caller.call(() -> MethodGuard.invoke(() -> callable.invoke(guard.bean(), arguments)));
+      return caller.call(
+          () -> HandlerMethodValidator.invoke(() -> callable.invoke(guard.bean(), arguments)));
     } catch (InvocationTargetException e) {
       if (e.getCause() instanceof Error error) {
         throw error;

@@ -81,7 +81,7 @@ public final class WatchedTransactions implements BeanPostProcessor {
         if (!transaction.isReadOnly() && !global) {
           SilentRollbackDetector.onBegin();
         }
-        UnfencedCall.onBegin(transaction.getTransactionName());
+        CommitVerifyingInvoker.onBegin(transaction.getTransactionName());
       }
     }
 

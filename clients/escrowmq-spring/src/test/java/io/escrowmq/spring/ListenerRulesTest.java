@@ -189,10 +189,11 @@ class ListenerRulesTest {
   @ValueSource(strings = {"later", "reactive"})
   void workThatNobodyWaitsForIsRefused(String method) {
     ReactiveAdapterRegistry adapters = ReactiveAdapterRegistry.getSharedInstance();
-    assertThatThrownBy(() -> MethodGuard.rejectAsyncResult(method(method), getClass(), adapters))
+    assertThatThrownBy(
+            () -> HandlerMethodValidator.rejectAsyncResult(method(method), getClass(), adapters))
         .isInstanceOf(SetupException.class)
         .hasMessageContaining("completion is not awaited");
-    MethodGuard.rejectAsyncResult(method("plain"), getClass(), adapters);
+    HandlerMethodValidator.rejectAsyncResult(method("plain"), getClass(), adapters);
   }
 
   @EscrowListener(topic = "t", group = "stage")
@@ -209,8 +210,8 @@ class ListenerRulesTest {
             return null;
           }
         };
-    assertThatThrownBy(
-            () -> MethodGuard.rejectAsyncResult(method("stage"), getClass(), withoutReactor))
+    assertThatThrownBy(() ->
+            HandlerMethodValidator.rejectAsyncResult(method("stage"), getClass(), withoutReactor))
         .isInstanceOf(SetupException.class)
         .hasMessageContaining("completion is not awaited");
   }

@@ -6,11 +6,11 @@ import static java.util.Objects.requireNonNull;
 import io.escrowmq.stream.coordinator.Open;
 import io.escrowmq.stream.coordinator.Plan;
 import io.escrowmq.stream.coordinator.TaskRow;
-import io.escrowmq.streams.internal.ArrivalOrder;
 import io.escrowmq.streams.internal.EventTimeSource;
+import io.escrowmq.streams.internal.OrderDependencyAnalyzer;
 import io.escrowmq.streams.internal.ReadAheadFormat;
+import io.escrowmq.streams.internal.StateCompatibilityChecker;
 import io.escrowmq.streams.internal.StoreHints;
-import io.escrowmq.streams.internal.StoredStepRules;
 import io.escrowmq.streams.internal.TableMessages;
 import io.escrowmq.streams.internal.TopologyNode;
 import io.escrowmq.streams.runtime.CompiledTopology;
@@ -42,7 +42,7 @@ final class TopologyGraph implements Topology, StoreHints.Provider {
   private final List<TopologyNode> nodes = new ArrayList<>();
   private final Map<String, InputTopic> sources = new LinkedHashMap<>();
   private final Set<String> outputs = new LinkedHashSet<>();
-  private final StoredStepRules rules;
+  private final StateCompatibilityChecker rules;
 
   /** Each element is a {@link RepartitionStep} or a {@link CompiledTopology.TimerStep}. */
   private final List<Object> steps = new ArrayList<>();
@@ -70,7 +70,7 @@ final class TopologyGraph implements Topology, StoreHints.Provider {
 
   TopologyGraph(String application) {
     this.application = checkedName("an application", application);
-    this.rules = new StoredStepRules(application);
+    this.rules = new StateCompatibilityChecker(application);
   }
 
   private static String checkedName(String what, String name) {
@@ -313,7 +313,7 @@ final class TopologyGraph implements Topology, StoreHints.Provider {
     }
   }
 
-  StoredStepRules rules() {
+  StateCompatibilityChecker rules() {
     return rules;
   }
 
@@ -448,7 +448,7 @@ final class TopologyGraph implements Topology, StoreHints.Provider {
     List<String> watermarks = new ArrayList<>(List.of(TaskRow.SOURCE));
 
     watermarks.addAll(timed);
-    boolean commutative = ArrivalOrder.isCommutative(rules, nodes, all);
+    boolean commutative = OrderDependencyAnalyzer.isCommutative(rules, nodes, all);
     boolean ordered = !commutative || !timed.isEmpty();
     Plan plan =
         new Plan(
@@ -456,7 +456,7 @@ final class TopologyGraph implements Topology, StoreHints.Provider {
             List.copyOf(outputs),
             rules.steps(),
             TopologyNode.text(application, nodes)
-                + (ordered ? ArrivalOrder.DESCRIPTION : "")
+                + (ordered ? OrderDependencyAnalyzer.DESCRIPTION : "")
                 + versionLine,
             TopologyNode.drawing(nodes));
     return new CompiledTopology(

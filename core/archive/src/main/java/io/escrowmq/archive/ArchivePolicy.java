@@ -19,7 +19,7 @@ final class ArchivePolicy implements ArchiveTier {
   private final MessageLog localLog;
 
   /** Until the broker supplies the rules, the engine keeps the messages of all selected topics. */
-  private volatile Function<String, TopicRule> rules = _ -> TopicRule.DEFAULT;
+  private volatile Function<String, ArchiveTopicPolicy> rules = _ -> ArchiveTopicPolicy.DEFAULT;
 
   private volatile LocalBlocks blocks = LocalBlocks.NONE;
 
@@ -37,7 +37,7 @@ final class ArchivePolicy implements ArchiveTier {
     return blocks;
   }
 
-  void setRules(Function<String, TopicRule> topicRules) {
+  void setRules(Function<String, ArchiveTopicPolicy> topicRules) {
     rules = topicRules;
   }
 

@@ -100,14 +100,14 @@ public final class ArchivedStorage implements Storage {
   }
 
   /** Starts uploads and expiry. The function returns a topic's current rule, and must be cheap. */
-  public void start(Function<String, TopicRule> rules, LocalBlocks blocks) {
+  public void start(Function<String, ArchiveTopicPolicy> rules, LocalBlocks blocks) {
     context.policy().setBlocks(blocks);
     context.policy().setRules(rules);
     worker.start();
   }
 
   /** Runs one round on the caller's thread instead of {@link #start}, for deterministic tests. */
-  boolean runRound(Function<String, TopicRule> rules) {
+  boolean runRound(Function<String, ArchiveTopicPolicy> rules) {
     context.policy().setRules(rules);
     return worker.runRound();
   }

@@ -41,7 +41,7 @@ final class ArchiveFixture implements AutoCloseable, QueueReaders {
 
   final ManualTimeSource time = new ManualTimeSource();
   final FaultyBucket bucket = new FaultyBucket();
-  final Map<String, TopicRule> rules = new HashMap<>();
+  final Map<String, ArchiveTopicPolicy> rules = new HashMap<>();
   final Map<QueueId, QueueBounds> reportedLost = new HashMap<>();
   final Map<QueueId, Long> kept = new HashMap<>();
   ObjectLock.Mode lock = ObjectLock.Mode.OFF;
@@ -120,7 +120,7 @@ final class ArchiveFixture implements AutoCloseable, QueueReaders {
     time.advance(duration);
     boolean more = true;
     while (more) {
-      more = storage.runRound(topic -> rules.getOrDefault(topic, TopicRule.DEFAULT));
+      more = storage.runRound(topic -> rules.getOrDefault(topic, ArchiveTopicPolicy.DEFAULT));
     }
     storage.maintenance().retain();
   }

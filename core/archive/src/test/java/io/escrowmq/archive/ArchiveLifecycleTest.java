@@ -55,7 +55,7 @@ final class ArchiveLifecycleTest {
   void aLockedObjectOutlivesItsTopicForExport() {
     archive.lock = ObjectLock.Mode.COMPLIANCE;
     archive.restart("*");
-    archive.rules.put("orders", new TopicRule(Optional.of(Duration.ofDays(2557)), false));
+    archive.rules.put("orders", new ArchiveTopicPolicy(Optional.of(Duration.ofDays(2557)), false));
     archive.append(new QueueId("without-retention", 0), 1);
     List<Message> sent = archive.archive(ORDERS, 3);
     assertThat(archive.objects())
@@ -84,7 +84,7 @@ final class ArchiveLifecycleTest {
   @Test
   void excludedAndCompactedTopicsAreLeftToTheBroker() {
     QueueId local = new QueueId("local", 0);
-    archive.rules.put("orders", new TopicRule(Optional.empty(), true));
+    archive.rules.put("orders", new ArchiveTopicPolicy(Optional.empty(), true));
     archive.append(local, 1);
     archive.archive(ORDERS, 1);
     assertThat(archive.objects()).isEmpty();
@@ -156,7 +156,7 @@ final class ArchiveLifecycleTest {
     assertThatThrownBy(() -> archive.storage.admin().verify("orders", 0, true))
         .isInstanceOf(ArchiveException.class);
 
-    archive.rules.put("orders", new TopicRule(Optional.of(Duration.ofDays(999)), false));
+    archive.rules.put("orders", new ArchiveTopicPolicy(Optional.of(Duration.ofDays(999)), false));
     assertThat(archive.storage.admin().takeOver()).isTrue();
     archive.pass(MAX_WAIT);
     assertThat(archive.readAll(ORDERS)).isEqualTo(sent);
@@ -180,7 +180,7 @@ final class ArchiveLifecycleTest {
 
   @Test
   void aTopicThatBecomesArchivedDuringARetentionRunKeepsItsMessages() {
-    archive.rules.put("orders", new TopicRule(Optional.empty(), true));
+    archive.rules.put("orders", new ArchiveTopicPolicy(Optional.empty(), true));
     archive.duringKeptFrom = archive.rules::clear;
     List<Message> sent = archive.archive(ORDERS, 3);
     assertThat(archive.readAll(ORDERS)).isEqualTo(sent);
@@ -228,7 +228,7 @@ final class ArchiveLifecycleTest {
   @Test
   void aShorterRetentionHidesMessagesAtOnceAndDeletesThemAWeekLater() {
     archive.archive(ORDERS, 3);
-    archive.rules.put("orders", new TopicRule(Optional.of(LOCAL_AGE), false));
+    archive.rules.put("orders", new ArchiveTopicPolicy(Optional.of(LOCAL_AGE), false));
     archive.pass(MAX_WAIT);
     assertThat(archive.readAll(ORDERS)).isEmpty();
     assertThat(archive.objects()).hasSize(1);

@@ -40,7 +40,7 @@ final class ArchivedStores {
   static void drain(ArchivedStorage storage) {
     do {
       storage.maintenance().retain();
-    } while (storage.runRound(_ -> TopicRule.DEFAULT));
+    } while (storage.runRound(_ -> ArchiveTopicPolicy.DEFAULT));
   }
 
   /** Returns an in-memory store that keeps no uploaded message. */

@@ -22,7 +22,7 @@ import io.escrowmq.broker.runtime.BrokerCounters;
 import io.escrowmq.broker.runtime.BrokerRuntime;
 import io.escrowmq.broker.runtime.ClockMonitor;
 import io.escrowmq.broker.runtime.IdGenerator;
-import io.escrowmq.broker.runtime.SenderContention;
+import io.escrowmq.broker.runtime.SenderContentionDetector;
 import io.escrowmq.broker.sagas.SagaEngine;
 import io.escrowmq.broker.sending.DelayRescheduler;
 import io.escrowmq.broker.sending.DelayedDelivery;
@@ -37,7 +37,7 @@ import io.escrowmq.spi.storage.RetentionClock;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.TimeSource;
-import io.escrowmq.tx.ExternalChecks;
+import io.escrowmq.tx.ExternalCheckChannel;
 import io.escrowmq.tx.RandomBytesSource;
 import io.escrowmq.tx.TransactionCoordinator;
 import io.escrowmq.tx.requests.TransactionEvent;
@@ -58,7 +58,7 @@ record BrokerCore(
     OffsetTable offsets,
     DelayedDelivery delivery,
     TransactionCoordinator coordinator,
-    ExternalChecks checks,
+    ExternalCheckChannel checks,
     StoredAuthority authority,
     ClockMonitor clock,
     RetentionClock retentionClock,
@@ -76,7 +76,7 @@ record BrokerCore(
     TimeSource time = runtime.time();
     IdGenerator idGenerator = new IdGenerator(random);
     StoredAuditLog audit = new StoredAuditLog(storage, time, idGenerator.firstNumber());
-    SenderContention contention = new SenderContention(time);
+    SenderContentionDetector contention = new SenderContentionDetector(time);
     TransactionRules rules = settings.transactions();
     StoredAuthority authority =
         new StoredAuthority(storage, settings.security(), rules.fourEyes().required(), audit);
@@ -88,7 +88,8 @@ record BrokerCore(
     DelayedDelivery delivery = new DelayedDelivery(storage, runtime, counters);
     DelayRescheduler correction =
         new DelayRescheduler(storage, runtime, delivery, DeliveryTimes.by(settings), table);
-    ExternalChecks checks = new ExternalChecks(rules.external().get(), registry.producers(), time);
+    ExternalCheckChannel checks =
+        new ExternalCheckChannel(rules.external().get(), registry.producers(), time);
     Consumer<TransactionEvent> events =
         it -> onTransactionEvent(it, counters, delivery, correction);
     TransactionCoordinator coordinator =

@@ -1,7 +1,7 @@
 package io.escrowmq.node;
 
+import io.escrowmq.archive.ArchiveTopicPolicy;
 import io.escrowmq.archive.ArchivedStorage;
-import io.escrowmq.archive.TopicRule;
 import io.escrowmq.archive.catalog.ArchiveCatalog;
 import io.escrowmq.broker.MessageBroker;
 import io.escrowmq.broker.settings.TopicNames;
@@ -58,13 +58,17 @@ record ArchiveOpener(NodeSettings settings, TimeSource time) {
               it -> LOG.warn("escrowmq.archive.topics names {}, but no such topic exists yet", it));
       archived.start(
           topic ->
-              broker.topics().route(topic).map(ArchiveOpener::ruleOf).orElse(TopicRule.DEFAULT),
+              broker
+                  .topics()
+                  .route(topic)
+                  .map(ArchiveOpener::ruleOf)
+                  .orElse(ArchiveTopicPolicy.DEFAULT),
           broker.blocks()::withArchivableBlocks);
     }
   }
 
-  private static TopicRule ruleOf(TopicConfig topic) {
-    return new TopicRule(
+  private static ArchiveTopicPolicy ruleOf(TopicConfig topic) {
+    return new ArchiveTopicPolicy(
         TopicAttributes.reserveTime(topic), TopicAttributes.compaction(topic).isPresent());
   }
 }

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.escrowmq.archive.ArchiveOptions;
+import io.escrowmq.archive.ArchiveTopicPolicy;
 import io.escrowmq.archive.ArchivedStorage;
-import io.escrowmq.archive.TopicRule;
 import io.escrowmq.archive.TopicSelector;
 import io.escrowmq.archive.bucket.DirectoryBucket;
 import io.escrowmq.archive.bucket.ObjectLock;
@@ -62,7 +62,7 @@ final class ArchivedBlocksTest {
       assertThat(storage.queuesWithBlocks()).hasSize(2);
 
       archive.start(
-          _ -> TopicRule.DEFAULT,
+          _ -> ArchiveTopicPolicy.DEFAULT,
           (log, queue) -> {
             // Makes the expiry run while only a part of the blocks is uploaded.
             time.advance(Duration.ofMinutes(1));

@@ -45,7 +45,7 @@ public final class JobSupervisor implements SmartLifecycle {
   private final NodeLifecycle lifecycle;
   private final DestinationRegistry destinations;
   private final PlannerClient planner;
-  private final WorkerKeeper keeper;
+  private final JobWorkerManager keeper;
   private volatile @Nullable ScheduledExecutorService poller;
 
   JobSupervisor(NodeLifecycle lifecycle, EscrowSettings settings) {
@@ -55,7 +55,8 @@ public final class JobSupervisor implements SmartLifecycle {
     this.destinations = new DestinationRegistry(settings.jobs().destinationsFile(), time);
     this.planner = new PlannerClient(launcher, time);
     this.keeper =
-        new WorkerKeeper(launcher, settings.dataDir().resolve(TIME_SLICE_FILE), time, this::fail);
+        new JobWorkerManager(
+            launcher, settings.dataDir().resolve(TIME_SLICE_FILE), time, this::fail);
   }
 
   public PlannerClient planner() {

@@ -6,7 +6,7 @@ import io.escrowmq.spi.storage.MessageIndex;
 import io.escrowmq.spi.storage.MessageLog;
 import io.escrowmq.spi.storage.batch.RecordBatch;
 import io.escrowmq.storage.commitlog.log.IndexKeys;
-import io.escrowmq.storage.commitlog.log.MessageSeries;
+import io.escrowmq.storage.commitlog.log.MessageSeriesDetector;
 import io.escrowmq.storage.commitlog.log.RecordReader;
 import io.escrowmq.storage.commitlog.views.KeyIndex;
 import java.util.ArrayList;
@@ -28,7 +28,7 @@ record CommitLogIndex(KeyIndex keys, MessageLog log, RecordReader records) imple
     NavigableMap<KeyIndex.SearchPosition, Message> found = search(query, hash, List::of);
     OptionalLong series =
         query.field() == Field.UNIQUE_ID
-            ? MessageSeries.hash(query.topic(), query.value())
+            ? MessageSeriesDetector.hash(query.topic(), query.value())
             : OptionalLong.empty();
     series.ifPresent(it -> found.putAll(search(query, it, first -> inSeries(query, first))));
     List<Message> page = found.values().stream().limit(query.limit()).toList();
@@ -83,15 +83,15 @@ record CommitLogIndex(KeyIndex keys, MessageLog log, RecordReader records) imple
   }
 
   /**
-   * Returns the positions of the matching messages in a {@link MessageSeries}. Reads log records
-   * rather than queues, because the first messages of a series may already be trimmed from their
-   * queues.
+   * Returns the positions of the matching messages in a {@link MessageSeriesDetector}. Reads log
+   * records rather than queues, because the first messages of a series may already be trimmed from
+   * their queues.
    */
   private List<Long> inSeries(Query query, long first) {
     List<Long> positions = new ArrayList<>();
     Optional<Message> firstOfSeries = Optional.empty();
     long position = first;
-    for (int i = 0; i < MessageSeries.MAX_MESSAGES; i++) {
+    for (int i = 0; i < MessageSeriesDetector.MAX_MESSAGES; i++) {
       OptionalLong next = records.positionAfterAppend(position);
       // A damaged record yields no message, and the scan continues with the following records.
       Optional<Message> one = next.isPresent() ? appended(position) : Optional.empty();
@@ -108,7 +108,7 @@ record CommitLogIndex(KeyIndex keys, MessageLog log, RecordReader records) imple
 
   private static boolean belongs(Message message, Message firstOfSeries, Query query) {
     return message.storeTimeMs() == firstOfSeries.storeTimeMs()
-        && MessageSeries.haveSamePrefix(query.value(), message.uniqueKey().orElse(""));
+        && MessageSeriesDetector.haveSamePrefix(query.value(), message.uniqueKey().orElse(""));
   }
 
   private Optional<Message> appended(long position) {

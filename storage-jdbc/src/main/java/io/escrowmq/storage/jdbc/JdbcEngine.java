@@ -36,8 +36,8 @@ import io.escrowmq.storage.jdbc.writing.JobQueue;
 import io.escrowmq.storage.jdbc.writing.OwnerCache;
 import io.escrowmq.storage.jdbc.writing.ReceiptDispatcher;
 import io.escrowmq.storage.jdbc.writing.RetentionDeleter;
-import io.escrowmq.storage.jdbc.writing.StoreClaim;
 import io.escrowmq.storage.jdbc.writing.StoreHealthTracker;
+import io.escrowmq.storage.jdbc.writing.StoreOwnershipGuard;
 import io.escrowmq.storage.jdbc.writing.StoredDecisions;
 import io.escrowmq.storage.jdbc.writing.TailCache;
 import io.escrowmq.storage.jdbc.writing.WriteDeadlineWatchdog;
@@ -64,7 +64,7 @@ final class JdbcEngine implements AutoCloseable {
   private static final long OWNERSHIP_RETRY_MS = 100;
   private static final long SAVE_INTERVAL_MS = 1_000;
 
-  private final StoreClaim claim;
+  private final StoreOwnershipGuard claim;
   private final @Nullable StoreLock lock;
   private final ReaderPool readerPool;
   private final OwnerCache cache;
@@ -80,7 +80,7 @@ final class JdbcEngine implements AutoCloseable {
   private JdbcEngine(
       StorageSettings settings,
       StorageContext context,
-      StoreClaim claim,
+      StoreOwnershipGuard claim,
       @Nullable StoreLock lock,
       OwnerCache cache,
       WriterSession session) {
@@ -150,8 +150,8 @@ final class JdbcEngine implements AutoCloseable {
         String store = handle.getConnection().getCatalog() + "." + connectionFactory.schema(handle);
         file = new LastCommitFile(settings.directory(), store);
       }
-      StoreClaim claim =
-          new StoreClaim(
+      StoreOwnershipGuard claim =
+          new StoreOwnershipGuard(
               connectionFactory,
               new RewindDetector(file, observed, cache.queueHeadCache(), context.time()));
       JdbcEngine engine =
@@ -271,7 +271,7 @@ final class JdbcEngine implements AutoCloseable {
    * shutting down. The timeout uses the system clock, not the store's time source, because the
    * other process runs in real time.
    */
-  private static WriterSession acquireOwnership(StoreClaim claim, OwnerCache cache)
+  private static WriterSession acquireOwnership(StoreOwnershipGuard claim, OwnerCache cache)
       throws SQLException {
     TimeSource real = TimeSource.system();
     long timeoutNs =

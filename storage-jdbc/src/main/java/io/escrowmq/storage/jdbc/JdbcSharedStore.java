@@ -16,7 +16,7 @@ import io.escrowmq.storage.jdbc.database.PoolerCheck;
 import io.escrowmq.storage.jdbc.database.ReaderPool;
 import io.escrowmq.storage.jdbc.database.SchemaManager;
 import io.escrowmq.storage.jdbc.database.SchemaNames;
-import io.escrowmq.storage.jdbc.database.SerializationFailures;
+import io.escrowmq.storage.jdbc.database.SerializationRetrier;
 import io.escrowmq.storage.jdbc.database.SessionLocks;
 import io.escrowmq.storage.jdbc.database.SqlFailure;
 import io.escrowmq.storage.jdbc.history.ShardObserver;
@@ -196,7 +196,7 @@ final class JdbcSharedStore implements SharedStore, ShardLeases, ServerRegister 
   private static void createIfAbsent(Handle handle, String statement, Object... values)
       throws SQLException {
     try {
-      int _ = SerializationFailures.withRetries(() -> handle.execute(statement, values));
+      int _ = SerializationRetrier.withRetries(() -> handle.execute(statement, values));
     } catch (SQLException e) {
       if (!SqlFailure.isDuplicate(e)) {
         throw e;

@@ -78,7 +78,7 @@ final class KafkaSettings {
           List.of(
               "commit.interval.ms=100",
               "enable.transactional.statestores=true",
-              "rocksdb.config.setter=" + FrequentFlushes.class.getName());
+              "rocksdb.config.setter=" + FrequentFlushConfigSetter.class.getName());
     };
   }
 

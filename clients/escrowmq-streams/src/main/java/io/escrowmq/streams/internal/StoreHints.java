@@ -11,7 +11,7 @@ import java.util.Set;
  *     docs/formats/streams.md}), if they have timers. Such a store cannot be queried, and must keep
  *     the changelog in all later versions
  * @param commutativeStores the stores whose results are the same for any order of their events; see
- *     {@link ArrivalOrder}
+ *     {@link OrderDependencyAnalyzer}
  * @param preloadedTables the topics of tables whose existing messages precede all events when the
  *     application first reads the topic
  */

@@ -15,14 +15,14 @@ import java.util.stream.Stream;
  * thread-safe.
  */
 final class StateCache {
-  private final Function<List<Take.Held>, StoredState> broker;
+  private final Function<List<Take.Held>, RemoteStateReader> broker;
   private final ResourceShare resources;
   private final Set<KeyToLoad> toLoad = new LinkedHashSet<>();
   private long limitBytes;
 
   private record KeyToLoad(StorePartition part, StateKey key) {}
 
-  StateCache(Function<List<Take.Held>, StoredState> broker, ResourceShare resources) {
+  StateCache(Function<List<Take.Held>, RemoteStateReader> broker, ResourceShare resources) {
     this.broker = broker;
     this.resources = resources;
   }
@@ -51,7 +51,7 @@ final class StateCache {
     toLoad.clear();
     List<ReadState.Range> ranges =
         all.stream().map(it -> it.part().store.range(it.part().partition(), it.key())).toList();
-    StoredState stored = stored(all.stream().map(KeyToLoad::part));
+    RemoteStateReader stored = stored(all.stream().map(KeyToLoad::part));
     long bytes = 0;
     int next = 0;
     while (next < all.size()) {
@@ -84,7 +84,7 @@ final class StateCache {
   }
 
   private void restoreChangelogs(List<StorePartition> parts) {
-    StoredState stored = stored(parts.stream());
+    RemoteStateReader stored = stored(parts.stream());
     List<ReadState.Range> ranges =
         parts.stream()
             .map(it -> StateStore.rangeOf(it.store.segmentPrefix(it.partition())))
@@ -95,7 +95,7 @@ final class StateCache {
     }
   }
 
-  private StoredState stored(Stream<StorePartition> parts) {
+  private RemoteStateReader stored(Stream<StorePartition> parts) {
     return broker.apply(
         parts.map(it -> it.task).distinct().map(ActiveTask::heldAsCommitted).toList());
   }

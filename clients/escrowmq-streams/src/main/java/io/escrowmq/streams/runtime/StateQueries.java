@@ -64,7 +64,7 @@ public record StateQueries(String application, Layout layout, Map<String, Stream
   /** Returns the state of a key. */
   public KeyState read(StateStore store, StateKey key) {
     int partition = key.partition(layout.partitions());
-    StoredState stored = stored(partition);
+    RemoteStateReader stored = stored(partition);
     ReadState.Range range = store.range(partition, key);
     KeyState state = new KeyState(store, key);
     stored
@@ -108,7 +108,7 @@ public record StateQueries(String application, Layout layout, Map<String, Stream
 
   /** Reads the first page of each partition, with one request for each broker if possible. */
   private List<Cursor> open(StateStore store, @Nullable StateKey from, int pageRows) {
-    Map<StoredState, List<ReadState.Range>> ranges = new HashMap<>();
+    Map<RemoteStateReader, List<ReadState.Range>> ranges = new HashMap<>();
     for (int partition = 0; partition < layout.partitions(); partition++) {
       byte[] after = from == null ? new byte[0] : store.range(partition, from).prefix();
       ranges
@@ -125,20 +125,21 @@ public record StateQueries(String application, Layout layout, Map<String, Stream
     return cursors;
   }
 
-  private StoredState stored(int partition) {
-    return new StoredState(
+  private RemoteStateReader stored(int partition) {
+    return new RemoteStateReader(
         requireNonNull(brokers.get(layout.homeOf(partition))), application, layout.id(), List.of());
   }
 
   /** The position of a scan in one partition. */
   private static final class Cursor {
     private final StateStore store;
-    private final StoredState stored;
+    private final RemoteStateReader stored;
     private final ReadState.Range range;
     private final Deque<ReadState.Row> rows = new ArrayDeque<>();
     private ReadState.Page page;
 
-    Cursor(StateStore store, StoredState stored, ReadState.Range range, ReadState.Page first) {
+    Cursor(
+        StateStore store, RemoteStateReader stored, ReadState.Range range, ReadState.Page first) {
       this.store = store;
       this.stored = stored;
       this.range = range;

@@ -91,8 +91,9 @@ final class TaskRunner {
       return requireNonNull(brokers.get(name));
     }
 
-    StoredState stored(List<Take.Held> owned) {
-      return new StoredState(broker(home), compiledTopology.application(), layout.id(), owned);
+    RemoteStateReader stored(List<Take.Held> owned) {
+      return new RemoteStateReader(
+          broker(home), compiledTopology.application(), layout.id(), owned);
     }
 
     <T> CompletableFuture<T> wakeOnCompletion(CompletionStage<T> answer) {
@@ -183,7 +184,7 @@ final class TaskRunner {
         recovered();
       }
       return worked;
-    } catch (StoredState.FencedException e) {
+    } catch (RemoteStateReader.FencedException e) {
       onFenced();
       return true;
     } catch (RuntimeException e) {

@@ -175,7 +175,7 @@ public final class LinkEngine {
    * Wraps the readers, so that retention also keeps the messages that links have not copied yet.
    */
   public QueueReaders guarding(QueueReaders readers) {
-    return new GuardedQueueReaders(readers, source.outbound());
+    return new LinkRetentionGuard(readers, source.outbound());
   }
 
   /** Wakes the reads that wait for the queue. Does not block. */

@@ -1,7 +1,7 @@
 package io.escrowmq.broker.quotas;
 
 import io.escrowmq.broker.runtime.BrokerRuntime;
-import io.escrowmq.broker.runtime.SenderContention;
+import io.escrowmq.broker.runtime.SenderContentionDetector;
 import io.escrowmq.broker.topics.TopicManager;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.ConsumeServices;
@@ -38,10 +38,11 @@ public final class QuotaManager implements QuotaLimiter, AutoCloseable {
   private final QuotaScope topicScope;
   private final ConnectionQuotas connections = new ConnectionQuotas();
   private final RequestThrottler throttler;
-  private final SenderContention contention;
+  private final SenderContentionDetector contention;
 
   /** Creates a manager without quotas. */
-  public QuotaManager(BrokerRuntime runtime, TopicManager topics, SenderContention contention) {
+  public QuotaManager(
+      BrokerRuntime runtime, TopicManager topics, SenderContentionDetector contention) {
     this.contention = contention;
     TimeSource time = runtime.time();
     // A topic that does not exist gets no default, so that requests for arbitrary names use no

@@ -3,7 +3,7 @@ package io.escrowmq.broker.quotas;
 import io.escrowmq.broker.audit.StoredAuditLog;
 import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.broker.runtime.BrokerRuntime;
-import io.escrowmq.broker.runtime.SenderContention;
+import io.escrowmq.broker.runtime.SenderContentionDetector;
 import io.escrowmq.broker.runtime.TableScan;
 import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.broker.topics.TopicManager;
@@ -55,7 +55,7 @@ public final class StoredQuotas implements QuotaAdmin {
       TopicManager topics,
       boolean authenticates,
       BrokerRuntime runtime,
-      SenderContention contention) {
+      SenderContentionDetector contention) {
     this.storage = storage;
     this.audit = audit;
     this.topics = topics;

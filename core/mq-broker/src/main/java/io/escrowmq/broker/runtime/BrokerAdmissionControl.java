@@ -18,12 +18,12 @@ public final class BrokerAdmissionControl {
   private final AtomicLong inFlightBytes = new AtomicLong();
   private final AtomicInteger requests = new AtomicInteger();
   private final BrokerCounters counters;
-  private final SenderContention contention;
+  private final SenderContentionDetector contention;
   private volatile boolean open = true;
   private volatile BooleanSupplier mayServe = () -> true;
 
   public BrokerAdmissionControl(
-      long maxInFlightBytes, BrokerCounters counters, SenderContention contention) {
+      long maxInFlightBytes, BrokerCounters counters, SenderContentionDetector contention) {
     this.contention = contention;
     this.maxInFlightBytes = maxInFlightBytes;
     this.counters = counters;
@@ -111,7 +111,7 @@ public final class BrokerAdmissionControl {
     open = false;
   }
 
-  public SenderContention contention() {
+  public SenderContentionDetector contention() {
     return contention;
   }
 }

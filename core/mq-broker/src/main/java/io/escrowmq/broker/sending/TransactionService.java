@@ -15,7 +15,7 @@ import io.escrowmq.spi.storage.MessageDraft;
 import io.escrowmq.spi.storage.MessageFormat;
 import io.escrowmq.spi.storage.MessageProperties;
 import io.escrowmq.spi.storage.QueueId;
-import io.escrowmq.tx.ExternalChecks;
+import io.escrowmq.tx.ExternalCheckChannel;
 import io.escrowmq.tx.TransactionCoordinator;
 import io.escrowmq.tx.requests.BodyFingerprint;
 import io.escrowmq.tx.requests.DecisionMaker;
@@ -33,13 +33,13 @@ public final class TransactionService implements TransactionServices {
 
   private final TransactionCoordinator coordinator;
   private final BrokerAdmissionControl brokerAdmissionControl;
-  private final ExternalChecks checks;
+  private final ExternalCheckChannel checks;
   private final AckLatencyHistogram ackLatency;
 
   public TransactionService(
       TransactionCoordinator coordinator,
       BrokerAdmissionControl brokerAdmissionControl,
-      ExternalChecks checks,
+      ExternalCheckChannel checks,
       AckLatencyHistogram ackLatency) {
     this.ackLatency = ackLatency;
     this.checks = checks;

@@ -132,7 +132,7 @@ final class ApplicationRegistry {
   }
 
   private void deleteMarkedStores(ApplicationState application) {
-    new StoreDeleter(dependencies.tables(), application).run();
+    new StateStoreDeleter(dependencies.tables(), application).run();
   }
 
   /**

@@ -44,7 +44,7 @@ final class ApplicationState {
   final VolatileProgress progress = new VolatileProgress();
 
   private final TaskAssignment assignment;
-  private final Map<String, WriterGate> writerGates = new ConcurrentHashMap<>();
+  private final Map<String, WriterWatermarkGate> writerGates = new ConcurrentHashMap<>();
   private final Map<TaskName, TaskRow> rows = new ConcurrentHashMap<>();
   private final Map<QueueId, Long> publishedOffsets = new ConcurrentHashMap<>();
   private volatile ApplicationRow row;
@@ -95,8 +95,8 @@ final class ApplicationState {
     return rows.values();
   }
 
-  WriterGate writerGate(String topic) {
-    return writerGates.computeIfAbsent(topic, _ -> new WriterGate());
+  WriterWatermarkGate writerGate(String topic) {
+    return writerGates.computeIfAbsent(topic, _ -> new WriterWatermarkGate());
   }
 
   void refused(String reason, long steadyMs) {

@@ -34,8 +34,8 @@ public final class NamedBroker implements BrokerServices {
 
   private final BrokerServices broker;
   private final NamedTopics topics;
-  private final NamedSending sending;
-  private final NamedConsuming consuming;
+  private final NamedSendServices sending;
+  private final NamedConsumeServices consuming;
   private final NamedGroups groups;
   private final NamedOffsets offsets;
   private final Operations operations;
@@ -50,8 +50,8 @@ public final class NamedBroker implements BrokerServices {
     QueueNumberMapping queueNumberMapping =
         new QueueNumberMapping(index, names.size(), () -> identity.address());
     this.topics = new NamedTopics(broker, queueNumberMapping, names);
-    this.sending = new NamedSending(broker, queueNumberMapping);
-    this.consuming = new NamedConsuming(broker, queueNumberMapping);
+    this.sending = new NamedSendServices(broker, queueNumberMapping);
+    this.consuming = new NamedConsumeServices(broker, queueNumberMapping);
     this.groups = new NamedGroups(broker, queueNumberMapping);
     this.offsets = new NamedOffsets(broker, queueNumberMapping);
     this.operations = operations(broker.operations(), queueNumberMapping, resets);
@@ -64,7 +64,7 @@ public final class NamedBroker implements BrokerServices {
   private static Operations operations(
       Operations whole, QueueNumberMapping queueNumberMapping, OffsetResetCoalescer resets) {
     return new BrokerOperations(
-        new NamedDirectory(whole.groups(), queueNumberMapping, resets),
+        new NamedGroupDirectory(whole.groups(), queueNumberMapping, resets),
         whole.values(),
         whole::statistics,
         whole::rates,

@@ -58,7 +58,7 @@ final class JobChangeService {
    * @param step null to run all steps
    */
   synchronized JobChangeResult apply(
-      String name, JobChange change, @Nullable ChangeStep step, AgreedVersion agreed) {
+      String name, JobChange change, @Nullable ChangeStep step, AgreedJobVersion agreed) {
     BrokerServices broker = brokers.unchecked();
     Optional<StoredJob> before = broker.operations().jobs().find(name);
     brokers

@@ -62,7 +62,7 @@ record JobController(
       @RequestParam(defaultValue = "0") int version,
       @RequestParam(required = false) @Nullable String epochs) {
     caller.recordReason(change.reason());
-    return changes.apply(name, change, step, AgreedVersion.parse(version, epochs));
+    return changes.apply(name, change, step, AgreedJobVersion.parse(version, epochs));
   }
 
   /** Stops an SQL job, which keeps its state and positions. */

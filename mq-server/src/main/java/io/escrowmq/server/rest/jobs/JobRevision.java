@@ -42,7 +42,7 @@ record JobRevision(BrokerServices broker, Optional<StoredJob> before, JobChange 
   }
 
   /** Returns the job as it is after the change. */
-  StoredJob next(String name, String owner, JobPlan compiled, AgreedVersion agreed, long nowMs) {
+  StoredJob next(String name, String owner, JobPlan compiled, AgreedJobVersion agreed, long nowMs) {
     JobPlan plan =
         compiled.withDeliveryEpochs(
             compiled.deliveries().stream()

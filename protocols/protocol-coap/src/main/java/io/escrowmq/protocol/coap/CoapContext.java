@@ -4,7 +4,7 @@ import io.escrowmq.device.topics.BrokerFailures;
 import io.escrowmq.device.topics.ClientIdentity;
 import io.escrowmq.device.topics.DeviceTopics;
 import io.escrowmq.protocol.net.EventCounters;
-import io.escrowmq.protocol.net.OpenRequests;
+import io.escrowmq.protocol.net.InFlightRequestCounter;
 import io.escrowmq.protocol.net.PeerFaultLog;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
@@ -26,7 +26,7 @@ record CoapContext(
     TimeSource time,
     Executor blocking,
     PeerFaultLog faults,
-    OpenRequests requests,
+    InFlightRequestCounter requests,
     EventCounters<Event> counters) {
 
   /** The events that are counted. */

@@ -3,7 +3,7 @@ package io.escrowmq.protocol.coap;
 import io.escrowmq.device.topics.DeviceTopics;
 import io.escrowmq.device.topics.SessionSettings;
 import io.escrowmq.protocol.net.EventCounters;
-import io.escrowmq.protocol.net.OpenRequests;
+import io.escrowmq.protocol.net.InFlightRequestCounter;
 import io.escrowmq.protocol.net.PeerFaultLog;
 import io.escrowmq.spi.protocol.AdvertisedAddress;
 import io.escrowmq.spi.protocol.BrokerException;
@@ -66,7 +66,7 @@ final class CoapListener implements ProtocolServer {
             context.time(),
             task -> tasks.newThread(task).start(),
             new PeerFaultLog(LOG::info, this::atPeriodEnd),
-            new OpenRequests(),
+            new InFlightRequestCounter(),
             new EventCounters<>(CoapContext.Event.class));
     Configuration configuration = CoapEndpointFactory.configuration(settings);
     DeviceQuota observations = settings.observationQuota();

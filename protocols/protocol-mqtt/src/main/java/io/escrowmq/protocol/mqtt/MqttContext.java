@@ -13,4 +13,4 @@ record MqttContext(
     MqttAuthenticator mqttAuthenticator,
     PeerFaultLog faults,
     TrafficMetrics traffic,
-    PublishLinger linger) {}
+    PublishLingerPolicy linger) {}

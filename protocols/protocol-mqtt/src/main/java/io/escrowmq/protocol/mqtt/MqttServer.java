@@ -88,7 +88,7 @@ final class MqttServer implements ProtocolServer {
                 access.certificateAsUser()),
             listener.faults(),
             listener.traffic(),
-            new PublishLinger(settings.linger(), context.time(), topics::flush));
+            new PublishLingerPolicy(settings.linger(), context.time(), topics::flush));
   }
 
   private static byte[] keyOf(DeviceCluster cluster) {

@@ -39,7 +39,7 @@ final class PublishHandler {
   private final MqttConnection connection;
   private final MqttWriteQueue mqttWriteQueue;
   private final SessionHandle session;
-  private final PublishLinger.Client linger;
+  private final PublishLingerPolicy.Client linger;
   private final PublishThrottle throttle;
   private final Deque<CompletableFuture<byte[]>> pendingResponses = new ArrayDeque<>(0);
   private final Map<Integer, String> aliases = new HashMap<>(0);

@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.LongAdder;
 public final class TrafficMetrics {
 
   private final Map<TrafficMetric, LongAdder> values = new EnumMap<>(TrafficMetric.class);
-  private final OpenRequests requests = new OpenRequests();
+  private final InFlightRequestCounter requests = new InFlightRequestCounter();
 
   /** Starts with all values at zero. */
   public TrafficMetrics() {
@@ -36,7 +36,7 @@ public final class TrafficMetrics {
   }
 
   /** The requests that {@link TcpListener#drain} waits for. */
-  public OpenRequests requests() {
+  public InFlightRequestCounter requests() {
     return requests;
   }
 

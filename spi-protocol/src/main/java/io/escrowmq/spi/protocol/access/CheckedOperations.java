@@ -75,7 +75,7 @@ record CheckedOperations(
 
   @Override
   public Flow flow() {
-    return new CheckedFlow(operations.flow(), permissionChecker);
+    return new CheckedTrafficStats(operations.flow(), permissionChecker);
   }
 
   @Override

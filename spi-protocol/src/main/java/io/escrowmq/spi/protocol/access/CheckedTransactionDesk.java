@@ -129,7 +129,7 @@ record CheckedTransactionDesk(
 
   @Override
   public CheckRulesDesk rules() {
-    return new CheckedRules(desk.rules(), permissionChecker);
+    return new CheckedCheckBackRules(desk.rules(), permissionChecker);
   }
 
   @Override

@@ -32,8 +32,8 @@ public final class Principal {
   private static final String CERTIFICATE_PREFIX = "CN=";
 
   private final User user;
-  private final EntryList custom;
-  private final EntryList defaults;
+  private final AclEntryIndex custom;
+  private final AclEntryIndex defaults;
   private final Set<Role> roles;
   private final Origin origin;
   private final @Nullable DelegatedPermissions delegation;
@@ -47,17 +47,17 @@ public final class Principal {
 
   /** Creates a principal for a user with this access control list. */
   public Principal(User user, Acl acl) {
-    this(user, EntryList.of(acl.custom()), EntryList.of(acl.defaults()), Origin.STORE);
+    this(user, AclEntryIndex.of(acl.custom()), AclEntryIndex.of(acl.defaults()), Origin.STORE);
   }
 
-  private Principal(User user, EntryList custom, EntryList defaults, Origin origin) {
+  private Principal(User user, AclEntryIndex custom, AclEntryIndex defaults, Origin origin) {
     this(user, custom, defaults, origin, null);
   }
 
   private Principal(
       User user,
-      EntryList custom,
-      EntryList defaults,
+      AclEntryIndex custom,
+      AclEntryIndex defaults,
       Origin origin,
       @Nullable DelegatedPermissions delegation) {
     this.delegation = delegation;
@@ -75,7 +75,7 @@ public final class Principal {
   /** Creates the principal of the administrator that the server's settings define. */
   public static Principal ofConfigured(User user, Acl acl) {
     return new Principal(
-        user, EntryList.of(acl.custom()), EntryList.of(acl.defaults()), Origin.SETTINGS);
+        user, AclEntryIndex.of(acl.custom()), AclEntryIndex.of(acl.defaults()), Origin.SETTINGS);
   }
 
   /**
@@ -89,7 +89,8 @@ public final class Principal {
       throw new IllegalArgumentException(name + " could be the name of a local user");
     }
     User user = new User(name, Secret.NONE, User.Type.NORMAL, User.Status.ENABLED, roles);
-    return new Principal(user, EntryList.of(List.of()), EntryList.of(List.of()), Origin.EXTERNAL);
+    return new Principal(
+        user, AclEntryIndex.of(List.of()), AclEntryIndex.of(List.of()), Origin.EXTERNAL);
   }
 
   /** Whether this principal is from {@link #ofExternal}, and so unknown to an {@link Authority}. */
@@ -150,7 +151,7 @@ public final class Principal {
             new Secret(HexFormat.of().formatHex(key)),
             User.Type.NORMAL,
             User.Status.ENABLED);
-    EntryList none = EntryList.of(List.of());
+    AclEntryIndex none = AclEntryIndex.of(List.of());
     return new Principal(
         program, none, none, origin, new DelegatedPermissions(login, this, Set.copyOf(scope)));
   }
@@ -381,7 +382,7 @@ public final class Principal {
     if (superUser()) {
       return Optional.empty();
     }
-    var request = new EntryList.PathRequest(resource, path, action, from, name(), clientId);
+    var request = new AclEntryIndex.PathRequest(resource, path, action, from, name(), clientId);
     PolicyEntry own = custom.decisive(request);
     PolicyEntry decisive = own != null ? own : defaults.decisive(request);
     boolean allowed =

@@ -68,7 +68,7 @@ final class FrameDecoder {
             ops,
             decisions);
     int recordAt = FrameLayout.recordsAt(count);
-    MessageSeries series = new MessageSeries();
+    MessageSeriesDetector series = new MessageSeriesDetector();
     for (int i = 0; i < count; i++) {
       long decision = view.getLong(at + FrameLayout.DECISIONS + i * FrameLayout.DECISION_BYTES);
       decisions.add(
@@ -132,7 +132,7 @@ final class FrameDecoder {
   }
 
   private static LogOp record(
-      ByteBuffer view, int frameAt, int recordAt, int length, MessageSeries series) {
+      ByteBuffer view, int frameAt, int recordAt, int length, MessageSeriesDetector series) {
     int at = frameAt + recordAt;
     int fields = at + FrameLayout.RECORD_FIELDS;
     RecordType type = RecordType.ofCode(view.get(at + FrameLayout.RECORD_TYPE));
@@ -196,7 +196,11 @@ final class FrameDecoder {
   }
 
   private static LogOp append(
-      RecordType type, int recordAt, Message message, LogOp.Body body, MessageSeries series) {
+      RecordType type,
+      int recordAt,
+      Message message,
+      LogOp.Body body,
+      MessageSeriesDetector series) {
     QueueId queue = message.queueId();
     return type == RecordType.APPEND
         ? new LogOp.Append(

@@ -30,7 +30,7 @@ public record FrameEncoder(ByteBuffer target, int frameAt) {
   public List<LogOp> encode(FramePlan plan) {
     frame(plan.frameBytes(), plan.records());
     List<LogOp> ops = new ArrayList<>(plan.records());
-    MessageSeries series = new MessageSeries();
+    MessageSeriesDetector series = new MessageSeriesDetector();
     for (int i = 0; i < plan.mutations().size(); i++) {
       if (plan.stored(i)) {
         ops.add(encode(plan.mutations().get(i), plan.recordAt(i), plan.length(i), series));
@@ -98,7 +98,7 @@ public record FrameEncoder(ByteBuffer target, int frameAt) {
     target.putShort(frameAt + FrameLayout.COUNT, (short) records);
   }
 
-  private LogOp encode(Mutation mutation, int recordAt, int length, MessageSeries series) {
+  private LogOp encode(Mutation mutation, int recordAt, int length, MessageSeriesDetector series) {
     int at = frameAt + recordAt;
     LogOp op =
         switch (mutation) {

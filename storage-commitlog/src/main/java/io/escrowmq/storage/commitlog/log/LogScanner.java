@@ -151,7 +151,7 @@ public final class LogScanner {
   private Optional<LogFrame> frameAt(LogSegment segment, long at) throws IOException {
     int header = (int) Math.min(FrameLayout.ALIGNMENT, segment.end() - at);
     int index = ensure(segment, at, header);
-    StoredFrames frames = segment.frames();
+    SegmentFrameCodec frames = segment.frames();
     int length = frames.claimedLength(buffer, index, at);
     if (length < 0 || length > segment.end() - at) {
       return Optional.empty();
@@ -202,7 +202,7 @@ public final class LogScanner {
    * remains there: records are never valid without their own header.
    */
   private boolean isUnused(LogSegment segment, int index) {
-    StoredFrames frames = segment.frames();
+    SegmentFrameCodec frames = segment.frames();
     return frames.isRecycled()
         ? frames.claimedLength(buffer, index, bufferFrom + index) < 0
         : isZero(index);

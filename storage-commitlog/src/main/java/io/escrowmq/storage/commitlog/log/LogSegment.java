@@ -76,8 +76,8 @@ public final class LogSegment {
   }
 
   /** Returns the form in which this segment stores frames. */
-  StoredFrames frames() {
-    return new StoredFrames(header.storeId(), header.salt());
+  SegmentFrameCodec frames() {
+    return new SegmentFrameCodec(header.storeId(), header.salt());
   }
 
   /** Returns the number of syncs since the file was opened. */

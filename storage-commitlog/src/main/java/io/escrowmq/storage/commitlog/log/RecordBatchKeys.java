@@ -11,7 +11,7 @@ import java.util.OptionalLong;
 /**
  * Collects the hashes under which a record batch is indexed. All index rows point to the batch, and
  * a search reads the batch's entries. Ids that differ only in their last two characters therefore
- * share one row, with the hash of a {@link MessageSeries}.
+ * share one row, with the hash of a {@link MessageSeriesDetector}.
  */
 final class RecordBatchKeys {
 
@@ -52,9 +52,9 @@ final class RecordBatchKeys {
   }
 
   private void addId(String id) {
-    if (!MessageSeries.haveSamePrefix(id, previousId)) {
+    if (!MessageSeriesDetector.haveSamePrefix(id, previousId)) {
       add(
-          MessageSeries.hash(topic, id)
+          MessageSeriesDetector.hash(topic, id)
               .orElseGet(() -> IndexKeys.hash(topic, Field.UNIQUE_ID, id)));
     }
     previousId = id;

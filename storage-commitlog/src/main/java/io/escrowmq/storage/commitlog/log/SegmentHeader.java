@@ -17,7 +17,7 @@ import java.util.Optional;
  * @param capacity the length of the file
  * @param createdMs the creation time, in milliseconds since the epoch
  * @param kind the kind of log, which determines the format version
- * @param salt the {@linkplain StoredFrames salt} of a recycled segment, otherwise 0
+ * @param salt the {@linkplain SegmentFrameCodec salt} of a recycled segment, otherwise 0
  */
 record SegmentHeader(
     long storeId, long base, long capacity, long createdMs, LogKind kind, int salt) {

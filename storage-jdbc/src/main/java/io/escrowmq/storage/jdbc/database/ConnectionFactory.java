@@ -211,7 +211,7 @@ public final class ConnectionFactory {
   private SqlDialect dialectOf(Handle handle) throws SQLException {
     SqlDialect known = dialect;
     if (known == null) {
-      known = SerializationFailures.withRetries(() -> driver.dialect(handle, options));
+      known = SerializationRetrier.withRetries(() -> driver.dialect(handle, options));
       dialect = known;
     }
     return known;

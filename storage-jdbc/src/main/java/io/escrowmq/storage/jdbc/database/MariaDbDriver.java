@@ -86,6 +86,6 @@ record MariaDbDriver() implements DatabaseDriver {
 
   @Override
   public void customize(Jdbi jdbi) {
-    jdbi.setTemplateEngine(new LimitClauses());
+    jdbi.setTemplateEngine(new LimitClauseRewriter());
   }
 }

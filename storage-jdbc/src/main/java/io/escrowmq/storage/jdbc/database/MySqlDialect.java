@@ -91,7 +91,7 @@ final class MySqlDialect implements SqlDialect {
   @Override
   public int execute(Handle handle, BulkStatement bulkStatement, List<@Nullable Object[]> rows)
       throws SQLException {
-    return new MySqlRows(handle.getConnection(), packetBytes).execute(bulkStatement, rows);
+    return new MySqlBulkExecutor(handle.getConnection(), packetBytes).execute(bulkStatement, rows);
   }
 
   @Override

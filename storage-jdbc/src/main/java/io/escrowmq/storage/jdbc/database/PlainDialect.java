@@ -118,7 +118,7 @@ record PlainDialect(DatabaseProduct.Kind product) implements SqlDialect {
       // Reading the newest group moves the timestamp past all acknowledged commits.
       String now = "select cluster_logical_timestamp(), max(group_no) from mq_group";
       BigDecimal moment =
-          SerializationFailures.withRetries(() -> handle.select(now).mapTo(BigDecimal.class).one());
+          SerializationRetrier.withRetries(() -> handle.select(now).mapTo(BigDecimal.class).one());
       kind = "as of system time " + moment.toPlainString();
     }
     handle.begin();

@@ -53,7 +53,7 @@ public final class ReaderPool implements SqlReads, AutoCloseable {
   public <T> T read(HandleCallback<T, SQLException> read) {
     checkOpen();
     try (Handle handle = jdbi.open()) {
-      return SerializationFailures.withRetries(() -> read.withHandle(handle));
+      return SerializationRetrier.withRetries(() -> read.withHandle(handle));
     } catch (SQLException | JdbiException e) {
       if (SqlFailure.unwrap(e) instanceof SQLTransientConnectionException noConnection) {
         return readUnpooled(read, noConnection);
@@ -75,7 +75,7 @@ public final class ReaderPool implements SqlReads, AutoCloseable {
       throw SqlFailure.unavailable("the database did not answer a read", cause);
     }
     try (Handle handle = connectionFactory.openExisting("reader")) {
-      return SerializationFailures.withRetries(() -> read.withHandle(handle));
+      return SerializationRetrier.withRetries(() -> read.withHandle(handle));
     } catch (SQLException | JdbiException e) {
       checkOpen();
       throw SqlFailure.unavailable("the database did not answer a read", e);

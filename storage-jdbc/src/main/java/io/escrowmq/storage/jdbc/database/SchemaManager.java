@@ -192,7 +192,7 @@ public final class SchemaManager {
         if (SqlFailure.of(e) == SqlFailure.LOST) {
           throw e;
         }
-        if (run >= MAX_ATTEMPTS && !SerializationFailures.pauseIfRetriable(e, run)) {
+        if (run >= MAX_ATTEMPTS && !SerializationRetrier.pauseIfRetriable(e, run)) {
           throw notCreated(
               SqlFailure.unwrap(e), grantOrScript() + " The script resumes where it failed.");
         }
@@ -267,7 +267,7 @@ public final class SchemaManager {
   private int readVersion(Handle handle) throws SQLException {
     try {
       String newest = "select max(version) from " + tableSet.versions();
-      return SerializationFailures.withRetries(
+      return SerializationRetrier.withRetries(
               () -> handle.select(newest).mapTo(Integer.class).findOne())
           .orElse(NONE);
     } catch (SQLException e) {

@@ -2,7 +2,7 @@ package io.escrowmq.storage.jdbc.writing;
 
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.TimeSource;
-import io.escrowmq.storage.jdbc.database.SerializationFailures;
+import io.escrowmq.storage.jdbc.database.SerializationRetrier;
 import io.escrowmq.storage.jdbc.database.SqlFailure;
 import io.escrowmq.storage.jdbc.database.StoreRewoundException;
 import io.escrowmq.storage.jdbc.writing.WriterSession.PreparedGroup;
@@ -29,7 +29,7 @@ public final class GroupCommitWriter implements Runnable {
   private static final long IDLE_MS = 1_000;
   private static final long RECONNECT_MS = 250;
 
-  private final StoreClaim claim;
+  private final StoreOwnershipGuard claim;
   private final OwnerCache cache;
   private final JobQueue jobs;
   private final ReceiptDispatcher receiptDispatcher;
@@ -49,7 +49,7 @@ public final class GroupCommitWriter implements Runnable {
   private long newestSinceNs;
 
   public GroupCommitWriter(
-      StoreClaim claim,
+      StoreOwnershipGuard claim,
       WriterSession session,
       OwnerCache cache,
       JobQueue jobs,
@@ -217,7 +217,7 @@ public final class GroupCommitWriter implements Runnable {
     }
     switch (kind) {
       case RETRY -> {
-        if (attempt < MAX_ATTEMPTS || SerializationFailures.pauseIfRetriable(failure, attempt)) {
+        if (attempt < MAX_ATTEMPTS || SerializationRetrier.pauseIfRetriable(failure, attempt)) {
           write(group, attempt + 1);
         } else {
           fail(group, SqlFailure.notWritten(SqlFailure.firstLine(failure)));

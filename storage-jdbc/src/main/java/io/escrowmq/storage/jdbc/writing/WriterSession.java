@@ -4,7 +4,7 @@ import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.WriteReceipt;
 import io.escrowmq.storage.jdbc.buckets.BucketRegistry;
 import io.escrowmq.storage.jdbc.database.CommitDurability;
-import io.escrowmq.storage.jdbc.database.SerializationFailures;
+import io.escrowmq.storage.jdbc.database.SerializationRetrier;
 import io.escrowmq.storage.jdbc.database.SqlDialect;
 import io.escrowmq.storage.jdbc.database.SqlFailure;
 import io.escrowmq.storage.jdbc.database.StoreRewoundException;
@@ -40,7 +40,7 @@ public final class WriterSession {
 
   private WriterSession(
       Handle handle,
-      StoreClaim claim,
+      StoreOwnershipGuard claim,
       QueueHeadCache queueHeadCache,
       BucketRegistry bucketRegistry,
       InitialState initial,
@@ -95,13 +95,14 @@ public final class WriterSession {
    *
    * @throws StoreRewoundException if the database went back in time since the previous session
    */
-  public static WriterSession open(StoreClaim claim, OwnerCache cache) throws SQLException {
-    return SerializationFailures.withRetries(
+  public static WriterSession open(StoreOwnershipGuard claim, OwnerCache cache)
+      throws SQLException {
+    return SerializationRetrier.withRetries(
         () -> open(claim, cache.queueHeadCache(), cache.bucketRegistry()));
   }
 
   private static WriterSession open(
-      StoreClaim claim, QueueHeadCache queueHeadCache, BucketRegistry bucketRegistry)
+      StoreOwnershipGuard claim, QueueHeadCache queueHeadCache, BucketRegistry bucketRegistry)
       throws SQLException {
     Handle handle = claim.connectionFactory().open("writer");
     try {
@@ -331,7 +332,7 @@ public final class WriterSession {
 
   /** Runs work that ends its own transaction, and retries it after each serialization failure. */
   public boolean withRetries(WriterJob.Work work) throws SQLException {
-    return SerializationFailures.withRetries(() -> {
+    return SerializationRetrier.withRetries(() -> {
       try {
         return work.run(this);
       } catch (SQLException | JdbiException e) {

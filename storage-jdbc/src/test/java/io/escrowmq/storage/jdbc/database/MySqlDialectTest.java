@@ -25,9 +25,13 @@ final class MySqlDialectTest {
 
   @Test
   void standardLimitsKeepTheOrderOfTheirParameters() {
-    assertThat(LimitClauses.rewrite("(select a fetch first 1 rows only) fetch first :n rows only"))
+    assertThat(
+            LimitClauseRewriter.rewrite(
+                "(select a fetch first 1 rows only) fetch first :n rows only"))
         .isEqualTo("(select a limit 1) limit :n");
-    assertThat(LimitClauses.rewrite("order by queue_offset offset ? rows fetch first ? rows only"))
+    assertThat(
+            LimitClauseRewriter.rewrite(
+                "order by queue_offset offset ? rows fetch first ? rows only"))
         .isEqualTo("order by queue_offset limit ?, ?");
   }
 
@@ -35,7 +39,7 @@ final class MySqlDialectTest {
   void eachRowGetsItsValuesByItsKey() {
     List<@Nullable Object[]> rows =
         List.of(new Object[] {5L, new byte[] {'\''}, 1}, new Object[] {-6L, new byte[0], 2});
-    assertThat(MySqlRows.withCases("update t set a = ?, b = ?", "id", rows))
+    assertThat(MySqlBulkExecutor.withCases("update t set a = ?, b = ?", "id", rows))
         .isEqualTo(
             "update t set a = case id when 1 then 5 when 2 then -6 end,"
                 + " b = case id when 1 then x'27' when 2 then x'' end where id in (1,2)");

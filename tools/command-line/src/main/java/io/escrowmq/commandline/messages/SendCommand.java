@@ -68,7 +68,7 @@ public final class SendCommand implements Callable<Integer> {
   public Integer call() {
     if (body == null) {
       try (AdminApiClient.Connection _ = client.keepConnection()) {
-        return new InputSend(this).run();
+        return new BulkInputSender(this).run();
       }
     }
     if (input.isGiven() || dryRun || resume != null || idempotencyKey != null) {

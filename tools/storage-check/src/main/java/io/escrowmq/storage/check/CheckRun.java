@@ -117,7 +117,7 @@ final class CheckRun {
       claim.release();
       throw e;
     }
-    CheckedStores stores = new CheckedStores(tables, schema.database().target());
+    CheckedStorageProvider stores = new CheckedStorageProvider(tables, schema.database().target());
     Thread tests =
         Thread.ofPlatform()
             .daemon()
@@ -184,7 +184,7 @@ final class CheckRun {
       ContractKitRunner contractKitRunner,
       List<ContractKitRunner.Case> cases,
       StoreTables tables,
-      CheckedStores stores,
+      CheckedStorageProvider stores,
       OutputCapture outputCapture) {
     report.fact("survives", survives(tables.make()));
     for (String suite : plan.suites()) {
@@ -208,7 +208,10 @@ final class CheckRun {
   }
 
   private void measure(
-      StoreTables tables, CheckedStores stores, OutputCapture outputCapture, boolean used) {
+      StoreTables tables,
+      CheckedStorageProvider stores,
+      OutputCapture outputCapture,
+      boolean used) {
     activity = "measuring rates";
     long began = time.nanos();
     if (used) {
@@ -239,7 +242,7 @@ final class CheckRun {
    * also ends a test's child process, so the test may end before the watching thread has noticed
    * the signal.
    */
-  private void requireRunning(CheckedStores stores) {
+  private void requireRunning(CheckedStorageProvider stores) {
     if (signalled) {
       stores.stop();
     }
@@ -258,7 +261,7 @@ final class CheckRun {
         .collect(Collectors.joining(", ", "", " (as far as the database tells)"));
   }
 
-  private void onUncaughtFailure(Throwable failure, CheckedStores stores) {
+  private void onUncaughtFailure(Throwable failure, CheckedStorageProvider stores) {
     if (!stores.isStopped()) {
       problems.add(
           "Stopped at "
@@ -275,7 +278,7 @@ final class CheckRun {
   }
 
   /** Returns when the tests have ended or were abandoned. */
-  private void watch(Thread tests, CheckedStores stores) {
+  private void watch(Thread tests, CheckedStorageProvider stores) {
     if (awaitTests(tests) && !stores.isStopped()) {
       return;
     }
@@ -336,7 +339,7 @@ final class CheckRun {
     }
   }
 
-  private String cleanUp(SchemaClaim claim, StoreTables tables, CheckedStores stores) {
+  private String cleanUp(SchemaClaim claim, StoreTables tables, CheckedStorageProvider stores) {
     try {
       stores.closeAll();
       remove(schema, claim, tables);

@@ -25,12 +25,12 @@ final class CheckedEngine implements EngineUnderTest {
     SECOND
   }
 
-  private final CheckedStores stores;
+  private final CheckedStorageProvider stores;
   private final StoreSlot checked;
   private final Map<String, String> options;
   private final Map<Path, StoreSlot> storeSlots = new HashMap<>();
 
-  CheckedEngine(CheckedStores stores, StoreSlot checked, Map<String, String> options) {
+  CheckedEngine(CheckedStorageProvider stores, StoreSlot checked, Map<String, String> options) {
     this.stores = stores;
     this.checked = checked;
     this.options = options;

@@ -91,7 +91,7 @@ final class ContractKitRunner implements AutoCloseable {
    *
    * @throws CheckFailure if the tables cannot be emptied
    */
-  CheckResult run(Case test, StoreTables tables, CheckedStores stores) {
+  CheckResult run(Case test, StoreTables tables, CheckedStorageProvider stores) {
     String reason = LEFT_OUT.get(test.method());
     if (reason != null) {
       return CheckResult.leftOut(reason);

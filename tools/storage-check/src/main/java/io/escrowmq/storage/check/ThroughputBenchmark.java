@@ -47,7 +47,7 @@ final class ThroughputBenchmark {
   private static final int TIMEOUT_SECONDS = 120;
 
   private final CheckSqlSession checkSqlSession;
-  private final CheckedStores stores;
+  private final CheckedStorageProvider stores;
   private final TimeSource time;
   private final long roundNs;
   private final Random bodies = new Random(1);
@@ -73,7 +73,8 @@ final class ThroughputBenchmark {
   }
 
   /** Creates a benchmark that measures each workload for the given time. */
-  ThroughputBenchmark(CheckSqlSession checkSqlSession, CheckedStores stores, Duration each) {
+  ThroughputBenchmark(
+      CheckSqlSession checkSqlSession, CheckedStorageProvider stores, Duration each) {
     this.checkSqlSession = checkSqlSession;
     this.stores = stores;
     this.time = checkSqlSession.time();

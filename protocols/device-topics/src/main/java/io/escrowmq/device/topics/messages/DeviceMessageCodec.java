@@ -63,13 +63,13 @@ public final class DeviceMessageCodec {
     DevicePaths.checkPath(message.path());
     PublishProperties sent = message.publishProperties();
     List<PublishProperties.Property> own = new ArrayList<>(sent.properties());
-    own.removeIf(it -> ExposedProperties.isSetByServer(it.name()));
+    own.removeIf(it -> MqttPropertyMapper.isSetByServer(it.name()));
     Map<String, String> stored = new LinkedHashMap<>();
     boolean plain = true;
     for (PublishProperties.Property property : own) {
       plain &= put(stored, property);
     }
-    plain &= ExposedProperties.add(stored, sent, sender);
+    plain &= MqttPropertyMapper.add(stored, sent, sender);
     String tag = DevicePaths.tagOf(message.path());
     if (!tag.isEmpty()) {
       stored.put(MessageProperties.TAGS, tag);
@@ -130,7 +130,7 @@ public final class DeviceMessageCodec {
                     : it.withoutOrigin());
     DeviceEnvelope envelope = stamped.map(Stamped::envelope).orElse(DeviceEnvelope.FOREIGN);
     PublishProperties fields =
-        ExposedProperties.take(stored, envelope.publishProperties(), stamped.isEmpty());
+        MqttPropertyMapper.take(stored, envelope.publishProperties(), stamped.isEmpty());
     List<PublishProperties.Property> properties =
         new ArrayList<>(envelope.publishProperties().properties());
     if (properties.isEmpty()) {

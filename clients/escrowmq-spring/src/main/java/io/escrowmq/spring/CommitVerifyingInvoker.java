@@ -1,0 +1,62 @@
+package io.escrowmq.spring;
+
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import org.springframework.transaction.UnexpectedRollbackException;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/**
+ * Calls a method that has no inbox or step row. Spring begins and ends the method's own
+ * transaction; this class makes the call fail unless that transaction has committed. Thread-safe.
+ *
+ * @param transactionName the name of the method's own transaction; empty if it has none
+ */
+record CommitVerifyingInvoker(Optional<String> transactionName) {
+
+  private static final ThreadLocal<Outcome> CURRENT = new ThreadLocal<>();
+
+  /** Returns the result of the method, and rethrows its exceptions. */
+  @Nullable Object call(Callable<@Nullable Object> method) throws Exception {
+    if (transactionName.isEmpty()) {
+      return method.call();
+    }
+    Outcome outcome = new Outcome(transactionName.get());
+    CURRENT.set(outcome);
+    try {
+      Object result = method.call();
+      if (outcome.rolledBack) {
+        throw new UnexpectedRollbackException(
+            outcome.name + " returned, but its transaction was rolled back");
+      }
+      return result;
+    } finally {
+      CURRENT.remove();
+    }
+  }
+
+  /** Called by {@link WatchedTransactions} after any transaction has begun on this thread. */
+  static void onBegin(String name) {
+    Outcome outcome = CURRENT.get();
+    if (outcome != null && outcome.name.equals(name)) {
+      TransactionSynchronizationManager.registerSynchronization(outcome);
+      SilentRollbackDetector.require();
+    }
+  }
+
+  /** The outcome of the method's last transaction; a retry advice may begin several. */
+  private static final class Outcome implements TransactionSynchronization {
+    private final String name;
+    private boolean rolledBack;
+
+    private Outcome(String name) {
+      this.name = name;
+    }
+
+    @Override
+    public void afterCompletion(int status) {
+      rolledBack = status == STATUS_ROLLED_BACK;
+    }
+  }
+}

@@ -1,0 +1,64 @@
+package io.escrowmq.streams.internal;
+
+import io.escrowmq.stream.coordinator.Plan;
+import io.escrowmq.streams.runtime.CompiledTopology;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/**
+ * Decides whether a topology needs its events in arrival order. Every step needs that order unless
+ * it is listed here, so a new operator is correct by default.
+ */
+public final class OrderDependencyAnalyzer {
+  /**
+   * Appended to the plan description of an ordered topology. The text changes the plan's version,
+   * so older instances, which do not keep the order, release their tasks.
+   */
+  public static final String DESCRIPTION = "  Each key receives its events in arrival order.\n";
+
+  /** The state signatures of the steps whose final state is the same in any order. */
+  private static final Pattern COMMUTATIVE =
+      Pattern.compile("keys|(count|sum) by .*|(left |outer )?join (within|between) .*");
+
+  private OrderDependencyAnalyzer() {}
+
+  /** Whether the results are the same for any order of the events of a step. */
+  public static boolean isCommutative(
+      StateCompatibilityChecker rules,
+      List<TopologyNode> nodes,
+      List<CompiledTopology.Step> steps) {
+    boolean timed = steps.stream().anyMatch(CompiledTopology.TimerStep.class::isInstance);
+    // Session windows are not commutative, because the sessions that are already open determine
+    // whether an event is late.
+    return rules.steps().stream()
+            .filter(it -> !rules.hints().commutativeStores().contains(it.name()))
+            .map(Plan.Step::meaning)
+            .allMatch(it -> COMMUTATIVE.matcher(it).matches() && !it.contains(" in sessions "))
+        && nodes.stream().noneMatch(it -> observesIntermediateValues(it, timed))
+        && steps.stream()
+            .noneMatch(
+                it -> it instanceof CompiledTopology.Repartition step && !step.tables().isEmpty());
+  }
+
+  /**
+   * Whether a step deletes keys, joins with a count or a sum, or receives each value of a running
+   * sum. The event time of each value of a running count depends on the order too, which matters in
+   * a {@code timed} topology.
+   */
+  private static boolean observesIntermediateValues(TopologyNode node, boolean timed) {
+    for (TopologyNode before : node.before()) {
+      String label = before.label();
+      if ((isRunning(label, timed) && !node.label().matches("(late )?to .*"))
+          || node.label().startsWith("delete ")
+          || (label.startsWith("count ") && node.before().size() > 1)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static boolean isRunning(String label, boolean timed) {
+    return (label.startsWith("sum ") || (timed && label.startsWith("count ")))
+        && !label.endsWith("when closed");
+  }
+}

@@ -1,0 +1,59 @@
+package io.escrowmq.broker.runtime;
+
+import io.escrowmq.spi.storage.TimeSource;
+import java.net.InetSocketAddress;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Detects whether a client with much data in flight shares the broker with other senders. The store
+ * writes in order of arrival, so the other senders wait until that client's data is written. A call
+ * of {@link #hasOtherSenders} starts watching for their sends; at other times, a send costs only
+ * the read of one field. Thread-safe.
+ */
+public final class SenderContentionDetector {
+
+  /** How long the broker counts as shared after a send of another client. */
+  static final long SHARED_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  /**
+   * The watched client's burst counts as ended this long after the last call of {@link
+   * #hasOtherSenders}. Later sends of other clients are not contention.
+   */
+  private static final long WATCH_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  private final TimeSource time;
+  private volatile @Nullable InetSocketAddress watched;
+  private volatile long askedNanos;
+  private volatile long sharedUntilNanos;
+
+  public SenderContentionDetector(TimeSource time) {
+    this.time = time;
+    this.sharedUntilNanos = time.nanos();
+  }
+
+  /** Records a new message of the client with this address. */
+  public void onSend(InetSocketAddress client) {
+    InetSocketAddress heavy = watched;
+    if (heavy != null && !heavy.equals(client)) {
+      watched = null;
+      long nowNanos = time.nanos();
+      if (nowNanos - askedNanos < WATCH_NANOS) {
+        sharedUntilNanos = nowNanos + SHARED_NANOS;
+      }
+    }
+  }
+
+  /**
+   * Returns whether another client has sent during this client's recent bursts, and watches for
+   * further sends.
+   */
+  public boolean hasOtherSenders(InetSocketAddress client) {
+    long nowNanos = time.nanos();
+    askedNanos = nowNanos;
+    if (watched == null) {
+      watched = client;
+    }
+    return sharedUntilNanos - nowNanos > 0;
+  }
+}

@@ -1,0 +1,96 @@
+package io.escrowmq.broker.streams;
+
+import static java.util.Objects.requireNonNull;
+
+import io.escrowmq.broker.runtime.BrokerExceptions;
+import io.escrowmq.broker.runtime.TableScan;
+import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.TableRow;
+import io.escrowmq.spi.storage.WriteBatch;
+import io.escrowmq.stream.coordinator.ApplicationRow;
+import io.escrowmq.stream.coordinator.StateSize;
+import io.escrowmq.stream.coordinator.StoreDeletion;
+import io.escrowmq.stream.coordinator.TaskName;
+import io.escrowmq.stream.coordinator.TaskRow;
+import io.escrowmq.tx.DecisionLoop;
+import io.escrowmq.tx.DecisionLoop.Step;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Deletes the state stores that an application's row marks for deletion; see {@link StoreDeletion}.
+ * Blocks.
+ */
+record StateStoreDeleter(StreamTables tables, ApplicationState application) {
+
+  private static final int PAGE_ROWS = 256;
+
+  /**
+   * The maximum number of attempts of a write that conflicts with commits. A task's former owner
+   * can apply commits only until the first successful write has fenced that owner.
+   */
+  private static final int MAX_ATTEMPTS = 20;
+
+  /** Does nothing unless a store is marked. Continues a deletion that was interrupted. */
+  void run() {
+    if (!StoreDeletion.isPending(application.row()) || application.row().resetting()) {
+      return;
+    }
+    application.changeLock.lock();
+    try {
+      tables.tasks(application.name()).stream()
+          .map(TaskRow::name)
+          .filter(TaskName::isPartition)
+          .forEach(this::deleteIn);
+      ApplicationRow completed = StoreDeletion.completed(application.row());
+      BrokerExceptions.await(tables.storage().write(WriteBatch.of(StreamTables.put(completed))));
+      application.stored(completed);
+    } finally {
+      application.changeLock.unlock();
+    }
+  }
+
+  private void deleteIn(TaskName partition) {
+    // Fence the owner first, so that the rows do not change during the scan.
+    delete(partition, List.of());
+    byte[] applicationPrefix = StreamTables.prefix(application.name()).toArray();
+    for (byte[] prefix : StoreDeletion.prefixes(application.row(), partition.number())) {
+      TableScan.pages(
+              tables.storage().tables(),
+              StreamTables.STATE,
+              StreamTables.stateKey(applicationPrefix, prefix),
+              Optional.empty(),
+              PAGE_ROWS)
+          .filter(page -> !page.isEmpty())
+          .forEach(page -> delete(partition, page));
+    }
+  }
+
+  /** Deletes rows and reduces the partition's state size in one batch. */
+  private void delete(TaskName partition, List<TableRow> rows) {
+    int prefixBytes = StreamTables.prefix(application.name()).size();
+    StateSize size =
+        new StateSize(
+            rows.size(),
+            rows.stream().mapToLong(it -> it.key().size() - prefixBytes + it.value().size()).sum());
+    TaskRow written =
+        DecisionLoop.runBlocking(
+            batch -> BrokerExceptions.await(tables.storage().write(batch)),
+            () -> tables.tasks(application.name(), List.of(partition)),
+            (stored, _) -> {
+              TaskRow next =
+                  StoreDeletion.afterDeleting(
+                      application.row(), requireNonNull(stored.rows().get(partition)), size);
+              WriteBatch.Builder batch =
+                  WriteBatch.builder().addAll(stored.replacing(application.name(), next));
+              rows.forEach(it -> batch.add(new Mutation.Delete(StreamTables.STATE, it.key())));
+              return new Step.Write<TaskRow>(
+                  batch.build(),
+                  receipt ->
+                      receipt.applied()
+                          ? new Step.Complete<>(next)
+                          : new Step.Retry<>(MAX_ATTEMPTS, StreamEngine::busy));
+            });
+    application.stored(written);
+  }
+}

@@ -1,0 +1,84 @@
+package io.escrowmq.node.names;
+
+import io.escrowmq.spi.protocol.BrokerServices;
+import io.escrowmq.spi.protocol.ConsumeServices;
+import io.escrowmq.spi.protocol.PopServices;
+import io.escrowmq.spi.protocol.PullAnswer;
+import io.escrowmq.spi.protocol.PullRequest;
+import io.escrowmq.spi.protocol.QueueHandover;
+import io.escrowmq.spi.storage.QueueId;
+import java.util.Collection;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+
+/** The consume services of one broker name, restricted to that name's share of the queues. */
+record NamedConsumeServices(BrokerServices broker, QueueNumberMapping queueNumberMapping)
+    implements ConsumeServices {
+
+  @Override
+  public CompletionStage<PullAnswer> pull(PullRequest request) {
+    return broker
+        .consuming()
+        .pull(
+            new PullRequest(
+                new NamedConnection(request.connection(), queueNumberMapping),
+                request.clientId(),
+                request.consumerGroup(),
+                queueNumberMapping.toInternal(request.queue()),
+                request.offset(),
+                request.maxMessages(),
+                request.maxBytes(),
+                request.commitOffset(),
+                request.suspendMs(),
+                request.subscription(),
+                request.subscriptionVersion()))
+        .thenApply(answer ->
+            new PullAnswer(
+                answer.status(),
+                queueNumberMapping.toExternal(answer.messages()),
+                answer.nextOffset(),
+                answer.bounds(),
+                answer.source()));
+  }
+
+  @Override
+  public PopServices popping() {
+    return new NamedPopServices(broker.consuming().popping(), queueNumberMapping);
+  }
+
+  @Override
+  public Set<QueueId> lock(String consumerGroup, String clientId, Collection<QueueId> queues) {
+    return queueNumberMapping.toExternal(
+        broker.consuming().lock(consumerGroup, clientId, queueNumberMapping.toInternal(queues)));
+  }
+
+  @Override
+  public void unlock(String consumerGroup, String clientId, Collection<QueueId> queues) {
+    broker.consuming().unlock(consumerGroup, clientId, queueNumberMapping.toInternal(queues));
+  }
+
+  @Override
+  public QueueHandover handover() {
+    return new NamedHandover(broker.consuming().handover(), queueNumberMapping);
+  }
+
+  /** Handover of this name's queues. */
+  private record NamedHandover(QueueHandover delegate, QueueNumberMapping queueNumberMapping)
+      implements QueueHandover {
+
+    @Override
+    public void shares(String consumerGroup, String clientId) {
+      delegate.shares(consumerGroup, clientId);
+    }
+
+    @Override
+    public void committed(String consumerGroup, String clientId, QueueId queue) {
+      delegate.committed(consumerGroup, clientId, queueNumberMapping.toInternal(queue));
+    }
+
+    @Override
+    public CompletionStage<Void> turn(String consumerGroup, String clientId, QueueId queue) {
+      return delegate.turn(consumerGroup, clientId, queueNumberMapping.toInternal(queue));
+    }
+  }
+}

@@ -1,0 +1,182 @@
+package io.escrowmq.node.names;
+
+import io.escrowmq.spi.protocol.BatchSendRequest;
+import io.escrowmq.spi.protocol.BrokerServices;
+import io.escrowmq.spi.protocol.JointServices;
+import io.escrowmq.spi.protocol.ManualSends;
+import io.escrowmq.spi.protocol.RepeatableSends;
+import io.escrowmq.spi.protocol.SendBackRequest;
+import io.escrowmq.spi.protocol.SendReceipt;
+import io.escrowmq.spi.protocol.SendRequest;
+import io.escrowmq.spi.protocol.SendServices;
+import io.escrowmq.spi.protocol.TopicConfig;
+import io.escrowmq.spi.protocol.TransactionServices;
+import io.escrowmq.spi.protocol.messages.PropertyNames;
+import io.escrowmq.spi.protocol.sagas.SagaDesk;
+import io.escrowmq.spi.storage.MessageProperties;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** The send services of one broker name, restricted to that name's share of the queues. */
+final class NamedSendServices implements SendServices {
+
+  private final BrokerServices broker;
+  private final QueueNumberMapping queueNumberMapping;
+  private final JointServices joint;
+  private final AtomicInteger roundRobin = new AtomicInteger();
+
+  NamedSendServices(BrokerServices broker, QueueNumberMapping queueNumberMapping) {
+    this.broker = broker;
+    this.queueNumberMapping = queueNumberMapping;
+    this.joint = new NamedMultiMessageTx(broker, queueNumberMapping, this::toInternal);
+  }
+
+  @Override
+  public CompletionStage<SendReceipt> send(SendRequest request) {
+    return broker.sending().send(toInternal(request)).thenApply(this::toExternal);
+  }
+
+  @Override
+  public SendPipeline pipeline() {
+    SendPipeline internal = broker.sending().pipeline();
+    return new SendPipeline() {
+      @Override
+      public CompletionStage<SendReceipt> send(SendRequest request) {
+        return internal.send(toInternal(request)).thenApply(NamedSendServices.this::toExternal);
+      }
+
+      @Override
+      public void flush() {
+        internal.flush();
+      }
+    };
+  }
+
+  @Override
+  public CompletionStage<SendReceipt> sendByHand(SendRequest request) {
+    return broker.sending().sendByHand(toInternal(request)).thenApply(this::toExternal);
+  }
+
+  @Override
+  public ManualSends manual() {
+    return (requests, firstKey) ->
+        broker
+            .sending()
+            .manual()
+            .sendAll(requests.stream().map(this::toInternal).toList(), firstKey);
+  }
+
+  /** Keys are shared by all names, because they belong to the underlying broker. */
+  @Override
+  public CompletionStage<SentOnce> sendOnce(SendRequest request, SendKey key) {
+    return broker
+        .sending()
+        .sendOnce(toInternal(request), key)
+        .thenApply(once ->
+            once instanceof SentOnce.Stored(SendReceipt receipt, boolean repeated)
+                ? new SentOnce.Stored(toExternal(receipt), repeated)
+                : once);
+  }
+
+  @Override
+  public RepeatableSends repeatable() {
+    return new RepeatableSends() {
+      @Override
+      public CompletionStage<SendReceipt> send(SendRequest request, boolean repeated) {
+        return broker
+            .sending()
+            .repeatable()
+            .send(toInternal(request), repeated)
+            .thenApply(NamedSendServices.this::toExternal);
+      }
+
+      @Override
+      public CompletionStage<SendReceipt> sendRecordBatches(SendRequest request, boolean repeated) {
+        return broker
+            .sending()
+            .repeatable()
+            .sendRecordBatches(toInternal(request), repeated)
+            .thenApply(NamedSendServices.this::toExternal);
+      }
+    };
+  }
+
+  @Override
+  public CompletionStage<SendReceipt> sendBatch(BatchSendRequest request) {
+    return broker
+        .sending()
+        .sendBatch(new BatchSendRequest(toInternal(request.envelope()), request.entries()))
+        .thenApply(this::toExternal);
+  }
+
+  @Override
+  public CompletionStage<Void> sendBack(SendBackRequest request) {
+    return broker.sending().sendBack(request);
+  }
+
+  @Override
+  public CompletionStage<SendReceipt> reply(SendRequest request) {
+    return broker.sending().reply(request);
+  }
+
+  @Override
+  public CompletionStage<String> recall(String topic, String recallHandle) {
+    return broker.sending().recall(topic, recallHandle);
+  }
+
+  @Override
+  public TransactionServices transactions() {
+    return broker.sending().transactions();
+  }
+
+  @Override
+  public JointServices joint() {
+    return joint;
+  }
+
+  /** Translates a request for the underlying broker. */
+  SendRequest toInternal(SendRequest request) {
+    // A producer's queue count for a new topic applies to each name.
+    int queuesOfNewTopic = request.defaultTopicQueues() * queueNumberMapping.count();
+    return request.toBuilder()
+        .newTopic(request.defaultTopic(), queuesOfNewTopic)
+        .queue(innerQueue(request))
+        .build();
+  }
+
+  /**
+   * Returns the underlying queue number. If the broker may choose, picks one of this name's queues.
+   */
+  private int innerQueue(SendRequest request) {
+    if (request.topic().equals(SagaDesk.TOPIC)
+        && broker.topics().route(request.topic()).filter(NamedTopics::isShared).isPresent()) {
+      return 0;
+    }
+    if (request.queue() >= 0) {
+      return queueNumberMapping.toInternal(request.queue());
+    }
+    int mine =
+        broker
+            .topics()
+            .route(request.topic())
+            .map(TopicConfig::writeQueues)
+            .map(queueNumberMapping::of)
+            .orElse(0);
+    if (mine == 0) {
+      return request.queue();
+    }
+    return queueNumberMapping.toInternal(
+        MessageProperties.find(request.propertiesText(), PropertyNames.ORDERING_KEY)
+            .map(key -> Math.abs(key.hashCode() % mine))
+            .orElseGet(() -> Math.floorMod(roundRobin.getAndIncrement(), mine)));
+  }
+
+  private SendReceipt toExternal(SendReceipt receipt) {
+    return new SendReceipt(
+        queueNumberMapping.toExternal(receipt.queue()),
+        receipt.queueOffset(),
+        receipt.positions(),
+        receipt.uniqueKey(),
+        receipt.recallHandle());
+  }
+}

@@ -1,0 +1,25 @@
+package io.escrowmq.spi.protocol.access;
+
+import io.escrowmq.spi.protocol.Flow;
+import io.escrowmq.spi.protocol.security.Resource;
+import java.util.Optional;
+
+/**
+ * Checks one caller's permissions on traffic statistics. A group's traffic is checked against the
+ * group.
+ */
+record CheckedTrafficStats(Flow flow, PermissionChecker permissionChecker) implements Flow {
+
+  @Override
+  public Optional<Volume> of(Kind kind, String topic, String consumerGroup) {
+    permissionChecker.requireDescribe(
+        consumerGroup.isEmpty() ? Resource.topic(topic) : Resource.group(consumerGroup));
+    return flow.of(kind, topic, consumerGroup);
+  }
+
+  @Override
+  public Optional<Totals> totals() {
+    permissionChecker.requireCluster(PermissionChecker.LIST);
+    return flow.totals();
+  }
+}

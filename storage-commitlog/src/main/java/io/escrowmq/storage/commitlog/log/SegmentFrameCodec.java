@@ -1,0 +1,97 @@
+package io.escrowmq.storage.commitlog.log;
+
+import java.nio.ByteBuffer;
+
+/**
+ * The form in which one segment stores its frames. A new segment stores them unchanged.
+ *
+ * <p>A recycled segment still contains old frames, records and message bodies. Two fields of each
+ * new frame are changed so that the old data cannot be mistaken for new data. The header checksum
+ * is XORed with the segment's salt, a random number chosen after the old data was written, so old
+ * bytes do not form a valid header. The magic is replaced by a digest of the records' checksums,
+ * which detects an intact old record that a torn write has left inside the frame.
+ *
+ * @param salt 0 if the segment is not recycled
+ */
+record SegmentFrameCodec(long storeId, int salt) {
+
+  /** Odd, so that a change of any one checksum changes the digest. */
+  private static final int MULTIPLIER = 0x9E3779B1;
+
+  boolean isRecycled() {
+    return salt != 0;
+  }
+
+  /** See {@link FrameDecoder#claimedLength}. */
+  int claimedLength(ByteBuffer view, int at, long position) {
+    if (!isRecycled()) {
+      return FrameDecoder.claimedLength(view, at, position, storeId);
+    }
+    int length = view.getInt(at + FrameLayout.LENGTH);
+    boolean possible =
+        view.getLong(at + FrameLayout.POSITION) == position
+            && view.getLong(at + FrameLayout.STORE_ID) == storeId
+            && length >= FrameLayout.ALIGNMENT
+            && length % FrameLayout.ALIGNMENT == 0;
+    return possible ? length : -1;
+  }
+
+  /** See {@link FrameDecoder#headerValid}. */
+  boolean headerValid(ByteBuffer view, int at, int available) {
+    if (!isRecycled()) {
+      return FrameDecoder.headerValid(view, at, available);
+    }
+    int end = FrameLayout.recordsAt(view.getShort(at + FrameLayout.COUNT));
+    return end >= FrameLayout.DECISIONS
+        && end <= available
+        && (view.getInt(at + FrameLayout.CRC) ^ salt)
+            == RecordChecksums.crc(view, at + FrameLayout.LENGTH, at + end);
+  }
+
+  /** Returns whether the records are those that were written with the frame's valid header. */
+  boolean recordsBelong(ByteBuffer view, int at, int length) {
+    return !isRecycled() || view.getInt(at) == digest(view, at, length);
+  }
+
+  /**
+   * Converts complete frames, from the buffer's position to its limit, to the stored form of a
+   * recycled segment. Returns whether the last one is a padding frame.
+   */
+  boolean toStoredForm(ByteBuffer frames) {
+    boolean pad = false;
+    int at = frames.position();
+    while (at < frames.limit()) {
+      pad = FrameDecoder.isPad(frames, at);
+      int length = pad ? FrameLayout.ALIGNMENT : frames.getInt(at + FrameLayout.LENGTH);
+      if (frames.getInt(at) != FrameLayout.MAGIC || length < FrameLayout.ALIGNMENT) {
+        throw new IllegalArgumentException("no frame starts at byte " + at + " of the write");
+      }
+      frames.putInt(at, digest(frames, at, length));
+      frames.putInt(at + FrameLayout.CRC, frames.getInt(at + FrameLayout.CRC) ^ salt);
+      at += length;
+    }
+    return pad;
+  }
+
+  /** Converts a stored frame back to the form in which members exchange it. */
+  void toSealedForm(ByteBuffer view, int at) {
+    view.putInt(at, FrameLayout.MAGIC);
+    view.putInt(at + FrameLayout.CRC, view.getInt(at + FrameLayout.CRC) ^ salt);
+  }
+
+  /** Stops at a record whose length is impossible; the decoder rejects such a frame. */
+  private int digest(ByteBuffer view, int at, int length) {
+    int count = view.getShort(at + FrameLayout.COUNT);
+    int digest = salt;
+    int recordAt = FrameLayout.recordsAt(count);
+    for (int i = 0; i < count && recordAt + FrameLayout.RECORD_FIELDS <= length; i++) {
+      digest = digest * MULTIPLIER + view.getInt(at + recordAt + FrameLayout.RECORD_CRC);
+      int recordLength = view.getInt(at + recordAt + FrameLayout.RECORD_LENGTH);
+      if (recordLength < 0 || recordLength > length - recordAt) {
+        break;
+      }
+      recordAt += FrameLayout.recordAligned(recordLength);
+    }
+    return digest;
+  }
+}

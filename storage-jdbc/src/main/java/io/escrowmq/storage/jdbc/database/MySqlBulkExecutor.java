@@ -1,0 +1,153 @@
+package io.escrowmq.storage.jdbc.database;
+
+import static java.util.Objects.requireNonNull;
+
+import io.escrowmq.storage.jdbc.rows.BulkStatement;
+import io.escrowmq.storage.jdbc.rows.ColumnType;
+import io.escrowmq.storage.jdbc.rows.PacketSplitter;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.Collections;
+import java.util.List;
+import java.util.StringJoiner;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Executes a bulk statement on MySQL, which has neither arrays nor a bulk command. The statement
+ * for one row is extended to many rows: an insert by more values, a delete by more conditions, and
+ * a statement that finds its row by a key by {@code case} expressions.
+ *
+ * @param packetBytes the database's {@code max_allowed_packet}
+ */
+record MySqlBulkExecutor(Connection connection, int packetBytes) {
+
+  private static final Pattern INSERT = Pattern.compile("(.+ values )(\\([?, ]+\\))");
+  private static final Pattern DELETE = Pattern.compile("(delete from \\w+ where )(.+)");
+  private static final Pattern BY_KEY = Pattern.compile("(.+) where (\\w+) = \\?");
+
+  /** Up to this many rows are sent in one statement; more rows are split into powers of two. */
+  private static final int MAX_EXACT_ROWS = 8;
+
+  private static final int MAX_PREPARED_ROWS = 512;
+
+  /**
+   * The maximum number of rows in a {@code case} expression, whose execution time grows with the
+   * square of that number.
+   */
+  private static final int MAX_CASE_ROWS = 128;
+
+  /** Keeps a statement within the memory that a distributed database gives to one request. */
+  private static final int MAX_STATEMENT_BYTES = 4 << 20;
+
+  /** Executes the statement for every row, and returns the number of changed rows. */
+  int execute(BulkStatement statement, List<@Nullable Object[]> rows) throws SQLException {
+    String sql =
+        statement.equals(BulkStatement.PUT_ROW) ? MariaDbDialect.PUT_ROW : statement.byRow();
+    int changed = 0;
+    // Fill only a quarter of the packet with raw values, because a hexadecimal literal is twice as
+    // long as its value.
+    for (List<@Nullable Object[]> packet :
+        PacketSplitter.of(rows, Math.min(packetBytes / 4, MAX_STATEMENT_BYTES))) {
+      // Only a row that is alone in its packet can be too large.
+      MariaDbDialect.requireFitsInPacket(PacketSplitter.bytes(packet.getFirst()), packetBytes);
+      changed += executePacket(sql, statement.types(), packet);
+    }
+    return changed;
+  }
+
+  private int executePacket(String sql, List<ColumnType> types, List<@Nullable Object[]> rows)
+      throws SQLException {
+    Matcher insert = INSERT.matcher(sql);
+    if (insert.matches()) {
+      return executeRepeated(insert.group(1), insert.group(2), ",", types, rows);
+    }
+    Matcher delete = DELETE.matcher(sql);
+    if (delete.matches()) {
+      return executeRepeated(delete.group(1), "(" + delete.group(2) + ")", " or ", types, rows);
+    }
+    Matcher byKey = BY_KEY.matcher(sql);
+    if (rows.size() > 1 && byKey.matches() && !types.contains(ColumnType.TEXT)) {
+      return executeCases(byKey.group(1), byKey.group(2), rows);
+    }
+    int changed = 0;
+    for (@Nullable Object[] row : rows) {
+      changed += executePrepared(sql, types, Collections.singletonList(row));
+    }
+    return changed;
+  }
+
+  /**
+   * Repeats a part of the statement for each row. Larger numbers of rows are split into powers of
+   * two, so that the driver can reuse its prepared statements.
+   */
+  private int executeRepeated(
+      String start,
+      String part,
+      String separator,
+      List<ColumnType> types,
+      List<@Nullable Object[]> rows)
+      throws SQLException {
+    int changed = 0;
+    int from = 0;
+    while (from < rows.size()) {
+      int left = Math.min(rows.size() - from, MAX_PREPARED_ROWS);
+      int count = left <= MAX_EXACT_ROWS ? left : Integer.highestOneBit(left);
+      String sql = start + String.join(separator, Collections.nCopies(count, part));
+      changed += executePrepared(sql, types, rows.subList(from, from + count));
+      from += count;
+    }
+    return changed;
+  }
+
+  private int executePrepared(String sql, List<ColumnType> types, List<@Nullable Object[]> rows)
+      throws SQLException {
+    try (PreparedStatement statement = connection.prepareStatement(sql)) {
+      int index = 1;
+      for (@Nullable Object[] row : rows) {
+        for (int column = 0; column < row.length; column++) {
+          MariaDbDialect.set(statement, index++, types.get(column), row[column]);
+        }
+      }
+      return statement.executeUpdate();
+    }
+  }
+
+  private int executeCases(String start, String key, List<@Nullable Object[]> rows)
+      throws SQLException {
+    int changed = 0;
+    try (Statement statement = connection.createStatement()) {
+      for (int from = 0; from < rows.size(); from += MAX_CASE_ROWS) {
+        int to = Math.min(from + MAX_CASE_ROWS, rows.size());
+        changed += statement.executeUpdate(withCases(start, key, rows.subList(from, to)));
+      }
+    }
+    return changed;
+  }
+
+  /**
+   * Replaces each parameter with an expression that selects the value by the key. Unlike a join
+   * with a table of values, this leaves no join order to the optimizer.
+   *
+   * @param start the statement without its condition
+   * @param rows the values of the parameters, and then the key
+   */
+  static String withCases(String start, String key, List<@Nullable Object[]> rows) {
+    List<String> keys =
+        rows.stream().map(row -> MariaDbDialect.literal(row[row.length - 1])).toList();
+    String[] parts = start.split("\\?", -1);
+    StringBuilder sql = new StringBuilder(parts[0]);
+    for (int column = 0; column < parts.length - 1; column++) {
+      StringJoiner cases = new StringJoiner(" when ", "case " + key + " when ", " end");
+      for (int row = 0; row < rows.size(); row++) {
+        Object value = requireNonNull(rows.get(row)[column]);
+        cases.add(keys.get(row) + " then " + MariaDbDialect.literal(value));
+      }
+      sql.append(cases).append(parts[column + 1]);
+    }
+    return sql + " where " + key + " in (" + String.join(",", keys) + ")";
+  }
+}

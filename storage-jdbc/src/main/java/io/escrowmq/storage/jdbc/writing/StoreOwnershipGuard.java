@@ -1,0 +1,217 @@
+package io.escrowmq.storage.jdbc.writing;
+
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.storage.jdbc.database.ConnectionFactory;
+import io.escrowmq.storage.jdbc.database.SerializationRetrier;
+import io.escrowmq.storage.jdbc.database.SessionLocks;
+import io.escrowmq.storage.jdbc.database.SqlFailure;
+import io.escrowmq.storage.jdbc.database.StoreRewoundException;
+import io.escrowmq.storage.jdbc.database.StoreTakenOverException;
+import io.escrowmq.storage.jdbc.history.CommitMark;
+import io.escrowmq.storage.jdbc.history.RewindDetector;
+import io.escrowmq.storage.jdbc.rows.QueueHead;
+import io.escrowmq.storage.jdbc.writing.GroupLog.Newest;
+import java.sql.SQLException;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.jdbi.v3.core.Handle;
+
+/**
+ * Decides whether this server may own the store, across all sessions of its writer. Ownership comes
+ * from a lease or a database lock. If there is neither, the owner adds a row to the {@link
+ * GroupLog} every second and a final row when it leaves, and a store without new rows counts as
+ * having no owner. If that assumption is wrong, the log still lets only one of the two servers
+ * write. A lock is lost with its session, so the log decides in every case whether a server may
+ * continue after it has reconnected. Not thread-safe.
+ */
+public final class StoreOwnershipGuard {
+
+  private static final long POLL_INTERVAL_MS = 100;
+
+  /** Four seconds, in which an owner has missed three heartbeat rows. */
+  private static final int MAX_SILENT_POLLS = 40;
+
+  private final ConnectionFactory connectionFactory;
+  private final RewindDetector rewindDetector;
+
+  /** The newest group of an owner that stopped sending heartbeats. */
+  private long silentGroup = -1;
+
+  /** The epoch of this server's last session. */
+  private long ownEpoch = GroupLog.NO_OWNER;
+
+  /**
+   * The epoch of a later session, whose commit may have succeeded although it reported a failure.
+   */
+  private long triedEpoch = GroupLog.NO_OWNER;
+
+  /** The last group of this server's previous session. */
+  private long ownGroup;
+
+  /** Whether the tables were seen to change or disappear while the database was running. */
+  private boolean tablesChanged;
+
+  /** Whether the database went back in time while the store was open. */
+  private boolean rewound;
+
+  /** Whether another server has written to the store while this server had it open. */
+  private boolean replaced;
+
+  public StoreOwnershipGuard(ConnectionFactory connectionFactory, RewindDetector rewindDetector) {
+    this.connectionFactory = connectionFactory;
+    this.rewindDetector = rewindDetector;
+  }
+
+  public RewindDetector rewindDetector() {
+    return rewindDetector;
+  }
+
+  /** Whether the database went back in time while the store was open, so that caches are wrong. */
+  boolean isRewound() {
+    return rewound;
+  }
+
+  /** Whether this server has lost the store for good, and need not try to reconnect. */
+  boolean isReplaced() {
+    return replaced;
+  }
+
+  /** Records the last group of a session that has ended, and the reason. */
+  void sessionEnded(long lastGroup, Exception reason) {
+    ownGroup = lastGroup;
+    tablesChanged = reason instanceof StoreTakenOverException;
+    connectFailed(reason);
+  }
+
+  /** Records why a session could not be opened. */
+  void connectFailed(Exception reason) {
+    SQLException failure = SqlFailure.unwrap(reason);
+    tablesChanged |=
+        SqlFailure.isMissingTable(failure) || GroupLog.NO_DATA.equals(failure.getSQLState());
+  }
+
+  public ConnectionFactory connectionFactory() {
+    return connectionFactory;
+  }
+
+  /**
+   * Takes the lock, or waits for the last owner's heartbeats to stop. Called before the first
+   * transaction of a connection.
+   *
+   * @throws StoreTakenOverException if another server owns the store
+   */
+  void begin(Handle handle, GroupLog groups) throws SQLException {
+    connectionFactory.requireLease(handle);
+    Optional<SessionLocks> locks = connectionFactory.dialect().locks();
+    if (locks.isPresent()) {
+      lock(handle, locks.get());
+    } else if (connectionFactory.shard().isEmpty() && ownEpoch == GroupLog.NO_OWNER) {
+      awaitOwnerSilence(groups);
+    }
+  }
+
+  /**
+   * Checks, within the first transaction, that the session may continue after the newest row of the
+   * {@link GroupLog}. A later owner either sees the row that this session adds, or writes that
+   * row's number first, which makes this session fail.
+   *
+   * @throws StoreTakenOverException if another server has written to the store
+   * @throws StoreRewoundException if the database went back in time, and the session must not
+   *     record the rewind
+   */
+  void follow(Handle handle, Newest newest) throws SQLException {
+    connectionFactory.requireLease(handle);
+    if (ownEpoch != GroupLog.NO_OWNER) {
+      resume(newest);
+    } else if (connectionFactory.shard().isEmpty()
+        && connectionFactory.dialect().locks().isEmpty()
+        && !isFree(newest)) {
+      throw new StoreTakenOverException("the store has a new owner");
+    }
+  }
+
+  private void resume(Newest newest) throws SQLException {
+    CommitMark mark = newest.counters().mark();
+    if (rewindDetector.isRewound(mark)) {
+      if (tablesChanged && !rewound) {
+        // A restore may still be loading tables, and a write could make it fail.
+        throw new StoreRewoundException(false);
+      }
+      rewound = true;
+    } else if (rewound) {
+      // The previous connection attempt has recorded the rewind, although its commit reported a
+      // failure.
+      throw new StoreRewoundException(true);
+    } else if (rewindDetector.lacksOwnCommits(mark) || isOfAnotherServer(newest)) {
+      // Fails even if the other server is gone, because this server has cached topics and users
+      // from before.
+      replaced = true;
+      throw new StoreTakenOverException("the newest group was not written by this server");
+    }
+  }
+
+  /**
+   * Checks that none of this server's messages is missing, if the tables were changed externally. A
+   * restore loads the tables one by one, so the newest group's row may exist before the messages
+   * do.
+   *
+   * @throws StoreRewoundException if messages are missing, whose offsets a write would reuse
+   */
+  void requireCompleteTables(Map<QueueId, QueueHead> found) throws StoreRewoundException {
+    if (tablesChanged && !rewound && rewindDetector.lacksMessages(found)) {
+      throw new StoreRewoundException(false);
+    }
+  }
+
+  /**
+   * Whether another server wrote the newest row. An earlier epoch alone does not prove that,
+   * because the database may have lost groups that did not need to be durable.
+   */
+  private boolean isOfAnotherServer(Newest newest) {
+    return newest.epoch() > triedEpoch || (newest.epoch() < ownEpoch && newest.number() > ownGroup);
+  }
+
+  /** Records that a session is about to commit its first row. */
+  void beforeFirstCommit(long epoch) {
+    triedEpoch = epoch;
+  }
+
+  /** Records that the session has committed its first row. */
+  void afterFirstCommit() {
+    ownEpoch = triedEpoch;
+  }
+
+  private void lock(Handle handle, SessionLocks locks) throws SQLException {
+    if (locks.tryLockStore(handle)) {
+      return;
+    }
+    // With a lease, any session that still holds the lock has lost the shard: its server has
+    // stopped, hangs or is partitioned.
+    if (connectionFactory.shard().isPresent()) {
+      locks.evict(handle);
+      if (locks.tryLockStore(handle)) {
+        return;
+      }
+    }
+    throw new StoreTakenOverException("the store is locked");
+  }
+
+  private void awaitOwnerSilence(GroupLog groups) throws SQLException {
+    Newest first = groups.newest();
+    Newest newest = first;
+    for (int poll = 0; poll < MAX_SILENT_POLLS && !isFree(newest); poll++) {
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_INTERVAL_MS));
+      newest = SerializationRetrier.withRetries(groups::newest);
+      if (newest.number() != first.number() && !isFree(newest)) {
+        throw new StoreTakenOverException("the store's current owner is still writing");
+      }
+    }
+    silentGroup = newest.number();
+  }
+
+  private boolean isFree(Newest newest) {
+    return newest.epoch() == GroupLog.NO_OWNER || newest.number() == silentGroup;
+  }
+}

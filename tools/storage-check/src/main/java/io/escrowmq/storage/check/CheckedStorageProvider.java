@@ -1,0 +1,96 @@
+package io.escrowmq.storage.check;
+
+import io.escrowmq.spi.storage.Storage;
+import io.escrowmq.spi.storage.StorageContext;
+import io.escrowmq.spi.storage.StorageProvider;
+import io.escrowmq.spi.storage.StorageSettings;
+import io.escrowmq.spi.storage.testkit.ForwardingStorage;
+import io.escrowmq.storage.jdbc.JdbcStorageProvider;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * The jdbc engine for stores in the checked schema. It keeps servers out of those stores, and
+ * tracks which are open. Other stores are opened normally. Thread-safe.
+ */
+final class CheckedStorageProvider implements StorageProvider {
+
+  private final StorageProvider engine = new JdbcStorageProvider();
+  private final Set<Storage> open = ConcurrentHashMap.newKeySet();
+  private final StoreTables tables;
+  private final CheckTarget target;
+  private volatile boolean stopped;
+
+  CheckedStorageProvider(StoreTables tables, CheckTarget target) {
+    this.tables = tables;
+    this.target = target;
+  }
+
+  @Override
+  public String id() {
+    return engine.id();
+  }
+
+  @Override
+  public Storage open(StorageSettings settings, StorageContext context) {
+    requireRunning();
+    Storage opened = engine.open(settings, context);
+    if (!Objects.equals(settings.options().get("url"), target.given().get("url"))) {
+      return opened;
+    }
+    Storage guarded = new Guarded(opened);
+    open.add(guarded);
+    try {
+      requireRunning();
+      tables.removeMark();
+    } catch (RuntimeException e) {
+      guarded.close();
+      throw e;
+    }
+    return guarded;
+  }
+
+  /** Closes all stores, because an open store would write into the tables of the next test. */
+  void closeAll() {
+    open.forEach(Storage::close);
+  }
+
+  /** Prevents any further store from being opened. */
+  void stop() {
+    stopped = true;
+  }
+
+  boolean isStopped() {
+    return stopped;
+  }
+
+  void requireRunning() {
+    if (stopped) {
+      throw new CancellationException("the check was stopped");
+    }
+  }
+
+  CheckTarget target() {
+    return target;
+  }
+
+  private final class Guarded extends ForwardingStorage {
+
+    Guarded(Storage storage) {
+      super(storage);
+    }
+
+    @Override
+    public void close() {
+      try {
+        if (open.remove(this)) {
+          tables.keepServersOut();
+        }
+      } finally {
+        super.close();
+      }
+    }
+  }
+}
