@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class SiteSettingsFactoryTest {
 
@@ -54,6 +55,14 @@ final class SiteSettingsFactoryTest {
     assertThat(link.maxBytesPerSecond()).isEqualTo(32_768);
     assertThat(link.linger()).hasSeconds(10);
     assertThat(link.toString()).contains("a.example:9876;b.example:9876").doesNotContain("hidden");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"\"quoted\"", "a${escrowmq.site}b"})
+  void aSecretIsUsedAsWritten(String secret) throws IOException {
+    SettingsReport report = report("link.centre.secret=" + secret);
+    assertThat(report.problems()).isEmpty();
+    assertThat(report.settings().link().get("centre").secret()).isEqualTo(secret);
   }
 
   @ParameterizedTest

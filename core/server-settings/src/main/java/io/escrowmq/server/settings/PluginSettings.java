@@ -111,6 +111,16 @@ enum PluginSettings {
         .orElse(prefix + "." + plugin + "." + optionKey);
   }
 
+  /** Whether a plugin declares the setting with this full name as a secret. */
+  boolean isSecret(String setting) {
+    return options.entrySet().stream()
+        .anyMatch(plugin ->
+            plugin.getValue().stream()
+                .anyMatch(option ->
+                    option.kind() == StorageOption.Kind.SECRET
+                        && key(plugin.getKey(), option).equals(setting)));
+  }
+
   boolean has(String plugin, String optionKey) {
     return options.getOrDefault(plugin, List.of()).stream()
         .anyMatch(option -> option.key().equals(optionKey));

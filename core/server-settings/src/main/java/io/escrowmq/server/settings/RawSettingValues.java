@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.source.ConfigurationProperty;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
@@ -24,14 +25,10 @@ import org.springframework.boot.origin.TextResourceOrigin;
 final class RawSettingValues {
 
   private static final Set<String> SECRETS =
-      Set.of("password", "admin-secret", "bind-password", "client-secret");
+      Set.of("password", "secret", "admin-secret", "bind-password", "client-secret");
 
-  /**
-   * The settings whose values are omitted from error messages. URLs are among them, because a
-   * database URL may contain a password.
-   */
-  private static final Set<String> HIDDEN =
-      Set.of("endpoint", "password", "admin-secret", "bind-password", "client-secret", "url");
+  /** Error messages omit these values like secrets, because a URL may contain a password. */
+  private static final Set<String> URLS = Set.of("endpoint", "url");
 
   /** Matches a value that consists entirely of a reference to another setting or variable. */
   private static final Pattern REFERENCE = Pattern.compile("\\$\\{[^{}]+}");
@@ -76,7 +73,9 @@ final class RawSettingValues {
     }
     @Nullable TextResourceOrigin line = line(property);
     return setting
-        + (HIDDEN.contains(name.getLastElement(Form.DASHED)) ? "" : "=" + property.getValue())
+        + (isSecret(name) || URLS.contains(name.getLastElement(Form.DASHED))
+            ? ""
+            : "=" + property.getValue())
         + (line == null ? "" : " in " + line);
   }
 
@@ -116,7 +115,8 @@ final class RawSettingValues {
   }
 
   private static boolean isSecret(ConfigurationPropertyName name) {
-    return SECRETS.contains(name.getLastElement(Form.DASHED));
+    return SECRETS.contains(name.getLastElement(Form.DASHED))
+        || Stream.of(PluginSettings.values()).anyMatch(it -> it.isSecret(name.toString()));
   }
 
   /**
