@@ -18,8 +18,9 @@ final class PlainTransactions implements LocalTransactions {
   }
 
   /**
-   * Returns the faster fence if the database supports it. A framework's transactions cannot use
-   * that fence, because the framework must commit them itself.
+   * Returns the {@link PostgresFence}, a faster way to record that a saga step has run, if the
+   * database supports it. That fence commits the transaction itself, so it cannot be used in
+   * framework-managed transactions.
    */
   Optional<PostgresFence> postgresFence(Connection connection) throws SQLException {
     if (!probed) {

@@ -19,9 +19,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Manages the voters of a shard's group. The leader follows the {@link MemberList}: a member
- * becomes a voter when it asks to and has the log, and a removed member loses its vote.
- * Thread-safe.
+ * Manages the voters of a shard's Raft group. The leader keeps them in line with the {@link
+ * MemberList}: it adds a listed member that has a copy of the log and asks to join, and removes
+ * voters that are no longer listed. Thread-safe.
  */
 final class VoterManager {
 

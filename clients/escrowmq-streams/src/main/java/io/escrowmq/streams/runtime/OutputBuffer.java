@@ -33,7 +33,10 @@ final class OutputBuffer {
   private long bytes;
   private long eventBytes;
 
-  /** A result that failed although its event continued. A skipped result has no dead letter. */
+  /**
+   * A result that failed in a downstream step without failing the event that produced it. {@code
+   * letter} is its dead letter, or null if the poison policy is {@code SKIP}.
+   */
   record FailedResult(CommitBatch.Failure failure, Commit.@Nullable Letter letter) {
     private int sizeBytes() {
       return letter == null ? 0 : letter.body().length + RESULT_LETTER_OVERHEAD_BYTES;

@@ -84,7 +84,10 @@ record RepartitionedEvent(
     return new RepartitionedEvent(key, null, in.rest(), event.bornMs(), arrival, origin);
   }
 
-  /** Returns the route from which a resent dead letter recovers its step, key and event time. */
+  /**
+   * Returns {@code step:timeMs:base64Key}. A dead letter stores this string so that, when resent,
+   * it re-enters the same step with the same key and event time.
+   */
   String route(CompiledTopology.Repartition step) {
     return route(step.name(), timeMs, key);
   }

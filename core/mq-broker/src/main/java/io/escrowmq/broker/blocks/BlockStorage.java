@@ -100,7 +100,9 @@ public final class BlockStorage implements Storage {
         : local;
   }
 
-  /** Gives up a queue's blocks if the archive serves all of their messages. Waits for the store. */
+  /**
+   * Gives up a queue's blocks if the archive serves all of their messages. Blocks on storage I/O.
+   */
   public void releaseArchived(BlockQueue blocks) {
     QueueId queue = blocks.id();
     // The local start offset must be read before the minimum offset, because the engine's retention
@@ -158,7 +160,7 @@ public final class BlockStorage implements Storage {
     }
   }
 
-  /** Frees the space of the messages that trims have made unreadable. Waits for the store. */
+  /** Frees the space of the messages that trims have made unreadable. Blocks on storage I/O. */
   public void deleteTrimmed(BooleanSupplier cancelled) {
     TrimRow.scan(tables(), Bytes.EMPTY).stream()
         .map(TrimRow::queue)

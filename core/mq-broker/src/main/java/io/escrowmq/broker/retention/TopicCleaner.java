@@ -76,7 +76,7 @@ public final class TopicCleaner {
     };
   }
 
-  /** Runs one pass. Waits for the store. */
+  /** Runs one pass of compaction and retention. Blocks on storage I/O. */
   public void run() {
     Map<String, List<QueueId>> queues = retention.customQueues();
     if (storage.capabilities().contains(Capability.RETENTION_GUARD)) {

@@ -27,7 +27,7 @@ import java.util.stream.Collectors;
 /**
  * Enforces the age and size limits of topics that have their own limits. Also applies the store's
  * maximum age to the blocks of other topics, because the engine's retention does not cover blocks.
- * Waits for the store.
+ * Blocks on storage I/O.
  */
 public record TopicRetention(
     BlockStorage storage,

@@ -480,8 +480,9 @@ final class RemotingConnection extends SimpleChannelInboundHandler<RemotingFrame
     Throwable reason =
         cause instanceof DecoderException && cause.getCause() != null ? cause.getCause() : cause;
     if (closing) {
-      // Only log the error, which a write after the output was shut down can cause. Closing the
-      // channel now could discard the responses that were written earlier.
+      // During a graceful close, a write can fail because the output is already shut down. The
+      // error is only logged, because closing the channel could discard responses that were already
+      // written.
       LOG.debug(
           "Error on connection from {} during graceful close: {}",
           remoteAddress,

@@ -59,8 +59,8 @@ public final class ReplicaStore implements AutoCloseable {
   private LogViews.AppliedEntry last;
 
   /**
-   * The time at which this member stepped down, while writes of that leadership may be pending.
-   * Confined to the engine thread.
+   * When this member last stepped down as leader; the timeout for its pending writes counts from
+   * then. Meaningful only while {@link #awaitsOutcomes} is true. Confined to the engine thread.
    */
   private long steppedDownNanos;
 

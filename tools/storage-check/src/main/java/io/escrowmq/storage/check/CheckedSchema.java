@@ -9,7 +9,10 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** The single schema that the URL names or, on MariaDB, the database. */
+/**
+ * The schema in which the storage check runs, as given in the JDBC URL. On MariaDB, this is the
+ * URL's database.
+ */
 record CheckedSchema(CheckSqlSession database, String name) {
 
   private static final int MAX_NAMED = 5;

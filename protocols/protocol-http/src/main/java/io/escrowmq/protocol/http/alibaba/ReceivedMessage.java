@@ -29,7 +29,10 @@ public record ReceivedMessage(
    */
   public record DeliveryTimes(long bornMs, long firstMs, long nextMs, int times) {}
 
-  /** Returns a copy for the producer that must decide the message. */
+  /**
+   * Returns a copy as a half message (an undecided transactional message), with the handle that its
+   * producer uses to commit or roll it back.
+   */
   public ReceivedMessage asHalf(String handle, long firstMs, int times) {
     DeliveryTimes asked =
         new DeliveryTimes(deliveryTimes.bornMs(), firstMs, deliveryTimes.nextMs(), times);
