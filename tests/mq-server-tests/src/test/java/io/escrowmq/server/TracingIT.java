@@ -39,6 +39,10 @@ final class TracingIT {
 
   private static final Duration SOON = Duration.ofMinutes(1);
   private static final int MAX_QUEUED_SPANS = 200;
+  private static final String UNDECIDED_KEY = "confidential-transaction-key";
+
+  /** Completed once all messages of {@link #UNDECIDED_KEY} are held. */
+  private final CompletableFuture<Outcome> localOutcome = new CompletableFuture<>();
 
   private LoopbackCollector collector;
   private RunningServer server;
@@ -57,8 +61,13 @@ final class TracingIT {
             "--escrowmq.tracing.timeout=5m");
     client =
         EscrowClient.at("127.0.0.1:" + server.node().endpoints().get("nameServer").getPort())
-            .transactions("bank", _ -> Outcome.COMMIT)
+            .transactions("bank", this::checkBack)
             .start();
+  }
+
+  /** A check-back can arrive while a test still adds messages, and must not commit then. */
+  private Outcome checkBack(String key) {
+    return key.equals(UNDECIDED_KEY) ? localOutcome.join() : Outcome.UNKNOWN;
   }
 
   @AfterAll
@@ -74,7 +83,7 @@ final class TracingIT {
     client.listen(Listening.to("debits", "ledger"), received::add);
 
     client
-        .begin("confidential-transaction-key")
+        .begin(UNDECIDED_KEY)
         .sendAll(
             List.of(
                 traced("debits", 1)
@@ -82,6 +91,7 @@ final class TracingIT {
                     .tag("confidential-tag")
                     .property("iban", "confidential"),
                 traced("credits", 2)));
+    localOutcome.complete(Outcome.COMMIT);
 
     assertThat(received.take().properties()).containsEntry("traceparent", parent(1));
     assertThat(parents("hold debits", 1)).containsExactly(parent(1));
