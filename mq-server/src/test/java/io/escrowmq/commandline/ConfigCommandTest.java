@@ -62,6 +62,15 @@ final class ConfigCommandTest {
   }
 
   @Test
+  void hidesASecretThatOnlyItsPluginDeclares() throws IOException {
+    byte[] settings =
+        "escrowmq.storage.fragile.unlock-phrase: hunter2".getBytes(StandardCharsets.UTF_8);
+    assertThat(check(settings).out())
+        .containsPattern("fragile.unlock-phrase +\\(hidden\\)")
+        .doesNotContain("hunter2");
+  }
+
+  @Test
   void hidesTheValueOfAMisspeltSetting() throws IOException {
     String settings =
         "escrowmq.storage.jdbc.pasword: hunter2\nescrowmq.intake.shop.pasword: hunter2\n";

@@ -1,10 +1,13 @@
 package io.escrowmq.server;
 
+import io.escrowmq.server.settings.SettingDescriptor;
+import io.escrowmq.server.settings.SettingsCatalog;
 import io.escrowmq.spi.storage.Maintenance;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.StorageContext;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.StorageHealth;
+import io.escrowmq.spi.storage.StorageOption;
 import io.escrowmq.spi.storage.StorageProvider;
 import io.escrowmq.spi.storage.StorageSettings;
 import io.escrowmq.spi.storage.testkit.ForwardingStorage;
@@ -12,6 +15,7 @@ import io.escrowmq.spi.storage.testkit.InMemoryStorageProvider;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -25,6 +29,13 @@ public final class FragileStorageProvider implements StorageProvider {
 
   /** For {@link java.util.ServiceLoader}. */
   public FragileStorageProvider() {}
+
+  /** Returns the catalog of settings without those of this engine, which exists only in tests. */
+  public static List<SettingDescriptor> settingsOfTheProduct() {
+    return SettingsCatalog.instance().settings().stream()
+        .filter(it -> !it.key().startsWith("escrowmq.storage." + ID + "."))
+        .toList();
+  }
 
   static Path directory(Path dataDir) {
     return dataDir.resolve(ID);
@@ -43,6 +54,12 @@ public final class FragileStorageProvider implements StorageProvider {
   @Override
   public String id() {
     return ID;
+  }
+
+  @Override
+  public List<StorageOption> options() {
+    return List.of(
+        StorageOption.secret("unlock-phrase", "A secret that its name does not reveal."));
   }
 
   @Override

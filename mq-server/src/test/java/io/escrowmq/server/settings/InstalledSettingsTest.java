@@ -2,6 +2,7 @@ package io.escrowmq.server.settings;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.escrowmq.server.FragileStorageProvider;
 import io.escrowmq.server.files.SettingsProblems;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -98,7 +99,7 @@ final class InstalledSettingsTest {
   private static String text() {
     StringBuilder text = new StringBuilder(INTRODUCTION);
     String part = "";
-    for (SettingDescriptor settingDescriptor : SettingsCatalog.instance().settings()) {
+    for (SettingDescriptor settingDescriptor : FragileStorageProvider.settingsOfTheProduct()) {
       String next = part(settingDescriptor.key());
       if (!next.equals(part)) {
         text.append("\n# ---- ").append(next).append(" ----\n\n");

@@ -2,6 +2,7 @@ package io.escrowmq.server.settings;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.escrowmq.server.FragileStorageProvider;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -61,7 +62,8 @@ final class SettingsPageTest {
 
   private static String page() {
     StringBuilder page = new StringBuilder(INTRODUCTION);
-    for (SettingDescriptor settingDescriptor : SettingsCatalog.instance().settings()) {
+    for (SettingDescriptor settingDescriptor : FragileStorageProvider.settingsOfTheProduct()) {
+
       page.append("| `").append(settingDescriptor.key()).append("` | ");
       page.append(settingDescriptor.type()).append(" | ");
       page.append(settingDescriptor.defaultText()).append(" | ");

@@ -101,16 +101,10 @@ final class ConfigCommand extends ParentCommand {
     String value = line.value();
     if (line.setting().matches(".*\\.(url|endpoint)")) {
       value = StoreOption.withoutSecrets(value);
-    } else if (isSecret(line) || isUnknownNamedSetting(line.setting())) {
+    } else if (line.isSecret() || isUnknownNamedSetting(line.setting())) {
       value = HIDDEN;
     }
     return new SettingsReport.Line(line.setting(), value, line.origin());
-  }
-
-  /** Whether the setting's value is a secret. */
-  static boolean isSecret(SettingsReport.Line line) {
-    return line.setting().matches(".*(password|secret|token|api-?key|authorization)")
-        || line.value().contains("PRIVATE KEY-----");
   }
 
   /**

@@ -121,7 +121,7 @@ final class DoctorCommand implements Callable<Integer> {
     SettingsReport report = SettingsReport.of(file);
     if (file != null
         && OwnerOnlyPermissions.isWorldReadable(file)
-        && report.set().stream().anyMatch(ConfigCommand::isSecret)) {
+        && report.set().stream().anyMatch(SettingsReport.Line::isSecret)) {
       findings.add(
           DoctorFinding.bad(
               "settings file",

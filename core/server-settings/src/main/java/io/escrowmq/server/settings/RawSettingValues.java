@@ -33,6 +33,10 @@ final class RawSettingValues {
   /** Matches a value that consists entirely of a reference to another setting or variable. */
   private static final Pattern REFERENCE = Pattern.compile("\\$\\{[^{}]+}");
 
+  /** Matches the names of credentials that no catalog declares, such as those of Spring Boot. */
+  private static final Pattern CREDENTIAL_NAME =
+      Pattern.compile(".*(password|secret|token|api-?key|authorization)");
+
   private static final Pattern QUOTED = Pattern.compile("(?s)\"[^\"]*\"|'[^']*'");
 
   private RawSettingValues() {}
@@ -73,7 +77,8 @@ final class RawSettingValues {
     }
     @Nullable TextResourceOrigin line = line(property);
     return setting
-        + (isSecret(name) || URLS.contains(name.getLastElement(Form.DASHED))
+        + (mustHide(name, String.valueOf(property.getValue()))
+                || URLS.contains(name.getLastElement(Form.DASHED))
             ? ""
             : "=" + property.getValue())
         + (line == null ? "" : " in " + line);
@@ -112,6 +117,16 @@ final class RawSettingValues {
       origin = source.getOrigin();
     }
     return origin instanceof TextResourceOrigin text ? text : null;
+  }
+
+  /**
+   * Whether a setting's value must never be printed: the server or a plugin declares the setting as
+   * a secret, or the name or the value looks like a credential.
+   */
+  static boolean mustHide(ConfigurationPropertyName name, String value) {
+    return isSecret(name)
+        || CREDENTIAL_NAME.matcher(name.toString()).matches()
+        || value.contains("PRIVATE KEY-----");
   }
 
   private static boolean isSecret(ConfigurationPropertyName name) {

@@ -56,7 +56,13 @@ public record SettingsReport(
    * @param value the value as written, including secrets
    * @param origin the file and line, or the environment variable
    */
-  public record Line(String setting, String value, String origin) {}
+  public record Line(String setting, String value, String origin) {
+
+    /** Whether the value is a secret, which must never be printed. */
+    public boolean isSecret() {
+      return RawSettingValues.mustHide(ConfigurationPropertyName.adapt(setting, '.'), value);
+    }
+  }
 
   /**
    * Reads the same sources as a server would.
