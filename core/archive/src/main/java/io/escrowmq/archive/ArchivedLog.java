@@ -2,17 +2,14 @@ package io.escrowmq.archive;
 
 import io.escrowmq.archive.bucket.ArchiveException;
 import io.escrowmq.archive.format.MessageBlock;
-import io.escrowmq.spi.storage.AppendListener;
-import io.escrowmq.spi.storage.FileRange;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageBatch;
 import io.escrowmq.spi.storage.MessageLog;
 import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.ReadLimits;
-import io.escrowmq.spi.storage.Registration;
 import io.escrowmq.spi.storage.StorageException;
-import java.util.List;
+import io.escrowmq.spi.storage.engine.TieredLog;
 import java.util.Optional;
 
 /**
@@ -21,7 +18,7 @@ import java.util.Optional;
  * messages.
  */
 record ArchivedLog(ArchiveContext context, MessageLog local, ArchiveReader reader)
-    implements MessageLog {
+    implements TieredLog {
 
   @Override
   public MessageBatch read(QueueId queue, long fromOffset, ReadLimits limits) {
@@ -93,36 +90,7 @@ record ArchivedLog(ArchiveContext context, MessageLog local, ArchiveReader reade
             reader.cachedAt(position).filter(it -> it.queueOffset() >= bounds(it.queueId()).min()));
   }
 
-  @Override
-  public List<QueueId> queues(Optional<QueueId> after, int limit) {
-    return local.queues(after, limit);
-  }
-
-  @Override
-  public Registration onAppend(AppendListener listener) {
-    return local.onAppend(listener);
-  }
-
   private static StorageException retriable(ArchiveException e) {
     return StorageException.retriable(e.getMessage(), e.remedy(), e);
-  }
-
-  /** The engine's messages, with bounds that include the archive. */
-  private record LocalBatch(MessageBatch batch, QueueBounds bounds) implements MessageBatch {
-
-    @Override
-    public List<Message> messages() {
-      return batch.messages();
-    }
-
-    @Override
-    public Optional<FileRange> fileRange(int index) {
-      return batch.fileRange(index);
-    }
-
-    @Override
-    public void close() {
-      batch.close();
-    }
   }
 }

@@ -7,31 +7,20 @@ import io.escrowmq.codec.ByteWriter;
 import io.escrowmq.spi.storage.ArchiveTier;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Capability;
-import io.escrowmq.spi.storage.Durability;
-import io.escrowmq.spi.storage.Escrow;
-import io.escrowmq.spi.storage.IntakeScope;
 import io.escrowmq.spi.storage.Maintenance;
-import io.escrowmq.spi.storage.MessageIndex;
 import io.escrowmq.spi.storage.MessageLog;
-import io.escrowmq.spi.storage.Mishap;
 import io.escrowmq.spi.storage.Mutation;
-import io.escrowmq.spi.storage.Ownership;
 import io.escrowmq.spi.storage.QueueId;
-import io.escrowmq.spi.storage.Snapshots;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.StorageException;
-import io.escrowmq.spi.storage.StoreIntake;
-import io.escrowmq.spi.storage.Tables;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.spi.storage.ToldReaders;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.WriteReceipt;
-import java.util.ArrayList;
+import io.escrowmq.spi.storage.engine.DelegatingStorage;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -41,7 +30,7 @@ import java.util.function.LongSupplier;
  * A store whose old messages are in a bucket. Writes, searches by key and snapshots use only the
  * engine, so a send never waits for the bucket. Thread-safe.
  */
-public final class ArchivedStorage implements Storage {
+public final class ArchivedStorage extends DelegatingStorage {
 
   private final Storage engine;
   private final ArchiveContext context;
@@ -51,6 +40,7 @@ public final class ArchivedStorage implements Storage {
   private final ArchiveAdmin admin;
 
   private ArchivedStorage(ArchiveContext context) {
+    super(context.engine());
     this.engine = context.engine();
     this.context = context;
     ToldReaders readers = new ToldReaders();
@@ -134,30 +124,8 @@ public final class ArchivedStorage implements Storage {
     } catch (StorageException e) {
       return CompletableFuture.failedFuture(e);
     }
-    List<Mutation> mutations = new ArrayList<>(batch.mutations());
-    mutations.add(
-        trims.put(Bytes.wrap(new ByteWriter().int64(context.random().getAsLong()).toArray())));
-    // Complete a separate future, because a derived stage would wrap the engine's exceptions in a
-    // CompletionException.
-    CompletableFuture<WriteReceipt> result = new CompletableFuture<>();
-    var _ =
-        engine
-            .write(new WriteBatch(mutations, batch.durability(), batch.patient(), batch.large()))
-            .whenComplete((receipt, failure) -> {
-              if (failure != null) {
-                result.completeExceptionally(failure);
-                return;
-              }
-              if (receipt.applied()) {
-                context.catalog().onTrimmed(trims);
-              }
-              result.complete(
-                  new WriteReceipt(
-                      receipt.applied(),
-                      receipt.storeTimeMs(),
-                      receipt.outcomes().subList(0, batch.mutations().size())));
-            });
-    return result;
+    Bytes key = Bytes.wrap(new ByteWriter().int64(context.random().getAsLong()).toArray());
+    return writeWithRows(batch, List.of(trims.put(key)), () -> context.catalog().onTrimmed(trims));
   }
 
   /** Limits each trim to its queue's end, so that the trim does not hide later messages. */
@@ -186,46 +154,6 @@ public final class ArchivedStorage implements Storage {
   @Override
   public ArchiveTier archive() {
     return context.policy();
-  }
-
-  @Override
-  public Set<Capability> capabilities() {
-    return engine.capabilities();
-  }
-
-  @Override
-  public Set<Mishap> survives(Durability durability) {
-    return engine.survives(durability);
-  }
-
-  @Override
-  public Escrow escrow() {
-    return engine.escrow();
-  }
-
-  @Override
-  public Tables tables() {
-    return engine.tables();
-  }
-
-  @Override
-  public MessageIndex index() {
-    return engine.index();
-  }
-
-  @Override
-  public Ownership ownership() {
-    return engine.ownership();
-  }
-
-  @Override
-  public Optional<StoreIntake> intake(IntakeScope scope) {
-    return engine.intake(scope);
-  }
-
-  @Override
-  public Optional<Snapshots> snapshots() {
-    return engine.snapshots();
   }
 
   @Override

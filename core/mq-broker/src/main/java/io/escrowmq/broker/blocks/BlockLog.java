@@ -1,14 +1,12 @@
 package io.escrowmq.broker.blocks;
 
-import io.escrowmq.spi.storage.AppendListener;
-import io.escrowmq.spi.storage.FileRange;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageBatch;
 import io.escrowmq.spi.storage.MessageLog;
 import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.ReadLimits;
-import io.escrowmq.spi.storage.Registration;
+import io.escrowmq.spi.storage.engine.TieredLog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -20,37 +18,18 @@ import java.util.Optional;
  * offset decreases only when an archive has uploaded the blocks; a read that sees such a decrease
  * is repeated. Thread-safe.
  */
-record BlockLog(MessageLog engine, BlockQueueRegistry registry, BlockReader reader)
-    implements MessageLog {
-
-  /** The engine's messages with the bounds of the whole queue. */
-  private record ExtendedBatch(MessageBatch batch, QueueBounds bounds) implements MessageBatch {
-
-    @Override
-    public List<Message> messages() {
-      return batch.messages();
-    }
-
-    @Override
-    public Optional<FileRange> fileRange(int index) {
-      return batch.fileRange(index);
-    }
-
-    @Override
-    public void close() {
-      batch.close();
-    }
-  }
+record BlockLog(MessageLog local, BlockQueueRegistry registry, BlockReader reader)
+    implements TieredLog {
 
   @Override
   public MessageBatch read(QueueId queue, long fromOffset, ReadLimits limits) {
-    return withBlocks(engine.read(queue, fromOffset, limits), queue, fromOffset, limits);
+    return withBlocks(local.read(queue, fromOffset, limits), queue, fromOffset, limits);
   }
 
   @Override
   public MessageBatch readRecordBatches(QueueId queue, long fromOffset, ReadLimits limits) {
     return withBlocks(
-        engine.readRecordBatches(queue, fromOffset, limits), queue, fromOffset, limits);
+        local.readRecordBatches(queue, fromOffset, limits), queue, fromOffset, limits);
   }
 
   private MessageBatch withBlocks(
@@ -62,7 +41,7 @@ record BlockLog(MessageLog engine, BlockQueueRegistry registry, BlockReader read
     // After an empty read, the minimum offset is fetched again. A read that raced with the engine's
     // retention is empty, and reports the bounds from before the deletion.
     long engineMin =
-        ofEngine.messages().isEmpty() ? engine.bounds(queue).min() : ofEngine.bounds().min();
+        ofEngine.messages().isEmpty() ? local.bounds(queue).min() : ofEngine.bounds().min();
     if (engineMin < ofEngine.bounds().min()) {
       ofEngine.close();
       return read(queue, fromOffset, limits);
@@ -70,11 +49,11 @@ record BlockLog(MessageLog engine, BlockQueueRegistry registry, BlockReader read
     QueueBounds bounds =
         blocks.extend(new QueueBounds(engineMin, Math.max(engineMin, ofEngine.bounds().max())));
     if (!ofEngine.messages().isEmpty() || fromOffset < bounds.min() || fromOffset >= engineMin) {
-      return new ExtendedBatch(ofEngine, bounds);
+      return new LocalBatch(ofEngine, bounds);
     }
     ofEngine.close();
     List<Message> messages = readBlocks(blocks, fromOffset, engineMin, limits);
-    if (engine.bounds(queue).min() < engineMin) {
+    if (local.bounds(queue).min() < engineMin) {
       return read(queue, fromOffset, limits);
     }
     return messages.isEmpty()
@@ -104,19 +83,19 @@ record BlockLog(MessageLog engine, BlockQueueRegistry registry, BlockReader read
 
   @Override
   public QueueBounds bounds(QueueId queue) {
-    QueueBounds ofEngine = engine.bounds(queue);
+    QueueBounds ofEngine = local.bounds(queue);
     BlockQueue blocks = registry.find(queue);
     if (blocks == null) {
       return ofEngine;
     }
-    return engine.bounds(queue).min() < ofEngine.min() ? bounds(queue) : blocks.extend(ofEngine);
+    return local.bounds(queue).min() < ofEngine.min() ? bounds(queue) : blocks.extend(ofEngine);
   }
 
   /** In a compacted queue, the result can be in the gap before the first message of that time. */
   @Override
   public long offsetAt(QueueId queue, long timeMs) {
-    long offset = engine.offsetAt(queue, timeMs);
-    long engineMin = registry.find(queue) == null ? 0 : engine.bounds(queue).min();
+    long offset = local.offsetAt(queue, timeMs);
+    long engineMin = registry.find(queue) == null ? 0 : local.bounds(queue).min();
     BlockQueue blocks = registry.find(queue);
     if (blocks == null || !blocks.hasOffsets()) {
       return offset;
@@ -140,16 +119,6 @@ record BlockLog(MessageLog engine, BlockQueueRegistry registry, BlockReader read
         .flatMap(queue -> reader.messagesFrom(queue, queue.offsetOf(position)).stream().findFirst())
         .filter(message -> message.position() == position)
         .map(Message::copy)
-        .or(() -> engine.at(position));
-  }
-
-  @Override
-  public List<QueueId> queues(Optional<QueueId> after, int limit) {
-    return engine.queues(after, limit);
-  }
-
-  @Override
-  public Registration onAppend(AppendListener listener) {
-    return engine.onAppend(listener);
+        .or(() -> local.at(position));
   }
 }

@@ -1,28 +1,18 @@
 package io.escrowmq.broker.blocks;
 
-import io.escrowmq.spi.storage.ArchiveTier;
 import io.escrowmq.spi.storage.Bytes;
-import io.escrowmq.spi.storage.Capability;
-import io.escrowmq.spi.storage.Durability;
-import io.escrowmq.spi.storage.Escrow;
-import io.escrowmq.spi.storage.IntakeScope;
-import io.escrowmq.spi.storage.Maintenance;
 import io.escrowmq.spi.storage.MessageIndex;
 import io.escrowmq.spi.storage.MessageLog;
-import io.escrowmq.spi.storage.Mishap;
 import io.escrowmq.spi.storage.Mutation;
-import io.escrowmq.spi.storage.Ownership;
 import io.escrowmq.spi.storage.QueueId;
-import io.escrowmq.spi.storage.Snapshots;
 import io.escrowmq.spi.storage.Storage;
-import io.escrowmq.spi.storage.StoreIntake;
-import io.escrowmq.spi.storage.Tables;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.WriteReceipt;
+import io.escrowmq.spi.storage.engine.DelegatingStorage;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
@@ -35,7 +25,7 @@ import java.util.function.Consumer;
  * position changes when the message moves into a block; and a trim counts as two mutations, and
  * must not exceed the end of its queue. Thread-safe.
  */
-public final class BlockStorage implements Storage {
+public final class BlockStorage extends DelegatingStorage {
 
   private final Storage engine;
   private final BlockQueueRegistry registry;
@@ -53,6 +43,7 @@ public final class BlockStorage implements Storage {
 
   /** Loads the summaries of all queues with blocks. */
   public BlockStorage(Storage engine) {
+    super(engine);
     this.engine = engine;
     this.registry = new BlockQueueRegistry(engine);
     this.reader = new BlockReader(engine.tables());
@@ -172,10 +163,26 @@ public final class BlockStorage implements Storage {
   public CompletionStage<WriteReceipt> write(WriteBatch batch) {
     for (Mutation mutation : batch.mutations()) {
       if (mutation instanceof Mutation.Trim) {
-        return registry.writeWithTrims(batch);
+        return writeWithTrims(batch);
       }
     }
     return engine.write(batch);
+  }
+
+  /** Writes a batch, and adds a {@link TrimRow} for each trim of a queue that has blocks. */
+  private CompletionStage<WriteReceipt> writeWithTrims(WriteBatch batch) {
+    // The registry's lock orders this write with the registration of a queue: either the trim gets
+    // its row, or the trim is submitted before the queue's first block is written.
+    synchronized (registry) {
+      List<TrimRow> trims = new ArrayList<>();
+      for (Mutation mutation : batch.mutations()) {
+        if (mutation instanceof Mutation.Trim trim && registry.find(trim.queue()) != null) {
+          trims.add(new TrimRow(trim.queue(), trim.newMinOffset()));
+        }
+      }
+      return writeWithRows(
+          batch, trims.stream().map(TrimRow::put).toList(), () -> trims.forEach(registry::publish));
+    }
   }
 
   @Override
@@ -186,55 +193,5 @@ public final class BlockStorage implements Storage {
   @Override
   public MessageIndex index() {
     return new BlockMessageIndex(engine, registry, reader);
-  }
-
-  @Override
-  public Escrow escrow() {
-    return engine.escrow();
-  }
-
-  @Override
-  public Tables tables() {
-    return engine.tables();
-  }
-
-  @Override
-  public Set<Capability> capabilities() {
-    return engine.capabilities();
-  }
-
-  @Override
-  public Set<Mishap> survives(Durability durability) {
-    return engine.survives(durability);
-  }
-
-  @Override
-  public Ownership ownership() {
-    return engine.ownership();
-  }
-
-  @Override
-  public Optional<StoreIntake> intake(IntakeScope scope) {
-    return engine.intake(scope);
-  }
-
-  @Override
-  public Optional<Snapshots> snapshots() {
-    return engine.snapshots();
-  }
-
-  @Override
-  public ArchiveTier archive() {
-    return engine.archive();
-  }
-
-  @Override
-  public Maintenance maintenance() {
-    return engine.maintenance();
-  }
-
-  @Override
-  public void close() {
-    engine.close();
   }
 }

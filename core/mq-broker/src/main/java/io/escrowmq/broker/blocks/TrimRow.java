@@ -4,6 +4,7 @@ import io.escrowmq.broker.runtime.TableScan;
 import io.escrowmq.codec.ByteReader;
 import io.escrowmq.codec.ByteWriter;
 import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.Tables;
 import java.util.List;
@@ -19,6 +20,10 @@ record TrimRow(QueueId queue, long offset) {
   Bytes key() {
     return Bytes.wrap(
         new ByteWriter().raw(BlockQueue.keyOf(queue).toArray()).int64(offset).toArray());
+  }
+
+  Mutation put() {
+    return new Mutation.Put(TABLE, key(), Bytes.EMPTY);
   }
 
   /** Reads the rows of the queue with this key, or all rows for an empty key. */
