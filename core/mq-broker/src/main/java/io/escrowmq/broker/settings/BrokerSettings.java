@@ -5,6 +5,7 @@ import io.escrowmq.stream.coordinator.StreamLimits;
 import io.escrowmq.tx.rules.CheckPolicy;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * The settings of a broker. All defaults are defined here.
@@ -54,115 +55,64 @@ public record BrokerSettings(
   }
 
   public BrokerSettings withName(String changed) {
-    return new BrokerSettings(
-        cluster,
-        changed,
-        region,
-        topics,
-        limits,
-        timings,
-        transactions,
-        security,
-        retention,
-        streams,
-        retained);
+    return with(copy -> copy.name = changed);
   }
 
   public BrokerSettings withTopics(Topics changed) {
-    return new BrokerSettings(
-        cluster,
-        name,
-        region,
-        changed,
-        limits,
-        timings,
-        transactions,
-        security,
-        retention,
-        streams,
-        retained);
+    return with(copy -> copy.topics = changed);
   }
 
   public BrokerSettings withLimits(Limits changed) {
-    return new BrokerSettings(
-        cluster,
-        name,
-        region,
-        topics,
-        changed,
-        timings,
-        transactions,
-        security,
-        retention,
-        streams,
-        retained);
+    return with(copy -> copy.limits = changed);
   }
 
   public BrokerSettings withChecks(CheckPolicy changed) {
-    TransactionRules rules = transactions.withChecks(changed);
-    return new BrokerSettings(
-        cluster, name, region, topics, limits, timings, rules, security, retention, streams,
-        retained);
+    return with(copy -> copy.transactions = transactions.withChecks(changed));
   }
 
   public BrokerSettings withSecurity(SecuritySettings changed) {
-    return new BrokerSettings(
-        cluster,
-        name,
-        region,
-        topics,
-        limits,
-        timings,
-        transactions,
-        changed,
-        retention,
-        streams,
-        retained);
+    return with(copy -> copy.security = changed);
   }
 
   public BrokerSettings withRetention(RetentionRules changed) {
-    return new BrokerSettings(
-        cluster,
-        name,
-        region,
-        topics,
-        limits,
-        timings,
-        transactions,
-        security,
-        changed,
-        streams,
-        retained);
+    return with(copy -> copy.retention = changed);
   }
 
   public BrokerSettings withRetained(RetainedLimits changed) {
-    return new BrokerSettings(
-        cluster,
-        name,
-        region,
-        topics,
-        limits,
-        timings,
-        transactions,
-        security,
-        retention,
-        streams,
-        changed);
+    return with(copy -> copy.retained = changed);
   }
 
   public BrokerSettings withStreams(StreamLimits changed) {
+    return with(copy -> copy.streams = changed);
+  }
+
+  private BrokerSettings with(Consumer<MutableCopy> change) {
+    MutableCopy copy = new MutableCopy();
+    change.accept(copy);
     return new BrokerSettings(
         cluster,
-        name,
+        copy.name,
         region,
-        topics,
-        limits,
+        copy.topics,
+        copy.limits,
         timings,
-        transactions,
-        security,
-        retention,
-        changed,
-        retained);
+        copy.transactions,
+        copy.security,
+        copy.retention,
+        copy.streams,
+        copy.retained);
+  }
+
+  /** The components that the {@code with} methods can replace. */
+  private final class MutableCopy {
+    String name = name();
+    Topics topics = topics();
+    Limits limits = limits();
+    TransactionRules transactions = transactions();
+    SecuritySettings security = security();
+    RetentionRules retention = retention();
+    StreamLimits streams = streams();
+    RetainedLimits retained = retained();
   }
 
   /**
