@@ -24,7 +24,18 @@ public record MessageWriter(
   public <T> CompletableFuture<T> write(
       WriteBatch batch, long bytes, Function<WriteReceipt, T> then) {
     admissionControl.acquire(bytes);
-    long arrived = ackLatency.arrived();
+    return writeAcquired(batch, bytes, ackLatency.arrived(), 1, then);
+  }
+
+  /**
+   * Like {@link #write}, for a caller that has already acquired the bytes from admission control.
+   * This method releases the bytes, whether or not the write succeeds.
+   *
+   * @param arrived the arrival time of the first send, from {@link AckLatencyHistogram#arrived}
+   * @param sends the number of sends whose latency is recorded
+   */
+  public <T> CompletableFuture<T> writeAcquired(
+      WriteBatch batch, long bytes, long arrived, int sends, Function<WriteReceipt, T> then) {
     CompletableFuture<T> answer = new CompletableFuture<>();
     try {
       storage
@@ -32,11 +43,11 @@ public record MessageWriter(
           .whenComplete((receipt, failure) -> {
             admissionControl.release(bytes);
             if (failure == null) {
-              ackLatency.acknowledged(arrived);
+              ackLatency.acknowledged(arrived, sends);
             }
             complete(answer, receipt, failure, then);
           });
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | Error e) {
       admissionControl.release(bytes);
       throw e;
     }

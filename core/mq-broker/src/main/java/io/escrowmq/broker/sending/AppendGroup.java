@@ -7,7 +7,6 @@ import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.SendReceipt;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.Mutation;
-import io.escrowmq.spi.storage.Outcome;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.WriteReceipt;
@@ -79,46 +78,39 @@ final class AppendGroup {
     WriteBatch batch = new WriteBatch(appends, Optional.empty());
     List<PendingSend> written = sends;
     long writtenBytes = bytes;
-    long arrived = arrivedNanos;
+
     appends = new ArrayList<>(written.size());
     sends = new ArrayList<>(written.size());
     bytes = 0;
-    write(batch)
-        .whenComplete((receipt, failure) -> {
-          writer.admissionControl().release(writtenBytes);
-          if (failure == null) {
-            writer.ackLatency().acknowledged(arrived, written.size());
-            complete(written, receipt);
-          } else {
-            BrokerException refusal = BrokerExceptions.of(failure);
-            written.forEach(send -> send.receipt().completeExceptionally(refusal));
-          }
-        });
+    try {
+      var _ =
+          writer
+              .writeAcquired(batch, writtenBytes, arrivedNanos, written.size(), receipt -> receipt)
+              .whenComplete((receipt, failure) -> {
+                if (failure == null) {
+                  complete(written, receipt);
+                } else {
+                  fail(written, failure);
+                }
+              });
+    } catch (RuntimeException | Error e) {
+      // The failure is not rethrown. An exception would reach only the current caller, but the
+      // senders of the group's earlier messages need a response too.
+      fail(written, e);
+    }
   }
 
-  private CompletionStage<WriteReceipt> write(WriteBatch batch) {
-    try {
-      return writer.storage().write(batch);
-    } catch (RuntimeException | Error e) {
-      // Return the failure instead of throwing it. An exception would reach only the current
-      // caller, but the senders of the group's earlier messages need a response too.
-      return CompletableFuture.failedFuture(e);
-    }
+  private static void fail(List<PendingSend> written, Throwable failure) {
+    BrokerException refusal = BrokerExceptions.of(failure);
+    written.forEach(send -> send.receipt().completeExceptionally(refusal));
   }
 
   private void complete(List<PendingSend> written, WriteReceipt receipt) {
     count(written);
     for (int i = 0; i < written.size(); i++) {
       PendingSend send = written.get(i);
-      Outcome outcome = receipt.outcome(i);
       send.receipt()
-          .complete(
-              new SendReceipt(
-                  send.queue().queue(),
-                  outcome.queueOffset(),
-                  List.of(outcome.position()),
-                  send.uniqueKey(),
-                  Optional.empty()));
+          .complete(SendReceipts.of(send.queue().queue(), receipt.outcome(i), send.uniqueKey()));
     }
   }
 

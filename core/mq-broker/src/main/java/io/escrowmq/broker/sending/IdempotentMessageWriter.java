@@ -25,7 +25,6 @@ import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.WriteBatch;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -110,8 +109,8 @@ public final class IdempotentMessageWriter {
         .thenCompose(receipt ->
             DelayedMessageWriter.isFresh(receipt.outcome(0))
                 ? stored(
-                    receipt(
-                        message, receipt.outcome(1).queueOffset(), receipt.outcome(1).position()))
+                    SendReceipts.of(
+                        message.queue(), receipt.outcome(1), message.uniqueKey().orElse("")))
                 : compare(id, message));
   }
 
@@ -137,7 +136,7 @@ public final class IdempotentMessageWriter {
           return held.isPresent()
               ? compareContents(held.get(), resent, heldReceipt(held.get(), id))
               : visible(id, resent)
-                  .map(it -> compareContents(it, resent, receiptOf(it)))
+                  .map(it -> compareContents(it, resent, SendReceipts.of(it)))
                   .orElseGet(SentOnce.Deleted::new);
         },
         brokerRuntime.workers());
@@ -188,25 +187,8 @@ public final class IdempotentMessageWriter {
     return storage.index().find(query).messages().stream().findFirst();
   }
 
-  /**
-   * Returns the receipt of a held message. A held message has no position yet, so the receipt
-   * carries a placeholder derived from the hold id, which keeps message ids distinct.
-   */
   private static SendReceipt heldReceipt(Message message, HoldId id) {
-    return receipt(message, 0, id.low() >>> 1);
-  }
-
-  /** Returns the receipt of a message that was read from its queue. */
-  static SendReceipt receiptOf(Message visible) {
-    return receipt(visible, visible.queueOffset(), visible.position());
-  }
-
-  private static SendReceipt receipt(Message message, long queueOffset, long position) {
-    return new SendReceipt(
-        message.queue(),
-        queueOffset,
-        List.of(position),
-        message.uniqueKey().orElse(""),
-        Optional.empty());
+    return SendReceipts.ofHeld(
+        message.queue(), id, message.uniqueKey().orElse(""), Optional.empty());
   }
 }

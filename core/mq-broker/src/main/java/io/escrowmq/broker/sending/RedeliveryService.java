@@ -25,11 +25,9 @@ import io.escrowmq.spi.protocol.messages.PropertyNames;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageProperties;
 import io.escrowmq.spi.storage.Mutation;
-import io.escrowmq.spi.storage.Outcome;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.WriteBatch;
-import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -236,13 +234,8 @@ public final class RedeliveryService {
             message.size(),
             receipt -> {
               dependencies.counters().deadLettered.increment();
-              Outcome outcome = receipt.outcome(0);
-              return new SendReceipt(
-                  message.queue(),
-                  outcome.queueOffset(),
-                  List.of(outcome.position()),
-                  message.uniqueKey().orElse(""),
-                  Optional.empty());
+              return SendReceipts.of(
+                  message.queue(), receipt.outcome(0), message.uniqueKey().orElse(""));
             });
   }
 

@@ -13,8 +13,6 @@ import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageProperties;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.TimeSource;
-import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -67,8 +65,7 @@ public final class ReplyForwarder {
       throw notOnline(requester, "cannot accept replies at the moment");
     }
     return CompletableFuture.completedFuture(
-        new SendReceipt(
-            queue.queue(), 0, List.of(0L), message.uniqueKey().orElse(""), Optional.empty()));
+        SendReceipts.of(queue.queue(), 0, 0, message.uniqueKey().orElse("")));
   }
 
   private boolean isLoggedIn(ClientConnection client) {

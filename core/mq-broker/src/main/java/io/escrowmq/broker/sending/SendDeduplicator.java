@@ -194,6 +194,6 @@ public final class SendDeduplicator {
 
   private CompletionStage<SendReceipt> duplicateOf(Message stored) {
     counters.repeated.increment();
-    return CompletableFuture.completedStage(IdempotentMessageWriter.receiptOf(stored));
+    return CompletableFuture.completedStage(SendReceipts.of(stored));
   }
 }

@@ -27,11 +27,9 @@ import io.escrowmq.spi.protocol.TransactionServices;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageProperties;
 import io.escrowmq.spi.storage.Mutation;
-import io.escrowmq.spi.storage.Outcome;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.tx.MultiMessageCoordinator;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -301,14 +299,8 @@ public final class SendService implements SendServices {
             record.isPresent() ? WriteBatch.of(append, record.get()) : WriteBatch.of(append),
             size,
             receipt -> {
-              Outcome outcome = receipt.outcome(0);
               dependencies.counters().sent(queue.topic(), 1, size);
-              return new SendReceipt(
-                  queue.queue(),
-                  outcome.queueOffset(),
-                  List.of(outcome.position()),
-                  key,
-                  Optional.empty());
+              return SendReceipts.of(queue.queue(), receipt.outcome(0), key);
             });
   }
 
@@ -321,14 +313,9 @@ public final class SendService implements SendServices {
             .hold(queue, message, key, deliverAtMs, record)
             .thenApply(id -> {
               dependencies.counters().sent(queue.topic(), 1, size);
-              // A held message has no position yet, so use a placeholder derived from the hold id,
-              // which keeps message ids distinct.
-              return new SendReceipt(
-                  queue.queue(),
-                  0,
-                  List.of(id.low() >>> 1),
-                  key,
-                  new RecallHandle(queue.topic(), settings.name(), deliverAtMs, key).encode());
+              RecallHandle handle =
+                  new RecallHandle(queue.topic(), settings.name(), deliverAtMs, key);
+              return SendReceipts.ofHeld(queue.queue(), id, key, handle.encode());
             }));
   }
 

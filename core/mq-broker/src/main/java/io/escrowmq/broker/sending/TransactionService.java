@@ -23,7 +23,6 @@ import io.escrowmq.tx.requests.HalfMessage;
 import io.escrowmq.tx.requests.HalfOutcome;
 import io.escrowmq.tx.requests.TxHandle;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -144,8 +143,7 @@ public final class TransactionService implements TransactionServices {
   }
 
   private static SendReceipt receipt(AdmittedMessage half, TxHandle handle, QueueId queue) {
-    return new SendReceipt(
-        queue.queue(), handle.b(), List.of(handle.a()), half.uniqueKey(), Optional.empty());
+    return SendReceipts.of(queue.queue(), handle.b(), handle.a(), half.uniqueKey());
   }
 
   /** Builds the message as consumers see it after the commit (source: Apache RocketMQ 4.x/5.x). */
