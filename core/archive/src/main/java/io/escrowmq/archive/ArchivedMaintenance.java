@@ -18,7 +18,7 @@ record ArchivedMaintenance(
   @Override
   public Registration readBy(QueueReaders readers) {
     Registration forRetention = engine.readBy(new ArchiveQueueReaders(context, worker, readers));
-    Registration forExpiry = brokerReaders.tell(readers);
+    Registration forExpiry = brokerReaders.register(readers);
     return () -> {
       forRetention.close();
       forExpiry.close();

@@ -226,7 +226,7 @@ record BrokerCore(
   /** Deletes data whose retention has expired. Blocks. */
   void applyRetention(TopicCleaner topics, SagaEngine sagas) {
     if (storage.maintenance().clock().isEmpty()) {
-      retentionClock.look();
+      retentionClock.persist();
       if (!clock.isTrusted()) {
         return;
       }

@@ -96,12 +96,16 @@ final class AuditLogTest {
     changes.put(
         "rules.set",
         () ->
-            broker.operations().transactionDesk().rules().put(Scope.GROUP, "shop", limit(), "ann"));
+            broker
+                .operations()
+                .transactionAdmin()
+                .rules()
+                .put(Scope.GROUP, "shop", limit(), "ann"));
     changes.put(
         "rules.remove",
         () -> {
           boolean _ =
-              broker.operations().transactionDesk().rules().remove(Scope.GROUP, "shop", "ann");
+              broker.operations().transactionAdmin().rules().remove(Scope.GROUP, "shop", "ann");
         });
     changes.put("value.set", () -> broker.operations().values().put("space", "key", "s3cret"));
     changes.put("value.delete", () -> broker.operations().values().remove("space", "key"));

@@ -143,8 +143,8 @@ final class ContentPermissionsTest {
   @Test
   void aHeldStartIsHiddenFromThePollsOfOtherServices() {
     holdStart();
-    PullChecks own = as(bank).operations().transactionDesk().pullChecks();
-    PullChecks foreign = as(hotel).operations().transactionDesk().pullChecks();
+    PullChecks own = as(bank).operations().transactionAdmin().pullChecks();
+    PullChecks foreign = as(hotel).operations().transactionAdmin().pullChecks();
     String handle = own.open(GROUP, 10, Optional.empty()).entries().getFirst().handle();
 
     assertThat(foreign.open(GROUP, 10, Optional.empty()).entries()).isEmpty();

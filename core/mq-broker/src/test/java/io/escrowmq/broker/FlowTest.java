@@ -229,6 +229,6 @@ final class FlowTest {
   }
 
   private Flow flow() {
-    return fixture.broker.operations().flow();
+    return fixture.broker.operations().traffic();
   }
 }

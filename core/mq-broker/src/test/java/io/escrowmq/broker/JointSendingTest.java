@@ -132,7 +132,7 @@ final class JointSendingTest {
   }
 
   private JointServices joint() {
-    return fixture.broker.sending().joint();
+    return fixture.broker.sending().multiMessageTransactions();
   }
 
   private String open(String key) {

@@ -267,7 +267,7 @@ final class LetterDeskTest {
     List<Message> messages = fixture.messages(ORDERS);
     assertThat(course("picky", messages.getFirst()).state()).isEqualTo(State.NOT_SUBSCRIBED);
     assertThat(course("picky", messages.getLast()).state()).isEqualTo(State.WAITING);
-    assertThat(fixture.broker.operations().messageDesk().courses(messages.getFirst()))
+    assertThat(fixture.broker.operations().messageAdmin().courses(messages.getFirst()))
         .extracting(Course::consumerGroup)
         .containsExactly("g", "picky");
   }
@@ -327,7 +327,7 @@ final class LetterDeskTest {
   }
 
   private DelayedPage delayed(Optional<String> topic, Optional<String> cursor, int limit) {
-    return fixture.broker.operations().messageDesk().delayed(topic, cursor, limit);
+    return fixture.broker.operations().messageAdmin().delayed(topic, cursor, limit);
   }
 
   /** A member as official push consumers are: they say what they read. */
@@ -382,14 +382,14 @@ final class LetterDeskTest {
   }
 
   private Course course(String group, Message message) {
-    return fixture.broker.operations().messageDesk().courses(message).stream()
+    return fixture.broker.operations().messageAdmin().courses(message).stream()
         .filter(it -> it.consumerGroup().equals(group))
         .findFirst()
         .orElseThrow();
   }
 
   private DeadLetterDesk desk() {
-    return fixture.broker.operations().messageDesk().deadLetters();
+    return fixture.broker.operations().messageAdmin().deadLetters();
   }
 
   private static Order order(boolean again, long... offsets) {

@@ -263,7 +263,7 @@ final class MessageAdmissionTest {
   }
 
   private JointServices.Ended commitInTransaction(SendRequest request) {
-    JointServices joint = fixture.broker.sending().joint();
+    JointServices joint = fixture.broker.sending().multiMessageTransactions();
     String group = request.producerGroup();
     String id =
         get(joint.open(new JointServices.OpenRequest(group, "key", "", Optional.empty())))

@@ -68,7 +68,7 @@ final class PopGroupTest {
     assertThat(member.pop(2, MINUTE)).hasSize(2);
     fixture.pass(Duration.ofSeconds(5));
     Flow.Volume volume =
-        fixture.broker.operations().flow().of(Flow.Kind.PULLED, "t", "g").orElseThrow();
+        fixture.broker.operations().traffic().of(Flow.Kind.PULLED, "t", "g").orElseThrow();
     assertThat(volume.minute().messages()).isEqualTo(2);
     long bytes = fixture.messages("t", 0).stream().limit(2).mapToLong(it -> it.size()).sum();
     assertThat(volume.minute().bytes()).isEqualTo(bytes);

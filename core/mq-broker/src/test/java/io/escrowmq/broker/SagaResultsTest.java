@@ -111,7 +111,7 @@ final class SagaResultsTest {
   }
 
   private SagaDesk desk() {
-    return fixture.broker.operations().sagaDesk();
+    return fixture.broker.operations().sagaAdmin();
   }
 
   private SagaEntry saga() {

@@ -98,7 +98,7 @@ final class SagaTest {
   }
 
   private SagaDesk desk() {
-    return fixture.broker.operations().sagaDesk();
+    return fixture.broker.operations().sagaAdmin();
   }
 
   private SagaStatus status(String id) {

@@ -244,7 +244,7 @@ final class SpansTest {
   }
 
   private JointServices joint() {
-    return fixture.broker.sending().joint();
+    return fixture.broker.sending().multiMessageTransactions();
   }
 
   private void add(String id, int sequence, Requests message) {

@@ -161,10 +161,10 @@ final class StreamProgressTest {
             List.of(), ReadEvents.Options.NO_FRONTIER, List.of(report), "queue\nraw@0"));
     assertThat(read("cleaner", ReadEvents.Options.NONE).tasks().getFirst().progress().watermarks())
         .isEqualTo(report.frontiers());
-    assertThat(fixture.broker.operations().streamDesk().find("cleaner").orElseThrow().stall())
+    assertThat(fixture.broker.operations().streamAdmin().find("cleaner").orElseThrow().stall())
         .isEqualTo("queue raw@0");
     fixture.pass(Duration.ofSeconds(5));
-    assertThat(fixture.broker.operations().streamDesk().find("cleaner").orElseThrow().stall())
+    assertThat(fixture.broker.operations().streamAdmin().find("cleaner").orElseThrow().stall())
         .isEmpty();
   }
 

@@ -85,7 +85,7 @@ final class StreamsTest {
   }
 
   private StreamDesk desk() {
-    return fixture.broker.operations().streamDesk();
+    return fixture.broker.operations().streamAdmin();
   }
 
   private void open(String application, Plan plan) {

@@ -23,7 +23,7 @@ record JobInspector(BrokerServices broker, DestinationRegistry destinations, Sto
   private record Diagnosis(JobState state, @Nullable String error) {}
 
   JobStatus status(Optional<JobReport> report, String workerError) {
-    Optional<StreamApplication> application = broker.operations().streamDesk().find(job.name());
+    Optional<StreamApplication> application = broker.operations().streamAdmin().find(job.name());
     List<DeliveryStatus> deliveries =
         job.plan().deliveries().stream()
             .map(delivery ->

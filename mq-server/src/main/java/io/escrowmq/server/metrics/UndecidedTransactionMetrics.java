@@ -16,7 +16,7 @@ final class UndecidedTransactionMetrics {
   static void add(BrokerServices broker, long nowMs, GaugeCollector gaugeCollector) {
     for (State state : new State[] {State.PARKED, State.HELD}) {
       for (UndecidedTransactionSummary group :
-          UndecidedTransactionSummary.of(broker.operations().transactionDesk(), state, nowMs)) {
+          UndecidedTransactionSummary.of(broker.operations().transactionAdmin(), state, nowMs)) {
         Labels labels =
             Labels.of(GROUP, group.name(), "state", state.name().toLowerCase(Locale.ROOT));
         gaugeCollector.add("escrowmq_transactions_undecided", labels, group.count());

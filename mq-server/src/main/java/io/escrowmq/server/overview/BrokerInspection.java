@@ -145,7 +145,7 @@ public final class BrokerInspection {
 
   private long transactions(Map<String, Long> statistics) {
     Operations operations = broker.operations();
-    TransactionDesk desk = operations.transactionDesk();
+    TransactionDesk desk = operations.transactionAdmin();
     Collection<UndecidedTransactionSummary> parked =
         UndecidedTransactionSummary.of(desk, TransactionEntry.State.PARKED, nowMs);
     parked.stream()
@@ -197,7 +197,7 @@ public final class BrokerInspection {
           .limit(MAX_FINDINGS_PER_CODE)
           .forEach(this::unserved);
     }
-    broker.operations().sagaDesk().sharedSteps().stream()
+    broker.operations().sagaAdmin().sharedSteps().stream()
         .limit(MAX_FINDINGS_PER_CODE)
         .forEach(this::shared);
     long waitedMs = statistics.getOrDefault("sagas-oldest-event-ms", 0L);
@@ -389,7 +389,7 @@ public final class BrokerInspection {
   }
 
   private void devices() {
-    List<DeviceTrouble> problems = broker.operations().deviceDesk().troubles();
+    List<DeviceTrouble> problems = broker.operations().deviceAdmin().troubles();
     for (DeviceTrouble.Kind kind : DeviceTrouble.Kind.values()) {
       problems.stream()
           .filter(it -> it.kind() == kind)

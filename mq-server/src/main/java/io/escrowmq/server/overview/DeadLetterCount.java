@@ -24,7 +24,7 @@ public record DeadLetterCount(String group, long all, long lastDay, long sinceMs
 
   /** Returns the count of each group that has dead letters. Blocks. */
   public static List<DeadLetterCount> of(BrokerServices broker, long nowMs) {
-    DeadLetterDesk desk = broker.operations().messageDesk().deadLetters();
+    DeadLetterDesk desk = broker.operations().messageAdmin().deadLetters();
     return broker.topics().list().stream()
         .filter(topic -> TopicNames.isDeadLetter(topic.name()))
         // Dead letters of a deleted group are ignored, because they cannot be resent.

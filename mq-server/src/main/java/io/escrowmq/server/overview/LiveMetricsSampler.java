@@ -127,7 +127,7 @@ public final class LiveMetricsSampler implements SmartLifecycle {
   }
 
   private void sample(BrokerServices broker, RunningServer server) {
-    Flow.Totals now = broker.operations().flow().totals().orElse(null);
+    Flow.Totals now = broker.operations().traffic().totals().orElse(null);
     if (now == null) {
       return;
     }

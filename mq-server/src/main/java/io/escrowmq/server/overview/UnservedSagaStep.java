@@ -54,7 +54,7 @@ record UnservedSagaStep(String name, SagaEntry saga) {
     for (SagaStatus status : List.of(SagaStatus.TURNING_BACK, SagaStatus.RUNNING)) {
       SagaDesk.Query oldest =
           new SagaDesk.Query(Set.of(status), "", "", MAX_SCANNED_SAGAS, Optional.empty());
-      for (SagaEntry saga : broker.operations().sagaDesk().list(oldest).entries()) {
+      for (SagaEntry saga : broker.operations().sagaAdmin().list(oldest).entries()) {
         saga.steps().stream()
             .filter(step -> saga.startedAtMs() < beforeMs && AWAITING_REPLY.contains(step.state()))
             .map(step -> step.state() == StepState.COMPOSING ? composeTopic(saga) : step.name())

@@ -163,6 +163,6 @@ record CheckRulesController(BrokerResolver brokers, RestCaller caller) {
   }
 
   private CheckRulesDesk desk() {
-    return brokers.current().operations().transactionDesk().rules();
+    return brokers.current().operations().transactionAdmin().rules();
   }
 }

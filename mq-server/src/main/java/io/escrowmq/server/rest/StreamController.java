@@ -214,6 +214,6 @@ record StreamController(BrokerResolver doors, RestCaller caller) {
   }
 
   private StreamDesk desk() {
-    return doors.current().operations().streamDesk();
+    return doors.current().operations().streamAdmin();
   }
 }

@@ -63,7 +63,7 @@ record TopicReader(
    */
   static @Nullable Double perSecond(
       BrokerServices broker, Flow.Kind kind, String topic, String group) {
-    Flow flow = broker.operations().flow();
+    Flow flow = broker.operations().traffic();
     return flow.totals().isEmpty()
         ? null
         : flow.of(kind, topic, group).map(it -> it.minute().messagesPerSecond()).orElse(0.0);

@@ -290,6 +290,6 @@ record TransactionController(BrokerResolver brokers, RestCaller caller) {
   }
 
   private TransactionDesk desk() {
-    return brokers.current().operations().transactionDesk();
+    return brokers.current().operations().transactionAdmin();
   }
 }

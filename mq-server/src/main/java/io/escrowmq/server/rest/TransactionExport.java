@@ -109,7 +109,7 @@ record TransactionExport(BrokerResolver brokers, RestCaller caller) {
     if (!format.equals("csv") && !format.equals("json")) {
       throw TransactionController.invalid("'format' must be csv or json, not " + format);
     }
-    TransactionDesk desk = brokers.current().operations().transactionDesk();
+    TransactionDesk desk = brokers.current().operations().transactionAdmin();
     TransactionDesk.Trail first = desk.trail(span.query(Optional.empty()));
     response.setHeader(TRAIL_COMPLETE, Boolean.toString(first.complete()));
     Writer out =

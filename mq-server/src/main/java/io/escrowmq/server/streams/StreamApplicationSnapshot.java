@@ -44,7 +44,7 @@ public final class StreamApplicationSnapshot {
 
   /** Returns the broker's part of every application, sorted by name. Blocks. */
   public static List<StreamApplicationSnapshot> all(BrokerServices broker, long nowMs) {
-    return broker.operations().streamDesk().list().stream()
+    return broker.operations().streamAdmin().list().stream()
         .map(it -> new StreamApplicationSnapshot(broker, it, nowMs))
         .toList();
   }
@@ -57,7 +57,7 @@ public final class StreamApplicationSnapshot {
       BrokerServices broker, String name, long nowMs) {
     return broker
         .operations()
-        .streamDesk()
+        .streamAdmin()
         .find(name)
         .map(it -> new StreamApplicationSnapshot(broker, it, nowMs));
   }

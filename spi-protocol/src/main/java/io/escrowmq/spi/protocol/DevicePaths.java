@@ -215,7 +215,7 @@ public final class DevicePaths {
 
   /** Whether a filter matches a path. A leading wildcard does not match paths that start with $. */
   public static boolean matches(String filter, String path) {
-    if (path.startsWith("$") && isAboutAllTopics(filter)) {
+    if (path.startsWith("$") && startsWithWildcard(filter)) {
       return false;
     }
     List<String> wanted = levels(filter);
@@ -233,8 +233,16 @@ public final class DevicePaths {
   }
 
   /** Whether the first level of a filter is a wildcard. */
-  public static boolean isAboutAllTopics(String filter) {
+  public static boolean startsWithWildcard(String filter) {
     return filter.startsWith(ONE) || filter.startsWith(ALL);
+  }
+
+  /**
+   * @deprecated Use {@link #startsWithWildcard}.
+   */
+  @Deprecated
+  public static boolean isAboutAllTopics(String filter) {
+    return startsWithWildcard(filter);
   }
 
   /** Returns the part of a filter before the first wildcard, including the slash. */

@@ -37,20 +37,52 @@ public interface Operations {
    */
   record Rate(double tenSeconds, double minute, double tenMinutes) {}
 
-  /** Transaction queries and manual decisions. */
+  /** Returns the admin service for transaction queries and manual decisions. */
+  default TransactionDesk transactionAdmin() {
+    return transactionDesk();
+  }
+
+  /**
+   * @deprecated Call {@link #transactionAdmin}. Implementations still override this method.
+   */
+  @Deprecated
   TransactionDesk transactionDesk();
 
-  /** Message tracing and dead letters. */
+  /** Returns the admin service for message histories, delayed messages and dead letters. */
+  default MessageDesk messageAdmin() {
+    return messageDesk();
+  }
+
+  /**
+   * @deprecated Call {@link #messageAdmin}. Implementations still override this method.
+   */
+  @Deprecated
   default MessageDesk messageDesk() {
     throw new UnsupportedOperationException("this server does not trace single messages");
   }
 
-  /** Saga administration. */
+  /** Returns the admin service for sagas. */
+  default SagaDesk sagaAdmin() {
+    return sagaDesk();
+  }
+
+  /**
+   * @deprecated Call {@link #sagaAdmin}. Implementations still override this method.
+   */
+  @Deprecated
   default SagaDesk sagaDesk() {
     throw new UnsupportedOperationException("this server does not support sagas");
   }
 
-  /** Stream application administration. */
+  /** Returns the admin service for stream applications. */
+  default StreamDesk streamAdmin() {
+    return streamDesk();
+  }
+
+  /**
+   * @deprecated Call {@link #streamAdmin}. Implementations still override this method.
+   */
+  @Deprecated
   default StreamDesk streamDesk() {
     throw new UnsupportedOperationException("this server does not support stream applications");
   }
@@ -60,7 +92,15 @@ public interface Operations {
     throw new UnsupportedOperationException("this server does not support SQL jobs");
   }
 
-  /** Device session administration. */
+  /** Returns the admin service for device sessions and retained messages. */
+  default DeviceDesk deviceAdmin() {
+    return deviceDesk();
+  }
+
+  /**
+   * @deprecated Call {@link #deviceAdmin}. Implementations still override this method.
+   */
+  @Deprecated
   default DeviceDesk deviceDesk() {
     throw new UnsupportedOperationException("this server does not support device sessions");
   }
@@ -73,7 +113,15 @@ public interface Operations {
   /** The record of changes made by operators. */
   AuditLog auditLog();
 
-  /** Traffic statistics for topics and groups. Served from memory. */
+  /** Returns the traffic statistics of topics and groups, which are served from memory. */
+  default Flow traffic() {
+    return flow();
+  }
+
+  /**
+   * @deprecated Call {@link #traffic}. Implementations still override this method.
+   */
+  @Deprecated
   Flow flow();
 
   /** The effect of retention on unread messages. */

@@ -27,7 +27,7 @@ public final class ProducerRights {
   public static Need toDecide(String topic, String producerGroup) {
     // No client sends to the placeholder topic, so the permission is checked on the group.
     return topic.equals(JointServices.TOPIC)
-        ? ofSeveral(producerGroup)
+        ? forMultiMessage(producerGroup)
         : new Need(Resource.topic(topic), Action.PUB);
   }
 
@@ -36,8 +36,16 @@ public final class ProducerRights {
    * permission is on the group, because a caller that knows a key could otherwise reach another
    * producer's transaction.
    */
-  public static Need ofSeveral(String producerGroup) {
+  public static Need forMultiMessage(String producerGroup) {
     return new Need(Resource.group(producerGroup), Action.PUB);
+  }
+
+  /**
+   * @deprecated Use {@link #forMultiMessage}.
+   */
+  @Deprecated
+  public static Need ofSeveral(String producerGroup) {
+    return forMultiMessage(producerGroup);
   }
 
   /**
@@ -57,7 +65,7 @@ public final class ProducerRights {
    * @param topic the destination of the message; {@link JointServices#TOPIC} for a multi-message
    *     transaction
    */
-  public static boolean mayBeAsked(
+  public static boolean mayReceiveCheckBack(
       Authority authority, ClientConnection client, String topic, String producerGroup) {
     Optional<Caller> caller = client.caller();
     if (!authority.enforced() || caller.isEmpty()) {
@@ -66,10 +74,19 @@ public final class ProducerRights {
     Need need = toDecide(topic, producerGroup);
     return caller
         .get()
-        .now(authority)
+        .currentPrincipal(authority)
         .filter(user -> !barred(authority, user))
         .filter(user -> user.refusal(need, caller.get().address()).isEmpty())
         .isPresent();
+  }
+
+  /**
+   * @deprecated Use {@link #mayReceiveCheckBack}.
+   */
+  @Deprecated
+  public static boolean mayBeAsked(
+      Authority authority, ClientConnection client, String topic, String producerGroup) {
+    return mayReceiveCheckBack(authority, client, topic, producerGroup);
   }
 
   /** Returns the exception for a user that is {@link #barred}. */

@@ -90,7 +90,15 @@ public interface SendServices {
   /** Ending transactions that began with a send. */
   TransactionServices transactions();
 
-  /** Multi-message transactions. */
+  /** Returns the services for transactions that commit several messages atomically. */
+  default JointServices multiMessageTransactions() {
+    return joint();
+  }
+
+  /**
+   * @deprecated Call {@link #multiMessageTransactions}. Implementations still override this method.
+   */
+  @Deprecated
   JointServices joint();
 
   /**

@@ -89,7 +89,7 @@ public final class RetentionClock {
    * Persists the elapsed time. Must be called before each retention run. If the store rejects the
    * write, the elapsed time is lost only if the store closes before the next call.
    */
-  public synchronized void look() {
+  public synchronized void persist() {
     read();
     TimeMark now = now();
     TimeMark last = marks.getLast();
@@ -109,6 +109,14 @@ public final class RetentionClock {
     } catch (CompletionException | StorageException e) {
       LOG.debug("could not persist the retention clock; will retry later", e);
     }
+  }
+
+  /**
+   * @deprecated Use {@link #persist}.
+   */
+  @Deprecated
+  public void look() {
+    persist();
   }
 
   private void warnIfAhead(TimeMark now) {
@@ -161,7 +169,7 @@ public final class RetentionClock {
 
   /**
    * Returns the time, in milliseconds, for which the store has been open since its creation. The
-   * time that an earlier server ran after its last call of {@link #look} is not included.
+   * time that an earlier server ran after its last call of {@link #persist} is not included.
    */
   public synchronized long observedMs() {
     read();

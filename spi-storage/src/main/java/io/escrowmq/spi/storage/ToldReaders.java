@@ -14,11 +14,19 @@ public final class ToldReaders implements QueueReaders {
   /**
    * Delegates to these readers until the registration is closed or other readers are registered.
    */
-  public Registration tell(QueueReaders readers) {
+  public Registration register(QueueReaders readers) {
     delegate.set(readers);
     return () -> {
       boolean _ = delegate.compareAndSet(readers, QueueReaders.UNKNOWN);
     };
+  }
+
+  /**
+   * @deprecated Use {@link #register}.
+   */
+  @Deprecated
+  public Registration tell(QueueReaders readers) {
+    return register(readers);
   }
 
   /** Whether all readers have read these queues at least up to these offsets. */

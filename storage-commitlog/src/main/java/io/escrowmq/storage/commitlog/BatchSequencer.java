@@ -223,7 +223,7 @@ final class BatchSequencer {
   private void decide(SubmittedBatch batch) {
     long position = tail.position();
     long number = rules.begin(clock.nowMs(), position);
-    Optional<List<Outcome>> rejected = Preconditions.judge(batch.mutations(), rules);
+    Optional<List<Outcome>> rejected = Preconditions.evaluate(batch.mutations(), rules);
     if (rejected.isPresent()) {
       frameRingBuffer.advance(batch.claimBytes());
       syncScheduler.onBatchWithoutEffect(batch);

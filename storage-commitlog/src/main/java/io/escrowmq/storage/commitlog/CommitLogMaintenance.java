@@ -48,7 +48,7 @@ record CommitLogMaintenance(
 
   @Override
   public Registration readBy(QueueReaders readers) {
-    return retention.readers().tell(readers);
+    return retention.readers().register(readers);
   }
 
   @Override

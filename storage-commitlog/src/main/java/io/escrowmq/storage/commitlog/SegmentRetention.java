@@ -96,7 +96,7 @@ final class SegmentRetention {
       logCleaner.followLeader();
       return;
     }
-    clock.look();
+    clock.persist();
     long decisionCutoffMs = clock.storedBefore(settings.decisionRetention());
     expiry.expireDecisions(decisionCutoffMs);
     logCleaner.deleteDecisionsBefore(decisionCutoffMs);

@@ -42,7 +42,7 @@ record JdbcMaintenance(
 
   @Override
   public Registration readBy(QueueReaders readBy) {
-    return jdbcRetentionTask.queueReaders().tell(readBy);
+    return jdbcRetentionTask.queueReaders().register(readBy);
   }
 
   @Override

@@ -80,7 +80,7 @@ final class BucketRetention {
   }
 
   synchronized void run() {
-    clock.look();
+    clock.persist();
     long decisionCutoffMs = clock.storedBefore(limits.decisions());
     rocksDbClock.expireBefore(decisionCutoffMs);
     Optional<Bytes> next = Optional.of(Bytes.EMPTY);

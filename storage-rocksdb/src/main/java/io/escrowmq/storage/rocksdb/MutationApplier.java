@@ -76,7 +76,7 @@ final class MutationApplier implements Preconditions.Known {
   WriteReceipt decide(QueuedBatch batch) throws RocksDBException {
     List<Mutation> mutations = batch.mutations();
     if (batch.needsValidation()) {
-      Optional<List<Outcome>> rejected = Preconditions.judge(mutations, this);
+      Optional<List<Outcome>> rejected = Preconditions.evaluate(mutations, this);
       checkReleases(mutations);
       if (rejected.isPresent()) {
         return new WriteReceipt(false, clock.nowMs(), rejected.get());

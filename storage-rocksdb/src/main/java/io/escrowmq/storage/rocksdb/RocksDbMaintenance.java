@@ -35,7 +35,7 @@ record RocksDbMaintenance(
 
   @Override
   public Registration readBy(QueueReaders readers) {
-    return retention.readers().tell(readers);
+    return retention.readers().register(readers);
   }
 
   @Override

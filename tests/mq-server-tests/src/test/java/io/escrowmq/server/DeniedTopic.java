@@ -125,7 +125,7 @@ final class DeniedTopic {
     assertThat(messages(LETTERS)).as("its dead letters").isEqualTo(1);
     assertThat(messages(RETRIES)).as("its messages that are tried again").isEqualTo(1);
     assertThat(broker.operations().groups().progress().of(GROUP)).isEmpty();
-    assertThat(broker.operations().transactionDesk().find(handle).orElseThrow().entry().state())
+    assertThat(broker.operations().transactionAdmin().find(handle).orElseThrow().entry().state())
         .isEqualTo(TransactionEntry.State.HELD);
     assertThat(get("/api/v1/groups?limit=50")).as("others are still shown").contains(GROUP);
     assertThat(get("/api/v1/topics?limit=50&system=true")).contains(LETTERS);

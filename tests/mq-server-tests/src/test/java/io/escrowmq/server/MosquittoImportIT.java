@@ -120,7 +120,7 @@ final class MosquittoImportIT {
                 .node()
                 .broker()
                 .operations()
-                .deviceDesk()
+                .deviceAdmin()
                 .find(user, clientId)
                 .filter(session -> !session.filters().isEmpty())
                 .isPresent());

@@ -102,7 +102,8 @@ final class SagasIT {
         new SagaDesk.Query(Set.of(SagaStatus.values()), "travel", key, 1, Optional.empty());
     return await()
         .until(
-            () -> broker().operations().sagaDesk().list(query).entries(), found -> !found.isEmpty())
+            () -> broker().operations().sagaAdmin().list(query).entries(),
+            found -> !found.isEmpty())
         .getFirst()
         .id();
   }

@@ -249,7 +249,7 @@ final class StreamOperationsIT {
     refused("streams reset sums", ExitCode.FAILED, "sums was not reset", "--yes");
     refused("streams reset sums --yes --broker=" + FIRST, ExitCode.USAGE, "all brokers");
     assertThat(done("streams reset sums --preview")).contains("1 rows of state", FIRST, SECOND);
-    assertThat(broker(FIRST).operations().streamDesk().reset("sums")).isTrue();
+    assertThat(broker(FIRST).operations().streamAdmin().reset("sums")).isTrue();
     assertThat(done("streams list")).containsPattern("sums +half reset");
     assertThat(done("streams reset sums --yes")).contains(SECOND).doesNotContain(FIRST);
     refused("streams show sums", ExitCode.NOT_FOUND, "no stream application sums");

@@ -212,7 +212,9 @@ record MigrationJob(
    * sends, so that its offsets stay equal to those of the source.
    */
   private TopicConfig initialConfig(TopicConfig topic) {
-    return follow && !MessageOrigin.holdsFailed(topic.name()) ? topic.closedToSenders() : topic;
+    return follow && !MessageOrigin.isRetryOrDeadLetter(topic.name())
+        ? topic.closedToSenders()
+        : topic;
   }
 
   /** Returns the rows for topics, groups and offsets. */

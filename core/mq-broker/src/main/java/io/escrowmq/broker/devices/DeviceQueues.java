@@ -57,7 +57,7 @@ final class DeviceQueues implements DeviceLog {
   static boolean isSystemTopic(TopicManager topicManager, String topic) {
     return topicManager.isSystemName(topic)
         || topic.equals(TopicNames.TRACE)
-        || MessageOrigin.holdsFailed(topic);
+        || MessageOrigin.isRetryOrDeadLetter(topic);
   }
 
   @Override

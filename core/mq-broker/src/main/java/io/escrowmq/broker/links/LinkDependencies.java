@@ -62,7 +62,7 @@ public record LinkDependencies(
   void requireApplicationTopic(String topic) {
     if (topics().isSystemName(topic)
         || topic.equals(TopicNames.TRACE)
-        || MessageOrigin.holdsFailed(topic)) {
+        || MessageOrigin.isRetryOrDeadLetter(topic)) {
       throw new BrokerException(
           ErrorCode.NO_PERMISSION,
           "the topic " + topic + " belongs to the system or to a consumer group",

@@ -150,7 +150,7 @@ public final class ProducerGroups implements CheckChannel {
     Message held = checkBack.message();
     return Stream.concat(Stream.of(held.topic()), sagaTopics.apply(held).stream())
         .allMatch(topic ->
-            ProducerRights.mayBeAsked(
+            ProducerRights.mayReceiveCheckBack(
                 authority, member.connection(), topic, checkBack.producerGroup()));
   }
 

@@ -31,6 +31,7 @@ import java.util.function.Supplier;
  * @param retention the report on messages deleted before they were consumed
  * @param readiness supplies {@link #isReady}
  */
+@SuppressWarnings("deprecation") // The accessors implement the deprecated methods of Operations.
 public record BrokerOperations(
     GroupDirectory groups,
     NamedValues values,

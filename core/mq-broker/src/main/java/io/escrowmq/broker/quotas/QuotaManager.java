@@ -71,7 +71,7 @@ public final class QuotaManager implements QuotaLimiter, AutoCloseable {
   }
 
   static boolean isSystemTopic(TopicManager topics, String topic) {
-    return topics.isSystemName(topic) || MessageOrigin.holdsFailed(topic);
+    return topics.isSystemName(topic) || MessageOrigin.isRetryOrDeadLetter(topic);
   }
 
   /** Returns the services with the quotas of topics. */

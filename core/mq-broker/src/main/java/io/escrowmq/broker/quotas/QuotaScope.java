@@ -18,7 +18,7 @@ record QuotaScope(RateQuotas inbound, RateQuotas outbound, String user, TopicMan
    */
   @Nullable RateQuota ofSend(String topic) {
     RateQuota quota = inbound.find(user.isEmpty() ? topic : user);
-    return quota == null || MessageOrigin.holdsFailed(topic) || topics.isSagaTopic(topic)
+    return quota == null || MessageOrigin.isRetryOrDeadLetter(topic) || topics.isSagaTopic(topic)
         ? null
         : quota;
   }

@@ -164,9 +164,10 @@ record ThrottledSending(SendServices sending, QuotaScope scope, RequestThrottler
     return sending.transactions();
   }
 
+  @Deprecated
   @Override
   public JointServices joint() {
-    JointServices joint = sending.joint();
+    JointServices joint = sending.multiMessageTransactions();
     return new JointServices() {
       @Override
       public CompletionStage<Opened> open(OpenRequest request) {

@@ -246,7 +246,7 @@ public final class RedeliveryService {
   private static String withOrigin(Message original) {
     String text = original.propertiesText();
     boolean again = MessageOrigin.isRetry(original.topic());
-    if (!MessageOrigin.holdsFailed(original.topic())) {
+    if (!MessageOrigin.isRetryOrDeadLetter(original.topic())) {
       text = MessageProperties.remove(text, MessageProperties.DEAD_LETTER_ORIGIN_TOPIC);
       text = MessageProperties.remove(text, MessageProperties.DEAD_LETTER_ORIGIN_MESSAGE_ID);
       text = MessageProperties.remove(text, MessageOrigin.MADE_OF);
@@ -264,12 +264,12 @@ public final class RedeliveryService {
   private static String asDeadLetter(String text, DeathReason reason) {
     String result = reason.in(MessageProperties.remove(text, MessageProperties.DELAY_LEVEL));
     Optional<String> topic = MessageProperties.find(text, MessageProperties.RETRY_TOPIC);
-    if (topic.isPresent() && !MessageOrigin.holdsFailed(topic.get())) {
+    if (topic.isPresent() && !MessageOrigin.isRetryOrDeadLetter(topic.get())) {
       result =
           MessageProperties.set(result, MessageProperties.DEAD_LETTER_ORIGIN_TOPIC, topic.get());
     }
     Optional<String> id = MessageProperties.find(text, MessageProperties.ORIGIN_MESSAGE_ID);
-    if (id.isPresent() && topic.filter(MessageOrigin::holdsFailed).isEmpty()) {
+    if (id.isPresent() && topic.filter(MessageOrigin::isRetryOrDeadLetter).isEmpty()) {
       result =
           MessageProperties.set(result, MessageProperties.DEAD_LETTER_ORIGIN_MESSAGE_ID, id.get());
     }

@@ -69,7 +69,10 @@ public final class ReplyForwarder {
   }
 
   private boolean isLoggedIn(ClientConnection client) {
-    return client.caller().map(caller -> caller.now(authority).isPresent()).orElse(true);
+    return client
+        .caller()
+        .map(caller -> caller.currentPrincipal(authority).isPresent())
+        .orElse(true);
   }
 
   private static BrokerException notOnline(String client, String problem) {

@@ -37,7 +37,7 @@ public enum SendOrigin {
 
   /** Rejects a retry or dead-letter topic, unless this origin may send to such topics. */
   void checkTopic(String topic) {
-    if (this == CLIENT || !MessageOrigin.holdsFailed(topic)) {
+    if (this == CLIENT || !MessageOrigin.isRetryOrDeadLetter(topic)) {
       return;
     }
     throw switch (this) {

@@ -253,6 +253,7 @@ public final class SendService implements SendServices {
     return dependencies.transactions();
   }
 
+  @Deprecated
   @Override
   public JointServices joint() {
     return joint;

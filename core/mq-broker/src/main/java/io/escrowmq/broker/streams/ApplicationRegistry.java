@@ -197,7 +197,7 @@ final class ApplicationRegistry {
       TopicNames.checkTopic(topic);
       boolean ownRetries =
           topic.equals(TopicNames.retryOf(row.name())) && !plan.outputs().contains(topic);
-      if (MessageOrigin.holdsFailed(topic) && !ownRetries) {
+      if (MessageOrigin.isRetryOrDeadLetter(topic) && !ownRetries) {
         throw new StreamRejectedException(
             "a stream can neither read nor write the retry or dead-letter topic " + topic,
             "Use an application topic.");

@@ -61,6 +61,6 @@ final class NamedMultiMessageTx implements JointServices {
   }
 
   private JointServices joint() {
-    return broker.sending().joint();
+    return broker.sending().multiMessageTransactions();
   }
 }

@@ -129,6 +129,7 @@ final class NamedSendServices implements SendServices {
     return broker.sending().transactions();
   }
 
+  @Deprecated
   @Override
   public JointServices joint() {
     return joint;

@@ -221,7 +221,7 @@ final class NamedBrokerTest {
   @Test
   void messagesOfOneTransactionGoToTheNamesOwnQueues() {
     doors.getFirst().topics().createOrUpdate(TopicConfig.of("t", 2));
-    JointServices joint = doors.get(1).sending().joint();
+    JointServices joint = doors.get(1).sending().multiMessageTransactions();
     String id =
         joint
             .open(new JointServices.OpenRequest("p", "key", "c", Optional.empty()))
@@ -235,7 +235,7 @@ final class NamedBrokerTest {
     assertThat(added(joint, id, 1, -1)).isEqualTo(new JointServices.Added(anywhere.queue(), true));
 
     assertThat(queues(joint, id)).containsExactly(1, anywhere.queue());
-    assertThat(queues(doors.get(2).sending().joint(), id))
+    assertThat(queues(doors.get(2).sending().multiMessageTransactions(), id))
         .as("another name shows them as queues that it does not have")
         .allMatch(queue -> queue >= QueueNumberMapping.FOREIGN_QUEUE_BASE);
     SortedSet<Integer> both = new TreeSet<>(Set.of(0, 1));

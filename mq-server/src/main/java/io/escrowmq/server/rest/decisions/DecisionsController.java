@@ -130,7 +130,7 @@ record DecisionsController(BrokerResolver brokers, RestCaller caller) {
     TimeSource time = TimeSource.system();
     long untilNanos = time.nanos() + TIME_BUDGET.toNanos();
     BooleanSupplier expired = () -> time.nanos() - untilNanos > 0;
-    TransactionDesk desk = brokers.current().operations().transactionDesk();
+    TransactionDesk desk = brokers.current().operations().transactionAdmin();
     if (!request.rearms()) {
       var _ = ManualDecision.decision(request.decision());
     }

@@ -121,6 +121,6 @@ record DeviceController(BrokerResolver brokers) {
   }
 
   private DeviceDesk desk() {
-    return brokers.first().operations().deviceDesk();
+    return brokers.first().operations().deviceAdmin();
   }
 }

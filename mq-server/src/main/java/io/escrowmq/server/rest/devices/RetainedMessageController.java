@@ -103,6 +103,6 @@ record RetainedMessageController(BrokerResolver brokers) {
   }
 
   private DeviceDesk desk() {
-    return brokers.first().operations().deviceDesk();
+    return brokers.first().operations().deviceAdmin();
   }
 }

@@ -140,7 +140,7 @@ final class JobChangeService {
       jobs().control(job.name(), it -> it.withPaused(true));
       awaitStopped(broker, job.name());
       if (reset) {
-        boolean _ = broker.operations().streamDesk().reset(job.name());
+        boolean _ = broker.operations().streamAdmin().reset(job.name());
       }
     }
     groups.deleteAllExcept(job.plan().groups(job.name()));
@@ -161,7 +161,7 @@ final class JobChangeService {
    * already have been checked.
    */
   void retryParkedTasks(String name) {
-    var _ = brokers.unchecked().operations().streamDesk().resume(name, "", false);
+    var _ = brokers.unchecked().operations().streamAdmin().resume(name, "", false);
   }
 
   /**
@@ -180,7 +180,7 @@ final class JobChangeService {
     BrokerServices broker = brokers.unchecked();
     awaitStopped(broker, job.name());
     if (!job.plan().inputs().isEmpty()) {
-      boolean _ = broker.operations().streamDesk().reset(job.name());
+      boolean _ = broker.operations().streamAdmin().reset(job.name());
     }
     new JobGroups(broker, job.name(), Optional.of(job)).deleteAllExcept(List.of());
     jobs().remove(job.name());
@@ -191,7 +191,7 @@ final class JobChangeService {
     while (supervisor.hasInstance(name)
         || broker
             .operations()
-            .streamDesk()
+            .streamAdmin()
             .find(name)
             .filter(it -> !it.instances().isEmpty())
             .isPresent()) {

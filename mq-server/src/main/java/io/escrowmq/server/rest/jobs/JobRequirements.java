@@ -76,7 +76,7 @@ record JobRequirements(BrokerServices broker, StoredJob job) {
     JobPlan plan = job.plan();
     for (String topic :
         Stream.concat(plan.topicsRead().stream(), plan.topicsWritten().stream()).toList()) {
-      if (MessageOrigin.holdsFailed(topic)) {
+      if (MessageOrigin.isRetryOrDeadLetter(topic)) {
         throw ApiException.invalid(
             "A job can neither read nor write the retry or dead-letter topic " + topic,
             "Use an application topic.");

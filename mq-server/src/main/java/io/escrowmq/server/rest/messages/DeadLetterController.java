@@ -174,7 +174,7 @@ record DeadLetterController(BrokerResolver brokers) {
             ? new NewestFirstReader.Page<>(List.of(), 0, Optional.empty())
             : page(broker.offsets(), queues, query);
     return new Letters(
-        withResends(broker.operations().messageDesk().deadLetters(), group, page.found()),
+        withResends(broker.operations().messageAdmin().deadLetters(), group, page.found()),
         queues.stream().mapToLong(queue -> broker.offsets().bounds(queue).size()).sum(),
         page.scanned(),
         page.next().isEmpty(),

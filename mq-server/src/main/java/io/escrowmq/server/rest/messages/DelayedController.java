@@ -62,7 +62,7 @@ record DelayedController(BrokerResolver brokers) {
         brokers
             .current()
             .operations()
-            .messageDesk()
+            .messageAdmin()
             .delayed(
                 Optional.ofNullable(query.topic()).filter(it -> !it.isBlank()),
                 Optional.ofNullable(query.cursor()).filter(it -> !it.isBlank()),

@@ -87,7 +87,7 @@ record LifeController(BrokerResolver brokers) {
   Life life(@PathVariable String topic, @PathVariable int queue, @PathVariable long offset) {
     BrokerServices broker = brokers.current();
     Message message = TopicBrowser.existing(broker.offsets(), topic, queue, offset);
-    List<Course> courses = broker.operations().messageDesk().courses(message);
+    List<Course> courses = broker.operations().messageAdmin().courses(message);
     List<StepView> steps = new ArrayList<>();
     addBeginning(message, steps);
     for (Course course : courses) {
@@ -151,7 +151,7 @@ record LifeController(BrokerResolver brokers) {
             0,
             MAX_TRANSACTIONS,
             Optional.empty());
-    return brokers.current().operations().transactionDesk().list(query).entries().stream()
+    return brokers.current().operations().transactionAdmin().list(query).entries().stream()
         .filter(it ->
             it.decided().filter(end -> end.queueOffset() == message.queueOffset()).isPresent())
         .findFirst();

@@ -119,7 +119,7 @@ record ResendController(BrokerResolver brokers, RestCaller caller) {
     Request request =
         new Request(
             broker,
-            broker.operations().messageDesk().deadLetters(),
+            broker.operations().messageAdmin().deadLetters(),
             group,
             DeadLetterQueues.of(broker, group),
             body);

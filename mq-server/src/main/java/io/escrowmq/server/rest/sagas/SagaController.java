@@ -211,6 +211,6 @@ record SagaController(BrokerResolver brokers, RestCaller caller) {
   }
 
   private SagaDesk desk() {
-    return brokers.current().operations().sagaDesk();
+    return brokers.current().operations().sagaAdmin();
   }
 }

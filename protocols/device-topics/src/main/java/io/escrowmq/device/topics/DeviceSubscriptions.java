@@ -209,7 +209,7 @@ final class DeviceSubscriptions {
   private SubscriptionBacklog backlogOf(
       ConnectedSession session, TopicFilter filter, Map<String, SubscriptionBacklog> backlogs) {
     return backlogs.computeIfAbsent(
-        DevicePaths.isAboutAllTopics(filter.text()) ? "" : DevicePaths.topicOf(filter.text()),
+        DevicePaths.startsWithWildcard(filter.text()) ? "" : DevicePaths.topicOf(filter.text()),
         _ -> {
           SubscriptionBacklog backlog = new SubscriptionBacklog();
           for (TopicFeed feed : topicFeedRegistry.of(SubscribedTopics.of(Stream.of(filter)))) {
@@ -221,7 +221,7 @@ final class DeviceSubscriptions {
 
   private static void markChanged(ConnectedSession session, TopicFilter filter) {
     session.changes.filter(filter.text());
-    if (DevicePaths.isAboutAllTopics(filter.text())) {
+    if (DevicePaths.startsWithWildcard(filter.text())) {
       session.changes.stopTracking();
     } else {
       session.changes.topic(DevicePaths.topicOf(filter.text()));

@@ -59,7 +59,7 @@ final class SessionFilters {
   }
 
   private void count(TopicFilter filter, int delta) {
-    if (DevicePaths.isAboutAllTopics(filter.text())) {
+    if (DevicePaths.startsWithWildcard(filter.text())) {
       leadingWildcards += delta;
     } else if (!filter.isShared()) {
       countByTopic.merge(

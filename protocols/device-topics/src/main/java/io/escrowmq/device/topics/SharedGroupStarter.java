@@ -34,7 +34,7 @@ record SharedGroupStarter(SessionContext sessionContext) {
     }
     DeviceServices services = sessionContext.services();
     List<String> topics =
-        DevicePaths.isAboutAllTopics(filter.paths())
+        DevicePaths.startsWithWildcard(filter.paths())
             ? SharedSubscription.topicsOfWildcard(services.log())
             : List.of(DevicePaths.topicOf(filter.paths()));
     if (!services.groups().startAtEnd(filter.group(), topics)) {

@@ -34,7 +34,7 @@ final class SharedSubscription {
     this.sessionDispatcher = sessionDispatcher;
     this.nextScanMs = sessionContext.steadyMs();
     String paths = subscription.filter.paths();
-    if (!DevicePaths.isAboutAllTopics(paths)) {
+    if (!DevicePaths.startsWithWildcard(paths)) {
       consumers.put(
           DevicePaths.topicOf(paths),
           new GroupConsumer(subscription, paths, sessionContext, sessionDispatcher));
@@ -42,7 +42,7 @@ final class SharedSubscription {
   }
 
   private boolean hasLeadingWildcard() {
-    return DevicePaths.isAboutAllTopics(subscription.filter.paths());
+    return DevicePaths.startsWithWildcard(subscription.filter.paths());
   }
 
   /** Returns the existing topics that a filter with a leading wildcard covers. */

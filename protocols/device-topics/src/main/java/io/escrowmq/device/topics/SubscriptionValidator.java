@@ -88,7 +88,7 @@ record SubscriptionValidator(SessionContext sessionContext, Optional<DeviceClust
   }
 
   private void requirePermission(Caller caller, TopicFilter filter) {
-    if (filter.isShared() && DevicePaths.isAboutAllTopics(filter.paths())) {
+    if (filter.isShared() && DevicePaths.startsWithWildcard(filter.paths())) {
       // The permissions on each topic are checked when the subscription finds the topic.
       sessionContext.rights().requireToSubscribe(caller, filter.paths());
       sessionContext.rights().requireGroup(caller, filter.group());
@@ -104,7 +104,7 @@ record SubscriptionValidator(SessionContext sessionContext, Optional<DeviceClust
    * broker. Blocks.
    */
   private void requireSingleBroker(DeviceCluster cluster, String filter) {
-    if (DevicePaths.isAboutAllTopics(filter)) {
+    if (DevicePaths.startsWithWildcard(filter)) {
       throw new BrokerException(
           ErrorCode.ILLEGAL_OPERATION,
           "the filter '" + filter + "' covers all topics, and other brokers have some of them",

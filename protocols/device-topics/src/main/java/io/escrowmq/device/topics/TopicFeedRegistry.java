@@ -109,7 +109,7 @@ final class TopicFeedRegistry {
 
   /** Starts reading for a non-shared filter. Changes nothing if it fails. */
   void open(TopicFilter filter) {
-    boolean all = DevicePaths.isAboutAllTopics(filter.text());
+    boolean all = DevicePaths.startsWithWildcard(filter.text());
     String topic = DevicePaths.topicOf(filter.text());
     boolean fromStart = all ? wildcards.get() > 0 : isSubscribed(topic);
     // Counts the filter before reading the queue bounds, so that every later message triggers a
@@ -133,7 +133,7 @@ final class TopicFeedRegistry {
   void close(TopicFilter filter) {
     count(filter, -1);
     List<String> topics = List.of(DevicePaths.topicOf(filter.text()));
-    if (DevicePaths.isAboutAllTopics(filter.text())) {
+    if (DevicePaths.startsWithWildcard(filter.text())) {
       topics = wildcards.get() > 0 ? List.of() : List.copyOf(byTopic.keySet());
     }
     for (String topic : topics) {
@@ -145,7 +145,7 @@ final class TopicFeedRegistry {
   }
 
   private void count(TopicFilter filter, int more) {
-    if (DevicePaths.isAboutAllTopics(filter.text())) {
+    if (DevicePaths.startsWithWildcard(filter.text())) {
       wildcards.addAndGet(more);
     } else {
       namedTopics.merge(

@@ -180,10 +180,10 @@ public record TransactionHandlers(
   }
 
   private JointServices multiMessage() {
-    return services.sending().joint();
+    return services.sending().multiMessageTransactions();
   }
 
   private PullChecks checks() {
-    return services.operations().transactionDesk().pullChecks();
+    return services.operations().transactionAdmin().pullChecks();
   }
 }

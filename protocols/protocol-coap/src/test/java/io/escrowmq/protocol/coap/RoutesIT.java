@@ -344,7 +344,7 @@ final class RoutesIT {
       assertThat(
               sensor.ask(sensor.request(GET, "t/valve/8").setObserve()).getOptions().hasObserve())
           .isFalse();
-      assertThat(own.broker.operations().deviceDesk().troubles())
+      assertThat(own.broker.operations().deviceAdmin().troubles())
           .extracting(DeviceTrouble::subject, DeviceTrouble::user)
           .containsExactly(tuple("escrowmq.coap.max-observations-per-user", "ann"));
     }

@@ -70,7 +70,7 @@ final class GrpcSignatures {
   }
 
   private static boolean isSignature(Principal user, String time, String given) {
-    byte[] code = user.keyed(ALGORITHM).doFinal(time.getBytes(UTF_8));
+    byte[] code = user.newMac(ALGORITHM).doFinal(time.getBytes(UTF_8));
     return MessageDigest.isEqual(
         HexFormat.of().formatHex(code).getBytes(UTF_8),
         given.toLowerCase(Locale.ROOT).getBytes(UTF_8));

@@ -143,7 +143,7 @@ final class AlibabaRoutes {
     services.authority().require(new Need(Resource.topic(topic), Action.PUB));
     HalfMessagePoller.PollRequest query =
         new HalfMessagePoller.PollRequest(
-            services.operations().transactionDesk().pullChecks(), topic, maxMessages);
+            services.operations().transactionAdmin().pullChecks(), topic, maxMessages);
     CompletableFuture<RouteResponse> response = new CompletableFuture<>();
     receiveRoutes.registerLongPoll(response, responses);
     var _ =

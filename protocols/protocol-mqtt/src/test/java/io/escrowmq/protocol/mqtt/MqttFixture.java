@@ -214,7 +214,7 @@ final class MqttFixture implements AutoCloseable {
   }
 
   DeviceDesk desk() {
-    return broker.operations().deviceDesk();
+    return broker.operations().deviceAdmin();
   }
 
   /** Has sent its CONNECT. */

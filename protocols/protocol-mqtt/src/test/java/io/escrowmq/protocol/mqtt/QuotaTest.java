@@ -167,7 +167,7 @@ final class QuotaTest {
 
       try (MessageBroker restarted =
           MessageBroker.start(MqttFixture.queues(1), own.storage, TimeSource.system())) {
-        assertThat(restarted.operations().deviceDesk().listRetained("+/a", "", 10).messages())
+        assertThat(restarted.operations().deviceAdmin().listRetained("+/a", "", 10).messages())
             .extracting(
                 DeviceDesk.Retained::path,
                 DeviceDesk.Retained::user,

@@ -86,7 +86,7 @@ final class AclSignatureVerifier {
       Principal principal, RemotingCommand command, String signature, ByteBuffer body) {
     Mac hmac = mac;
     if (hmac == null || keyedFor != principal) {
-      hmac = principal.keyed(ALGORITHM);
+      hmac = principal.newMac(ALGORITHM);
       mac = hmac;
       keyedFor = principal;
     }

@@ -90,7 +90,7 @@ final class ConsumerAdminHandler {
         && response.code() == ResponseCodes.SUCCESS
         && text(response.body()).contains(CONSUMED)) {
       Letter deadLetter = new Letter(message.get().queue(), message.get().queueOffset());
-      services.operations().messageDesk().deadLetters().consumed(group, deadLetter, "a tool");
+      services.operations().messageAdmin().deadLetters().consumed(group, deadLetter, "a tool");
     }
     return response;
   }

@@ -62,7 +62,7 @@ final class MultiMessageTxHandler {
   }
 
   private JointServices multiMessage() {
-    return services.sending().joint();
+    return services.sending().multiMessageTransactions();
   }
 
   /** Opens a transaction, or returns the transaction that was already opened with the same key. */

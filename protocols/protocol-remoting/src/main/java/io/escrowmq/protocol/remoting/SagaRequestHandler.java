@@ -27,7 +27,7 @@ final class SagaRequestHandler {
       Author author = from.author();
       return from.runConcurrently(() -> {
         SagaDesk.Cancellation result =
-            author.call(() -> services.operations().sagaDesk().cancel(saga, key, reason));
+            author.call(() -> services.operations().sagaAdmin().cancel(saga, key, reason));
         return RemotingResponse.success(Map.of("result", result.name()), new byte[0]);
       });
     }
@@ -36,7 +36,7 @@ final class SagaRequestHandler {
       String json =
           services
               .operations()
-              .sagaDesk()
+              .sagaAdmin()
               .report(saga, key, wait)
               .map(SagaDesk.Report::json)
               .orElse("");

@@ -68,13 +68,13 @@ final class StatsAdminHandler {
   static double perSecond(BrokerServices services, Kind kind, String topic, String group) {
     return services
         .operations()
-        .flow()
+        .traffic()
         .of(kind, topic, group)
         .map(volume -> volume.minute().messagesPerSecond())
         .orElse(0.0);
   }
 
   private Flow flow() {
-    return services.operations().flow();
+    return services.operations().traffic();
   }
 }

@@ -269,7 +269,7 @@ final class AccessTest {
   }
 
   private boolean mayBeAsked(String client, String topic) {
-    return ProducerRights.mayBeAsked(
+    return ProducerRights.mayReceiveCheckBack(
         fixture.broker.authority, fixture.broker.clients.get(client), topic, "pg");
   }
 

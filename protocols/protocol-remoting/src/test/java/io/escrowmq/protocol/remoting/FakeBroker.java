@@ -195,6 +195,7 @@ final class FakeBroker
     return this;
   }
 
+  @Deprecated
   @Override
   public FakeJoint joint() {
     failIfTold();

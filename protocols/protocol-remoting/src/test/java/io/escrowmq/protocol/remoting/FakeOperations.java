@@ -60,11 +60,13 @@ final class FakeOperations
     return Map.of("sent-messages-total", new Rate(1.5, 2.25, 3));
   }
 
+  @Deprecated
   @Override
   public TransactionDesk transactionDesk() {
     throw new UnsupportedOperationException("no protocol has use for it yet");
   }
 
+  @Deprecated
   @Override
   public SagaDesk sagaDesk() {
     return new FakeSagas();
@@ -75,6 +77,7 @@ final class FakeOperations
     throw new UnsupportedOperationException("no protocol has use for it yet");
   }
 
+  @Deprecated
   @Override
   public Flow flow() {
     return (kind, topic, group) -> Optional.ofNullable(volumes.get(kind + " " + topic + group));

@@ -61,7 +61,7 @@ record CheckedConsuming(
    */
   private PullAnswer allowed(PullRequest request, PullAnswer answer) {
     List<Message> messages = answer.messages();
-    if (!MessageOrigin.holdsFailed(request.queue().topic()) || messages.isEmpty()) {
+    if (!MessageOrigin.isRetryOrDeadLetter(request.queue().topic()) || messages.isEmpty()) {
       return answer;
     }
     int allowed = 0;

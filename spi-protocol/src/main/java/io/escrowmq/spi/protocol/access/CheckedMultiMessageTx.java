@@ -41,7 +41,7 @@ record CheckedMultiMessageTx(
 
   @Override
   public CompletionStage<View> view(String transactionId, String producerGroup) {
-    Need need = ProducerRights.ofSeveral(producerGroup);
+    Need need = ProducerRights.forMultiMessage(producerGroup);
     return PermissionChecker.checkThenCall(
         () -> {
           if (!permissionChecker.allowsByRole(Role.LOOK, need)) {
@@ -60,6 +60,6 @@ record CheckedMultiMessageTx(
 
   private void requireProducer(String group) {
     permissionChecker.requireProducer();
-    permissionChecker.require(ProducerRights.ofSeveral(group));
+    permissionChecker.require(ProducerRights.forMultiMessage(group));
   }
 }

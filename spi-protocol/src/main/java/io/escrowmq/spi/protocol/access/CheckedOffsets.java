@@ -47,7 +47,7 @@ record CheckedOffsets(OffsetServices offsets, PermissionChecker permissionChecke
   public List<Message> look(QueueId queue, long fromOffset, int limit) {
     permissionChecker.requireMessages(queue.topic(), PermissionChecker.READ);
     List<Message> found = offsets.look(queue, fromOffset, limit);
-    if (!MessageOrigin.holdsFailed(queue.topic())) {
+    if (!MessageOrigin.isRetryOrDeadLetter(queue.topic())) {
       return found;
     }
     List<Message> shown = permissionChecker.messages(PermissionChecker.READ).redact(found);

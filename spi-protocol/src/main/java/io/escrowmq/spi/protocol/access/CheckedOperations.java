@@ -43,24 +43,28 @@ record CheckedOperations(
     return operations.rates();
   }
 
+  @Deprecated
   @Override
   public TransactionDesk transactionDesk() {
-    return new CheckedTransactionDesk(broker, operations.transactionDesk(), permissionChecker);
+    return new CheckedTransactionDesk(broker, operations.transactionAdmin(), permissionChecker);
   }
 
+  @Deprecated
   @Override
   public MessageDesk messageDesk() {
-    return new CheckedMessages(broker, operations.messageDesk(), permissionChecker);
+    return new CheckedMessages(broker, operations.messageAdmin(), permissionChecker);
   }
 
+  @Deprecated
   @Override
   public SagaDesk sagaDesk() {
-    return new CheckedSagas(operations.sagaDesk(), permissionChecker);
+    return new CheckedSagas(operations.sagaAdmin(), permissionChecker);
   }
 
+  @Deprecated
   @Override
   public StreamDesk streamDesk() {
-    return new CheckedStreamDesk(operations.streamDesk(), permissionChecker);
+    return new CheckedStreamDesk(operations.streamAdmin(), permissionChecker);
   }
 
   @Override
@@ -73,9 +77,10 @@ record CheckedOperations(
     return new CheckedAuditLog(operations.auditLog(), permissionChecker);
   }
 
+  @Deprecated
   @Override
   public Flow flow() {
-    return new CheckedTrafficStats(operations.flow(), permissionChecker);
+    return new CheckedTrafficStats(operations.traffic(), permissionChecker);
   }
 
   @Override
@@ -94,9 +99,10 @@ record CheckedOperations(
     return operations.startedAtMs();
   }
 
+  @Deprecated
   @Override
   public DeviceDesk deviceDesk() {
-    return new CheckedDevices(operations.deviceDesk(), permissionChecker);
+    return new CheckedDevices(operations.deviceAdmin(), permissionChecker);
   }
 
   @Override

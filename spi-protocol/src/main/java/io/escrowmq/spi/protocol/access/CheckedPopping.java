@@ -19,7 +19,7 @@ record CheckedPopping(PopServices popping, PermissionChecker permissionChecker)
     return PermissionChecker.checkThenCall(
         () -> require(request),
         () ->
-            (MessageOrigin.holdsFailed(request.topic())
+            (MessageOrigin.isRetryOrDeadLetter(request.topic())
                     ? new FailedMessagePopper(popping, permissionChecker).pop(request)
                     : popping.pop(request))
                 .thenApply(answer -> {
@@ -80,7 +80,7 @@ record CheckedPopping(PopServices popping, PermissionChecker permissionChecker)
             popping
                 .peek(request)
                 .thenApply(answer ->
-                    MessageOrigin.holdsFailed(request.topic())
+                    MessageOrigin.isRetryOrDeadLetter(request.topic())
                         ? new FailedMessagePopper(popping, permissionChecker).allowed(answer)
                         : answer));
   }

@@ -34,7 +34,7 @@ record CheckedSagas(SagaDesk desk, PermissionChecker permissionChecker) implemen
     if (request.topic().equals(TOPIC)) {
       broker
           .operations()
-          .sagaDesk()
+          .sagaAdmin()
           .topicsOf(request.body(), request.systemFlag())
           .forEach(topic -> permissionChecker.requireTopic(topic, PermissionChecker.PUB));
     }
@@ -48,7 +48,7 @@ record CheckedSagas(SagaDesk desk, PermissionChecker permissionChecker) implemen
   static boolean mayDecide(
       BrokerServices broker, PermissionChecker permissionChecker, Message held) {
     return !held.topic().equals(TOPIC)
-        || broker.operations().sagaDesk().topicsOf(held.body(), held.systemFlag()).stream()
+        || broker.operations().sagaAdmin().topicsOf(held.body(), held.systemFlag()).stream()
             .allMatch(
                 topic -> permissionChecker.allows(new Need(Resource.topic(topic), Action.PUB)));
   }

@@ -279,7 +279,7 @@ record CheckedSending(BrokerServices broker, PermissionChecker permissionChecker
     return PermissionChecker.checkThenCall(
         () -> {
           permissionChecker.requireTopic(topic, PermissionChecker.PUB);
-          if (MessageOrigin.holdsFailed(topic)) {
+          if (MessageOrigin.isRetryOrDeadLetter(topic)) {
             // Only a super user may recall a retry or dead letter. The message may come from any
             // topic, and a recall would lose the message for the group.
             permissionChecker.requireSuperUser(
@@ -297,7 +297,7 @@ record CheckedSending(BrokerServices broker, PermissionChecker permissionChecker
             () ->
                 broker
                     .operations()
-                    .messageDesk()
+                    .messageAdmin()
                     .recallable(recallHandle)
                     .forEach(held -> CheckedSagas.requireToDecide(broker, permissionChecker, held)),
             BLOCKING_EXECUTOR)
@@ -309,8 +309,10 @@ record CheckedSending(BrokerServices broker, PermissionChecker permissionChecker
     return new CheckedTransactions(broker, broker.sending().transactions(), permissionChecker);
   }
 
+  @Deprecated
   @Override
   public JointServices joint() {
-    return new CheckedMultiMessageTx(broker, broker.sending().joint(), permissionChecker);
+    return new CheckedMultiMessageTx(
+        broker, broker.sending().multiMessageTransactions(), permissionChecker);
   }
 }

@@ -31,7 +31,8 @@ public final class PathRights {
 
   /** Returns false once the caller's user is deleted or disabled, or its secret has changed. */
   public boolean isKnown(Caller caller) {
-    return !anonymous.authority().enforced() || caller.now(anonymous.authority()).isPresent();
+    return !anonymous.authority().enforced()
+        || caller.currentPrincipal(anonymous.authority()).isPresent();
   }
 
   /** Throws unless the caller may publish to the path. */
@@ -58,7 +59,7 @@ public final class PathRights {
     String literal = DevicePaths.literalOf(filter);
     if (literal.equals(filter)) {
       permissionChecker.throwIfRejected(paths.refusal(filter, Action.SUB));
-    } else if (!DevicePaths.isAboutAllTopics(filter)) {
+    } else if (!DevicePaths.startsWithWildcard(filter)) {
       if (!paths.mayReadSome(filter)) {
         permissionChecker.require(DevicePaths.resourceOf(literal), PermissionChecker.SUB);
       }
@@ -74,7 +75,7 @@ public final class PathRights {
       return true;
     }
     return caller
-        .now(anonymous.authority())
+        .currentPrincipal(anonymous.authority())
         .filter(user -> onPaths(user, caller).refusal(path, Action.SUB).isEmpty())
         .isPresent();
   }
@@ -105,7 +106,7 @@ public final class PathRights {
   public boolean mayShare(Caller caller, String filter, String group) {
     return !anonymous.authority().enforced()
         || caller
-            .now(anonymous.authority())
+            .currentPrincipal(anonymous.authority())
             .filter(user -> refusalToShare(user, caller, filter, group).isEmpty())
             .isPresent();
   }

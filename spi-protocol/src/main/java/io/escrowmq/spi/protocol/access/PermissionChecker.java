@@ -62,7 +62,7 @@ record PermissionChecker(Authority authority, Caller caller, Resource cluster) {
    */
   Principal user() {
     return caller
-        .now(authority)
+        .currentPrincipal(authority)
         .orElseThrow(() ->
             rejection(
                 caller

@@ -44,7 +44,7 @@ record RetryAndDeadLetterGuard(BrokerServices broker, PermissionChecker permissi
    * from a denied topic.
    */
   void require(String topic, Set<Action> anyOf) {
-    if (!MessageOrigin.holdsFailed(topic) || !permissionChecker.hasDeniedTopics()) {
+    if (!MessageOrigin.isRetryOrDeadLetter(topic) || !permissionChecker.hasDeniedTopics()) {
       return;
     }
     Optional<TopicConfig> config = broker.topics().configured(topic);
@@ -75,7 +75,7 @@ record RetryAndDeadLetterGuard(BrokerServices broker, PermissionChecker permissi
     Optional<String> cursor = Optional.empty();
     do {
       DelayedPage page =
-          broker.operations().messageDesk().delayed(Optional.of(topic), cursor, PAGE_SIZE);
+          broker.operations().messageAdmin().delayed(Optional.of(topic), cursor, PAGE_SIZE);
       for (DelayedMessage message : page.messages()) {
         permissionChecker.throwIfRejected(permissions.denial(topic, message.origins()));
       }

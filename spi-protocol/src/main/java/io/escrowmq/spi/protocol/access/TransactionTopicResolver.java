@@ -32,7 +32,7 @@ record TransactionTopicResolver(BrokerServices broker) {
     if (entry.open().isPresent()) {
       return broker
           .sending()
-          .joint()
+          .multiMessageTransactions()
           .view(entry.handle(), entry.producerGroup())
           .toCompletableFuture()
           .join()
@@ -79,6 +79,6 @@ record TransactionTopicResolver(BrokerServices broker) {
   }
 
   private TransactionDesk desk() {
-    return broker.operations().transactionDesk();
+    return broker.operations().transactionAdmin();
   }
 }

@@ -30,8 +30,16 @@ public final class MessageOrigin {
   }
 
   /** Whether the topic is a retry or dead-letter topic. */
-  public static boolean holdsFailed(String topic) {
+  public static boolean isRetryOrDeadLetter(String topic) {
     return isRetry(topic) || topic.startsWith(DEAD_LETTERS);
+  }
+
+  /**
+   * @deprecated Use {@link #isRetryOrDeadLetter}.
+   */
+  @Deprecated
+  public static boolean holdsFailed(String topic) {
+    return isRetryOrDeadLetter(topic);
   }
 
   /** Returns the name of a group's retry topic. */
@@ -55,7 +63,7 @@ public final class MessageOrigin {
   public static Optional<String> of(Message message) {
     List<String> all = all(message);
     return all.stream()
-        .filter(topic -> !holdsFailed(topic))
+        .filter(topic -> !isRetryOrDeadLetter(topic))
         .findFirst()
         .or(() -> all.stream().findFirst());
   }
@@ -73,7 +81,7 @@ public final class MessageOrigin {
    * @param topic the topic that contains the message
    */
   public static List<String> all(String topic, String propertiesText) {
-    return holdsFailed(topic)
+    return isRetryOrDeadLetter(topic)
         ? Stream.of(
                 MessageProperties.RETRY_TOPIC, MessageProperties.DEAD_LETTER_ORIGIN_TOPIC, MADE_OF)
             .flatMap(name -> MessageProperties.find(propertiesText, name).stream())

@@ -36,11 +36,19 @@ public record Caller(
   }
 
   /** Returns the user with its current permissions, or empty if the login is no longer valid. */
-  public Optional<Principal> now(Authority authority) {
+  public Optional<Principal> currentPrincipal(Authority authority) {
     return user.flatMap(proven ->
         proven.isExternal()
             ? user
             : authority.principal(proven.login()).filter(current -> current.isSameLogin(proven)));
+  }
+
+  /**
+   * @deprecated Use {@link #currentPrincipal}.
+   */
+  @Deprecated
+  public Optional<Principal> now(Authority authority) {
+    return currentPrincipal(authority);
   }
 
   /** Returns the user's name, or an empty string if the caller is unauthenticated. */

@@ -69,7 +69,7 @@ public final class Principal {
         Collections.unmodifiableSet(
             user.type() == User.Type.SUPER
                 ? EnumSet.allOf(Role.class)
-                : Role.withParts(user.roles()));
+                : Role.withImplied(user.roles()));
   }
 
   /** Creates the principal of the administrator that the server's settings define. */
@@ -144,7 +144,7 @@ public final class Principal {
    */
   public Principal delegate(String login, String context, List<Need> scope) {
     byte[] key =
-        keyed("HmacSHA512").doFinal((login + "\n" + context).getBytes(StandardCharsets.UTF_8));
+        newMac("HmacSHA512").doFinal((login + "\n" + context).getBytes(StandardCharsets.UTF_8));
     User program =
         new User(
             name(),
@@ -207,7 +207,7 @@ public final class Principal {
     return delegation == null && user.secret().is(secret);
   }
 
-  /** Whether the secret itself is known, which {@link #keyed} and {@link #sharedKey} need. */
+  /** Whether the secret itself is known, which {@link #newMac} and {@link #sharedKey} need. */
   public boolean canSign() {
     return !user.secret().isHashed();
   }
@@ -218,9 +218,17 @@ public final class Principal {
    *
    * @throws IllegalStateException unless {@link #canSign}
    */
-  public Mac keyed(String algorithm) {
+  public Mac newMac(String algorithm) {
     requireToSign();
     return mac(algorithm);
+  }
+
+  /**
+   * @deprecated Use {@link #newMac}.
+   */
+  @Deprecated
+  public Mac keyed(String algorithm) {
+    return newMac(algorithm);
   }
 
   /** Returns a number that changes when the user's secret, or its hash, changes. */

@@ -28,7 +28,7 @@ public enum Role {
   }
 
   /** Returns these roles plus the roles that they imply. */
-  public static Set<Role> withParts(Set<Role> roles) {
+  public static Set<Role> withImplied(Set<Role> roles) {
     if (roles.contains(ADMIN)) {
       return EnumSet.allOf(Role.class);
     }
@@ -38,5 +38,13 @@ public enum Role {
       all.add(LOOK);
     }
     return all;
+  }
+
+  /**
+   * @deprecated Use {@link #withImplied}.
+   */
+  @Deprecated
+  public static Set<Role> withParts(Set<Role> roles) {
+    return withImplied(roles);
   }
 }

@@ -50,7 +50,7 @@ final class HashedSecretTest {
             new Acl("bert", List.of(), List.of()));
 
     assertThat(user.canSign()).isFalse();
-    assertThatIllegalStateException().isThrownBy(() -> user.keyed("HmacSHA1"));
+    assertThatIllegalStateException().isThrownBy(() -> user.newMac("HmacSHA1"));
     assertThatIllegalStateException().isThrownBy(user::sharedKey);
   }
 }

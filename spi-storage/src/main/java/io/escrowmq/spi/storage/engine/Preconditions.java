@@ -37,18 +37,26 @@ public final class Preconditions {
    *     mutation
    * @throws StorageException.Fenced if a lease was lost
    */
-  public static Optional<List<Outcome>> judge(List<Mutation> mutations, Known store) {
+  public static Optional<List<Outcome>> evaluate(List<Mutation> mutations, Known store) {
     boolean failed = false;
     List<Outcome> outcomes = new ArrayList<>(mutations.size());
     for (Mutation mutation : mutations) {
-      Outcome judged = judge(mutation, store);
+      Outcome judged = evaluate(mutation, store);
       failed |= !judged.equals(Outcome.NOT_APPLIED);
       outcomes.add(judged);
     }
     return failed ? Optional.of(outcomes) : Optional.empty();
   }
 
-  private static Outcome judge(Mutation mutation, Known store) {
+  /**
+   * @deprecated Use {@link #evaluate}.
+   */
+  @Deprecated
+  public static Optional<List<Outcome>> judge(List<Mutation> mutations, Known store) {
+    return evaluate(mutations, store);
+  }
+
+  private static Outcome evaluate(Mutation mutation, Known store) {
     return switch (mutation) {
       case Mutation.Require require -> {
         Optional<TableRow> row = store.row(require.table(), require.key());

@@ -33,7 +33,7 @@ record GroupBatchEvaluator(GroupOverlay overlay, long clockMs, StoredDecisions d
    */
   WriteReceipt apply(PreparedBatch batch) {
     List<Mutation> mutations = batch.mutations();
-    Optional<List<Outcome>> rejected = Preconditions.judge(mutations, this);
+    Optional<List<Outcome>> rejected = Preconditions.evaluate(mutations, this);
     if (rejected.isPresent()) {
       return new WriteReceipt(false, nowMs(), rejected.get());
     }

@@ -77,7 +77,7 @@ public final class JdbcRetentionTask {
 
   /** Deletes everything that has expired. Waits for a concurrent run to finish. */
   public synchronized void retain() {
-    clock.look();
+    clock.persist();
     RetentionDeleter.RetentionCutoffs cutoffs = retentionDeleter.cutoffs(clock);
     // Trimmed messages go first, so that they do not count against the size limit.
     for (int queueId : readerPool.read(TrimmedMessages::queues)) {

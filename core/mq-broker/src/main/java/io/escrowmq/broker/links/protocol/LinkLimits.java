@@ -57,7 +57,7 @@ public final class LinkLimits {
         || topic.startsWith("EMQ_SYS_")
         || topic.equals(SagaDesk.TOPIC)
         || topic.equals(TopicNames.TRACE)
-        || MessageOrigin.holdsFailed(topic)) {
+        || MessageOrigin.isRetryOrDeadLetter(topic)) {
       throw new BrokerException(
           ErrorCode.INVALID_PARAMETER,
           "the topic " + topic + " belongs to the system or to a consumer group",

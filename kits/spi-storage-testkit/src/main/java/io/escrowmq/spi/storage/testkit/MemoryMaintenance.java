@@ -62,7 +62,7 @@ final class MemoryMaintenance implements Maintenance {
 
   @Override
   public Registration readBy(QueueReaders queueReaders) {
-    return readers.tell(queueReaders);
+    return readers.register(queueReaders);
   }
 
   @Override

@@ -30,7 +30,7 @@ record MemoryWriter(MemoryContents contents, TimeSource time, Duration decisionR
    */
   WriteReceipt apply(WriteBatch batch) {
     long _ = BatchLimits.check(batch);
-    Optional<List<Outcome>> rejected = Preconditions.judge(batch.mutations(), this);
+    Optional<List<Outcome>> rejected = Preconditions.evaluate(batch.mutations(), this);
     if (rejected.isPresent()) {
       return new WriteReceipt(false, nowMs(), rejected.get());
     }

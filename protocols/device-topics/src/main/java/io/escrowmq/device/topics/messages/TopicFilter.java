@@ -40,7 +40,7 @@ public record TopicFilter(
     List<String> levels = DevicePaths.levels(paths());
     return levels.size() == 2
         && levels.getLast().equals(DevicePaths.ALL)
-        && !DevicePaths.isAboutAllTopics(paths());
+        && !DevicePaths.startsWithWildcard(paths());
   }
 
   /**

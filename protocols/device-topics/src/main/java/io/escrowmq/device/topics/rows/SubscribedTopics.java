@@ -21,7 +21,7 @@ public record SubscribedTopics(Set<String> topics, boolean all) {
     Set<String> topics = new HashSet<>();
     boolean all = false;
     for (TopicFilter filter : filters.filter(it -> !it.isShared()).toList()) {
-      if (DevicePaths.isAboutAllTopics(filter.text())) {
+      if (DevicePaths.startsWithWildcard(filter.text())) {
         all = true;
       } else {
         topics.add(DevicePaths.topicOf(filter.text()));

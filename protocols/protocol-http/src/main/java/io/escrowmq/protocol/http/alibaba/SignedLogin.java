@@ -106,7 +106,7 @@ public record SignedLogin(String name, String signature, String signed) {
   }
 
   boolean isSignedBy(Principal user) {
-    byte[] expected = user.keyed(ALGORITHM).doFinal(signed.getBytes(ISO_8859_1));
+    byte[] expected = user.newMac(ALGORITHM).doFinal(signed.getBytes(ISO_8859_1));
     return MessageDigest.isEqual(
         Base64.getEncoder().encode(expected), signature.getBytes(ISO_8859_1));
   }

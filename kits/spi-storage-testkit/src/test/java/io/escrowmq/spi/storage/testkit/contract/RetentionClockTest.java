@@ -125,11 +125,11 @@ final class RetentionClockTest {
   }
 
   private void pass(RetentionClock running, Duration duration) {
-    running.look();
+    running.persist();
     time.advance(duration.dividedBy(2));
-    running.look();
+    running.persist();
     time.advance(duration.dividedBy(2));
-    running.look();
+    running.persist();
   }
 
   private long write() {
