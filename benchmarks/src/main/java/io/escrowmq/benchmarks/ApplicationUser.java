@@ -1,5 +1,6 @@
 package io.escrowmq.benchmarks;
 
+import io.escrowmq.benchmarks.harness.OfficialProducers;
 import io.escrowmq.light.EscrowClient;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -53,8 +54,6 @@ final class ApplicationUser {
     return client.user("bench", "bench-secret");
   }
 
-  @SuppressWarnings(
-      "deprecation") // Deprecated in favour of mqadmin's library, which two calls do not justify.
   private static void call(
       DefaultMQProducer admin, String broker, int code, String field, String body, String value)
       throws Exception {
@@ -62,9 +61,7 @@ final class ApplicationUser {
     request.addExtField(field, value);
     request.setBody(body.getBytes(StandardCharsets.UTF_8));
     RemotingCommand response =
-        admin
-            .getDefaultMQProducerImpl()
-            .getMqClientFactory()
+        OfficialProducers.clientOf(admin)
             .getMQClientAPIImpl()
             .getRemotingClient()
             .invokeSync(broker, request, REQUEST_TIMEOUT_MS);

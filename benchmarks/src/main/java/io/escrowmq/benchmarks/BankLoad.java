@@ -7,7 +7,6 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -71,17 +70,11 @@ final class BankLoad implements AutoCloseable {
   }
 
   void execute(String sql) throws SQLException {
-    try (Connection connection = DriverManager.getConnection(url);
-        Statement statement = connection.createStatement()) {
-      statement.execute(sql);
-    }
+    RawSqlDialect.execute(url, sql);
   }
 
   long count(String table) throws SQLException {
-    try (Connection connection = DriverManager.getConnection(url)) {
-      return Long.parseLong(
-          RawSqlDialect.queryFirstValue(connection, "select count(*) from " + table));
-    }
+    return Long.parseLong(RawSqlDialect.queryFirstValue(url, "select count(*) from " + table));
   }
 
   @Override

@@ -1,11 +1,13 @@
 package io.escrowmq.benchmarks;
 
+import io.escrowmq.benchmarks.ProtocolBenchmark.ComparedProtocol;
 import io.escrowmq.benchmarks.engines.CommitLogBenchmark;
 import io.escrowmq.benchmarks.engines.JdbcBenchmark;
 import io.escrowmq.benchmarks.engines.JdbcSoakBenchmark;
 import io.escrowmq.benchmarks.engines.RocksDbBenchmark;
 import io.escrowmq.benchmarks.growth.GrowthBenchmark;
 import io.escrowmq.benchmarks.harness.BenchmarkSetup;
+import io.escrowmq.benchmarks.harness.ThrowingRunnable;
 import io.escrowmq.benchmarks.speed.ArchiveBenchmark;
 import io.escrowmq.benchmarks.speed.SpeedBenchmark;
 import io.escrowmq.benchmarks.streams.StreamsBenchmark;
@@ -120,12 +122,6 @@ public final class Bench {
     }
   }
 
-  /** A runnable benchmark. */
-  @FunctionalInterface
-  private interface Benchmark {
-    void run() throws Exception;
-  }
-
   private static void run(String[] arguments) throws Exception {
     Map<String, String> options = new HashMap<>();
     if (arguments.length == 0 || !parse(arguments, options)) {
@@ -137,7 +133,7 @@ public final class Bench {
             Duration.ofSeconds(Integer.parseInt(options.getOrDefault("seconds", "8"))),
             options,
             System.out);
-    Map<String, Benchmark> all = all(setup);
+    Map<String, ThrowingRunnable> all = all(setup);
     List<String> selected =
         arguments[0].equals("all") ? List.of("engine", "client", "start") : List.of(arguments[0]);
     if (!all.keySet().containsAll(selected)) {
@@ -149,25 +145,23 @@ public final class Bench {
     }
   }
 
-  private static Map<String, Benchmark> all(BenchmarkSetup setup) {
-    Map<String, Benchmark> all = new HashMap<>();
+  private static Map<String, ThrowingRunnable> all(BenchmarkSetup setup) {
+    Map<String, ThrowingRunnable> all = new HashMap<>();
     all.put("engine", () -> engine(setup));
     all.put("soak", () -> new JdbcSoakBenchmark(setup).run());
     all.put("enqueue", () -> new EnqueueBenchmark(setup).run());
     all.put("outbox", () -> new OutboxBenchmark(setup).run());
     all.put("spring", () -> new SpringBenchmark(setup).run());
     all.put("saga", () -> new SagaBenchmark(setup).run());
-    all.put("speed", () -> speed(setup));
-    all.put("streams", () -> streams(setup, false));
-    all.put("sql", () -> streams(setup, true));
+    all.put("speed", () -> configured(() -> new SpeedBenchmark(setup)).run());
+    all.put("streams", () -> configured(() -> new StreamsBenchmark(setup, false)).run());
+    all.put("sql", () -> configured(() -> new StreamsBenchmark(setup, true)).run());
     all.put("archive", () -> new ArchiveBenchmark(setup).run());
     all.put("client", () -> new ClientBenchmark(setup).run());
     all.put("cluster", () -> new ClusterBenchmark(setup).run());
     all.put("transactions", () -> new TransactionBenchmark(setup).run());
-    all.put(
-        "http", () -> new ProtocolBenchmark(setup, ProtocolBenchmark.ComparedProtocol.HTTP).run());
-    all.put(
-        "mqtt", () -> new ProtocolBenchmark(setup, ProtocolBenchmark.ComparedProtocol.MQTT).run());
+    all.put("http", () -> new ProtocolBenchmark(setup, ComparedProtocol.HTTP).run());
+    all.put("mqtt", () -> new ProtocolBenchmark(setup, ComparedProtocol.MQTT).run());
     all.put("devices", () -> new DeviceBenchmark(setup).run());
     all.put("light", () -> new GrpcBenchmark(setup).run());
     all.put("delay", () -> new DelayBenchmark(setup).run());
@@ -190,14 +184,6 @@ public final class Bench {
     if (!benchmark.run()) {
       System.exit(1);
     }
-  }
-
-  private static void speed(BenchmarkSetup setup) throws Exception {
-    configured(() -> new SpeedBenchmark(setup)).run();
-  }
-
-  private static void streams(BenchmarkSetup setup, boolean sql) throws Exception {
-    configured(() -> new StreamsBenchmark(setup, sql)).run();
   }
 
   /** Creates a benchmark, or exits if its constructor rejects an option. */

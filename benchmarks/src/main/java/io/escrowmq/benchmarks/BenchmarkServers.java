@@ -5,6 +5,7 @@ import io.escrowmq.benchmarks.harness.BenchmarkTarget;
 import io.escrowmq.benchmarks.harness.RocketMqProcess;
 import io.escrowmq.benchmarks.harness.ServerFlags;
 import io.escrowmq.benchmarks.harness.StorageLoad;
+import io.escrowmq.benchmarks.harness.ThrowingConsumer;
 import io.escrowmq.server.process.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -30,46 +31,34 @@ record BenchmarkServers(
     this(setup, RocketMqProcess.Kind.BROKER, ServerFlags.broker(), List.of());
   }
 
-  /** A measurement of one server. */
-  @FunctionalInterface
-  interface TargetMeasurement {
-    void on(BenchmarkTarget target) throws Exception;
-  }
-
   /** Measures the server that is already running, or else EscrowMQ followed by RocketMQ. */
-  void measure(TargetMeasurement targetMeasurement) throws Exception {
-    measureWithoutRocketMq(targetMeasurement);
+  void measure(ThrowingConsumer<BenchmarkTarget> measurement) throws Exception {
+    measureWithoutRocketMq(measurement);
     if (hasRocketMq() && !setup.options().containsKey("address")) {
-      withRocketMq(targetMeasurement);
+      withRocketMq(measurement);
     }
   }
 
   /** Like {@link #measure}, but without RocketMQ. */
-  void measureWithoutRocketMq(TargetMeasurement targetMeasurement) throws Exception {
+  void measureWithoutRocketMq(ThrowingConsumer<BenchmarkTarget> measurement) throws Exception {
     String address = setup.options().get("address");
     if (address != null) {
-      targetMeasurement.on(
+      measurement.accept(
           new BenchmarkTarget("the server at " + address, address, "", Optional.empty(), null));
       return;
     }
-    withEscrowMq(targetMeasurement);
-  }
-
-  /** A measurement of servers that run at the same time. EscrowMQ is the first target. */
-  @FunctionalInterface
-  interface TargetComparison {
-    void on(List<BenchmarkTarget> targets) throws Exception;
+    withEscrowMq(measurement);
   }
 
   /**
    * Starts EscrowMQ and, if its jars are given, RocketMQ, so that both can be measured in
-   * alternating rounds.
+   * alternating rounds. The comparison receives EscrowMQ as the first target.
    */
-  void compare(TargetComparison targetComparison) throws Exception {
+  void compare(ThrowingConsumer<List<BenchmarkTarget>> comparison) throws Exception {
     if (hasRocketMq()) {
-      withEscrowMq(ours -> withRocketMq(theirs -> targetComparison.on(List.of(ours, theirs))));
+      withEscrowMq(ours -> withRocketMq(theirs -> comparison.accept(List.of(ours, theirs))));
     } else {
-      withEscrowMq(ours -> targetComparison.on(List.of(ours)));
+      withEscrowMq(ours -> comparison.accept(List.of(ours)));
     }
   }
 
@@ -77,7 +66,7 @@ record BenchmarkServers(
     return setup.options().containsKey("rocketmq");
   }
 
-  private void withEscrowMq(TargetMeasurement targetMeasurement) throws Exception {
+  private void withEscrowMq(ThrowingConsumer<BenchmarkTarget> measurement) throws Exception {
     String durability = setup.option("durability", "durable");
     boolean secured = setup.option("secured", "no").equals("yes");
     List<String> settings = new ArrayList<>(extraSettings);
@@ -87,7 +76,7 @@ record BenchmarkServers(
     Path home = setup.folder("client");
     try (DeleteOnClose _ = new DeleteOnClose(home);
         ServerProcess server = BenchmarkSetup.server(home, flags, settings)) {
-      targetMeasurement.on(
+      measurement.accept(
           new BenchmarkTarget(
               "EscrowMQ, " + durability + (secured ? ", secured" : ""),
               server.nameServer(),
@@ -97,14 +86,14 @@ record BenchmarkServers(
     }
   }
 
-  private void withRocketMq(TargetMeasurement targetMeasurement) throws Exception {
+  private void withRocketMq(ThrowingConsumer<BenchmarkTarget> measurement) throws Exception {
     Path jars = Path.of(setup.option("rocketmq", "")).toAbsolutePath();
     boolean synced = setup.option("durability", "durable").equals("durable");
     Path home = setup.folder("rocketmq");
     try (DeleteOnClose _ = new DeleteOnClose(home);
         RocketMqProcess server = new RocketMqProcess(jars, home, synced, kind, flags)) {
       String name = "RocketMQ, " + (synced ? "SYNC_FLUSH" : "ASYNC_FLUSH");
-      targetMeasurement.on(
+      measurement.accept(
           new BenchmarkTarget(
               name, server.nameServer(), server.grpc(), Optional.of(server.pid()), null));
     }

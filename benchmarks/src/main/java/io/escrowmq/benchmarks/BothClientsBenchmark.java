@@ -1,17 +1,16 @@
 package io.escrowmq.benchmarks;
 
-import com.sun.management.OperatingSystemMXBean;
 import io.escrowmq.benchmarks.harness.BenchmarkSetup;
 import io.escrowmq.benchmarks.harness.BenchmarkTarget;
 import io.escrowmq.benchmarks.harness.ClientLoad;
 import io.escrowmq.benchmarks.harness.LoadResult;
 import io.escrowmq.benchmarks.harness.OfficialProducers;
+import io.escrowmq.benchmarks.harness.Processes;
 import io.escrowmq.benchmarks.harness.RoundResults;
 import io.escrowmq.light.EscrowClient;
 import io.escrowmq.light.Listening;
 import io.escrowmq.light.Outgoing;
 import io.escrowmq.light.Received;
-import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -38,9 +37,6 @@ record BothClientsBenchmark(BenchmarkSetup setup, BenchmarkTarget target) {
    */
   private static final int WARM_UP_ROUNDS = 2;
 
-  private static final OperatingSystemMXBean SYSTEM =
-      (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
-
   /** The rounds of one client and their CPU time. */
   private final class ClientSeries {
     private final Callable<LoadResult> round;
@@ -53,11 +49,11 @@ record BothClientsBenchmark(BenchmarkSetup setup, BenchmarkTarget target) {
     }
 
     void measure(int number) throws Exception {
-      long clientBefore = SYSTEM.getProcessCpuTime();
+      Duration clientBefore = Processes.ownCpuTime();
       Duration serverBefore = target.cpu();
       roundResults.add(number, round.call());
       if (number >= 0) {
-        client = client.plusNanos(SYSTEM.getProcessCpuTime() - clientBefore);
+        client = client.plus(Processes.ownCpuTime().minus(clientBefore));
         server = server.plus(target.cpu().minus(serverBefore));
       }
     }

@@ -68,10 +68,10 @@ record ClusterBenchmark(BenchmarkSetup setup, List<Integer> threads) {
     }
   }
 
-  private static List<Double> fixedRates(List<ClusterResult> clusterResults) {
+  private static List<Double> fixedRates(List<ClusterResult> results) {
     List<Double> fixedRates = new ArrayList<>();
-    for (int i = 0; i < clusterResults.size(); i += 2) {
-      fixedRates.add(clusterResults.get(i).sends().perSecond() / 2);
+    for (int i = 0; i < results.size(); i += 2) {
+      fixedRates.add(results.get(i).sends().perSecond() / 2);
     }
     return fixedRates;
   }
@@ -104,7 +104,7 @@ record ClusterBenchmark(BenchmarkSetup setup, List<Integer> threads) {
     BenchmarkTarget target =
         new BenchmarkTarget("", first.nameServer(), first.grpc(), Optional.of(first.pid()), null);
     String topic = "bench-" + System.nanoTime();
-    List<ClusterResult> clusterResults = new ArrayList<>();
+    List<ClusterResult> results = new ArrayList<>();
     try (OfficialProducers producers = new OfficialProducers(target)) {
       long _ = producers.create(topic);
       ClientLoad load = new ClientLoad(setup.length());
@@ -116,15 +116,15 @@ record ClusterBenchmark(BenchmarkSetup setup, List<Integer> threads) {
         ClusterResult atMaxRate =
             measure(servers, load, threads.get(i), () -> producers.send(topic));
         double pace = fixedRates.isEmpty() ? atMaxRate.sends().perSecond() / 2 : fixedRates.get(i);
-        clusterResults.add(atMaxRate);
+        results.add(atMaxRate);
         for (int round = 0; round < SETTLING_ROUNDS; round++) {
           var _ = load.paced(pace).measure(threads.get(i), () -> producers.send(topic));
         }
-        clusterResults.add(
+        results.add(
             measure(servers, longer.paced(pace), threads.get(i), () -> producers.send(topic)));
       }
     }
-    return clusterResults;
+    return results;
   }
 
   private ClusterResult measure(

@@ -1,8 +1,7 @@
 package io.escrowmq.benchmarks;
 
-import com.sun.management.OperatingSystemMXBean;
+import io.escrowmq.benchmarks.harness.Processes;
 import io.escrowmq.server.process.ServerProcess;
-import java.lang.management.ManagementFactory;
 import java.time.Duration;
 
 /**
@@ -12,9 +11,6 @@ import java.time.Duration;
  */
 record CpuTimes(Duration application, Duration database, Duration server) {
 
-  private static final OperatingSystemMXBean SYSTEM =
-      (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
-
   /**
    * Returns the CPU time used so far.
    *
@@ -22,7 +18,7 @@ record CpuTimes(Duration application, Duration database, Duration server) {
    */
   static CpuTimes now(ProcessHandle database, ServerProcess server) {
     return new CpuTimes(
-        Duration.ofNanos(SYSTEM.getProcessCpuTime()),
+        Processes.ownCpuTime(),
         database
             .descendants()
             .map(process -> process.info().totalCpuDuration().orElse(Duration.ZERO))

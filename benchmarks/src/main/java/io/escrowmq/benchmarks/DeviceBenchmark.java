@@ -1,8 +1,7 @@
 package io.escrowmq.benchmarks;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.escrowmq.benchmarks.harness.BenchmarkSetup;
+import io.escrowmq.benchmarks.harness.ProcessMemory;
 import io.escrowmq.benchmarks.harness.ServerFlags;
 import io.escrowmq.dev.mqtt.ConnectBuilder;
 import io.escrowmq.dev.mqtt.MqttTestClient;
@@ -38,7 +37,6 @@ final class DeviceBenchmark {
   private static final int CONCURRENT_CONNECTS = 20;
   private static final String BODY = "x".repeat(100);
   private static final Pattern USED = Pattern.compile("used (\\d+)K");
-  private static final Pattern RESIDENT = Pattern.compile("VmRSS:\\s+(\\d+) kB");
 
   private final BenchmarkSetup setup;
   private final int sessions;
@@ -72,11 +70,11 @@ final class DeviceBenchmark {
           BenchmarkSetup.server(
               home.resolve("data"), ServerFlags.brokerWithWholeHeap(), settings)) {
         String[] address = server.endpoint("mqtt").split(":", -1);
-        DeviceConnector deviceConnector =
+        DeviceConnector connector =
             new DeviceConnector(sockets, address[0], Integer.parseInt(address[1]));
-        measureIdleMemory(server, deviceConnector, tls ? "with TLS" : "without TLS");
+        measureIdleMemory(server, connector, tls ? "with TLS" : "without TLS");
         if (!tls) {
-          measureCatchUp(server, deviceConnector);
+          measureCatchUp(server, connector);
         }
       }
     }
@@ -86,11 +84,11 @@ final class DeviceBenchmark {
   private record DeviceConnector(SocketFactory sockets, String host, int port) {
 
     MqttTestClient connect(ConnectBuilder connectBuilder) throws IOException {
-      MqttTestClient mqttTestClient =
+      MqttTestClient client =
           new MqttTestClient(sockets.createSocket(host, port), 5)
               .readTimeout(Duration.ofMinutes(10));
-      mqttTestClient.send(connectBuilder.bytes()).expectAccepted();
-      return mqttTestClient;
+      client.send(connectBuilder.bytes()).expectAccepted();
+      return client;
     }
   }
 
@@ -140,42 +138,40 @@ final class DeviceBenchmark {
             }));
       }
     }
-    List<MqttTestClient> mqttTestClients = new ArrayList<>();
+    List<MqttTestClient> clients = new ArrayList<>();
     for (Future<MqttTestClient> one : all) {
-      mqttTestClients.add(one.get());
+      clients.add(one.get());
     }
-    return mqttTestClients;
+    return clients;
   }
 
   /**
    * Measures the memory per idle session. An extra tenth of the sessions connects first, so that
    * one-time class loading and compilation are not attributed to sessions.
    */
-  private void measureIdleMemory(ServerProcess server, DeviceConnector deviceConnector, String how)
+  private void measureIdleMemory(ServerProcess server, DeviceConnector connector, String how)
       throws Exception {
     DeviceTask subscribe =
         number -> {
-          MqttTestClient mqttTestClient =
-              deviceConnector.connect(ConnectBuilder.of("meter-" + number).durable());
-          mqttTestClient.subscribe("fleet/" + number + "/set", 1);
-          return mqttTestClient;
+          MqttTestClient client = connector.connect(ConnectBuilder.of("meter-" + number).durable());
+          client.subscribe("fleet/" + number + "/set", 1);
+          return client;
         };
-    List<MqttTestClient> mqttTestClients =
+    List<MqttTestClient> clients =
         new ArrayList<>(runForEach(-sessions / 10, 0, CONCURRENT_CONNECTS, subscribe));
     long heap = heapKiB(server);
     long resident = residentKiB(server);
-    mqttTestClients.addAll(runForEach(0, sessions, CONCURRENT_CONNECTS, subscribe));
+    clients.addAll(runForEach(0, sessions, CONCURRENT_CONNECTS, subscribe));
     double inHeap = (heapKiB(server) - heap) / (double) sessions;
     double offHeap = (residentKiB(server) - resident) / (double) sessions;
     setup.print(
         "%d idle sessions %s: %.1f KiB each, of which %.1f on the heap; target: 30%n",
         sessions, how, inHeap + offHeap, inHeap);
-    mqttTestClients.forEach(MqttTestClient::disconnect);
+    clients.forEach(MqttTestClient::disconnect);
   }
 
-  private void measureCatchUp(ServerProcess server, DeviceConnector deviceConnector)
-      throws Exception {
-    try (MqttTestClient publisher = deviceConnector.connect(ConnectBuilder.of(""))) {
+  private void measureCatchUp(ServerProcess server, DeviceConnector connector) throws Exception {
+    try (MqttTestClient publisher = connector.connect(ConnectBuilder.of(""))) {
       for (int sent = 0; sent < messages; sent += WINDOW) {
         Object[] some =
             IntStream.range(sent, Math.min(messages, sent + WINDOW))
@@ -188,16 +184,16 @@ final class DeviceBenchmark {
     }
     Duration cpu = server.cpuTime();
     long before = System.nanoTime();
-    List<MqttTestClient> mqttTestClients =
+    List<MqttTestClient> clients =
         runForEach(
             0,
             sessions,
             sessions,
             number -> {
-              MqttTestClient mqttTestClient =
-                  deviceConnector.connect(ConnectBuilder.of("meter-" + number).durable());
-              IntStream.range(0, messages / sessions).forEach(_ -> mqttTestClient.take());
-              return mqttTestClient;
+              MqttTestClient client =
+                  connector.connect(ConnectBuilder.of("meter-" + number).durable());
+              IntStream.range(0, messages / sessions).forEach(_ -> client.take());
+              return client;
             });
     setup.print(
         "%d sessions that missed %d messages caught up in %.1f s, server CPU %d s; target:"
@@ -206,24 +202,15 @@ final class DeviceBenchmark {
         messages,
         (System.nanoTime() - before) / 1e9,
         server.cpuTime().minus(cpu).toSeconds());
-    mqttTestClients.forEach(MqttTestClient::close);
+    clients.forEach(MqttTestClient::close);
   }
 
-  private static long heapKiB(ServerProcess server) throws IOException {
-    String _ = jcmd(server, "GC.run");
-    return USED.matcher(jcmd(server, "GC.heap_info"))
+  private static long heapKiB(ServerProcess server) throws IOException, InterruptedException {
+    String _ = ProcessMemory.jcmd(server.pid(), "GC.run");
+    return USED.matcher(ProcessMemory.jcmd(server.pid(), "GC.heap_info"))
         .results()
         .mapToLong(it -> Long.parseLong(it.group(1)))
         .sum();
-  }
-
-  private static String jcmd(ServerProcess server, String command) throws IOException {
-    String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
-    Process process =
-        new ProcessBuilder(jcmd, Long.toString(server.pid()), command)
-            .redirectErrorStream(true)
-            .start();
-    return new String(process.getInputStream().readAllBytes(), UTF_8);
   }
 
   /**
@@ -231,7 +218,6 @@ final class DeviceBenchmark {
    * off-heap memory.
    */
   private static long residentKiB(ServerProcess server) throws IOException {
-    String status = Files.readString(Path.of("/proc", Long.toString(server.pid()), "status"));
-    return Long.parseLong(RESIDENT.matcher(status).results().findFirst().orElseThrow().group(1));
+    return ProcessMemory.statusBytes(server.pid(), "VmRSS") / 1_024;
   }
 }

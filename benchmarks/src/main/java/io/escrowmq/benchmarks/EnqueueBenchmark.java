@@ -66,17 +66,19 @@ record EnqueueBenchmark(BenchmarkSetup setup, int rounds) {
   }
 
   /** A variant of the transfer and its measured rounds. */
-  private record TransferVariant(String name, String enqueue, RoundResults results) {}
+  private record TransferVariant(String name, String enqueue, RoundResults results) {
+    TransferVariant(String name, String enqueue) {
+      this(name, enqueue, new RoundResults());
+    }
+  }
 
   private void rates(BankLoad load) throws Exception {
-    List<TransferVariant> transferVariants =
+    List<TransferVariant> variants =
         List.of(
-            new TransferVariant("plain transfer", "", new RoundResults()),
-            new TransferVariant(
-                "with enqueue, intake stopped", enqueue("unmoved"), new RoundResults()),
-            new TransferVariant(
-                "  and a NOTIFY in each commit", enqueue("calling"), new RoundResults()),
-            new TransferVariant("with enqueue, server moves", enqueue("bank"), new RoundResults()));
+            new TransferVariant("plain transfer", ""),
+            new TransferVariant("with enqueue, intake stopped", enqueue("unmoved")),
+            new TransferVariant("  and a NOTIFY in each commit", enqueue("calling")),
+            new TransferVariant("with enqueue, server moves", enqueue("bank")));
     setup.print(
         "%nenqueue on PostgreSQL: %d clients, bodies of %d bytes, rounds of %d s, load"
             + " average %.1f%n",
@@ -86,19 +88,15 @@ record EnqueueBenchmark(BenchmarkSetup setup, int rounds) {
         ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage());
     long left = 0;
     for (int round = -WARM_UP_ROUNDS; round < rounds; round++) {
-      for (TransferVariant transferVariant : transferVariants) {
-        transferVariant
-            .results()
-            .add(round, load.transfers(transferVariant.enqueue(), ROUND_DURATION));
+      for (TransferVariant variant : variants) {
+        variant.results().add(round, load.transfers(variant.enqueue(), ROUND_DURATION));
         left = Math.max(left, load.count("bank.escrow_intake"));
         clearIntakeTables(load);
       }
     }
-    RoundResults plain = transferVariants.getFirst().results();
-    for (TransferVariant transferVariant : transferVariants) {
-      setup.print(
-          "%-32s %s%n",
-          transferVariant.name(), transferVariant.results().formatAgainst(plain, "plain"));
+    RoundResults plain = variants.getFirst().results();
+    for (TransferVariant variant : variants) {
+      setup.print("%-32s %s%n", variant.name(), variant.results().formatAgainst(plain, "plain"));
     }
     setup.print("  at most %d rows were pending at the end of a round%n", left);
   }

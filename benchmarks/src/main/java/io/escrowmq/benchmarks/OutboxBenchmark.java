@@ -123,20 +123,20 @@ record OutboxBenchmark(BenchmarkSetup setup, int rounds) {
       throws Exception {
     ProcessHandle postmaster = postmaster(sql);
     for (int round = -WARM_UP_ROUNDS; round < rounds; round++) {
-      for (SendVariant sendVariant : variants) {
+      for (SendVariant variant : variants) {
         CpuTimes before = CpuTimes.now(postmaster, server);
         LoadResult measured =
             transactions(
-                sendVariant,
+                variant,
                 () ->
                     transaction.executeWithoutResult(status -> {
                       pay(sql);
-                      sendVariant.message().run();
+                      variant.message().run();
                     }));
         CpuTimes used = CpuTimes.now(postmaster, server).since(before);
         if (round >= 0) {
-          sendVariant.results().add(measured);
-          sendVariant.used().add(used);
+          variant.results().add(measured);
+          variant.used().add(used);
         }
       }
     }
@@ -169,7 +169,7 @@ record OutboxBenchmark(BenchmarkSetup setup, int rounds) {
    * Runs transactions at the maximum rate. The measurement ends when the server has received the
    * last message.
    */
-  private static LoadResult transactions(SendVariant sendVariant, Runnable transaction)
+  private static LoadResult transactions(SendVariant variant, Runnable transaction)
       throws Exception {
     long begin = System.nanoTime();
     LoadResult load =
@@ -180,7 +180,7 @@ record OutboxBenchmark(BenchmarkSetup setup, int rounds) {
                   transaction.run();
                   return 1;
                 });
-    while (!sendVariant.done().getAsBoolean()) {
+    while (!variant.done().getAsBoolean()) {
       LockSupport.parkNanos(2_000_000);
     }
     return new LoadResult(
@@ -200,20 +200,20 @@ record OutboxBenchmark(BenchmarkSetup setup, int rounds) {
         "processor time of each: application + database + server, us");
     RoundResults byHand =
         variants.stream()
-            .filter(sendVariant -> sendVariant.name().equals(BY_HAND))
+            .filter(variant -> variant.name().equals(BY_HAND))
             .findFirst()
             .orElseThrow()
             .results();
-    for (SendVariant sendVariant : variants) {
-      LoadResult sum = sendVariant.results().sum();
-      CpuTimes used = sendVariant.used().stream().reduce(CpuTimes::plus).orElseThrow();
+    for (SendVariant variant : variants) {
+      LoadResult sum = variant.results().sum();
+      CpuTimes used = variant.used().stream().reduce(CpuTimes::plus).orElseThrow();
       double application = sum.cpuMicrosPerOperation(used.application());
       double database = sum.cpuMicrosPerOperation(used.database());
       double server = sum.cpuMicrosPerOperation(used.server());
       setup.print(
           "%-18s %,8.0f/s %9.2f %9.2f   %4.0f + %4.0f + %4.0f = %4.0f   %.2f of the"
               + " outbox's rate, median round%n",
-          sendVariant.name(),
+          variant.name(),
           sum.perSecond(),
           sum.millis(50),
           sum.millis(99),
@@ -221,7 +221,7 @@ record OutboxBenchmark(BenchmarkSetup setup, int rounds) {
           database,
           server,
           application + database + server,
-          sendVariant.results().medianRatio(byHand));
+          variant.results().medianRatio(byHand));
     }
   }
 }

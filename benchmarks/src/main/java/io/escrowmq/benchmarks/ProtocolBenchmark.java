@@ -7,7 +7,6 @@ import io.escrowmq.benchmarks.harness.RoundResults;
 import io.escrowmq.benchmarks.harness.ServerFlags;
 import io.escrowmq.server.process.ServerProcess;
 import java.io.IOException;
-import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,18 +20,10 @@ import java.util.concurrent.ConcurrentLinkedQueue;
  * messages to the same server in alternating rounds, on the same number of connections, each of
  * which waits for its response.
  */
-final class ProtocolBenchmark {
+record ProtocolBenchmark(BenchmarkSetup setup, ComparedProtocol protocol) {
 
   private static final int WARM_UP_ROUNDS = 5;
   private static final int QUEUES = 8;
-
-  private final ComparedProtocol comparedProtocol;
-  private final Path directory;
-  private final ClientLoad load;
-  private final int rounds;
-  private final List<Integer> connections;
-  private final String durability;
-  private final PrintStream out;
 
   /** The protocol that is compared with the remoting protocol. */
   enum ComparedProtocol {
@@ -48,47 +39,35 @@ final class ProtocolBenchmark {
     }
   }
 
-  ProtocolBenchmark(BenchmarkSetup setup, ComparedProtocol comparedProtocol) {
-    this.comparedProtocol = comparedProtocol;
-    this.directory = setup.directory();
-    this.load = new ClientLoad(setup.length());
-    this.rounds = setup.number("turns", 5);
-    this.connections = Bench.threads(setup.options(), "64");
-    this.durability = setup.option("durability", "durable");
-    this.out = setup.out();
-  }
-
   void run() throws Exception {
-    Path home = directory.resolve("http-" + System.nanoTime());
-    Path jar = Path.of(System.getProperty("escrowmq.server.jar"));
+    Path home = setup.folder("http");
+    String durability = setup.option("durability", "durable");
     List<String> settings =
         List.of(
-            "--escrowmq." + comparedProtocol.name().toLowerCase(Locale.ROOT) + ".port=0",
+            "--escrowmq." + protocol.name().toLowerCase(Locale.ROOT) + ".port=0",
             "--escrowmq.storage.durability=" + durability);
     try (BenchmarkServers.DeleteOnClose _ = new BenchmarkServers.DeleteOnClose(home);
-        ServerProcess server = ServerProcess.start(jar, home, ServerFlags.broker(), settings)) {
-      for (int count : connections) {
-        measure(server, count);
+        ServerProcess server = BenchmarkSetup.server(home, ServerFlags.broker(), settings)) {
+      for (int count : Bench.threads(setup.options(), "64")) {
+        measure(server, count, durability);
       }
     }
   }
 
-  private void measure(ServerProcess server, int count) throws Exception {
-    out.printf(
-        Locale.ROOT,
+  private void measure(ServerProcess server, int count, String durability) throws Exception {
+    ClientLoad load = new ClientLoad(setup.length());
+    int rounds = setup.number("turns", 5);
+    setup.print(
         "%n%d connections, %d rounds of %d s, %s%n",
-        count,
-        rounds,
-        load.length().toSeconds(),
-        durability);
+        count, rounds, load.length().toSeconds(), durability);
     String topic = "bench-" + System.nanoTime();
-    int port = port(server.endpoint(comparedProtocol.role));
+    int port = port(server.endpoint(protocol.role));
     int remoting = port(server.remoting());
-    try (Series first = new Series(comparedProtocol.name(), server);
+    try (Series first = new Series(protocol.name(), server);
         Series second = new Series("remoting", server)) {
       for (int i = 0; i < count; i++) {
         first.openConnections.add(
-            comparedProtocol == ComparedProtocol.HTTP
+            protocol == ComparedProtocol.HTTP
                 ? ReplayConnection.http(port, topic)
                 : ReplayConnection.mqtt(port, topic, i));
         second.openConnections.add(ReplayConnection.remoting(remoting, topic, i % QUEUES));
@@ -97,13 +76,10 @@ final class ProtocolBenchmark {
         first.runRound(load, round >= 0);
         second.runRound(load, round >= 0);
       }
-      out.println(first);
-      out.println(second);
-      out.printf(
-          Locale.ROOT,
+      setup.print("%s%n%s%n", first, second);
+      setup.print(
           "%.2f times the rate of the remoting protocol; target: %.1f%n",
-          first.measured.medianRatio(second.measured),
-          comparedProtocol.target);
+          first.measured.medianRatio(second.measured), protocol.target);
     }
   }
 
@@ -155,12 +131,8 @@ final class ProtocolBenchmark {
     @Override
     public String toString() {
       LoadResult sum = measured.sum();
-      return String.format(
-          Locale.ROOT,
-          "%-12s %s   server CPU %.0f us/message",
-          name,
-          sum,
-          cpu.toNanos() / 1e3 / sum.operations());
+      return BenchmarkSetup.format(
+          "%-12s %s   server CPU %.0f us/message", name, sum, sum.cpuMicrosPerOperation(cpu));
     }
   }
 }

@@ -3,6 +3,7 @@ package io.escrowmq.benchmarks;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.escrowmq.benchmarks.harness.OfficialProducers;
+import io.escrowmq.benchmarks.harness.SendRequests;
 import io.escrowmq.dev.mqtt.ConnectBuilder;
 import io.escrowmq.dev.mqtt.PacketBytes;
 import java.io.EOFException;
@@ -20,7 +21,6 @@ import org.apache.rocketmq.remoting.protocol.RemotingCommand;
  */
 final class ReplayConnection implements AutoCloseable {
 
-  private static final int SEND_MESSAGE = 310;
   private static final int MAX_RESPONSE_BYTES = 4_096;
   private static final String LENGTH = "content-length: ";
   private static final String HEAD_END = "\r\n\r\n";
@@ -128,19 +128,7 @@ final class ReplayConnection implements AutoCloseable {
    * @param queue a queue of the topic, which must exist
    */
   static ReplayConnection remoting(int port, String topic, int queue) throws IOException {
-    RemotingCommand command = RemotingCommand.createRequestCommand(SEND_MESSAGE, null);
-    command.addExtField("a", "bench-producer");
-    command.addExtField("b", topic);
-    command.addExtField("c", "TBW102");
-    command.addExtField("d", "8");
-    command.addExtField("e", Integer.toString(queue));
-    command.addExtField("f", "0");
-    command.addExtField("g", Long.toString(System.currentTimeMillis()));
-    command.addExtField("h", "0");
-    command.addExtField("i", "TAGS\u0001tag\u0002");
-    command.addExtField("j", "0");
-    command.addExtField("k", "false");
-    command.addExtField("m", "false");
+    RemotingCommand command = SendRequests.create(topic, queue, "TAGS\u0001tag\u0002", false);
     command.setBody(new byte[OfficialProducers.BODY_BYTES]);
     ByteBuffer encoded = command.encode();
     byte[] request = new byte[encoded.remaining()];

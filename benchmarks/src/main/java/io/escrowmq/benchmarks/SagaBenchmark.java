@@ -1,5 +1,6 @@
 package io.escrowmq.benchmarks;
 
+import io.escrowmq.benchmarks.engines.RawSqlDialect;
 import io.escrowmq.benchmarks.harness.BenchmarkSetup;
 import io.escrowmq.benchmarks.harness.RoundResults;
 import io.escrowmq.benchmarks.harness.ServerFlags;
@@ -10,11 +11,7 @@ import io.escrowmq.server.process.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.Connection;
-import java.sql.DriverManager;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -79,7 +76,7 @@ record SagaBenchmark(BenchmarkSetup setup) {
       String fenced = withAccounts(postgres.url("fenced"));
       String bare = withAccounts(postgres.url("bare"));
       String theirs = withAccounts(postgres.url("theirs"));
-      execute(fenced, Fence.ddl("PostgreSQL"));
+      RawSqlDialect.execute(fenced, Fence.ddl("PostgreSQL"));
       try (ServerProcess server = server();
           SagaLoad withFence = new SagaLoad(server.nameServer(), fenced, true);
           SagaLoad without = new SagaLoad(server.nameServer(), bare, false);
@@ -188,7 +185,7 @@ record SagaBenchmark(BenchmarkSetup setup) {
   }
 
   private static String withAccounts(String url) throws SQLException {
-    execute(
+    RawSqlDialect.execute(
         url,
         "create table account (id int primary key, booked bigint); insert into account select generate_series(0, "
             + (ACCOUNTS - 1)
@@ -196,21 +193,11 @@ record SagaBenchmark(BenchmarkSetup setup) {
     return url;
   }
 
-  private static void execute(String url, String script) throws SQLException {
-    try (Connection connection = DriverManager.getConnection(url);
-        Statement statement = connection.createStatement()) {
-      statement.execute(script);
-    }
-  }
-
   private static void requireBooked(String url, long sagas) throws SQLException {
-    try (Connection connection = DriverManager.getConnection(url);
-        Statement statement = connection.createStatement();
-        ResultSet sum = statement.executeQuery("select sum(booked) from account")) {
-      if (!sum.next() || sum.getLong(1) != 3 * sagas) {
-        throw new IllegalStateException(
-            sagas + " sagas made " + sum.getLong(1) + " bookings instead of three each in " + url);
-      }
+    String booked = RawSqlDialect.queryFirstValue(url, "select sum(booked) from account");
+    if (Long.parseLong(booked) != 3 * sagas) {
+      throw new IllegalStateException(
+          sagas + " sagas made " + booked + " bookings instead of three each in " + url);
     }
   }
 }

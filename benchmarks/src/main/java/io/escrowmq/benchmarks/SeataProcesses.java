@@ -2,17 +2,15 @@ package io.escrowmq.benchmarks;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.escrowmq.benchmarks.harness.Processes;
 import io.escrowmq.benchmarks.harness.ServerFlags;
 import java.io.File;
 import java.io.IOException;
-import java.net.ServerSocket;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Runs the Seata server, which stores its sessions in a synced file, and an application with
@@ -29,31 +27,26 @@ final class SeataProcesses implements SagaBenchmark.SagaRunner, AutoCloseable {
   SeataProcesses(Path folder, String database) throws IOException, InterruptedException {
     this.folder = Files.createDirectories(folder);
     Path home = Path.of(System.getProperty("escrowmq.seata"));
-    int port;
-    try (ServerSocket free = new ServerSocket(0)) {
-      port = free.getLocalPort();
-    }
-    Path log = folder.resolve("server.log");
-    server =
+    int port = Processes.freePort();
+    ProcessBuilder command =
         java(
-                "-cp",
-                home.resolve("server/target/lib") + "/*",
-                "-Dlog.home=" + folder,
-                "-Dserver.port=0",
-                "-Dserver.address=127.0.0.1",
-                "-Dlogging.level.io.seata.server.coordinator=warn",
-                "-Dlogging.level.io.seata.core.rpc.processor=warn",
-                "-Dseata.store.file.dir=" + folder.resolve("sessions"),
-                "-Dseata.store.file.flush-disk-mode=sync",
-                "io.seata.server.ServerApplication",
-                "-h",
-                "127.0.0.1",
-                "-p",
-                Integer.toString(port))
-            .redirectErrorStream(true)
-            .redirectOutput(log.toFile())
-            .start();
-    awaitStart(log);
+            "-cp",
+            home.resolve("server/target/lib") + "/*",
+            "-Dlog.home=" + folder,
+            "-Dserver.port=0",
+            "-Dserver.address=127.0.0.1",
+            "-Dlogging.level.io.seata.server.coordinator=warn",
+            "-Dlogging.level.io.seata.core.rpc.processor=warn",
+            "-Dseata.store.file.dir=" + folder.resolve("sessions"),
+            "-Dseata.store.file.flush-disk-mode=sync",
+            "io.seata.server.ServerApplication",
+            "-h",
+            "127.0.0.1",
+            "-p",
+            Integer.toString(port));
+    server =
+        Processes.startServer(
+            command, folder.resolve("server.log"), "seata server started", START_TIMEOUT);
     application =
         java(
                 "-cp",
@@ -71,23 +64,11 @@ final class SeataProcesses implements SagaBenchmark.SagaRunner, AutoCloseable {
   }
 
   private ProcessBuilder java(String... arguments) {
-    List<String> command =
-        new ArrayList<>(
-            List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString()));
+    List<String> command = new ArrayList<>(List.of(Processes.jdkTool("java")));
     command.addAll(ServerFlags.broker());
     command.add("--add-opens=java.base/java.lang=ALL-UNNAMED");
     command.addAll(List.of(arguments));
     return new ProcessBuilder(command).directory(folder.toFile());
-  }
-
-  private void awaitStart(Path log) throws IOException, InterruptedException {
-    long deadline = System.nanoTime() + START_TIMEOUT.toNanos();
-    while (!Files.readString(log, StandardCharsets.ISO_8859_1).contains("seata server started")) {
-      if (server.waitFor(200, TimeUnit.MILLISECONDS) || System.nanoTime() - deadline > 0) {
-        server.destroyForcibly();
-        throw new IOException("the Seata server did not start; see " + log);
-      }
-    }
   }
 
   @Override

@@ -1,16 +1,17 @@
 package io.escrowmq.benchmarks;
 
-import com.sun.management.OperatingSystemMXBean;
 import io.escrowmq.benchmarks.harness.BenchmarkSetup;
 import io.escrowmq.benchmarks.harness.OfficialProducers;
+import io.escrowmq.benchmarks.harness.Processes;
 import io.escrowmq.benchmarks.harness.RoundResults;
 import io.escrowmq.benchmarks.harness.ServerFlags;
+import io.escrowmq.benchmarks.harness.ThrowingRunnable;
 import io.escrowmq.server.process.ServerProcess;
 import io.escrowmq.spring.BusinessDatabase;
 import io.escrowmq.spring.EscrowTemplate;
 import io.escrowmq.spring.Outbox;
 import io.escrowmq.spring.TransactionMode;
-import java.lang.management.ManagementFactory;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
@@ -30,14 +31,6 @@ record SpringBenchmark(BenchmarkSetup setup) {
   private static final int SENDS = 5_000;
   private static final int ROUNDS = 7;
   private static final byte[] BODY = new byte[1024];
-  private static final OperatingSystemMXBean SYSTEM =
-      (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
-
-  /** Sends one message. */
-  @FunctionalInterface
-  private interface Sender {
-    void send() throws Exception;
-  }
 
   void run() throws Exception {
     List<String> flags = ServerFlags.withClassCache(BenchmarkSetup.serverJar());
@@ -50,7 +43,7 @@ record SpringBenchmark(BenchmarkSetup setup) {
           new TransactionTemplate(new DataSourceTransactionManager(source));
       try (Outbox outbox = OutboxBenchmark.outbox(server, TransactionMode.HALF, database)) {
         EscrowTemplate template = new EscrowTemplate(outbox, new ByteArrayMessageConverter());
-        Sender within =
+        ThrowingRunnable within =
             () -> transaction.executeWithoutResult(status -> template.send("spring", BODY));
         long begin = System.nanoTime();
         outbox.connect(); // as an application does when it is ready
@@ -69,11 +62,11 @@ record SpringBenchmark(BenchmarkSetup setup) {
     }
   }
 
-  private void firstMessages(String where, Sender sender) throws Exception {
+  private void firstMessages(String where, ThrowingRunnable sender) throws Exception {
     List<Double> tookMs = new ArrayList<>();
     for (int i = 0; i < 20; i++) {
       long begin = System.nanoTime();
-      sender.send();
+      sender.run();
       tookMs.add((System.nanoTime() - begin) / 1e6);
     }
     setup.print(
@@ -81,7 +74,7 @@ record SpringBenchmark(BenchmarkSetup setup) {
         where, tookMs.get(0), tookMs.get(1), tookMs.get(19));
   }
 
-  private void cost(ServerProcess server, Sender template) throws Exception {
+  private void cost(ServerProcess server, ThrowingRunnable template) throws Exception {
     DefaultMQProducer producer =
         OfficialProducers.started(new DefaultMQProducer("bench-plain"), server.nameServer());
     List<Double> plain = new ArrayList<>();
@@ -96,11 +89,11 @@ record SpringBenchmark(BenchmarkSetup setup) {
         ROUNDS, RoundResults.median(plain), RoundResults.median(spring));
   }
 
-  private static double microseconds(Sender sender) throws Exception {
-    long before = SYSTEM.getProcessCpuTime();
+  private static double microseconds(ThrowingRunnable sender) throws Exception {
+    Duration before = Processes.ownCpuTime();
     for (int i = 0; i < SENDS; i++) {
-      sender.send();
+      sender.run();
     }
-    return (SYSTEM.getProcessCpuTime() - before) / 1e3 / SENDS;
+    return Processes.ownCpuTime().minus(before).toNanos() / 1e3 / SENDS;
   }
 }

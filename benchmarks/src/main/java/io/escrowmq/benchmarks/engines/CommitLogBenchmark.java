@@ -2,6 +2,7 @@ package io.escrowmq.benchmarks.engines;
 
 import io.escrowmq.benchmarks.harness.BenchmarkSetup;
 import io.escrowmq.benchmarks.harness.LoadResult;
+import io.escrowmq.benchmarks.harness.Processes;
 import io.escrowmq.benchmarks.harness.StorageLoad;
 import io.escrowmq.spi.storage.Durability;
 import io.escrowmq.spi.storage.Message;
@@ -103,7 +104,7 @@ public record CommitLogBenchmark(BenchmarkSetup setup) {
     Path crashed = fresh();
     Process child =
         new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                Processes.jdkTool("java"),
                 "--enable-native-access=ALL-UNNAMED",
                 "-cp",
                 System.getProperty("java.class.path"),

@@ -180,12 +180,10 @@ public record JdbcSoakBenchmark(BenchmarkSetup setup) {
    * database statistics.
    */
   private static String deadRows(String url) throws SQLException {
-    try (Connection connection = DriverManager.getConnection(url)) {
-      return RawSqlDialect.queryFirstValue(
-          connection,
-          "select coalesce(string_agg(relname || ' ' || n_dead_tup, ', ' order by n_dead_tup desc),"
-              + " 'none') from pg_stat_user_tables where n_dead_tup > 1000 and schemaname ="
-              + " current_schema()");
-    }
+    return RawSqlDialect.queryFirstValue(
+        url,
+        "select coalesce(string_agg(relname || ' ' || n_dead_tup, ', ' order by n_dead_tup desc),"
+            + " 'none') from pg_stat_user_tables where n_dead_tup > 1000 and schemaname ="
+            + " current_schema()");
   }
 }

@@ -1,6 +1,7 @@
 package io.escrowmq.benchmarks.engines;
 
 import java.sql.Connection;
+import java.sql.DriverManager;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -47,6 +48,21 @@ public sealed interface RawSqlDialect {
         ResultSet row = statement.executeQuery(query)) {
       row.next();
       return row.getString(1);
+    }
+  }
+
+  /** Returns the first column of the first row of a query, which runs on a new connection. */
+  static String queryFirstValue(String url, String query) throws SQLException {
+    try (Connection connection = DriverManager.getConnection(url)) {
+      return queryFirstValue(connection, query);
+    }
+  }
+
+  /** Executes SQL on a new connection. */
+  static void execute(String url, String sql) throws SQLException {
+    try (Connection connection = DriverManager.getConnection(url);
+        Statement statement = connection.createStatement()) {
+      statement.execute(sql);
     }
   }
 

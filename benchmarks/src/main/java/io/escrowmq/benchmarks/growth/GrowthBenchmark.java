@@ -1,7 +1,10 @@
 package io.escrowmq.benchmarks.growth;
 
+import io.escrowmq.benchmarks.growth.GrowthScenario.MeasuredValue;
+import io.escrowmq.benchmarks.growth.GrowthScenario.TimedQuery;
 import io.escrowmq.benchmarks.harness.BenchmarkSetup;
 import io.escrowmq.benchmarks.harness.RoundResults;
+import io.escrowmq.benchmarks.harness.ThrowingRunnable;
 import io.escrowmq.dev.postgres.DevPostgres;
 import java.util.ArrayList;
 import java.util.List;
@@ -65,12 +68,12 @@ public record GrowthBenchmark(BenchmarkSetup setup, List<String> scenarioNames, 
 
   private List<ScalingResult> measure(String scenarioName, List<String> settings) throws Exception {
     try (GrowthServer server = new GrowthServer(setup.folder("growth"), settings);
-        GrowthScenario growthScenario = createScenario(scenarioName, server)) {
-      int first = setup.number("n", growthScenario.firstSize());
+        GrowthScenario scenario = createScenario(scenarioName, server)) {
+      int first = setup.number("n", scenario.firstSize());
       List<Integer> sizes = List.of(first, 10 * first, 100 * first);
-      growthScenario.warmUp();
-      setup.out().println("\n" + ScalingResult.heading(growthScenario.title(), sizes));
-      List<ScalingResult> rows = rows(growthScenario, server, sizes);
+      scenario.warmUp();
+      setup.out().println("\n" + ScalingResult.heading(scenario.title(), sizes));
+      List<ScalingResult> rows = rows(scenario, server, sizes);
       rows.forEach(setup.out()::println);
       return rows;
     }
@@ -95,51 +98,45 @@ public record GrowthBenchmark(BenchmarkSetup setup, List<String> scenarioNames, 
   }
 
   private List<ScalingResult> rows(
-      GrowthScenario growthScenario, GrowthServer server, List<Integer> sizes) throws Exception {
-    List<List<GrowthScenario.MeasuredValue>> bySize = new ArrayList<>();
+      GrowthScenario scenario, GrowthServer server, List<Integer> sizes) throws Exception {
+    List<List<MeasuredValue>> bySize = new ArrayList<>();
     double seconds = 0;
     double cpuSeconds = 0;
     for (int size : sizes) {
-      if (!growthScenario.isIncremental()) {
+      if (!scenario.isIncremental()) {
         seconds = 0;
         cpuSeconds = 0;
       }
       cpuSeconds -= server.cpuSeconds();
-      seconds += seconds(() -> growthScenario.growTo(size));
+      seconds += seconds(() -> scenario.growTo(size));
       cpuSeconds += server.cpuSeconds();
-      List<GrowthScenario.MeasuredValue> measuredValues = new ArrayList<>();
-      measuredValues.add(new GrowthScenario.MeasuredValue("made", GrowthMeasure.TIME, seconds));
-      measuredValues.add(
-          new GrowthScenario.MeasuredValue("made, server CPU", GrowthMeasure.CPU, cpuSeconds));
-      measuredValues.addAll(growthScenario.additionalValues());
-      measuredValues.add(
-          new GrowthScenario.MeasuredValue(
-              "server heap in use", GrowthMeasure.MEMORY, server.liveHeapBytes()));
-      List<GrowthScenario.TimedQuery> queries = new ArrayList<>(growthScenario.queries());
+      List<MeasuredValue> values = new ArrayList<>();
+      values.add(new MeasuredValue("made", GrowthMeasure.TIME, seconds));
+      values.add(new MeasuredValue("made, server CPU", GrowthMeasure.CPU, cpuSeconds));
+      values.addAll(scenario.additionalValues());
+      values.add(
+          new MeasuredValue("server heap in use", GrowthMeasure.MEMORY, server.liveHeapBytes()));
+      List<TimedQuery> queries = new ArrayList<>(scenario.queries());
       queries.add(
-          GrowthScenario.TimedQuery.overAll(
+          TimedQuery.overAll(
               "page of metrics", () -> server.get("/actuator/prometheus", "escrowmq_up")));
       if (size == sizes.getFirst()) {
         warmUp(queries);
       }
-      for (GrowthScenario.TimedQuery timedQuery : queries) {
-        GrowthMeasure measure =
-            timedQuery.singleEntity() ? GrowthMeasure.LOOK_UP : GrowthMeasure.TIME;
-        measuredValues.add(
-            new GrowthScenario.MeasuredValue(
-                timedQuery.name(), measure, median(timedQuery.queryAction())));
+      for (TimedQuery query : queries) {
+        GrowthMeasure measure = query.singleEntity() ? GrowthMeasure.LOOK_UP : GrowthMeasure.TIME;
+        values.add(new MeasuredValue(query.name(), measure, median(query.action())));
       }
-      bySize.add(measuredValues);
+      bySize.add(values);
     }
     return IntStream.range(0, bySize.getFirst().size())
-        .mapToObj(i ->
-            ScalingResult.of(bySize.stream().map(measuredValues -> measuredValues.get(i)).toList()))
+        .mapToObj(i -> ScalingResult.of(bySize.stream().map(values -> values.get(i)).toList()))
         .toList();
   }
 
-  private void warmUp(List<GrowthScenario.TimedQuery> queries) throws Exception {
-    for (GrowthScenario.TimedQuery timedQuery : queries) {
-      timeRepeatedly(timedQuery.queryAction(), 2 * lengthNanos);
+  private void warmUp(List<TimedQuery> queries) throws Exception {
+    for (TimedQuery query : queries) {
+      timeRepeatedly(query.action(), 2 * lengthNanos);
     }
   }
 
@@ -147,31 +144,30 @@ public record GrowthBenchmark(BenchmarkSetup setup, List<String> scenarioNames, 
    * Returns the median query time after a warm-up. The queries run in several intervals and the
    * lowest median is used, because other load on the machine comes in bursts.
    */
-  private double median(GrowthScenario.QueryAction queryAction) throws Exception {
-    timeRepeatedly(queryAction, lengthNanos / 2);
+  private double median(ThrowingRunnable action) throws Exception {
+    timeRepeatedly(action, lengthNanos / 2);
     double lowestMedian = Double.MAX_VALUE;
     for (int interval = 0; interval < SAMPLE_INTERVALS; interval++) {
       lowestMedian =
           Math.min(
               lowestMedian,
-              RoundResults.median(timeRepeatedly(queryAction, lengthNanos / 2 / SAMPLE_INTERVALS)));
+              RoundResults.median(timeRepeatedly(action, lengthNanos / 2 / SAMPLE_INTERVALS)));
     }
     return lowestMedian;
   }
 
-  private static List<Double> timeRepeatedly(GrowthScenario.QueryAction queryAction, long nanos)
-      throws Exception {
+  private static List<Double> timeRepeatedly(ThrowingRunnable action, long nanos) throws Exception {
     List<Double> seconds = new ArrayList<>();
     long begin = System.nanoTime();
     do {
-      seconds.add(seconds(queryAction));
+      seconds.add(seconds(action));
     } while (System.nanoTime() - begin < nanos);
     return seconds;
   }
 
-  private static double seconds(GrowthScenario.QueryAction queryAction) throws Exception {
+  private static double seconds(ThrowingRunnable action) throws Exception {
     long begin = System.nanoTime();
-    queryAction.execute();
+    action.run();
     return (System.nanoTime() - begin) / 1e9;
   }
 }

@@ -1,5 +1,6 @@
 package io.escrowmq.benchmarks.growth;
 
+import io.escrowmq.benchmarks.harness.ThrowingRunnable;
 import java.util.List;
 import org.apache.rocketmq.client.impl.MQClientAPIImpl;
 
@@ -84,21 +85,16 @@ abstract class GrowthScenario implements AutoCloseable {
    * A timed query to the server.
    *
    * @param singleEntity whether the query looks up a single entity instead of covering all entities
+   * @param action executes the query once, and throws if the response is wrong
    */
-  record TimedQuery(String name, boolean singleEntity, QueryAction queryAction) {
+  record TimedQuery(String name, boolean singleEntity, ThrowingRunnable action) {
 
-    static TimedQuery overAll(String name, QueryAction queryAction) {
-      return new TimedQuery(name, false, queryAction);
+    static TimedQuery overAll(String name, ThrowingRunnable action) {
+      return new TimedQuery(name, false, action);
     }
 
-    static TimedQuery lookup(String name, QueryAction queryAction) {
-      return new TimedQuery(name, true, queryAction);
+    static TimedQuery lookup(String name, ThrowingRunnable action) {
+      return new TimedQuery(name, true, action);
     }
-  }
-
-  /** Executes a query once and throws if the response is wrong. */
-  @FunctionalInterface
-  interface QueryAction {
-    void execute() throws Exception;
   }
 }

@@ -6,6 +6,7 @@ import io.escrowmq.benchmarks.harness.OfficialProducers;
 import io.escrowmq.benchmarks.harness.ProcessMemory;
 import io.escrowmq.benchmarks.harness.ServerFlags;
 import io.escrowmq.benchmarks.harness.StorageLoad;
+import io.escrowmq.benchmarks.harness.ThrowingConsumer;
 import io.escrowmq.server.process.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -60,11 +61,8 @@ final class GrowthServer implements AutoCloseable {
   }
 
   /** Returns the request API of the official client and its tools. */
-  // This accessor of the official client is deprecated in favour of mqadmin's library, which is not
-  // a dependency of this module.
-  @SuppressWarnings("deprecation")
   MQClientAPIImpl api() {
-    return producer.getDefaultMQProducerImpl().getMqClientFactory().getMQClientAPIImpl();
+    return OfficialProducers.clientOf(producer).getMQClientAPIImpl();
   }
 
   /** Returns the seconds of CPU time used since the server started. */
@@ -139,24 +137,18 @@ final class GrowthServer implements AutoCloseable {
         });
   }
 
-  /** A task that takes an index. */
-  @FunctionalInterface
-  interface IndexedTask {
-    void perform(int number) throws Exception;
-  }
-
   /**
-   * Runs the job for each number in the range {@code from} (inclusive) to {@code to} (exclusive),
+   * Runs the task for each number in the range {@code from} (inclusive) to {@code to} (exclusive),
    * on several threads.
    */
-  static void inParallel(int from, int to, IndexedTask indexedTask) throws Exception {
+  static void inParallel(int from, int to, ThrowingConsumer<Integer> task) throws Exception {
     AtomicInteger next = new AtomicInteger(from);
     ClientLoad.inThreads(
         Math.min(THREADS, to - from),
         (_, shouldContinue) -> {
           int number = next.getAndIncrement();
           while (number < to && shouldContinue.getAsBoolean()) {
-            indexedTask.perform(number);
+            task.accept(number);
             number = next.getAndIncrement();
           }
         });

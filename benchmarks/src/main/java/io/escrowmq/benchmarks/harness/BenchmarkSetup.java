@@ -30,6 +30,27 @@ public record BenchmarkSetup(
     return String.format(Locale.ROOT, format, arguments);
   }
 
+  /** Formats a result with two decimal places, or with none from 100 on. */
+  public static String formatResult(double value) {
+    return format(value < 100 ? "%.2f" : "%,.0f", value);
+  }
+
+  /**
+   * Returns the values of a comma-separated option in the order of {@code allowed}, or all allowed
+   * values if the option is absent.
+   *
+   * @throws IllegalArgumentException if the option has another value
+   */
+  public static List<String> chosen(
+      Map<String, String> options, String name, List<String> allowed) {
+    List<String> chosen =
+        List.of(options.getOrDefault(name, String.join(",", allowed)).split(",", -1));
+    if (!allowed.containsAll(chosen)) {
+      throw new IllegalArgumentException("--" + name + " takes " + String.join(", ", allowed));
+    }
+    return allowed.stream().filter(chosen::contains).toList();
+  }
+
   /** Prints a description of the machine and the JVM flags. */
   public void describeMachine() throws IOException {
     Files.createDirectories(directory);

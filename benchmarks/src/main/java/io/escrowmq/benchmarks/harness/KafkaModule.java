@@ -40,15 +40,29 @@ public final class KafkaModule {
     return "-D" + LOGGING_PROPERTY + "=" + System.getProperty(LOGGING_PROPERTY);
   }
 
-  /** Returns the module's implementation of a service. */
-  public static <T> T load(Class<T> service) throws IOException {
-    Path built = Path.of(System.getProperty("escrowmq.kafka", "benchmarks/kafka"), "target");
+  /**
+   * Returns the directory {@code target} of a module that has been built.
+   *
+   * @param product the name of the product that the module runs, for the error message
+   * @param module the module's path, relative to {@code benchmarks/kafka}
+   */
+  public static Path buildDirectory(String product, String module) throws IOException {
+    Path built =
+        Path.of(System.getProperty("escrowmq.kafka", "benchmarks/kafka"), module, "target")
+            .normalize();
     if (!Files.isDirectory(built.resolve("lib"))) {
       throw new IOException(
-          "Kafka was not found in "
+          product
+              + " was not found in "
               + built
               + "; start the benchmark with ./mq bench to fetch it, or pass --side escrowmq");
     }
+    return built;
+  }
+
+  /** Returns the module's implementation of a service. */
+  public static <T> T load(Class<T> service) throws IOException {
+    Path built = buildDirectory("Kafka", ".");
     List<URL> path = new ArrayList<>(List.of(built.resolve("classes").toUri().toURL()));
     try (Stream<Path> jars = Files.list(built.resolve("lib"))) {
       for (Path jar : jars.toList()) {

@@ -86,12 +86,10 @@ public final class OfficialProducers implements AutoCloseable {
   /**
    * Creates a consumer group on every broker of a topic, which RocketMQ requires for gRPC clients.
    */
-  @SuppressWarnings(
-      "deprecation") // Deprecated in favour of mqadmin's library, which one call does not justify.
   public void createGroup(String group, String topic) throws Exception {
     SubscriptionGroupConfig config = new SubscriptionGroupConfig();
     config.setGroupName(group);
-    MQClientInstance client = plain.getDefaultMQProducerImpl().getMqClientFactory();
+    MQClientInstance client = clientOf(plain);
     for (String broker :
         plain.fetchPublishMessageQueues(topic).stream()
             .map(MessageQueue::getBrokerName)
@@ -115,14 +113,25 @@ public final class OfficialProducers implements AutoCloseable {
   }
 
   /** Returns the number of messages in a topic that are visible to consumers. */
-  @SuppressWarnings(
-      "deprecation") // Deprecated in favour of mqadmin's library, which one call does not justify.
   public long visible(String topic) throws MQClientException {
+    return sumOfEndOffsets(plain, topic);
+  }
+
+  /** Returns the sum of the end offsets of a topic's queues. */
+  @SuppressWarnings("deprecation") // The replacement is mqadmin's library, which this module lacks.
+  public static long sumOfEndOffsets(DefaultMQProducer producer, String topic)
+      throws MQClientException {
     long sum = 0;
-    for (MessageQueue queue : plain.fetchPublishMessageQueues(topic)) {
-      sum += plain.maxOffset(queue);
+    for (MessageQueue queue : producer.fetchPublishMessageQueues(topic)) {
+      sum += producer.maxOffset(queue);
     }
     return sum;
+  }
+
+  /** Returns the client behind a started producer, through which admin requests can be sent. */
+  @SuppressWarnings("deprecation") // The replacement is mqadmin's library, which this module lacks.
+  public static MQClientInstance clientOf(DefaultMQProducer producer) {
+    return producer.getDefaultMQProducerImpl().getMqClientFactory();
   }
 
   public static Message message(String topic) {

@@ -18,14 +18,9 @@ public record ProcessMemory(double heapBytes, double privateBytes) {
   private static final Pattern LIVE_BYTES =
       Pattern.compile("^Total\\s+\\d+\\s+(\\d+)", Pattern.MULTILINE);
 
-  private static final Pattern PRIVATE_KIB =
-      Pattern.compile("^RssAnon:\\s+(\\d+) kB", Pattern.MULTILINE);
-
   /** Reads the memory usage of a process on Linux. */
   public static ProcessMemory of(long pid) throws IOException, InterruptedException {
-    double heap = liveHeapBytes(pid);
-    String status = Files.readString(Path.of("/proc", Long.toString(pid), "status"));
-    return new ProcessMemory(heap, number(PRIVATE_KIB, status) * 1024);
+    return new ProcessMemory(liveHeapBytes(pid), (double) statusBytes(pid, "RssAnon"));
   }
 
   /**
@@ -33,11 +28,18 @@ public record ProcessMemory(double heapBytes, double privateBytes) {
    * complete.
    */
   public static double liveHeapBytes(long pid) throws IOException, InterruptedException {
+    String histogram = jcmd(pid, "GC.class_histogram");
+    Matcher total = LIVE_BYTES.matcher(histogram);
+    if (!total.find()) {
+      throw new IOException("no total in the class histogram: " + histogram);
+    }
+    return Double.parseDouble(total.group(1));
+  }
+
+  /** Runs a diagnostic command in another JVM and returns the command's output. */
+  public static String jcmd(long pid, String command) throws IOException, InterruptedException {
     Process jcmd =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(),
-                Long.toString(pid),
-                "GC.class_histogram")
+        new ProcessBuilder(Processes.jdkTool("jcmd"), Long.toString(pid), command)
             .redirectErrorStream(true)
             .start();
     String output = new String(jcmd.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
@@ -45,14 +47,20 @@ public record ProcessMemory(double heapBytes, double privateBytes) {
     if (status != 0) {
       throw new IOException("jcmd exited with status " + status + ": " + output);
     }
-    return number(LIVE_BYTES, output);
+    return output;
   }
 
-  private static double number(Pattern pattern, String text) throws IOException {
-    Matcher found = pattern.matcher(text);
-    if (!found.find()) {
-      throw new IOException("no " + pattern + " in " + text);
+  /**
+   * Returns the size in bytes that a line of {@code /proc/PID/status} reports, such as {@code
+   * VmRSS}.
+   */
+  public static long statusBytes(long pid, String name) throws IOException {
+    Path status = Path.of("/proc/" + pid, "status");
+    for (String line : Files.readAllLines(status)) {
+      if (line.startsWith(name + ":")) {
+        return Long.parseLong(line.replaceAll("\\D", "")) * 1_024;
+      }
     }
-    return Double.parseDouble(found.group(1));
+    throw new IOException("no " + name + " in " + status);
   }
 }

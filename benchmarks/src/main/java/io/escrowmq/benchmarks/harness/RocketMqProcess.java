@@ -3,7 +3,6 @@ package io.escrowmq.benchmarks.harness;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -60,8 +59,8 @@ public final class RocketMqProcess implements AutoCloseable {
       throws Exception {
     this.jars = jars;
     this.home = Files.createDirectories(home);
-    this.nameServerPort = freePort();
-    this.grpcPort = freePort();
+    this.nameServerPort = Processes.freePort();
+    this.grpcPort = Processes.freePort();
     Path nameServer = home.resolve("namesrv.properties");
     Files.writeString(nameServer, "listenPort=" + nameServerPort + "\n");
     start(
@@ -69,7 +68,7 @@ public final class RocketMqProcess implements AutoCloseable {
         List.of("-Xmx256m"),
         List.of("-c", nameServer.toString()));
     awaitPort(nameServerPort);
-    int port = freePort();
+    int port = Processes.freePort();
     Path broker = home.resolve("broker.properties");
     Files.writeString(
         broker,
@@ -117,7 +116,7 @@ public final class RocketMqProcess implements AutoCloseable {
           "remotingListenPort": %s
         }
         """
-            .formatted(grpcPort, freePort()));
+            .formatted(grpcPort, Processes.freePort()));
     List<String> all = new ArrayList<>(flags);
     all.add("-Drmq.logback.configurationFile=rmq.proxy.logback.xml");
     start(
@@ -165,7 +164,7 @@ public final class RocketMqProcess implements AutoCloseable {
   private void start(String mainClass, List<String> flags, List<String> arguments)
       throws IOException {
     List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    command.add(Processes.jdkTool("java"));
     command.addAll(MODULE_ACCESS_FLAGS);
     command.addAll(flags);
     command.add("-Drocketmq.home.dir=" + home);
@@ -198,12 +197,6 @@ public final class RocketMqProcess implements AutoCloseable {
     } catch (IOException e) {
       // Not listening yet; the caller retries until its deadline.
       return false;
-    }
-  }
-
-  private static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0)) {
-      return socket.getLocalPort();
     }
   }
 }

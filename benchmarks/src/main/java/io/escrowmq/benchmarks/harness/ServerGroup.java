@@ -21,7 +21,7 @@ public final class ServerGroup {
   public static List<ServerProcess> start(
       Path jar, Path home, List<String> flags, List<List<String>> settings)
       throws InterruptedException {
-    Path java = Path.of(System.getProperty("java.home"), "bin", "java");
+    Path java = Path.of(Processes.jdkTool("java"));
     List<ServerProcess> servers = new ArrayList<>();
     try {
       for (List<String> own : settings) {

@@ -61,25 +61,20 @@ public final class StorageLoad {
         .toArray(Message[]::new);
   }
 
-  /** An action on a database. */
-  @FunctionalInterface
-  public interface DatabaseAction {
-    void run(String url) throws Exception;
-  }
-
   /**
-   * Runs the action on the database named in the options, or else on a schema of a temporary
-   * PostgreSQL.
+   * Passes a JDBC URL to the action: the value of {@code --jdbc-url}, or else the URL of a schema
+   * in a temporary PostgreSQL.
    */
-  public static void withDatabase(Map<String, String> options, String schema, DatabaseAction action)
+  public static void withDatabase(
+      Map<String, String> options, String schema, ThrowingConsumer<String> action)
       throws Exception {
     String given = options.get("jdbc-url");
     if (given != null) {
-      action.run(given);
+      action.accept(given);
       return;
     }
     try (DevPostgres postgres = DevPostgres.start()) {
-      action.run(postgres.url(schema));
+      action.accept(postgres.url(schema));
     }
   }
 

@@ -22,7 +22,6 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -185,9 +184,7 @@ public final class ArchiveBenchmark {
       compare(
           "paced",
           (sender, latencies) -> {
-            Histogram turn =
-                new OpenLoopLoad(sender, System::nanoTime, LockSupport::parkNanos)
-                    .run(rate, rate * seconds, () -> false);
+            Histogram turn = new OpenLoopLoad(sender).run(rate, rate * seconds, () -> false);
             latencies.add(turn);
             return turn.getTotalCount();
           },

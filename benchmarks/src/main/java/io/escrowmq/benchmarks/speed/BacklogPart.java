@@ -117,7 +117,7 @@ final class BacklogPart {
 
   private void printHeader(Side side, double rate) {
     ResultTable table = ResultTable.latencies(format("%s: ms at %,.0f/s", side.name(), rate));
-    run.setup().print("%n%s", table.header());
+    run.print("%n%s", table.header());
   }
 
   /** Fills a new topic in steps, and measures the latency after each step. */
@@ -137,7 +137,7 @@ final class BacklogPart {
     plot.add(side.name(), backlogBytes / 1e9, result);
     ResultTable table = ResultTable.latencies("");
     table.add(format("backlog of %,d MB", backlogBytes >> 20), result);
-    run.setup().print("%s", table.rows());
+    run.print("%s", table.rows());
   }
 
   /** Sends at a fixed rate for as long as a consumer reads the backlog from the disk. */

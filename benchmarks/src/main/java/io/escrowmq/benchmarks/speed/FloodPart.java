@@ -14,7 +14,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
@@ -51,11 +50,11 @@ record FloodPart(SpeedRun run) {
   private record Result(Histogram latencies, long errors, long floodMessages, long nanos) {
 
     Result plus(Result other) {
-      Histogram sum = new Histogram(3);
-      sum.add(latencies);
-      sum.add(other.latencies);
       return new Result(
-          sum, errors + other.errors, floodMessages + other.floodMessages, nanos + other.nanos);
+          LatencyResult.sum(latencies, other.latencies),
+          errors + other.errors,
+          floodMessages + other.floodMessages,
+          nanos + other.nanos);
     }
 
     double millis(double percentile) {
@@ -168,8 +167,7 @@ record FloodPart(SpeedRun run) {
   }
 
   private static Histogram paced(MessageSender sender, long messages) throws Exception {
-    return new OpenLoopLoad(sender, System::nanoTime, LockSupport::parkNanos)
-        .run(QUIET_RATE, messages, () -> false);
+    return new OpenLoopLoad(sender).run(QUIET_RATE, messages, () -> false);
   }
 
   private static void requireStored(MeasuredBroker broker, TopicSpec topic, long acknowledged)
@@ -184,31 +182,28 @@ record FloodPart(SpeedRun run) {
 
   private void print(Map<Case, Result> results) {
     String row = "%-34s %9s %9s %9s %9s %12s%n";
-    run.setup()
-        .print(
-            "%na quiet client at %,d messages/s of %d B, in ms from the due moment; the quota is %,d messages/s%n",
-            QUIET_RATE, run.options().bodyBytes(), run.options().number("quota"));
-    run.setup().print(row, "", "p50", "p99", "p99.9", "errors", "flood msg/s");
+    run.print(
+        "%na quiet client at %,d messages/s of %d B, in ms from the due moment; the quota is %,d messages/s%n",
+        QUIET_RATE, run.options().bodyBytes(), run.options().number("quota"));
+    run.print(row, "", "p50", "p99", "p99.9", "errors", "flood msg/s");
     results.forEach((measured, result) ->
-        run.setup()
-            .print(
-                "  %-32s %9.2f %9.2f %9.2f %9d %,12.0f%n",
-                measured.name(),
-                result.millis(50),
-                result.millis(99),
-                result.millis(99.9),
-                result.errors(),
-                result.floodMessages() * 1e9 / (double) result.nanos()));
+        run.print(
+            "  %-32s %9.2f %9.2f %9.2f %9d %,12.0f%n",
+            measured.name(),
+            result.millis(50),
+            result.millis(99),
+            result.millis(99.9),
+            result.errors(),
+            result.floodMessages() * 1e9 / (double) result.nanos()));
   }
 
   private void printRatio(Map<Case, Result> results, Case measured, Case reference, String goal) {
     double ratio =
         Objects.requireNonNull(results.get(measured)).millis(99)
             / Objects.requireNonNull(results.get(reference)).millis(99);
-    run.setup()
-        .print(
-            "p99 of '%s' to '%s': %.2f (goal: at most %s)%n",
-            measured.name(), reference.name(), ratio, goal);
+    run.print(
+        "p99 of '%s' to '%s': %.2f (goal: at most %s)%n",
+        measured.name(), reference.name(), ratio, goal);
   }
 
   /**

@@ -29,7 +29,7 @@ record LatencyResult(Histogram sends, StallProbes.Stalls stalls, Measurement mea
         measurement.plus(other.measurement));
   }
 
-  private static Histogram sum(Histogram one, Histogram other) {
+  static Histogram sum(Histogram one, Histogram other) {
     Histogram sum = new Histogram(3);
     sum.add(one);
     sum.add(other);

@@ -2,6 +2,7 @@ package io.escrowmq.benchmarks.speed;
 
 import static io.escrowmq.benchmarks.harness.BenchmarkSetup.format;
 
+import io.escrowmq.benchmarks.harness.ProcessMemory;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -35,12 +36,12 @@ record LightLoadPart(SpeedRun run) {
         new ResultTable(
             format("idle for %d s: resident MB", wait.toSeconds()), "total", "anonymous", "files");
     for (Side side : sides) {
-      UsageMeter meter = new UsageMeter(side.broker());
+      long pid = side.broker().processes().getFirst().pid();
       table.add(
           side.name(),
-          meter.memoryBytes("VmRSS") / 1e6,
-          meter.memoryBytes("RssAnon") / 1e6,
-          meter.memoryBytes("RssFile") / 1e6);
+          ProcessMemory.statusBytes(pid, "VmRSS") / 1e6,
+          ProcessMemory.statusBytes(pid, "RssAnon") / 1e6,
+          ProcessMemory.statusBytes(pid, "RssFile") / 1e6);
     }
     run.print(table);
     if (!run.options().parts().contains("light")) {

@@ -1,9 +1,9 @@
 package io.escrowmq.benchmarks.speed;
 
+import io.escrowmq.benchmarks.harness.Processes;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,9 +18,7 @@ final class MosquittoProcess implements AutoCloseable {
 
   /** Starts the broker and waits until it listens. Its settings and log go into the directory. */
   MosquittoProcess(Path program, Path directory) throws IOException, InterruptedException {
-    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      this.address = new InetSocketAddress(free.getInetAddress(), free.getLocalPort());
-    }
+    this.address = new InetSocketAddress(InetAddress.getLoopbackAddress(), Processes.freePort());
     Path settings =
         Files.writeString(
             directory.resolve("mosquitto.conf"),
@@ -30,19 +28,10 @@ final class MosquittoProcess implements AutoCloseable {
             set_tcp_nodelay true
             """
                 .formatted(address.getPort(), address.getAddress().getHostAddress()));
-    Path log = directory.resolve("mosquitto.log");
+    ProcessBuilder command = new ProcessBuilder(program.toString(), "-c", settings.toString());
     this.process =
-        new ProcessBuilder(program.toString(), "-c", settings.toString())
-            .redirectErrorStream(true)
-            .redirectOutput(log.toFile())
-            .start();
-    long deadline = System.nanoTime() + START_TIMEOUT.toNanos();
-    while (!Files.readString(log).contains(" running")) {
-      if (process.waitFor(Duration.ofMillis(20)) || System.nanoTime() - deadline > 0) {
-        close();
-        throw new IOException("Mosquitto did not start; see " + log);
-      }
-    }
+        Processes.startServer(
+            command, directory.resolve("mosquitto.log"), " running", START_TIMEOUT);
   }
 
   InetSocketAddress address() {

@@ -5,6 +5,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
@@ -35,8 +36,13 @@ final class OpenLoopLoad {
   private final AtomicReference<@Nullable Throwable> firstFailure = new AtomicReference<>();
   private long sent;
 
+  /** Creates a load on the system clock. */
+  OpenLoopLoad(MessageSender sender) {
+    this(sender, System::nanoTime, LockSupport::parkNanos);
+  }
+
   /**
-   * Creates a load.
+   * Creates a load on the given clock.
    *
    * @param sleeper suspends the calling thread for a number of nanoseconds
    */

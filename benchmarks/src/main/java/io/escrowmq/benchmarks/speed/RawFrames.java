@@ -2,6 +2,7 @@ package io.escrowmq.benchmarks.speed;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.escrowmq.benchmarks.harness.SendRequests;
 import io.escrowmq.benchmarks.speed.shared.TopicSpec;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -16,7 +17,6 @@ import org.apache.rocketmq.common.message.MessageAccessor;
 import org.apache.rocketmq.common.message.MessageConst;
 import org.apache.rocketmq.common.message.MessageDecoder;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
-import org.apache.rocketmq.remoting.protocol.RequestCode;
 import org.apache.rocketmq.remoting.protocol.SerializeType;
 
 /**
@@ -66,22 +66,9 @@ final class RawFrames {
     Message message = new Message(topic.name(), topic.body());
     MessageAccessor.putProperty(message, MessageConst.PROPERTY_UNIQ_CLIENT_MESSAGE_ID_KEYIDX, id);
     boolean batch = messages > 1;
-    RemotingCommand command =
-        RemotingCommand.createRequestCommand(
-            batch ? RequestCode.SEND_BATCH_MESSAGE : RequestCode.SEND_MESSAGE_V2, null);
+    String properties = MessageDecoder.messageProperties2String(message.getProperties());
+    RemotingCommand command = SendRequests.create(topic.name(), queue, properties, batch);
     command.setSerializeTypeCurrentRPC(SerializeType.ROCKETMQ);
-    command.addExtField("a", "bench-producer");
-    command.addExtField("b", topic.name());
-    command.addExtField("c", "TBW102");
-    command.addExtField("d", Integer.toString(RemotingBroker.QUEUES));
-    command.addExtField("e", Integer.toString(queue));
-    command.addExtField("f", "0");
-    command.addExtField("g", Long.toString(System.currentTimeMillis()));
-    command.addExtField("h", "0");
-    command.addExtField("i", MessageDecoder.messageProperties2String(message.getProperties()));
-    command.addExtField("j", "0");
-    command.addExtField("k", "false");
-    command.addExtField("m", Boolean.toString(batch));
     command.setBody(
         batch
             ? MessageDecoder.encodeMessages(Collections.nCopies(messages, message))

@@ -21,7 +21,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Callable;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.rocketmq.client.exception.MQClientException;
@@ -29,14 +29,12 @@ import org.apache.rocketmq.client.impl.MQClientAPIImpl;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
 import org.apache.rocketmq.common.MixAll;
 import org.apache.rocketmq.common.TopicConfig;
-import org.apache.rocketmq.common.message.MessageQueue;
 import org.apache.rocketmq.common.topic.TopicValidator;
 
 /**
  * EscrowMQ or Apache RocketMQ, used through the light client. The official client creates the
  * topics and reads their offsets.
  */
-@SuppressWarnings("deprecation") // The replacement is mqadmin's library, which this module lacks.
 final class RemotingBroker implements MeasuredBroker {
 
   static final int QUEUES = 8;
@@ -59,8 +57,7 @@ final class RemotingBroker implements MeasuredBroker {
   /**
    * The processes of a product.
    *
-   * @param mqtt returns the address of the MQTT listener
-   * @param rest returns the URL of the REST API
+   * @param firstEscrowMq the server whose MQTT listener and REST API are used; empty for RocketMQ
    * @param stopper stops the processes
    */
   private record Servers(
@@ -69,8 +66,7 @@ final class RemotingBroker implements MeasuredBroker {
       List<Long> pids,
       Path directory,
       String nameServer,
-      Callable<String> mqtt,
-      Callable<String> rest,
+      Optional<ServerProcess> firstEscrowMq,
       Runnable stopper) {}
 
   private RemotingBroker(Servers servers) throws Exception {
@@ -110,8 +106,7 @@ final class RemotingBroker implements MeasuredBroker {
             members.stream().map(ServerProcess::pid).toList(),
             folder,
             members.getFirst().nameServer(),
-            () -> members.getFirst().endpoint("mqtt"),
-            () -> members.getFirst().http(),
+            Optional.of(members.getFirst()),
             () ->
                 members.forEach(extraFlags.isEmpty() ? ServerProcess::kill : ServerProcess::stop)));
   }
@@ -127,12 +122,7 @@ final class RemotingBroker implements MeasuredBroker {
             List.of(process.pid()),
             folder,
             process.nameServer(),
-            () -> {
-              throw new IllegalStateException("RocketMQ's broker has no MQTT listener");
-            },
-            () -> {
-              throw new IllegalStateException("RocketMQ's broker has no REST API");
-            },
+            Optional.empty(),
             process::kill));
   }
 
@@ -146,7 +136,7 @@ final class RemotingBroker implements MeasuredBroker {
   }
 
   private MQClientAPIImpl api() {
-    return admin.getDefaultMQProducerImpl().getMqClientFactory().getMQClientAPIImpl();
+    return OfficialProducers.clientOf(admin).getMQClientAPIImpl();
   }
 
   /** Waits until the name server knows a topic, and returns the address of the topic's broker. */
@@ -175,8 +165,14 @@ final class RemotingBroker implements MeasuredBroker {
     return socketAddress(brokerAddress);
   }
 
-  InetSocketAddress mqttAddress() throws Exception {
-    return socketAddress(servers.mqtt().call());
+  InetSocketAddress mqttAddress() {
+    return socketAddress(firstEscrowMq().endpoint("mqtt"));
+  }
+
+  private ServerProcess firstEscrowMq() {
+    return servers
+        .firstEscrowMq()
+        .orElseThrow(() -> new IllegalStateException(name() + " has neither MQTT nor a REST API"));
   }
 
   private static InetSocketAddress socketAddress(String address) {
@@ -189,7 +185,7 @@ final class RemotingBroker implements MeasuredBroker {
   void limitMessagesIn(TopicSpec topic, int perSecond) throws Exception {
     HttpRequest request =
         HttpRequest.newBuilder(
-                URI.create(servers.rest().call() + "/api/v1/quotas/topics/" + topic.name()))
+                URI.create(firstEscrowMq().http() + "/api/v1/quotas/topics/" + topic.name()))
             .timeout(TIMEOUT)
             .header("Content-Type", "application/json")
             .PUT(HttpRequest.BodyPublishers.ofString("{\"messagesIn\":" + perSecond + "}"))
@@ -277,11 +273,7 @@ final class RemotingBroker implements MeasuredBroker {
 
   @Override
   public long storedMessages(TopicSpec topic) throws MQClientException {
-    long sum = 0;
-    for (MessageQueue queue : admin.fetchPublishMessageQueues(topic.name())) {
-      sum += admin.maxOffset(queue);
-    }
-    return sum;
+    return OfficialProducers.sumOfEndOffsets(admin, topic.name());
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.escrowmq.benchmarks.speed;
 
 import static io.escrowmq.benchmarks.harness.BenchmarkSetup.format;
 
+import io.escrowmq.benchmarks.harness.BenchmarkSetup;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -162,6 +163,6 @@ final class ResultTable {
   }
 
   private static String number(double value) {
-    return Double.isFinite(value) ? format(value < 100 ? "%.2f" : "%,.0f", value) : "-";
+    return Double.isFinite(value) ? BenchmarkSetup.formatResult(value) : "-";
   }
 }

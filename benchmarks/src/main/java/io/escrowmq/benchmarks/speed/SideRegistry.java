@@ -60,21 +60,21 @@ final class SideRegistry implements AutoCloseable {
 
   /** Returns a server that deletes no messages. */
   Side unlimited(String name) throws Exception {
-    List<String> settings =
-        List.of(
-            "storage.commitlog.disk-expire-percent=97",
-            "storage.commitlog.disk-refuse-segment-percent=98",
-            "storage.commitlog.disk-read-only-percent=99");
-    return new Side(
-        name, escrowMq(name, BenchmarkSetup.serverJar(), ONE_SERVER, settings), true, 0);
+    return withoutRecycling(
+        name,
+        "storage.commitlog.disk-expire-percent=97",
+        "storage.commitlog.disk-refuse-segment-percent=98",
+        "storage.commitlog.disk-read-only-percent=99");
   }
 
   /** Returns a server with the default settings, which include an MQTT listener. */
   Side defaultServer() throws Exception {
-    String name = "EscrowMQ, defaults";
-    List<String> settings = List.of("mqtt.port=0");
+    return withoutRecycling("EscrowMQ, defaults", "mqtt.port=0");
+  }
+
+  private Side withoutRecycling(String name, String... settings) throws Exception {
     return new Side(
-        name, escrowMq(name, BenchmarkSetup.serverJar(), ONE_SERVER, settings), true, 0);
+        name, escrowMq(name, BenchmarkSetup.serverJar(), ONE_SERVER, List.of(settings)), true, 0);
   }
 
   Side cluster() throws Exception {

@@ -1,5 +1,6 @@
 package io.escrowmq.benchmarks.speed;
 
+import io.escrowmq.benchmarks.harness.BenchmarkSetup;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -87,11 +88,12 @@ record SpeedOptions(Map<String, String> values) {
 
   /** Returns the chosen parts in the order in which they run. */
   List<String> parts() {
-    return chosen("what", PARTS);
+    return BenchmarkSetup.chosen(values, "what", PARTS);
   }
 
   List<String> sides() {
-    List<String> sides = chosen("side", List.of("escrowmq", "kafka", "kafka-written"));
+    List<String> sides =
+        BenchmarkSetup.chosen(values, "side", List.of("escrowmq", "kafka", "kafka-written"));
     if (!sides.contains("escrowmq")) {
       throw new IllegalArgumentException("--side must include escrowmq");
     }
@@ -141,14 +143,6 @@ record SpeedOptions(Map<String, String> values) {
 
   Map<String, List<String>> allWords() {
     return values.keySet().stream().collect(Collectors.toMap(name -> name, this::words));
-  }
-
-  private List<String> chosen(String name, List<String> all) {
-    List<String> chosen = List.of(values.getOrDefault(name, String.join(",", all)).split(",", -1));
-    if (!all.containsAll(chosen)) {
-      throw new IllegalArgumentException("--" + name + " takes " + String.join(", ", all));
-    }
-    return all.stream().filter(chosen::contains).toList();
   }
 
   private List<Integer> numbers(String name, String defaultValue, int max) {

@@ -40,6 +40,10 @@ record SpeedRun(BenchmarkSetup setup, SpeedOptions options, SideRegistry sides, 
     return results;
   }
 
+  void print(String format, Object... arguments) {
+    setup.print(format, arguments);
+  }
+
   void print(ResultTable table) {
     setup.print("%n%s", table);
   }

@@ -52,15 +52,13 @@ record ThroughputPart(SpeedRun run) {
         new DiskBaseline(run.setup().directory())
             .measure(groupBytes, true, run.options().seconds("seconds"))
             .megabytesPerSecond();
-    run.setup()
-        .print(
-            "%nbare disk, overwriting and syncing %,d KiB at a time: %.0f MB/s%n",
-            groupBytes >> 10, disk);
+    run.print(
+        "%nbare disk, overwriting and syncing %,d KiB at a time: %.0f MB/s%n",
+        groupBytes >> 10, disk);
     for (int i = 0; i < workloads.size(); i++) {
-      run.setup()
-          .print(
-              "  ratio of EscrowMQ's bodies of %d B: %.2f%n",
-              workloads.get(i).bodyBytes(), megabytesPerSecond.get(i) / disk);
+      run.print(
+          "  ratio of EscrowMQ's bodies of %d B: %.2f%n",
+          workloads.get(i).bodyBytes(), megabytesPerSecond.get(i) / disk);
     }
   }
 
@@ -105,10 +103,9 @@ record ThroughputPart(SpeedRun run) {
       Measurement three = results.getFirst().sent();
       Measurement alone = results.getLast().sent();
       double leaderNanos = three.perMessage(three.usage().leaderNanos());
-      run.setup()
-          .print(
-              "  the leader: %,.0f ns, %.2f times the CPU time of one server%n",
-              leaderNanos, leaderNanos / alone.perMessage(alone.usage().serverNanos()));
+      run.print(
+          "  the leader: %,.0f ns, %.2f times the CPU time of one server%n",
+          leaderNanos, leaderNanos / alone.perMessage(alone.usage().serverNanos()));
     }
     run.sides().stop(sides.getFirst());
   }

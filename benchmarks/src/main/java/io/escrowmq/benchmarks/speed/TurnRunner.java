@@ -1,5 +1,6 @@
 package io.escrowmq.benchmarks.speed;
 
+import io.escrowmq.benchmarks.harness.ThrowingConsumer;
 import io.escrowmq.benchmarks.speed.shared.MeasuredBroker;
 import io.escrowmq.benchmarks.speed.shared.MessageSender;
 import io.escrowmq.benchmarks.speed.shared.TopicSpec;
@@ -11,7 +12,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BinaryOperator;
 import java.util.function.BooleanSupplier;
 import org.HdrHistogram.Histogram;
@@ -47,12 +47,6 @@ final class TurnRunner {
   @FunctionalInterface
   private interface Turn<R> {
     R run(Side side) throws Exception;
-  }
-
-  /** Work that is done while a consumer reads a topic. */
-  @FunctionalInterface
-  interface ConcurrentWork {
-    void runUntil(BooleanSupplier readHasEnded) throws Exception;
   }
 
   TurnRunner(SpeedOptions options, Path directory) {
@@ -216,7 +210,9 @@ final class TurnRunner {
   static long leadIn(MessageSender sender, double rate) throws Exception {
     sender.sendAndWait();
     return 1
-        + openLoop(sender).run(rate, (long) (rate * LEAD_IN_SECONDS), () -> false).getTotalCount();
+        + new OpenLoopLoad(sender)
+            .run(rate, (long) (rate * LEAD_IN_SECONDS), () -> false)
+            .getTotalCount();
   }
 
   /** Sends at a fixed rate, with the stall probes running; see {@link OpenLoopLoad#run}. */
@@ -224,7 +220,7 @@ final class TurnRunner {
       Side side, MessageSender sender, double rate, long maxMessages, BooleanSupplier finished)
       throws Exception {
     UsageMeter meter = new UsageMeter(side.broker());
-    OpenLoopLoad load = openLoop(sender);
+    OpenLoopLoad load = new OpenLoopLoad(sender);
     ResourceUsage before = meter.now();
     try (StallProbes probes = new StallProbes(directory)) {
       long startNanos = System.nanoTime();
@@ -234,10 +230,6 @@ final class TurnRunner {
       ResourceUsage usage = meter.now().since(before);
       return new LatencyResult(sends, stalls, new Measurement(sends.getTotalCount(), nanos, usage));
     }
-  }
-
-  private static OpenLoopLoad openLoop(MessageSender sender) {
-    return new OpenLoopLoad(sender, System::nanoTime, LockSupport::parkNanos);
   }
 
   TopicSpec createTopic(Side side, int bodyBytes, TopicSpec.Goal goal) throws Exception {
@@ -256,15 +248,21 @@ final class TurnRunner {
     }
   }
 
-  /** Reads a whole topic, verifies the counts, and discards the topic. */
-  Measurement readBack(Side side, TopicSpec topic, long acknowledged, ConcurrentWork meanwhile)
+  /**
+   * Reads a whole topic, verifies the counts, and discards the topic.
+   *
+   * @param meanwhile runs while the consumer reads, and receives a test of whether the read has
+   *     ended
+   */
+  Measurement readBack(
+      Side side, TopicSpec topic, long acknowledged, ThrowingConsumer<BooleanSupplier> meanwhile)
       throws Exception {
     UsageMeter meter = new UsageMeter(side.broker());
     ReadBackVerifier readBack = new ReadBackVerifier(topic, acknowledged);
     ResourceUsage before = meter.now();
     ResourceUsage usage;
     try (AutoCloseable _ = side.broker().read(topic, readBack)) {
-      meanwhile.runUntil(readBack::hasEnded);
+      meanwhile.accept(readBack::hasEnded);
       readBack.awaitEnd();
       usage = meter.now().since(before);
     }

@@ -1,5 +1,6 @@
 package io.escrowmq.benchmarks.speed;
 
+import io.escrowmq.benchmarks.harness.Processes;
 import io.escrowmq.benchmarks.speed.shared.MeasuredBroker;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -35,9 +36,9 @@ record UsageMeter(List<ProcessHandle> servers, Path directory) {
     }
     return new ResourceUsage(
         serverNanos(),
-        cpuNanos(servers.getFirst()),
+        Processes.cpuNanos(servers.getFirst()),
         compilerNanos,
-        cpuNanos(ProcessHandle.current()),
+        Processes.cpuNanos(ProcessHandle.current()),
         deviceBytes(SECTORS_WRITTEN_FIELD),
         deviceBytes(SECTORS_READ_FIELD));
   }
@@ -56,31 +57,8 @@ record UsageMeter(List<ProcessHandle> servers, Path directory) {
     }
   }
 
-  /**
-   * Returns a memory figure of the first server in bytes.
-   *
-   * @param name a line of {@code /proc/PID/status}, such as {@code VmRSS}
-   */
-  long memoryBytes(String name) throws IOException {
-    Path status = Path.of("/proc/" + servers.getFirst().pid(), "status");
-    for (String line : Files.readAllLines(status)) {
-      if (line.startsWith(name + ":")) {
-        return Long.parseLong(line.replaceAll("\\D", "")) * 1_024;
-      }
-    }
-    throw new IOException("no " + name + " in " + status);
-  }
-
   private long serverNanos() {
-    return servers.stream().mapToLong(UsageMeter::cpuNanos).sum();
-  }
-
-  private static long cpuNanos(ProcessHandle process) {
-    return process
-        .info()
-        .totalCpuDuration()
-        .orElseThrow(() -> new IllegalStateException("process " + process.pid() + " has exited"))
-        .toNanos();
+    return servers.stream().mapToLong(Processes::cpuNanos).sum();
   }
 
   private static long compilerNanos(ProcessHandle process) throws IOException {

@@ -1,5 +1,6 @@
 package io.escrowmq.benchmarks.streams;
 
+import io.escrowmq.benchmarks.harness.KafkaModule;
 import io.escrowmq.benchmarks.streams.shared.Conditions;
 import io.escrowmq.benchmarks.streams.shared.Contender;
 import io.escrowmq.benchmarks.streams.shared.FlinkSettings;
@@ -7,8 +8,6 @@ import io.escrowmq.benchmarks.streams.shared.Job;
 import io.escrowmq.benchmarks.streams.shared.Results;
 import io.escrowmq.spi.storage.Message;
 import java.io.File;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,15 +26,7 @@ record FlinkContender(Contender kafka, Conditions conditions, Path built) implem
 
     @Override
     public Contender start(Conditions conditions) throws Exception {
-      Path built =
-          Path.of(System.getProperty("escrowmq.kafka", "benchmarks/kafka"))
-              .resolveSibling("flink/target");
-      if (!Files.isDirectory(built.resolve("lib"))) {
-        throw new IOException(
-            "Flink was not found in "
-                + built
-                + "; start the benchmark with ./mq bench to fetch it, or pass --side escrowmq");
-      }
+      Path built = KafkaModule.buildDirectory("Flink", "../flink");
       return new FlinkContender(kafka.start(conditions), conditions, built);
     }
   }

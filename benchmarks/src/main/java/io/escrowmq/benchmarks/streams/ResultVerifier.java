@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 final class ResultVerifier implements Results {
   private static final int ID_AT = "{\"id\":".length();
 
-  private final PaymentGenerator paymentGenerator;
+  private final PaymentGenerator generator;
   private final Job.Shape shape;
   private final int[] expected;
   private final int[] seen;
@@ -40,17 +40,16 @@ final class ResultVerifier implements Results {
   private record Awaited(int count, LongConsumer readAtNanos) {}
 
   /** All event numbers must be less than {@code maxEvents}. */
-  ResultVerifier(PaymentGenerator paymentGenerator, Job.Shape shape, int maxEvents) {
-    this.paymentGenerator = paymentGenerator;
+  ResultVerifier(PaymentGenerator generator, Job.Shape shape, int maxEvents) {
+    this.generator = generator;
     this.shape = shape;
     int cells =
         switch (shape) {
           case STATELESS, FILTER, WINDOW, JOIN, PATTERN -> maxEvents;
-          case COUNT -> paymentGenerator.cards();
+          case COUNT -> generator.cards();
           case WINDOWED ->
               Math.multiplyExact(
-                  paymentGenerator.cards(),
-                  paymentGenerator.window(paymentGenerator.get(maxEvents).atMs()) + 1);
+                  generator.cards(), generator.window(generator.get(maxEvents).atMs()) + 1);
         };
     this.expected = new int[cells];
     this.seen = new int[cells];
@@ -60,11 +59,11 @@ final class ResultVerifier implements Results {
   /** Registers that the given number of events, starting with the first, are in the input. */
   synchronized ResultVerifier expectFirst(int events) {
     if (shape.isSql()) {
-      SqlExpectedResults.forEach(shape, paymentGenerator, events, this::addFee);
+      SqlExpectedResults.forEach(shape, generator, events, this::addFee);
       return this;
     }
     for (int number = 0; number < events; number++) {
-      add(paymentGenerator.get(number));
+      add(generator.get(number));
     }
     return this;
   }
@@ -74,7 +73,7 @@ final class ResultVerifier implements Results {
    * includes the event, unless the event is filtered out.
    */
   synchronized void expect(int number, LongConsumer readAtNanos) {
-    int cell = add(paymentGenerator.get(number));
+    int cell = add(generator.get(number));
     if (cell >= 0) {
       awaited
           .computeIfAbsent(cell, _ -> new ArrayDeque<>())
@@ -115,8 +114,8 @@ final class ResultVerifier implements Results {
   }
 
   private int cellOf(String card, long timeMs) {
-    int window = shape == Job.Shape.WINDOWED ? paymentGenerator.window(timeMs) : 0;
-    return window * paymentGenerator.cards() + PaymentGenerator.numberOf(card);
+    int window = shape == Job.Shape.WINDOWED ? generator.window(timeMs) : 0;
+    return window * generator.cards() + PaymentGenerator.numberOf(card);
   }
 
   /**

@@ -1,5 +1,7 @@
 package io.escrowmq.benchmarks.streams;
 
+import static io.escrowmq.benchmarks.harness.BenchmarkSetup.formatResult;
+
 import io.escrowmq.benchmarks.harness.BenchmarkSetup;
 import io.escrowmq.benchmarks.harness.KafkaModule;
 import io.escrowmq.benchmarks.harness.ServerFlags;
@@ -20,7 +22,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Measures each side on its own server and prints the results next to each other. The sides
@@ -78,12 +79,8 @@ public final class StreamsBenchmark {
             Duration.ofSeconds(atLeast(1, "seconds", 16)));
   }
 
-  private List<String> chosen(String option, String... all) {
-    List<String> chosen = List.of(setup.option(option, String.join(",", all)).split(",", -1));
-    if (!List.of(all).containsAll(chosen)) {
-      throw new IllegalArgumentException("--" + option + " takes " + String.join(", ", all));
-    }
-    return Stream.of(all).filter(chosen::contains).toList();
+  private List<String> chosen(String option, String... allowed) {
+    return BenchmarkSetup.chosen(setup.options(), option, List.of(allowed));
   }
 
   private int atLeast(int min, String option, int defaultValue) {
@@ -131,9 +128,9 @@ public final class StreamsBenchmark {
         """,
         sql ? ", -Xms1g and their own default collectors" : "",
         queues(),
-        sizes.paymentGenerator().rekey() ? "their number, so both sides re-key" : "the counted key",
-        sizes.paymentGenerator().get(sizes.events() - 1).json().length,
-        sizes.paymentGenerator().cards(),
+        sizes.generator().rekey() ? "their number, so both sides re-key" : "the counted key",
+        sizes.generator().get(sizes.events() - 1).json().length,
+        sizes.generator().cards(),
         sizes.events(),
         sizes.rate(),
         parts.contains("kill") ? "; kill: " + sizes.stateKeys() + " keys" : "",
@@ -233,18 +230,15 @@ public final class StreamsBenchmark {
         title,
         side.name(),
         figures.stream()
-            .map(figure -> figure.what() + " " + number(figure.value()))
+            .map(figure -> figure.what() + " " + formatResult(figure.value()))
             .collect(Collectors.joining("; ")));
   }
 
   private void compare(Map<String, Double> ours, Map<String, Double> theirs) {
     ours.forEach((what, value) -> {
       double other = Objects.requireNonNull(theirs.get(what));
-      setup.print("%-54s %12s %20s %7.2f%n", what, number(value), number(other), value / other);
+      setup.print(
+          "%-54s %12s %20s %7.2f%n", what, formatResult(value), formatResult(other), value / other);
     });
-  }
-
-  private static String number(double value) {
-    return BenchmarkSetup.format(value < 100 ? "%.2f" : "%,.0f", value);
   }
 }

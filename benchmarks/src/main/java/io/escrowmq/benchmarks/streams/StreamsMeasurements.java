@@ -1,5 +1,7 @@
 package io.escrowmq.benchmarks.streams;
 
+import io.escrowmq.benchmarks.harness.ClientLoad;
+import io.escrowmq.benchmarks.harness.Processes;
 import io.escrowmq.benchmarks.streams.shared.Contender;
 import io.escrowmq.benchmarks.streams.shared.Job;
 import java.io.IOException;
@@ -9,7 +11,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongConsumer;
 import java.util.stream.IntStream;
 import org.HdrHistogram.Histogram;
@@ -55,7 +56,7 @@ final class StreamsMeasurements {
    * @param rate the events per second, except in the backlog measurement
    */
   record Sizes(
-      PaymentGenerator paymentGenerator,
+      PaymentGenerator generator,
       int events,
       int stateKeys,
       int rate,
@@ -94,10 +95,9 @@ final class StreamsMeasurements {
   /** Starts the application's JVM and warms it up. */
   Backlog backlog(Job.Shape shape) throws Exception {
     if (!hasBacklog) {
-      fill(BACKLOG, sizes.paymentGenerator(), sizes.events());
+      fill(BACKLOG, sizes.generator(), sizes.events());
       if (shape.isSql()) {
-        side.sendAll(
-            BACKLOG, SqlExpectedResults.closingEvents(sizes.paymentGenerator(), sizes.events()));
+        side.sendAll(BACKLOG, SqlExpectedResults.closingEvents(sizes.generator(), sizes.events()));
       }
       hasBacklog = true;
     }
@@ -128,17 +128,17 @@ final class StreamsMeasurements {
 
     void pass() throws Exception {
       Job job = job(BACKLOG, shape, Job.Part.BACKLOG);
-      ResultVerifier resultVerifier = backlogVerifier(shape);
-      try (AutoCloseable _ = side.read(job, resultVerifier)) {
+      ResultVerifier verifier = backlogVerifier(shape);
+      try (AutoCloseable _ = side.read(job, verifier)) {
         application.start(job);
         application.awaitBegin();
         TimeUsage before = spent(application);
-        awaitAll(resultVerifier, application);
+        awaitAll(verifier, application);
         timeUsage = timeUsage.plus(before, spent(application));
-        finish(resultVerifier, application);
+        finish(verifier, application);
       }
       events += sizes.events();
-      results += resultVerifier.results();
+      results += verifier.results();
       awaitIdle(application);
     }
 
@@ -179,12 +179,12 @@ final class StreamsMeasurements {
     Duration left = sizes.warming();
     while (left.isPositive()) {
       Job job = job(BACKLOG, shape, Job.Part.BACKLOG);
-      ResultVerifier resultVerifier = backlogVerifier(shape);
-      try (AutoCloseable _ = side.read(job, resultVerifier)) {
+      ResultVerifier verifier = backlogVerifier(shape);
+      try (AutoCloseable _ = side.read(job, verifier)) {
         application.start(job);
         application.awaitBegin();
         long beginNanos = System.nanoTime();
-        resultVerifier.await(left);
+        verifier.await(left);
         left = left.minusNanos(System.nanoTime() - beginNanos);
         application.stop();
       }
@@ -192,8 +192,7 @@ final class StreamsMeasurements {
   }
 
   private ResultVerifier backlogVerifier(Job.Shape shape) {
-    return new ResultVerifier(sizes.paymentGenerator(), shape, sizes.events())
-        .expectFirst(sizes.events());
+    return new ResultVerifier(sizes.generator(), shape, sizes.events()).expectFirst(sizes.events());
   }
 
   /**
@@ -205,29 +204,28 @@ final class StreamsMeasurements {
     int warming = eventsIn(sizes.warming().dividedBy(2));
     int measured = eventsIn(sizes.length());
     Job job = job("paced-" + jobs, shape, Job.Part.LATENCY);
-    fill(job.input(), sizes.paymentGenerator(), waiting);
-    ResultVerifier resultVerifier =
-        new ResultVerifier(sizes.paymentGenerator(), shape, waiting + warming + measured)
+    fill(job.input(), sizes.generator(), waiting);
+    ResultVerifier verifier =
+        new ResultVerifier(sizes.generator(), shape, waiting + warming + measured)
             .expectFirst(waiting);
     Histogram nanos = new SynchronizedHistogram(3);
     try (ApplicationProcess application = launch();
-        AutoCloseable _ = side.read(job, resultVerifier)) {
+        AutoCloseable _ = side.read(job, verifier)) {
       application.start(job);
-      awaitAll(resultVerifier, application);
-      PacedSender pacedSender =
-          new PacedSender(job, sizes.paymentGenerator(), resultVerifier, waiting);
+      awaitAll(verifier, application);
+      PacedSender sender = new PacedSender(job, sizes.generator(), verifier, waiting);
       for (int i = 0; i < warming; i++) {
-        pacedSender.send(_ -> {});
+        sender.send(_ -> {});
       }
       TimeUsage before = spent(application);
       for (int i = 0; i < measured; i++) {
-        long dueNanos = pacedSender.dueNanos();
-        pacedSender.send(readNanos -> nanos.recordValue(readNanos - dueNanos));
+        long dueNanos = sender.dueNanos();
+        sender.send(readNanos -> nanos.recordValue(readNanos - dueNanos));
       }
-      awaitAll(resultVerifier, application);
+      awaitAll(verifier, application);
       List<Figure> figures = new ArrayList<>(percentiles(nanos));
       figures.addAll(TimeUsage.ZERO.plus(before, spent(application)).perEvent(measured));
-      finish(resultVerifier, application);
+      finish(verifier, application);
       return figures;
     }
   }
@@ -244,9 +242,9 @@ final class StreamsMeasurements {
     // queue has a later event.
     int total = to + SqlExpectedResults.EVENTS_PER_SECOND / 2;
     Job job = job("paced-" + jobs, shape, Job.Part.LATENCY);
-    fill(job.input(), sizes.paymentGenerator(), backlog);
+    fill(job.input(), sizes.generator(), backlog);
     ResultVerifier verifier =
-        new ResultVerifier(sizes.paymentGenerator(), shape, total).expectFirst(total);
+        new ResultVerifier(sizes.generator(), shape, total).expectFirst(total);
     Histogram nanos = new SynchronizedHistogram(3);
     try (ApplicationProcess application = launch();
         AutoCloseable _ = side.read(job, verifier)) {
@@ -257,7 +255,7 @@ final class StreamsMeasurements {
           verifier,
           application);
       awaitIdle(application);
-      PacedSender sender = new PacedSender(job, sizes.paymentGenerator(), verifier, backlog);
+      PacedSender sender = new PacedSender(job, sizes.generator(), verifier, backlog);
       verifier.onFee(id -> {
         int event = SqlExpectedResults.completingEvent(shape, id);
         if (event >= from && event < to) {
@@ -292,20 +290,19 @@ final class StreamsMeasurements {
    */
   List<Figure> kill() throws Exception {
     int keys = sizes.stateKeys();
-    PaymentGenerator paymentGenerator =
-        new PaymentGenerator(
-            keys, sizes.paymentGenerator().firstMs(), sizes.paymentGenerator().rekey());
+    PaymentGenerator generator =
+        new PaymentGenerator(keys, sizes.generator().firstMs(), sizes.generator().rekey());
     Job job = job("many-keys", Job.Shape.COUNT, Job.Part.KILL);
-    fill(job.input(), paymentGenerator, keys);
-    ResultVerifier resultVerifier =
-        new ResultVerifier(paymentGenerator, job.shape(), Integer.MAX_VALUE).expectFirst(keys);
+    fill(job.input(), generator, keys);
+    ResultVerifier verifier =
+        new ResultVerifier(generator, job.shape(), Integer.MAX_VALUE).expectFirst(keys);
     try (ApplicationProcess victim = launch();
-        AutoCloseable _ = side.read(job, resultVerifier)) {
+        AutoCloseable _ = side.read(job, verifier)) {
       victim.start(job);
-      awaitAll(resultVerifier, victim);
-      PacedSender pacedSender = new PacedSender(job, paymentGenerator, resultVerifier, keys);
+      awaitAll(verifier, victim);
+      PacedSender sender = new PacedSender(job, generator, verifier, keys);
       for (int i = 0; i < SECONDS_BEFORE_KILL * sizes.rate(); i++) {
-        pacedSender.send(_ -> {});
+        sender.send(_ -> {});
       }
       long killNanos = System.nanoTime();
       victim.kill();
@@ -313,13 +310,13 @@ final class StreamsMeasurements {
         replacement.start(job);
         AtomicLong firstNanos = new AtomicLong(-1);
         while (firstNanos.get() < 0) {
-          pacedSender.send(readNanos -> firstNanos.compareAndSet(-1, readNanos - killNanos));
-          resultVerifier.await(Duration.ZERO);
+          sender.send(readNanos -> firstNanos.compareAndSet(-1, readNanos - killNanos));
+          verifier.await(Duration.ZERO);
           replacement.checkAliveAndInTime(killNanos, "a result after the kill");
         }
-        awaitAll(resultVerifier, replacement);
+        awaitAll(verifier, replacement);
         long allNanos = System.nanoTime() - killNanos;
-        finish(resultVerifier, replacement);
+        finish(verifier, replacement);
         return List.of(
             new Figure("first result ms", firstNanos.get() / 1e6),
             new Figure("all results ms", allNanos / 1e6));
@@ -330,17 +327,16 @@ final class StreamsMeasurements {
   /** Sends events at the configured rate without waiting for their results. */
   private final class PacedSender {
     private final Job job;
-    private final PaymentGenerator paymentGenerator;
-    private final ResultVerifier resultVerifier;
+    private final PaymentGenerator generator;
+    private final ResultVerifier verifier;
     private final int first;
     private final long beginNanos = System.nanoTime();
     private int sent;
 
-    PacedSender(
-        Job job, PaymentGenerator paymentGenerator, ResultVerifier resultVerifier, int first) {
+    PacedSender(Job job, PaymentGenerator generator, ResultVerifier verifier, int first) {
       this.job = job;
-      this.paymentGenerator = paymentGenerator;
-      this.resultVerifier = resultVerifier;
+      this.generator = generator;
+      this.verifier = verifier;
       this.first = first;
     }
 
@@ -354,18 +350,16 @@ final class StreamsMeasurements {
     }
 
     void send(LongConsumer readAtNanos) {
-      resultVerifier.expect(first + sent, readAtNanos);
+      verifier.expect(first + sent, readAtNanos);
       sendExpected();
     }
 
     /** Sends the next event, which the verifier already expects. */
     void sendExpected() {
-      while (dueNanos() - System.nanoTime() > 0) {
-        LockSupport.parkNanos(dueNanos() - System.nanoTime());
-      }
+      ClientLoad.awaitDue(dueNanos());
       int number = first + sent++;
 
-      side.send(job.input(), paymentGenerator.message(number), resultVerifier::failed);
+      side.send(job.input(), generator.message(number), verifier::failed);
     }
   }
 
@@ -379,35 +373,35 @@ final class StreamsMeasurements {
 
   private Job job(String input, Job.Shape shape, Job.Part part) throws Exception {
     String name = (part + "-" + shape + "-" + jobs++).toLowerCase(Locale.ROOT);
-    Job job = new Job(name, input, shape, part, sizes.paymentGenerator().rekey());
+    Job job = new Job(name, input, shape, part, sizes.generator().rekey());
     side.createTopic(job.output());
     return job;
   }
 
-  private void fill(String topic, PaymentGenerator paymentGenerator, int events) throws Exception {
+  private void fill(String topic, PaymentGenerator generator, int events) throws Exception {
     side.createTopic(topic);
     for (int first = 0; first < events; first += SEND_BATCH_SIZE) {
       side.sendAll(
           topic,
           IntStream.range(first, Math.min(events, first + SEND_BATCH_SIZE))
-              .mapToObj(paymentGenerator::message)
+              .mapToObj(generator::message)
               .toList());
     }
   }
 
-  private static void awaitAll(ResultVerifier resultVerifier, ApplicationProcess application)
+  private static void awaitAll(ResultVerifier verifier, ApplicationProcess application)
       throws InterruptedException {
-    awaitAllBut(0, resultVerifier, application);
+    awaitAllBut(0, verifier, application);
   }
 
   private static void awaitAllBut(
-      long later, ResultVerifier resultVerifier, ApplicationProcess application)
+      long later, ResultVerifier verifier, ApplicationProcess application)
       throws InterruptedException {
     long progressNanos = System.nanoTime();
     long before = Long.MAX_VALUE;
-    for (long missing = resultVerifier.await(POLL_INTERVAL);
+    for (long missing = verifier.await(POLL_INTERVAL);
         missing > later;
-        missing = resultVerifier.await(POLL_INTERVAL)) {
+        missing = verifier.await(POLL_INTERVAL)) {
       if (missing < before) {
         before = missing;
         progressNanos = System.nanoTime();
@@ -416,26 +410,18 @@ final class StreamsMeasurements {
     }
   }
 
-  private static void finish(ResultVerifier resultVerifier, ApplicationProcess application)
+  private static void finish(ResultVerifier verifier, ApplicationProcess application)
       throws IOException, InterruptedException {
     application.stop();
     Thread.sleep(SURPLUS_RESULT_WAIT);
-    resultVerifier.await(Duration.ZERO);
+    verifier.await(Duration.ZERO);
   }
 
   private TimeUsage spent(ApplicationProcess application) {
     return new TimeUsage(
         System.nanoTime(),
-        cpuNanos(application.handle()),
-        cpuNanos(side.server()),
-        cpuNanos(ProcessHandle.current()));
-  }
-
-  private static long cpuNanos(ProcessHandle process) {
-    return process
-        .info()
-        .totalCpuDuration()
-        .orElseThrow(() -> new IllegalStateException("process " + process.pid() + " has exited"))
-        .toNanos();
+        Processes.cpuNanos(application.handle()),
+        Processes.cpuNanos(side.server()),
+        Processes.cpuNanos(ProcessHandle.current()));
   }
 }

@@ -1,0 +1,62 @@
+package io.escrowmq.benchmarks.harness;
+
+import com.sun.management.OperatingSystemMXBean;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+
+/** Starts and observes the processes of a benchmark. */
+public final class Processes {
+  private Processes() {}
+
+  /** Returns the path of a program of this JDK, such as {@code java} or {@code jcmd}. */
+  public static String jdkTool(String name) {
+    return Path.of(System.getProperty("java.home"), "bin", name).toString();
+  }
+
+  /** Returns the CPU time that a running process has used so far, in nanoseconds. */
+  public static long cpuNanos(ProcessHandle process) {
+    return process
+        .info()
+        .totalCpuDuration()
+        .orElseThrow(() -> new IllegalStateException("process " + process.pid() + " has exited"))
+        .toNanos();
+  }
+
+  /** Returns the CPU time that this process has used so far. */
+  public static Duration ownCpuTime() {
+    return Duration.ofNanos(
+        ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getProcessCpuTime());
+  }
+
+  /** Returns a TCP port that is unused at the moment. */
+  public static int freePort() throws IOException {
+    try (ServerSocket socket = new ServerSocket(0)) {
+      return socket.getLocalPort();
+    }
+  }
+
+  /**
+   * Starts a server and waits until its output contains a text. Kills the server and fails if the
+   * text does not appear within the timeout.
+   *
+   * @param log the file that receives the server's output
+   */
+  public static Process startServer(
+      ProcessBuilder command, Path log, String readyText, Duration timeout)
+      throws IOException, InterruptedException {
+    Process server = command.redirectErrorStream(true).redirectOutput(log.toFile()).start();
+    long deadline = System.nanoTime() + timeout.toNanos();
+    while (!Files.readString(log, StandardCharsets.ISO_8859_1).contains(readyText)) {
+      if (server.waitFor(Duration.ofMillis(50)) || System.nanoTime() - deadline > 0) {
+        server.destroyForcibly().waitFor();
+        throw new IOException("the server did not start; see " + log);
+      }
+    }
+    return server;
+  }
+}
