@@ -42,21 +42,6 @@ record Aggregator<V, R>(
     byte[] add(byte @Nullable [] accumulator, V value, long timeMs);
   }
 
-  private static <V, R> Aggregator<V, R> merging(
-      String kind,
-      Function<V, byte[]> one,
-      BinaryOperator<byte[]> two,
-      Function<byte[], R> result,
-      Format<R> format) {
-    return new Aggregator<>(
-        kind,
-        (accumulator, value, timeMs) ->
-            accumulator == null ? one.apply(value) : two.apply(accumulator, one.apply(value)),
-        parts -> parts.stream().reduce(two).orElseThrow(),
-        result,
-        format);
-  }
-
   static <V> Aggregator<V, Long> sum(String kind, ToLongFunction<V> number) {
     return new Aggregator<>(
         kind,
@@ -80,10 +65,16 @@ record Aggregator<V, R>(
   }
 
   static <V> Aggregator<V, Double> average(ToDoubleFunction<V> number) {
-    return merging(
+    Function<V, byte[]> single = value -> bytes(1, number.applyAsDouble(value));
+    BinaryOperator<byte[]> plus =
+        (one, other) -> bytes(number(one) + number(other), total(one) + total(other));
+    return new Aggregator<>(
         "average",
-        value -> bytes(1, number.applyAsDouble(value)),
-        (one, other) -> bytes(number(one) + number(other), total(one) + total(other)),
+        (accumulator, value, timeMs) ->
+            accumulator == null
+                ? single.apply(value)
+                : plus.apply(accumulator, single.apply(value)),
+        parts -> parts.stream().reduce(plus).orElseThrow(),
         it -> total(it) / (double) number(it),
         StandardFormats.DOUBLES);
   }

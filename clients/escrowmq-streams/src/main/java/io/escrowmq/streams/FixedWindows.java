@@ -5,8 +5,6 @@ import static java.util.Objects.requireNonNull;
 import io.escrowmq.streams.internal.KeySlots;
 import io.escrowmq.streams.runtime.KeyState;
 import io.escrowmq.streams.runtime.StateSlot;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,15 +24,11 @@ record FixedWindows<V>(WindowRules rules, Aggregator<V, ?> aggregator)
         key.put(window, accumulator);
         accepted = true;
         if (changes != null) {
-          changes.of(span(window), accumulator, key.processingContext());
+          changes.of(TableNode.Span.of(window), accumulator, key.processingContext());
         }
       }
     }
     return accepted;
-  }
-
-  private static TableNode.Span span(StateSlot window) {
-    return new TableNode.Span(window.second(), window.first());
   }
 
   @Override
@@ -47,15 +41,8 @@ record FixedWindows<V>(WindowRules rules, Aggregator<V, ?> aggregator)
     StateSlot window = requireNonNull(key.state().first(0));
     byte[] result = key.remove(window);
     if (closed != null) {
-      closed.at(window.first() - 1, span(window), result, key.processingContext());
+      closed.at(window.first() - 1, TableNode.Span.of(window), result, key.processingContext());
     }
-  }
-
-  @Override
-  public Map<TableNode.Span, byte[]> open(KeyState state) {
-    Map<TableNode.Span, byte[]> open = new LinkedHashMap<>();
-    state.group(0).forEach((window, accumulator) -> open.put(span(window), accumulator));
-    return open;
   }
 
   @Override

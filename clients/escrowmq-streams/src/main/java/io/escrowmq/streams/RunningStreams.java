@@ -11,6 +11,7 @@ import io.escrowmq.streams.runtime.CompiledTopology;
 import io.escrowmq.streams.runtime.InstanceSettings;
 import io.escrowmq.streams.runtime.StateQueries;
 import io.escrowmq.streams.runtime.StreamsInstance;
+import io.escrowmq.streams.runtime.responses.ResponseFutures;
 import java.time.InstantSource;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -74,7 +75,7 @@ final class RunningStreams implements Streams {
       }
       connectNewBrokers();
     } catch (RuntimeException e) {
-      if (StreamsInstance.isRefusal(e)) {
+      if (ResponseFutures.isRefusal(e)) {
         close();
         throw StreamsException.of(e);
       }
@@ -131,9 +132,9 @@ final class RunningStreams implements Streams {
       log.warn(
           "{} has not reached all brokers and will retry: {}",
           graph.application(),
-          StreamsInstance.describe(failure));
+          ResponseFutures.describe(failure));
     }
-    trouble = StreamsInstance.describe(failure);
+    trouble = ResponseFutures.describe(failure);
   }
 
   private void discoveryLoop(MissingTopicDetector inputs) throws InterruptedException {
@@ -184,7 +185,7 @@ final class RunningStreams implements Streams {
               + " expires: {}",
           graph.application(),
           worker.broker(),
-          StreamsInstance.describe(e));
+          ResponseFutures.describe(e));
     }
   }
 

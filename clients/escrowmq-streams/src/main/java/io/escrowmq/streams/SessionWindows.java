@@ -6,9 +6,7 @@ import io.escrowmq.streams.internal.KeySlots;
 import io.escrowmq.streams.runtime.KeyState;
 import io.escrowmq.streams.runtime.StateSlot;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Session windows. Each slot is identified by the times of a session's last and first event. */
@@ -48,14 +46,10 @@ record SessionWindows<V>(WindowRules rules, Aggregator<V, ?> aggregator)
     if (changes != null) {
       touched.stream()
           .filter(it -> !it.equals(session))
-          .forEach(it -> changes.of(span(it), null, key.processingContext()));
-      changes.of(span(session), accumulator, key.processingContext());
+          .forEach(it -> changes.of(TableNode.Span.of(it), null, key.processingContext()));
+      changes.of(TableNode.Span.of(session), accumulator, key.processingContext());
     }
     return true;
-  }
-
-  private static TableNode.Span span(StateSlot session) {
-    return new TableNode.Span(session.second(), session.first());
   }
 
   @Override
@@ -68,15 +62,8 @@ record SessionWindows<V>(WindowRules rules, Aggregator<V, ?> aggregator)
     StateSlot session = requireNonNull(key.state().first(0));
     byte[] result = key.remove(session);
     if (closed != null) {
-      closed.at(session.first(), span(session), result, key.processingContext());
+      closed.at(session.first(), TableNode.Span.of(session), result, key.processingContext());
     }
-  }
-
-  @Override
-  public Map<TableNode.Span, byte[]> open(KeyState state) {
-    Map<TableNode.Span, byte[]> open = new LinkedHashMap<>();
-    state.group(0).forEach((session, accumulator) -> open.put(span(session), accumulator));
-    return open;
   }
 
   @Override

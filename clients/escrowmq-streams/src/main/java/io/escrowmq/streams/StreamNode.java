@@ -66,8 +66,7 @@ final class StreamNode<V> implements Stream<V>, CompiledTopology.Sink<V> {
     StreamNode<V> timed = new StreamNode<>(graph, step, format, eventTimeSource.setBy(step));
     next.add((value, input, processingContext) ->
         processingContext.at(
-            StandardFormats.requirePresent(time.apply(value), "the time of an event")
-                .toEpochMilli(),
+            timeMs(time, value),
             value,
             (event, context) -> {
               if (graph.isTimestampStep(context.topic(), step)) {
@@ -81,13 +80,12 @@ final class StreamNode<V> implements Stream<V>, CompiledTopology.Sink<V> {
   @Override
   public Stream<V> withEventTime(Function<V, Instant> time) {
     StreamNode<V> timed = then("with event time", format);
-    next.add((value, input, context) ->
-        context.at(
-            StandardFormats.requirePresent(time.apply(value), "the time of an event")
-                .toEpochMilli(),
-            value,
-            timed));
+    next.add((value, input, context) -> context.at(timeMs(time, value), value, timed));
     return timed;
+  }
+
+  private long timeMs(Function<V, Instant> time, V value) {
+    return StandardFormats.requirePresent(time.apply(value), "the time of an event").toEpochMilli();
   }
 
   @Override

@@ -1,6 +1,6 @@
 package io.escrowmq.streams;
 
-import io.escrowmq.streams.runtime.StreamsInstance;
+import io.escrowmq.streams.runtime.responses.ResponseFutures;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,11 +14,11 @@ public final class StreamsException extends RuntimeException {
   }
 
   static StreamsException of(RuntimeException failure) {
-    return new StreamsException(StreamsInstance.describe(failure), failure);
+    return new StreamsException(ResponseFutures.describe(failure), failure);
   }
 
   static StreamsException ofQuery(String store, RuntimeException failure) {
     return new StreamsException(
-        store + " cannot be read: " + StreamsInstance.describe(failure), failure);
+        store + " cannot be read: " + ResponseFutures.describe(failure), failure);
   }
 }

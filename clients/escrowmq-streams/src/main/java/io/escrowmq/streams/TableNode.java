@@ -52,6 +52,11 @@ final class TableNode<K, V> implements Table<K, V> {
     /** Stands for the only row of a key that has no windows. */
     static final Span NONE = new Span(Long.MIN_VALUE, Long.MIN_VALUE);
 
+    /** Returns the window of a slot whose two numbers are the end and the start. */
+    static Span of(StateSlot slot) {
+      return new Span(slot.second(), slot.first());
+    }
+
     @Override
     public int compareTo(Span other) {
       return startMs != other.startMs

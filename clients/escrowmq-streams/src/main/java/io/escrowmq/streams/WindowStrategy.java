@@ -3,6 +3,7 @@ package io.escrowmq.streams;
 import io.escrowmq.streams.internal.KeySlots;
 import io.escrowmq.streams.runtime.KeyState;
 import io.escrowmq.streams.runtime.ProcessingContext;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -38,8 +39,17 @@ interface WindowStrategy<V> {
    */
   void close(KeySlots key, @Nullable Results closed);
 
-  /** Returns the open windows, which can be queried. */
-  Map<TableNode.Span, byte[]> open(KeyState state);
+  /**
+   * Returns the accumulators of the open windows, for queries. By default, each slot of group 0 is
+   * one window.
+   */
+  default Map<TableNode.Span, byte[]> open(KeyState state) {
+    Map<TableNode.Span, byte[]> open = new LinkedHashMap<>();
+    state
+        .group(0)
+        .forEach((window, accumulator) -> open.put(TableNode.Span.of(window), accumulator));
+    return open;
+  }
 
   /** Returns the maximum time by which a result may lag the watermark. */
   long delayMs();

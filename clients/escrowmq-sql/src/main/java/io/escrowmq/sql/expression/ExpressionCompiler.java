@@ -46,10 +46,6 @@ public final class ExpressionCompiler {
     return node instanceof RexCall call && call.getOperator().getName().equals("PROCTIME");
   }
 
-  public Function<Row, Row> compileRow(List<RexNode> nodes) {
-    return rowOf(nodes.stream().map(this::compile).toList());
-  }
-
   /** Returns a function that evaluates each of the expressions. */
   public static Function<Row, Row> rowOf(List<Expression> expressions) {
     Expression[] all = expressions.toArray(Expression[]::new);

@@ -27,18 +27,8 @@ final class NumberFunctions {
     functions.implement("/", NumberFunctions::divide);
     functions.implement("%", NumberFunctions::remainder);
     functions.implement("MOD", NumberFunctions::remainder);
-    functions.implement(
-        "FLOOR",
-        call ->
-            call.size() == 2
-                ? TimeFunctions.truncate(call, false)
-                : viaDecimal(call, it -> it.setScale(0, RoundingMode.FLOOR)));
-    functions.implement(
-        "CEIL",
-        call ->
-            call.size() == 2
-                ? TimeFunctions.truncate(call, true)
-                : viaDecimal(call, it -> it.setScale(0, RoundingMode.CEILING)));
+    functions.implement("FLOOR", call -> floorOrCeil(call, RoundingMode.FLOOR));
+    functions.implement("CEIL", call -> floorOrCeil(call, RoundingMode.CEILING));
     registerNamedFunctions(functions);
   }
 
@@ -93,6 +83,13 @@ final class NumberFunctions {
         "POWER", "NUMBER, NUMBER", SqlTypes.DOUBLE, call -> floating(call, StrictMath::pow));
     functions.define(
         "ATAN2", "NUMBER, NUMBER", SqlTypes.DOUBLE, call -> floating(call, StrictMath::atan2));
+  }
+
+  /** The form with two operands rounds a time to a unit, as in {@code FLOOR(ts TO DAY)}. */
+  private static Expression floorOrCeil(BoundCall call, RoundingMode mode) {
+    return call.size() == 2
+        ? TimeFunctions.truncate(call, mode == RoundingMode.CEILING)
+        : viaDecimal(call, it -> it.setScale(0, mode));
   }
 
   private static Expression plus(BoundCall call) {

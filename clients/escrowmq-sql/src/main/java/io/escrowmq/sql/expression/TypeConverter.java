@@ -35,23 +35,16 @@ public final class TypeConverter {
     }
     return switch (ValueKind.of(to)) {
       case STRING -> BoundCall.map(value, (String text) -> SqlValues.varchar(text, to));
-      case ARRAY ->
-          array(
-              value,
-              assign(
-                  row -> row.get(0),
-                  requireNonNull(from.getComponentType()),
-                  requireNonNull(to.getComponentType())));
-      case MAP ->
-          map(
-              value,
-              assign(
-                  row -> row.get(0),
-                  requireNonNull(from.getValueType()),
-                  requireNonNull(to.getValueType())));
+      case ARRAY -> array(value, element(from.getComponentType(), to.getComponentType()));
+      case MAP -> map(value, element(from.getValueType(), to.getValueType()));
       case ROW -> BoundCall.<Row>map(value, row(from, to)::apply);
       default -> value;
     };
+  }
+
+  /** Converts an element of an array or map, which is passed as the only value of a row. */
+  private static Expression element(@Nullable RelDataType from, @Nullable RelDataType to) {
+    return assign(row -> row.get(0), requireNonNull(from), requireNonNull(to));
   }
 
   private static Expression number(Expression value, RelDataType from, RelDataType to) {

@@ -106,7 +106,7 @@ final class AggregateTranslator implements OperatorTranslator {
 
     private Relation windowed(WindowSpec spec) {
       int end = groupIndex(RelationColumn.Role.WINDOW_END);
-      Duration grace = Duration.ofMillis(input.graceMs());
+      Duration grace = input.grace();
       String store =
           context.store(
               "window",

@@ -190,19 +190,15 @@ record OverAggregateBuilder(OverPartitions input, List<RexOver> calls, Translati
           call, "LAG supports neither IGNORE NULLS nor DISTINCT; filter the rows first");
     }
     List<RexNode> operands = call.getOperands();
-    Expression fallback =
-        operands.size() < 3
-            ? row -> null
-            : TypeConverter.assign(
-                input.stored().compile(operands.get(2), context),
-                operands.get(2).getType(),
-                call.getType());
+    Expression fallback = operands.size() < 3 ? row -> null : asResultOf(call, operands.get(2));
     return new LagProcessor.Call(
-        TypeConverter.assign(
-            input.stored().compile(operands.get(0), context),
-            operands.get(0).getType(),
-            call.getType()),
+        asResultOf(call, operands.get(0)),
         operands.size() < 2 ? 1 : rowOffset(operands.get(1)),
         fallback);
+  }
+
+  private Expression asResultOf(RexOver call, RexNode operand) {
+    return TypeConverter.assign(
+        input.stored().compile(operand, context), operand.getType(), call.getType());
   }
 }

@@ -1,6 +1,5 @@
 package io.escrowmq.sql.operator;
 
-import io.escrowmq.sql.expression.ExpressionCompiler;
 import io.escrowmq.sql.pattern.PatternDefinition;
 import io.escrowmq.sql.pattern.PatternMatcher;
 import io.escrowmq.sql.pattern.PatternTerm;
@@ -24,7 +23,6 @@ import org.apache.calcite.rel.RelFieldCollation;
 import org.apache.calcite.rel.RelNode;
 import org.apache.calcite.rex.RexInputRef;
 import org.apache.calcite.rex.RexNode;
-import org.apache.calcite.rex.RexShuttle;
 import org.apache.calcite.util.ImmutableBitSet;
 import org.jspecify.annotations.Nullable;
 
@@ -49,26 +47,23 @@ final class PatternTranslator implements OperatorTranslator {
             .appendOnly(match.getInput(), ImmutableBitSet.of(kept), "MATCH_RECOGNIZE")
             .atEventTime(kept.get(0), context.position(node), "ORDER BY of a pattern");
     input.requireValues(kept, context.position(node));
+    StoredColumns stored = new StoredColumns(input, kept);
     List<RelationColumn> terms =
         clause.pattern().terms().stream().map(it -> column(it, clause, input, context)).toList();
     String store =
         context.store(
             "pattern",
-            signature(clause, input, terms, context) + "; columns " + input.signature(kept));
+            signature(clause, input, terms, context) + "; columns " + stored.signature());
     List<Integer> key = clause.partitionKey().stream().map(kept::indexOf).toList();
     Stream<Row> matches =
-        input
+        stored
             .rows()
-            .map(row -> row.select(kept), RowFormat.INSTANCE)
             .keyBy(
                 context.state().stepName(store, "key"), row -> row.select(key), RowFormat.INSTANCE)
-            .inOrder(Duration.ofMillis(input.graceMs()), tieOrder(clause, kept, input))
-            .late(context.lateTopic(), context.lateFormat(store, input.select(kept)))
+            .inOrder(input.grace(), tieOrder(clause, kept, input))
+            .late(context.lateTopic(), stored.lateFormat(store, context))
             .process(
-                store,
-                RowFormat.INSTANCE,
-                matcher(clause, kept, context.expressions()),
-                RowFormat.INSTANCE);
+                store, RowFormat.INSTANCE, matcher(clause, stored, context), RowFormat.INSTANCE);
     List<RelationColumn> columns = new ArrayList<>(terms);
     List<RexNode> results = new ArrayList<>();
     for (RelationColumn column : input.select(clause.partitionKey())) {
@@ -94,18 +89,11 @@ final class PatternTranslator implements OperatorTranslator {
   }
 
   private static PatternMatcher matcher(
-      PatternMatch.Clause clause, List<Integer> kept, ExpressionCompiler expressions) {
-    RexShuttle toKept =
-        new RexShuttle() {
-          @Override
-          public RexNode visitInputRef(RexInputRef column) {
-            return new RexInputRef(kept.indexOf(column.getIndex()), column.getType());
-          }
-        };
+      PatternMatch.Clause clause, StoredColumns stored, TranslationContext context) {
     return new PatternMatcher(
         clause.pattern(),
-        toKept.visitList(clause.arguments()).stream().map(expressions::compile).toList(),
-        clause.conditions().stream().map(expressions::compile).toList());
+        clause.arguments().stream().map(it -> stored.compile(it, context)).toList(),
+        clause.conditions().stream().map(context.expressions()::compile).toList());
   }
 
   private static Comparator<Row> tieOrder(
@@ -163,6 +151,6 @@ final class PatternTranslator implements OperatorTranslator {
         "skip " + pattern.skip().kind() + " " + variable(clause, pattern.skip().variable()),
         "conditions " + clause.conditions().stream().map(it -> context.origin(it, terms)).toList(),
         "values " + terms.stream().map(RelationColumn::origin).toList(),
-        "grace " + Duration.ofMillis(input.graceMs()));
+        "grace " + input.grace());
   }
 }

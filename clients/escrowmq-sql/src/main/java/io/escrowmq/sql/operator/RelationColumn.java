@@ -57,10 +57,6 @@ record RelationColumn(String name, RelDataType type, String origin, Role role) {
     return new RelationColumn(name, type, origin, other);
   }
 
-  RelationColumn withName(String other) {
-    return new RelationColumn(other, type, origin, role);
-  }
-
   boolean isOfWindow() {
     return Role.OF_WINDOW.contains(role);
   }

@@ -16,8 +16,9 @@ import org.apache.calcite.util.ImmutableBitSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The columns of a relation that a step repartitions and stores. They are sorted by origin, so the
- * order of a table's columns can change.
+ * The columns of a relation that a step repartitions and stores. {@link #of} sorts the columns by
+ * their {@linkplain RelationColumn#origin origin}, so that a script may reorder the columns of a
+ * table without changing the stored rows.
  */
 record StoredColumns(Relation relation, List<Integer> indexes) {
 

@@ -1,6 +1,7 @@
 package io.escrowmq.sql.operator;
 
 import io.escrowmq.sql.expression.Expression;
+import io.escrowmq.sql.expression.ExpressionCompiler;
 import io.escrowmq.sql.row.Row;
 import io.escrowmq.sql.row.RowFormat;
 import java.util.ArrayList;
@@ -102,7 +103,9 @@ final class UnnestTranslator implements OperatorTranslator {
           input.columns());
     } else if (node instanceof Project project) {
       List<RexNode> expressions = appendLeft.visitList(project.getProjects());
-      Function<Row, Row> select = context.expressions().compileRow(expressions);
+      Function<Row, Row> select =
+          ExpressionCompiler.rowOf(
+              expressions.stream().map(context.expressions()::compile).toList());
       return new Expansion(
           row -> input.rows().apply(row).stream().map(it -> select.apply(it.concat(row))).toList(),
           columns(node, i -> context.origin(expressions.get(i), concat(input.columns(), left))));

@@ -293,7 +293,7 @@ final class CommitBatch {
         ? Optional.empty()
         : Optional.of(
             new Commit(
-                runnerContext.compiledTopology().application(),
+                runnerContext.application(),
                 runnerContext.layout().id(),
                 changed,
                 outputBuffer.messages(),

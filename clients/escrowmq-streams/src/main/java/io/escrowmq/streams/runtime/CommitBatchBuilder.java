@@ -41,12 +41,9 @@ final class CommitBatchBuilder {
     this.watermarks = new WatermarkTracker(topology, runnerContext.settings().time());
     this.partitionMerger =
         topology.ordered() ? new PartitionMerger(topology, watermarks.timeline) : null;
-    this.repartitionRouter =
-        new RepartitionRouter(
-            runnerContext.compiledTopology(), runnerContext.layout().partitions());
+    this.repartitionRouter = new RepartitionRouter(topology, runnerContext.layout().partitions());
     this.poisonPillHandler =
-        new PoisonPillHandler(
-            runnerContext.settings(), runnerContext.compiledTopology().application());
+        new PoisonPillHandler(runnerContext.settings(), topology.application());
     this.stateCache = new StateCache(runnerContext::stored, runnerContext.resources());
   }
 
@@ -90,14 +87,16 @@ final class CommitBatchBuilder {
 
   /** Whether enough events are buffered that waiting would not make the next batch larger. */
   boolean isFull() {
-    int events = 0;
-    for (InputQueue inputQueue : assigned.sources()) {
-      events += inputQueue.source.activeTask().isParked() ? 0 : inputQueue.available();
-    }
-    for (InputQueue inputQueue : assigned.queues()) {
-      events += inputQueue.source.activeTask().isParked() ? 0 : inputQueue.available();
-    }
+    int events = countAvailable(assigned.sources()) + countAvailable(assigned.queues());
     return events >= BatchSizer.MAX_EVENTS && !sourceMerger.isStarved();
+  }
+
+  private static int countAvailable(List<InputQueue> queues) {
+    int events = 0;
+    for (InputQueue queue : queues) {
+      events += queue.source.activeTask().isParked() ? 0 : queue.available();
+    }
+    return events;
   }
 
   /** Returns the stores whose next timers must be loaded. */

@@ -233,7 +233,7 @@ final class EventFetcher {
             : waiting ? 0 : IDLE_FRONTIER_AGE_MS;
     ReadEvents request =
         new ReadEvents(
-            runnerContext.compiledTopology().application(),
+            runnerContext.application(),
             runnerContext.layout().id(),
             waitMs,
             revision,

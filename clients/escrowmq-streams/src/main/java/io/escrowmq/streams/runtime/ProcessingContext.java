@@ -146,21 +146,9 @@ public final class ProcessingContext {
     return requireNonNull(message);
   }
 
-  /**
-   * Returns the offset of the input message that caused the event, or the due time of its timer.
-   */
-  public long offset() {
-    return origin.number();
-  }
-
   /** Returns the time at which the message that caused the event was stored. */
-  public long arrivedMs() {
+  private long arrivedMs() {
     return message != null ? message.storedMs() : ArrivalPosition.toMs(arrival.stamp());
-  }
-
-  /** Returns the number of the task's queue or partition. */
-  public int queue() {
-    return task.name().number();
   }
 
   /** Returns the current key. Only for a partition. */

@@ -92,7 +92,7 @@ final class ProgressMonitor {
   }
 
   private String changed(String before, String now, String recovery) {
-    String application = runnerContext.compiledTopology().application();
+    String application = runnerContext.application();
     if (before.isEmpty() && !now.isEmpty()) {
       log.warn("{} on {}: {}", application, runnerContext.home(), now);
     } else if (!before.isEmpty() && now.isEmpty()) {

@@ -152,9 +152,7 @@ public final class StreamsInstance {
     Map<String, ContactedBroker> contacted = new TreeMap<>();
     for (StreamRequests requests : brokerDiscovery.get()) {
       if (!brokers.containsValue(requests)) {
-        Open.Answer answer =
-            ResponseFutures.await(
-                requests.open(new Open(compiledTopology.application(), Optional.empty())));
+        Open.Answer answer = lookUp(requests);
         contacted.putIfAbsent(answer.broker(), new ContactedBroker(requests, answer));
       }
     }
@@ -164,10 +162,10 @@ public final class StreamsInstance {
     if (known != null) {
       define(contacted, agreed);
     }
-    contacted.forEach((name, contactedBroker) -> brokers.put(name, contactedBroker.requests()));
+    contacted.forEach((name, broker) -> brokers.put(name, broker.requests()));
     layout = agreed;
     List<Worker> added = new ArrayList<>();
-    contacted.forEach((name, contactedBroker) ->
+    contacted.forEach((name, broker) ->
         added.add(
             new Worker(wake ->
                 new TaskRunner.RunnerContext(
@@ -176,12 +174,18 @@ public final class StreamsInstance {
                     agreed,
                     name,
                     brokers,
-                    contactedBroker.answer(),
+                    broker.answer(),
                     steadyMs,
                     wake,
                     newShare()))));
     workers.addAll(added);
     return added;
+  }
+
+  /** Reads what a broker stores about the application, without changing it. */
+  private Open.Answer lookUp(StreamRequests broker) {
+    return ResponseFutures.await(
+        broker.open(new Open(compiledTopology.application(), Optional.empty())));
   }
 
   private ResourceShare newShare() {
@@ -244,8 +248,8 @@ public final class StreamsInstance {
             .orElseGet(
                 () -> define(contacted.values().iterator().next(), proposal(contacted.keySet())));
     for (String home : found.homes()) {
-      ContactedBroker contactedBroker = contacted.get(home);
-      if (contactedBroker == null) {
+      ContactedBroker broker = contacted.get(home);
+      if (broker == null) {
         throw new IllegalStateException(
             "no name server knows broker "
                 + home
@@ -254,13 +258,7 @@ public final class StreamsInstance {
       }
       // Query again, because another instance may have completed the layout since this broker was
       // last queried.
-      if (found.complete()
-          && ResponseFutures.await(
-                  contactedBroker
-                      .requests()
-                      .open(new Open(compiledTopology.application(), Optional.empty())))
-              .layout()
-              .isEmpty()) {
+      if (found.complete() && lookUp(broker.requests()).layout().isEmpty()) {
         throw missingState(home);
       }
     }
@@ -277,14 +275,14 @@ public final class StreamsInstance {
   }
 
   private void define(Map<String, ContactedBroker> contacted, Layout proposed) {
-    contacted.forEach((name, contactedBroker) -> {
-      if (!define(contactedBroker, proposed).id().equals(proposed.id())) {
+    contacted.forEach((name, broker) -> {
+      if (!define(broker, proposed).id().equals(proposed.id())) {
         throw missingState(name);
       }
     });
   }
 
-  private Layout define(ContactedBroker contactedBroker, Layout proposed) {
+  private Layout define(ContactedBroker broker, Layout proposed) {
     Open request =
         new Open(
             compiledTopology.application(),
@@ -292,9 +290,9 @@ public final class StreamsInstance {
                 new Open.Definition(
                     proposed,
                     compiledTopology.plan(),
-                    startsMs(contactedBroker, proposed),
+                    startsMs(broker, proposed),
                     settings.deletesRemovedState())));
-    Open.Answer answer = ResponseFutures.await(contactedBroker.requests().open(request));
+    Open.Answer answer = ResponseFutures.await(broker.requests().open(request));
     if (settings.deletesRemovedState()
         && answer.steps().current().equals(compiledTopology.plan().steps())
         && !answer.steps().retired().stream().allMatch(Plan.Step::handsOver)) {
@@ -309,8 +307,8 @@ public final class StreamsInstance {
    * Tables are always read from their oldest message, and so are the queues of a broker that was
    * added later.
    */
-  private Map<String, Long> startsMs(ContactedBroker contactedBroker, Layout proposed) {
-    Open.Answer answer = contactedBroker.answer();
+  private Map<String, Long> startsMs(ContactedBroker broker, Layout proposed) {
+    Open.Answer answer = broker.answer();
     OptionalLong startMs = settings.time().startMs();
     if ((startMs.isEmpty() && answer.format() < 3) || !proposed.homes().contains(answer.broker())) {
       return Map.of();
@@ -333,16 +331,6 @@ public final class StreamsInstance {
         "Restore the broker's store, or reset the application on all brokers: ./mq streams"
             + " reset "
             + compiledTopology.application());
-  }
-
-  /** Whether the failure is a rejection that a retry would not resolve. */
-  public static boolean isRefusal(RuntimeException failure) {
-    return ResponseFutures.isRefusal(failure);
-  }
-
-  /** Describes the failure, including its remedy. */
-  public static String describe(RuntimeException failure) {
-    return ResponseFutures.describe(failure);
   }
 
   public List<Worker> workers() {

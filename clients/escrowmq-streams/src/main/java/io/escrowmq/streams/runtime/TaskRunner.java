@@ -83,6 +83,10 @@ final class TaskRunner {
       LongSupplier steadyMs,
       Runnable wake,
       ResourceShare resources) {
+    String application() {
+      return compiledTopology.application();
+    }
+
     int maxBodyBytes() {
       return limits.mostBodyBytes();
     }
@@ -377,10 +381,7 @@ final class TaskRunner {
     if (!before.equals(tasks)) {
       publishAssignment();
       log.info(
-          "{} has {} tasks on {}",
-          runnerContext.compiledTopology().application(),
-          tasks.size(),
-          runnerContext.home());
+          "{} has {} tasks on {}", runnerContext.application(), tasks.size(), runnerContext.home());
     }
     revision = OptionalLong.of(answer.revision());
     home().updateRevision(answer.revision());
@@ -394,7 +395,7 @@ final class TaskRunner {
   private void onFenced() {
     log.info(
         "{} has lost tasks on {} to another instance, and requests its share again",
-        runnerContext.compiledTopology().application(),
+        runnerContext.application(),
         runnerContext.home());
     discardState();
   }
@@ -410,7 +411,7 @@ final class TaskRunner {
     if (lastError.isEmpty()) {
       log.warn(
           "{} cannot make progress on {} and will retry: {}",
-          runnerContext.compiledTopology().application(),
+          runnerContext.application(),
           runnerContext.home(),
           reason,
           cause);
@@ -422,10 +423,7 @@ final class TaskRunner {
   private void recovered() {
     if (!lastError.isEmpty()
         && fetchers.values().stream().allMatch(it -> it.lastError().isEmpty())) {
-      log.info(
-          "{} has resumed on {}",
-          runnerContext.compiledTopology().application(),
-          runnerContext.home());
+      log.info("{} has resumed on {}", runnerContext.application(), runnerContext.home());
       lastError = "";
     }
   }
