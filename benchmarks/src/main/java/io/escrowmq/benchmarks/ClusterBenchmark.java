@@ -27,8 +27,8 @@ record ClusterBenchmark(BenchmarkSetup setup, List<Integer> threads) {
   private static final int WARM_UP_ROUNDS = 30;
 
   /**
-   * The number of unmeasured rounds at the limited rate, during which the machine writes out the
-   * I/O that the preceding load left queued.
+   * The number of unmeasured rounds before a measurement at a fixed rate. They give the machine
+   * time to write out the disk I/O that the preceding maximum-rate load left queued.
    */
   private static final int SETTLING_ROUNDS = 2;
 

@@ -27,7 +27,8 @@ record GrpcBenchmark(BenchmarkSetup setup, int rounds, int rate, int clients, bo
   private static final int FIRST_CLIENTS = 100;
 
   /**
-   * Headroom for connections that are not counted: those of the load and the one for single
+   * The allowance in the server's connection limit for connections other than those of the idle
+   * consumers: the producer and consumer of the latency load, and the connection for single
    * requests.
    */
   private static final int OTHER_CONNECTIONS = 100;

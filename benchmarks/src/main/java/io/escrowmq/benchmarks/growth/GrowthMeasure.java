@@ -36,7 +36,10 @@ enum GrowthMeasure {
     return floor;
   }
 
-  /** Returns the maximum allowed growth exponent. */
+  /**
+   * Returns the maximum allowed growth exponent, where 0 is a constant cost and 1 is a cost that is
+   * linear in the number of entities.
+   */
   double limit() {
     return limit;
   }

@@ -64,8 +64,8 @@ final class MemberGrowthScenario extends GrowthScenario {
   }
 
   /**
-   * Reports the slowest rebalance. Small groups are started repeatedly, because a stalled rebalance
-   * is rare.
+   * Reports the slowest rebalance. Small groups are started repeatedly, because a rebalance stalls
+   * only occasionally, and a single start would probably miss the stall.
    */
   @Override
   List<MeasuredValue> additionalValues() throws Exception {

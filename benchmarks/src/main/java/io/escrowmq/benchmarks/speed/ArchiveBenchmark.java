@@ -219,8 +219,8 @@ public final class ArchiveBenchmark {
     for (int turn = 0; turn < turns; turn++) {
       MessageSender plainSender = new LightSender(plain.client(), topic, this::anyBody);
       MessageSender archivingSender = new LightSender(archiving.client(), topic, this::anyBody);
-      // On each server, an unmeasured burst precedes the measured burst, because a single burst
-      // would end before the first upload.
+      // On each server, an unmeasured burst precedes the measured burst, so that uploads are
+      // running during the measurement. A single burst would end before the first upload starts.
       boolean isBurst = topic.equals(BACKLOG);
       if (isBurst) {
         new Total().add(load, plainSender);

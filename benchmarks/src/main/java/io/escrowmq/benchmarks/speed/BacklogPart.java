@@ -12,7 +12,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The parts that measure sends to a large store: {@code backlog} and {@code topics}. */
+/**
+ * Runs {@code ./mq bench speed --what backlog,topics}, which measures sends to a server that has a
+ * large unread backlog or many topics.
+ */
 final class BacklogPart {
 
   /** The number of steps in which a topic is filled. The latency is measured after each step. */
@@ -44,7 +47,10 @@ final class BacklogPart {
             false);
   }
 
-  /** Fails before any part runs if the disk cannot hold the backlog and the measured turns. */
+  /**
+   * Throws if the disk has too little space for the backlog and for the messages of the
+   * measurements. Called before anything is measured.
+   */
   static void requireDiskSpace(Path directory, SpeedOptions options) throws IOException {
     long backlogBytes = Math.max(options.bytes("backlog-mb"), options.bytes("cold-mb"));
     long neededBytes = backlogBytes + backlogBytes / 10 + 7 * options.bytes("retention-mb");

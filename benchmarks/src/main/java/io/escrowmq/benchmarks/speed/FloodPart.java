@@ -19,8 +19,9 @@ import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part {@code flood}: the latency of a quiet client while another client sends as fast as it
- * can to another topic. The cases take turns, and the first round is a warm-up.
+ * Runs {@code ./mq bench speed --what flood}, which measures the latency of a client with a low
+ * send rate while another client sends to another topic as fast as it can. The cases are measured
+ * in alternating rounds, and the first round is a warm-up.
  */
 record FloodPart(SpeedRun run) {
 
@@ -34,9 +35,12 @@ record FloodPart(SpeedRun run) {
 
   private enum Flood {
     NONE,
-    /** The product's own client, which does not wait for acknowledgements. */
+    /** The flood is sent asynchronously through the measured product's own client. */
     CLIENT,
-    /** Single sends, as from the asynchronous producer of the official client. */
+    /**
+     * The flood consists of one request per message, as the asynchronous producer of the official
+     * client sends them.
+     */
     SINGLES
   }
 

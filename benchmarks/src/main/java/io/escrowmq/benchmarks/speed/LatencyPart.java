@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Runs the benchmark parts {@code tail} and {@code curve}, which measure the latency at one rate
- * and at a series of rates. All compared servers get the same number of messages per second.
+ * Runs {@code ./mq bench speed --what tail,curve}, which measures the latency at one rate and at a
+ * series of rates. All compared servers get the same number of messages per second.
  */
 record LatencyPart(SpeedRun run) {
 

@@ -5,7 +5,8 @@ import org.HdrHistogram.Histogram;
 /**
  * The latencies of sends at a fixed rate, and the machine's stalls during the same time.
  *
- * @param sends nanoseconds from the due moment until the acknowledgement
+ * @param sends the nanoseconds from the time at which each send was scheduled until its
+ *     acknowledgement
  */
 record LatencyResult(Histogram sends, StallProbes.Stalls stalls, Measurement measurement) {
 

@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Runs the benchmark parts {@code idle} and {@code light}, which measure a server with the default
+ * Runs {@code ./mq bench speed --what idle,light}, which measures a server with the default
  * settings without load and under a light load.
  */
 record LightLoadPart(SpeedRun run) {

@@ -20,7 +20,9 @@ import org.knowm.xchart.style.XYStyler;
 import org.knowm.xchart.style.lines.SeriesLines;
 import org.knowm.xchart.style.markers.SeriesMarkers;
 
-/** A line chart with a logarithmic y axis and one colour for each side. Not thread-safe. */
+/**
+ * A line chart with a logarithmic y axis and one colour for each compared server. Not thread-safe.
+ */
 final class LinePlot {
 
   /** From the Okabe-Ito palette, whose colours remain distinct with colour blindness. */
@@ -60,7 +62,10 @@ final class LinePlot {
     style.setYAxisDecimalPattern(NUMBER_PATTERN);
   }
 
-  /** Gives a side the next colour before the side has any points. */
+  /**
+   * Assigns the next colour to a server that has no points yet, so that the colours do not depend
+   * on the order of measurement.
+   */
   void reserveColour(String side) {
     if (!sides.contains(side)) {
       sides.add(side);

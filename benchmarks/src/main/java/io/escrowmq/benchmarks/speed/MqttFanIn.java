@@ -68,7 +68,10 @@ final class MqttFanIn implements AutoCloseable {
     return receiver.get();
   }
 
-  /** A missing message fails the run with the read timeout of the connection. */
+  /**
+   * Receives the given number of messages on the subscriber's connection. If a message is missing,
+   * the connection's read timeout fails the run.
+   */
   private long receive(long messages) {
     for (long i = 0; i < messages; i++) {
       subscriber.take();

@@ -22,7 +22,10 @@ final class OpenLoopLoad {
 
   private static final long MAX_LATENCY_NANOS = TimeUnit.MINUTES.toNanos(2);
 
-  /** A load that is this far behind its schedule ends, because the server is overloaded. */
+  /**
+   * The load stops early if sending falls this far behind its schedule, which shows that the server
+   * is overloaded.
+   */
   private static final long MAX_LAG_NANOS = TimeUnit.SECONDS.toNanos(3);
 
   private static final int MAX_IN_FLIGHT_MESSAGES = 1 << 18;

@@ -26,7 +26,10 @@ import org.apache.rocketmq.remoting.protocol.SerializeType;
  */
 final class RawFrames {
 
-  /** The position of the request number: after two lengths, the code, language and version. */
+  /**
+   * The offset of the request id ({@code opaque}) in a frame. It follows the frame length, the
+   * header length, the request code, the language and the version.
+   */
   private static final int OPAQUE_OFFSET = 4 + 4 + 2 + 1 + 2;
 
   private static final int COUNTER_DIGITS = 12;

@@ -7,7 +7,7 @@ import io.escrowmq.benchmarks.speed.shared.MeasuredBroker;
  * with syncs and Kafka without syncs are two sides that share a broker.
  *
  * @param synced whether the server syncs before it acknowledges
- * @param steadyAfterBytes the number of bytes after which the server recycles its segments, or 0 if
- *     measurements need not wait for that
+ * @param steadyAfterBytes the number of bytes to send before measuring, so that the server's log is
+ *     full and reuses its segment files; 0 if measurements need no such preparation
  */
 record Side(String name, MeasuredBroker broker, boolean synced, long steadyAfterBytes) {}

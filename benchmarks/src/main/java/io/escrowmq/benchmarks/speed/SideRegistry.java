@@ -18,8 +18,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Starts each server when a part first needs it, and keeps the server warm for later parts. Not
- * thread-safe.
+ * Starts each compared server when a measurement first needs it, and keeps the server running so
+ * that later measurements need no new warm-up. Not thread-safe.
  */
 final class SideRegistry implements AutoCloseable {
 
@@ -52,7 +52,10 @@ final class SideRegistry implements AutoCloseable {
     return recycling("EscrowMQ", BenchmarkSetup.serverJar());
   }
 
-  /** Returns another server with the settings of {@link #escrowMq}. */
+  /**
+   * Returns the EscrowMQ server with the given name, started from the given jar. Retention keeps
+   * its log at a fixed size, so the server recycles its segment files.
+   */
   Side recycling(String name, Path jar) throws Exception {
     MeasuredBroker broker = escrowMq(name, jar, ONE_SERVER, retention("commitlog"));
     return new Side(name, broker, true, steadyAfterBytes());
@@ -110,7 +113,10 @@ final class SideRegistry implements AutoCloseable {
     return Optional.of(new Side(broker.name(), broker, true, 0));
   }
 
-  /** Returns Kafka with or without syncs, if {@code --side} includes that side. */
+  /**
+   * Returns Kafka, with or without a sync before each acknowledgement. Empty if {@code --side} does
+   * not select that configuration.
+   */
   Optional<Side> kafka(boolean synced) throws Exception {
     if (!options.sides().contains(synced ? "kafka" : "kafka-written")) {
       return Optional.empty();
@@ -168,7 +174,10 @@ final class SideRegistry implements AutoCloseable {
         .toList();
   }
 
-  /** Keeps only the last value of a key, because Spring Boot would join repeated arguments. */
+  /**
+   * Converts settings to command-line arguments. Only the last value of each key is kept, because
+   * Spring Boot would join the values of a repeated argument with commas.
+   */
   private static List<String> arguments(Stream<String> settings) {
     Map<String, String> byKey = new LinkedHashMap<>();
     settings
@@ -192,13 +201,13 @@ final class SideRegistry implements AutoCloseable {
     return home.resolve(++started + "-" + name.replaceAll("\\W+", "-"));
   }
 
-  /** Stops the server of a side and deletes its messages. */
+  /** Stops a server and deletes its stored messages. */
   void stop(Side side) throws IOException {
     running.values().remove(side.broker());
     stop(side.broker());
   }
 
-  /** Stops every server except those of the given sides. */
+  /** Stops all servers except the given ones, and deletes their stored messages. */
   void stopAllExcept(List<Side> kept) throws IOException {
     for (MeasuredBroker broker : new ArrayList<>(running.values())) {
       if (kept.stream().noneMatch(side -> side.broker().equals(broker))) {
@@ -225,12 +234,18 @@ final class SideRegistry implements AutoCloseable {
     return Files.isRegularFile(file) && !file.getFileName().toString().matches("\\D.*[.]log");
   }
 
-  /** Marks the run as successful. After a failure, the servers' logs are kept. */
+  /**
+   * Makes {@link #close} delete the servers' log output. Called only after a successful run, so
+   * that the logs of a failed run are kept.
+   */
   void deleteLogsOnClose() {
     deleteLogs = true;
   }
 
-  /** Leaves no servers and no gigabytes of messages behind after Ctrl-C or SIGTERM. */
+  /**
+   * Kills all child processes and deletes their data, which can be gigabytes. Runs as a shutdown
+   * hook after Ctrl-C or SIGTERM.
+   */
   private void cleanUpAfterSignal() {
     List<ProcessHandle> servers = ProcessHandle.current().descendants().toList();
     servers.forEach(ProcessHandle::destroyForcibly);

@@ -9,7 +9,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Runs the chosen parts of {@code ./mq bench speed}, which share their servers and warm-up. */
+/**
+ * Runs {@code ./mq bench speed}. The option {@code --what} selects its parts, which are separate
+ * measurements that share their servers and the warm-up.
+ */
 public final class SpeedBenchmark {
 
   /** The section of {@code ./mq bench --help} for this command. */

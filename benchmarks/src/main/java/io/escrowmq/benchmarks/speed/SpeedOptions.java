@@ -86,7 +86,7 @@ record SpeedOptions(Map<String, String> values) {
     return options;
   }
 
-  /** Returns the chosen parts in the order in which they run. */
+  /** Returns the measurements that {@code --what} selects, in the order in which they run. */
   List<String> parts() {
     return BenchmarkSetup.chosen(values, "what", PARTS);
   }
@@ -110,7 +110,9 @@ record SpeedOptions(Map<String, String> values) {
     return numbers("loads", "5,25,50,75", 100);
   }
 
-  /** Returns the body size of the parts that use only one. */
+  /**
+   * Returns the value of {@code --size}: the body size in the measurements that use a single size.
+   */
   int bodyBytes() {
     return inRange("size", Integer.toString(number("size")), 1, MAX_BODY_BYTES);
   }

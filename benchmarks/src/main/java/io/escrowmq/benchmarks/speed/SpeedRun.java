@@ -4,7 +4,10 @@ import io.escrowmq.benchmarks.harness.BenchmarkSetup;
 import java.io.IOException;
 import java.util.List;
 
-/** The state that the parts of one run share. */
+/**
+ * The options, servers and helper methods that all measurements of one {@code ./mq bench speed} run
+ * share.
+ */
 record SpeedRun(BenchmarkSetup setup, SpeedOptions options, SideRegistry sides, TurnRunner runner) {
 
   /**
@@ -18,7 +21,10 @@ record SpeedRun(BenchmarkSetup setup, SpeedOptions options, SideRegistry sides, 
         : runner.topRate(sides.escrowMq(), Workload.pipelined(options.bodyBytes()));
   }
 
-  /** Warms the sides up, measures them in turns at their top rates, and prints the results. */
+  /**
+   * Warms the servers up, measures their maximum send rates in alternating rounds, and prints the
+   * results.
+   */
   List<TurnResult> compareRates(List<Side> compared, Workload workload) throws Exception {
     runner.warmUp(compared, List.of(workload));
     List<TurnResult> results = runner.alternate(compared, workload);
@@ -27,7 +33,8 @@ record SpeedRun(BenchmarkSetup setup, SpeedOptions options, SideRegistry sides, 
   }
 
   /**
-   * Warms the sides up, measures them in turns at one fixed rate, and prints the results.
+   * Warms the servers up, measures their latencies at one fixed rate in alternating rounds, and
+   * prints the results.
    *
    * @param rate messages per second
    */

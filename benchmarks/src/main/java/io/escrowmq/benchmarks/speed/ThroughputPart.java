@@ -7,7 +7,8 @@ import java.util.List;
 import org.springframework.util.unit.DataSize;
 
 /**
- * The parts that compare top rates: {@code send}, {@code single}, {@code batches}, {@code cluster}.
+ * Runs {@code ./mq bench speed --what send,single,batches,cluster}, which compares the maximum send
+ * rates of servers.
  */
 record ThroughputPart(SpeedRun run) {
 

@@ -1,10 +1,10 @@
 package io.escrowmq.benchmarks.speed;
 
 /**
- * The result of one or more turns at the top rate.
+ * The result of one or more rounds of sending at the maximum rate and reading the messages back.
  *
- * @param minRate the send rate of the slowest turn, in messages per second
- * @param maxRate the send rate of the fastest turn
+ * @param minRate the send rate of the slowest round, in messages per second
+ * @param maxRate the send rate of the fastest round
  */
 record TurnResult(Measurement sent, Measurement read, double minRate, double maxRate) {
 

@@ -17,9 +17,10 @@ import java.util.function.BooleanSupplier;
 import org.HdrHistogram.Histogram;
 
 /**
- * Runs turns. A turn creates a topic, sends to the topic, reads every message back and compares the
- * counts. The sides alternate, because the speed of a shared machine varies from minute to minute.
- * Not thread-safe.
+ * Performs the measurements of {@code ./mq bench speed}. One round on one server, called a
+ * <em>turn</em> as in {@code --turns}, creates a topic, sends to the topic, reads every message
+ * back and compares the counts. The servers are measured alternately, because the speed of a shared
+ * machine varies from minute to minute. Not thread-safe.
  */
 final class TurnRunner {
 
@@ -28,7 +29,10 @@ final class TurnRunner {
   private static final double MAX_WARM_COMPILER_SHARE = 0.1;
   private static final int FILLER_BODY_BYTES = 8_192;
 
-  /** The unmeasured start of a turn at a fixed rate, in which clients allocate their buffers. */
+  /**
+   * The time for which a sender runs before its latency is measured, so that the client has
+   * allocated its buffers.
+   */
   private static final double LEAD_IN_SECONDS = 0.2;
 
   private final SpeedOptions options;
@@ -43,7 +47,7 @@ final class TurnRunner {
 
   private record RateKey(Side side, Workload workload) {}
 
-  /** One turn of a side. */
+  /** One round of a measurement on one server. */
   @FunctionalInterface
   private interface Turn<R> {
     R run(Side side) throws Exception;
@@ -59,10 +63,10 @@ final class TurnRunner {
   }
 
   /**
-   * Runs unmeasured turns on every server that has not had this kind of load, and fills the log of
-   * a server until the server recycles its segments.
+   * Runs unmeasured rounds on every server that has not had this kind of load yet. Then fills the
+   * log of each server that has a size limit, until the server recycles its segments.
    *
-   * @param workloads loads of one kind, which take turns
+   * @param workloads loads of one kind, which are used alternately
    */
   void warmUp(List<Side> sides, List<Workload> workloads) throws Exception {
     for (Side side : sides) {
@@ -90,7 +94,7 @@ final class TurnRunner {
 
   /**
    * Marks the server as warmed up for this kind of load, so that {@link #warmUp} skips the
-   * unmeasured turns. The caller must warm the server up in another way.
+   * unmeasured rounds. The caller must warm the server up in another way.
    */
   void markWarm(Side side, Workload.Kind kind) {
     warmUps.add(new WarmUp(side.broker(), kind.name()));
@@ -116,7 +120,10 @@ final class TurnRunner {
     }
   }
 
-  /** Measures the sides at their top rates. Returns the sum of each side's turns. */
+  /**
+   * Measures the maximum send rate of the servers in alternating rounds. Returns one result per
+   * server, summed over its rounds.
+   */
   List<TurnResult> alternate(List<Side> sides, Workload workload) throws Exception {
     List<TurnResult> results =
         alternate(
@@ -130,7 +137,10 @@ final class TurnRunner {
     return results;
   }
 
-  /** Measures the sides at a fixed rate. Returns the sum of each side's turns. */
+  /**
+   * Measures the latency of the servers at a fixed rate in alternating rounds. Returns one result
+   * per server, summed over its rounds.
+   */
   List<LatencyResult> alternatePaced(List<Side> sides, int bodyBytes, double rate, int turns)
       throws Exception {
     Duration length = options.seconds("latency-seconds");
@@ -152,7 +162,10 @@ final class TurnRunner {
     return results;
   }
 
-  /** Returns the messages per second that an earlier part has measured, or measures them. */
+  /**
+   * Returns a server's maximum send rate in messages per second. The rate is measured only if this
+   * run has not measured it yet.
+   */
   double topRate(Side side, Workload workload) throws Exception {
     Double known = topRates.get(new RateKey(side, workload));
     if (known != null) {
@@ -183,8 +196,8 @@ final class TurnRunner {
   }
 
   /**
-   * Returns the maximum number of messages in one turn. The limit keeps retention from deleting the
-   * messages before they are read back.
+   * Returns the maximum number of messages in one round. The limit keeps retention from deleting
+   * the messages before they are read back.
    */
   private long maxTurnMessages(TopicSpec topic) {
     return options.bytes("retention-mb") * 2 / 5 / topic.bodyBytes();
@@ -206,7 +219,10 @@ final class TurnRunner {
     return result;
   }
 
-  /** Prepares a sender for {@link #paced}. Returns the number of acknowledged messages. */
+  /**
+   * Sends unmeasured messages at the given rate for a short time, to prepare a sender for {@link
+   * #paced}. Returns the number of acknowledged messages.
+   */
   static long leadIn(MessageSender sender, double rate) throws Exception {
     sender.sendAndWait();
     return 1

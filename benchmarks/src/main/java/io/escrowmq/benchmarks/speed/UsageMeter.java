@@ -44,8 +44,8 @@ record UsageMeter(List<ProcessHandle> servers, Path directory) {
   }
 
   /**
-   * Waits up to 2 s until the servers are idle, so that their deferred work counts for the turn
-   * that caused the work, and does not slow the next side down.
+   * Waits up to 2 s until the servers are idle, so that their background work is attributed to the
+   * measurement that caused it, and does not slow down the measurement of the next server.
    */
   void awaitQuiet() throws InterruptedException {
     for (int i = 0; i < MAX_QUIET_WINDOWS; i++) {

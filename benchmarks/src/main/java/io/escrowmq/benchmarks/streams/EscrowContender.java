@@ -40,7 +40,10 @@ final class EscrowContender implements Contender {
   /** Caches window start times by their text in a key, which is slow to parse. */
   private final Map<String, Long> windowStarts = new ConcurrentHashMap<>();
 
-  /** Starts this side, given the main class of the application. */
+  /**
+   * Starts the EscrowMQ server. {@code program} is the main class of the stream application to
+   * measure.
+   */
   record Starter(String name, Class<?> program) implements Provider {
 
     @Override

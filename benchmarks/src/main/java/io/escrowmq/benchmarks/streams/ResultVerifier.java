@@ -19,9 +19,10 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Verifies results against the events that were sent. A cell is the unit that has one count: a
- * card, a card in a window, or a payment with its single fee. Every result must increase the count
- * of its cell, and never beyond the cell's number of events. Thread-safe.
+ * Verifies results against the events that were sent. The verifier keeps an expected and a received
+ * count for each <em>cell</em>. Depending on the topology, a cell is a card, a card in one window,
+ * or a single payment. Every result must raise the received count of its cell, and must not raise
+ * it above the expected count. Thread-safe.
  */
 final class ResultVerifier implements Results {
   private static final int ID_AT = "{\"id\":".length();

@@ -24,8 +24,10 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 
 /**
- * Measures each side on its own server and prints the results next to each other. The sides
- * alternate, because the speed of a shared machine varies from minute to minute.
+ * Runs {@code ./mq bench streams} and {@code ./mq bench sql}. Each compared system, called a side
+ * as in {@code --side}, runs on its own server, and the results are printed next to each other. The
+ * sides are measured alternately, because the speed of a shared machine varies from minute to
+ * minute.
  */
 public final class StreamsBenchmark {
   private final BenchmarkSetup setup;
@@ -192,8 +194,8 @@ public final class StreamsBenchmark {
   }
 
   /**
-   * Recursively warms up each side. When all are warm, they alternate for the same number of
-   * passes.
+   * Measures how fast each compared system processes a backlog. Each recursive call warms up one
+   * more system. When all are warm, they process the backlog alternately, the same number of times.
    */
   private void backlog(List<Side> all, String topology, List<StreamsMeasurements.Backlog> warm)
       throws Exception {

@@ -17,8 +17,8 @@ import org.HdrHistogram.Histogram;
 import org.HdrHistogram.SynchronizedHistogram;
 
 /**
- * The backlog, latency and kill measurements, which use the same code for both sides. Not
- * thread-safe.
+ * The backlog, latency and kill measurements, which use the same code for every compared system.
+ * Not thread-safe.
  */
 final class StreamsMeasurements {
   private static final int SEND_BATCH_SIZE = 4_000;
@@ -85,7 +85,10 @@ final class StreamsMeasurements {
     }
   }
 
-  /** All application processes write to {@code log}. */
+  /**
+   * Creates the measurements of one system. Its application processes append their error output to
+   * {@code log}.
+   */
   StreamsMeasurements(Contender side, Sizes sizes, Path log) {
     this.side = side;
     this.sizes = sizes;
@@ -113,7 +116,10 @@ final class StreamsMeasurements {
     return new Backlog(application, shape);
   }
 
-  /** Runs passes over the backlog, each as a new application in the same JVM. */
+  /**
+   * Processes the same backlog repeatedly. Each pass starts a new stream application in the same,
+   * warmed-up JVM.
+   */
   final class Backlog implements AutoCloseable {
     private final ApplicationProcess application;
     private final Job.Shape shape;
@@ -161,8 +167,8 @@ final class StreamsMeasurements {
   }
 
   /**
-   * Waits until this side is nearly idle, so that its background work does not slow down the other
-   * side.
+   * Waits until this system's server and application are nearly idle, so that their background work
+   * does not slow down the measurement of the other system.
    */
   private void awaitIdle(ApplicationProcess application) throws InterruptedException {
     for (int poll = 0; poll < MAX_IDLE_POLLS; poll++) {

@@ -20,7 +20,10 @@ import java.util.Optional;
 import org.apache.calcite.rel.type.RelDataTypeField;
 import org.jspecify.annotations.Nullable;
 
-/** A valid script, with its topology and the facts that are needed to deploy it. */
+/**
+ * The result of compiling an SQL script: its topology, its input and output topics, the signatures
+ * of its state, and its warnings.
+ */
 public final class CompiledScript {
   private static final long MIN_IDLE_MS = 1_000;
 
@@ -43,13 +46,17 @@ public final class CompiledScript {
     tables.forEach((name, table) -> codecs.put(name, new BodyCodec(table, translation.settings())));
   }
 
-  /** Returns the topology, or empty if the script only delivers existing topics. */
+  /**
+   * Returns the topology, or empty if the script has no query and only forwards existing topics to
+   * destinations ({@code 'deliver-to'}).
+   */
   public Optional<Topology> topology() {
     return inputTopics().isEmpty() ? Optional.empty() : Optional.of(topology);
   }
 
   /**
-   * Returns the topology for an application, which has no destinations.
+   * Returns the topology for running the script inside an application. Only jobs on the server can
+   * deliver results to external destinations.
    *
    * @throws SqlScriptException if a table has the option {@code deliver-to}
    */
@@ -111,8 +118,9 @@ public final class CompiledScript {
   }
 
   /**
-   * Returns the signature of each store. Another version can continue with a store only if the
-   * signatures are equal.
+   * Returns the state signature of each store, by store name. A signature is a text that describes
+   * the store's keys and contents. A changed script can continue with a store only if the store's
+   * signature is unchanged.
    */
   public Map<String, String> stateSignatures() {
     return translation.state().signatures();

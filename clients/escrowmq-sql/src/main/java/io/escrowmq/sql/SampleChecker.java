@@ -9,7 +9,10 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Finds the properties of recent messages that would give a script unexpected results. */
+/**
+ * Checks a script against a sample of recent input messages, and warns about likely mistakes: a
+ * column that no message has, or messages whose order is undefined.
+ */
 final class SampleChecker {
   private final TranslationContext translation;
   private final List<SqlMessage> sample;

@@ -118,8 +118,10 @@ final class ScriptCompiler {
   }
 
   /**
-   * Returns the detector of incomplete results for a compiled trial run. The given topics have
-   * messages that are older than the sample.
+   * Returns the object that marks the results of a trial run as incomplete. Must be called after
+   * {@link #compile}.
+   *
+   * @param truncatedTopics the topics that have messages that are older than the sample
    */
   SampleBoundary boundary(Set<String> truncatedTopics) {
     boundary.truncate(truncatedTopics, context);
@@ -145,7 +147,11 @@ final class ScriptCompiler {
     }
   }
 
-  /** A table without an INSERT delivers the bodies of all messages in its topic. */
+  /**
+   * Returns the output for a table that has {@code 'deliver-to'} but no INSERT. The bodies of all
+   * messages in its topic go to the destination unchanged, so tag filters and columns outside the
+   * body are rejected.
+   */
   private SqlOutput deliveredTopic(TableDefinition table) {
     String remedy =
         "; read the topic through another table, and INSERT the wanted rows into the delivered table";

@@ -4,7 +4,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A table that a script writes, or delivers to a destination.
+ * An output of a script: a table that an INSERT writes, or a table whose messages are forwarded to
+ * an external destination ({@code 'deliver-to'}).
  *
  * @param format {@code json} or {@code raw}
  * @param columns the columns of the message body; in a trial run, also the written metadata

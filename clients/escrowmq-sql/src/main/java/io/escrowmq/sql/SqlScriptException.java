@@ -48,7 +48,7 @@ public final class SqlScriptException extends IllegalArgumentException {
     return column;
   }
 
-  /** Returns the cause and the remedy, without the place. */
+  /** Returns the cause and the remedy, without the line and column. */
   public String reason() {
     return reason;
   }

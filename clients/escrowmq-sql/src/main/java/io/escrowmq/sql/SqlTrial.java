@@ -36,7 +36,10 @@ import java.util.stream.IntStream;
 public final class SqlTrial {
   private static final int MAX_ERRORS = 20;
 
-  /** Longer than any window, grace period and idle timeout together. */
+  /**
+   * The time by which {@link #finish} advances the clock to close all windows. It exceeds the sum
+   * of the longest possible window, grace period and idle timeout.
+   */
   private static final Duration UNTIL_ALL_CLOSED = ScriptSettings.NEVER.multipliedBy(10);
 
   private final CompiledScript script;
@@ -113,8 +116,8 @@ public final class SqlTrial {
   }
 
   /**
-   * Compiles a script, and processes the sample in the order of arrival. As in a job, the tables of
-   * lookup joins come first.
+   * Compiles a script, and processes the sample in the order of arrival. As in a job, the messages
+   * of tables that a lookup join reads are processed before all other messages.
    *
    * @throws SqlScriptException if the script is invalid
    */

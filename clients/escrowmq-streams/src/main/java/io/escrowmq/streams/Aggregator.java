@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  * Aggregates many events into one result. The accumulator is a byte array that is stored unchanged
  * ({@code docs/formats/streams.md}).
  *
- * @param kind the aggregate's kind; brokers compare it with the stored kind, so it must never
- *     change
+ * @param kind the name of the aggregate, such as {@code count}. It is part of the store's state
+ *     signature, which brokers store and compare at each start, so it must never change
  * @param merge merges partial accumulators given in event-time order; null if they cannot be merged
  */
 record Aggregator<V, R>(
@@ -139,8 +139,9 @@ record Aggregator<V, R>(
   }
 
   /**
-   * Returns a variant for windows that are merged. If partial accumulators cannot be merged, the
-   * variant stores the events instead.
+   * Returns an aggregator for session and trailing windows, which merge partial accumulators. If
+   * this aggregator has no merge function, the returned one collects the events themselves, and
+   * aggregates them when the result is read.
    */
   Aggregator<V, R> mergeable(Format<V> events) {
     if (merge != null) {

@@ -8,7 +8,8 @@ import io.escrowmq.streams.runtime.StateSlot;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Windows whose bounds do not depend on the events. Each slot is identified by a window's end and
+ * Tumbling, hopping and calendar-day windows, whose bounds do not depend on the events. Each
+ * window's accumulator is stored in a {@link StateSlot} whose numbers are the window's end and
  * start.
  */
 record FixedWindows<V>(WindowRules rules, Aggregator<V, ?> aggregator)

@@ -57,7 +57,10 @@ record GroupedTableNode<K, G, V>(
       BiFunction<A, V, A> subtract,
       Format<A> values) {}
 
-  /** A group's row has the number of the table's rows in the group, and then the accumulator. */
+  /**
+   * Adds the steps that maintain one aggregate for each group. The stored value of a group is the
+   * number of table rows in the group, followed by the accumulator.
+   */
   private <A> Table<G, A> fold(String name, Functions<V, A> functions) {
     TopologyGraph graph = table.graph();
     String kind = functions.kind() + " of groups";
@@ -116,7 +119,10 @@ record GroupedTableNode<K, G, V>(
     }
   }
 
-  /** Subtracts the change's first value and adds its second. Returns null for an empty group. */
+  /**
+   * Returns a group's new stored value, after subtracting a row's old value (the pair's first
+   * element) and adding its new value (the second). Returns null if the group has no rows left.
+   */
   private <A> byte @Nullable [] updated(byte[] stored, RowPair change, Functions<V, A> functions) {
     ByteReader in = new ByteReader(stored);
     long count = in.number();

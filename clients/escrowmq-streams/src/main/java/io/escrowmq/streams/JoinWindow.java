@@ -31,7 +31,10 @@ public record JoinWindow(Duration from, Duration to) {
     return new JoinWindow(Duration.ZERO, time);
   }
 
-  /** Brokers compare this text with the stored text, so its wording must never change. */
+  /**
+   * Describes the window. This text is part of the join's state signature, which brokers store and
+   * compare at each start, so its wording must never change.
+   */
   @Override
   public String toString() {
     return from.negated().equals(to) ? "within " + to : "between " + from + " and " + to;

@@ -25,8 +25,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a {@link Processor}. One slot holds the key's state, and there is one slot for each timer,
- * each waiting event and each value of the sorted state.
+ * Runs a {@link Processor}. For each key, the step's store has separate values ({@link StateSlot}s)
+ * for the processor's state, each timer, each event that is buffered for sorting, and each entry of
+ * the sorted state.
  */
 final class ProcessorStep<K, V, S, R> {
   private static final int TIMERS = ReorderBuffer.TIMERS;

@@ -40,7 +40,7 @@ final class RepartitionStep<V> {
   private int joins;
 
   /**
-   * An event in its format.
+   * An event that has been serialized with the step's format.
    *
    * @param decoded the result of decoding the bytes, if it is known
    */
@@ -78,7 +78,10 @@ final class RepartitionStep<V> {
     next.add(sink);
   }
 
-  /** Adds a join, which accepts events with a null key. */
+  /**
+   * Adds a downstream step that is a join. A null key is accepted only if all downstream steps are
+   * joins.
+   */
   void followWithJoin(StateStore store, CompiledTopology.Sink<V> sink) {
     joins++;
     follow(store, sink);
@@ -143,8 +146,9 @@ final class RepartitionStep<V> {
   }
 
   /**
-   * If the other step fills a table from a topic, makes this step process the table's earlier
-   * messages first.
+   * Declares that this step joins with the table of another step. If that table is read from a
+   * topic, this step processes an event only after all table messages that arrived before the
+   * event.
    */
   void waitFor(RepartitionStep<?> other) {
     if (!other.table.isEmpty()) {

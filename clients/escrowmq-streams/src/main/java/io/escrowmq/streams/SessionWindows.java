@@ -9,7 +9,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Session windows. Each slot is identified by the times of a session's last and first event. */
+/**
+ * Session windows. Each session's accumulator is stored in a {@link StateSlot} whose numbers are
+ * the times of the session's last and first event.
+ */
 record SessionWindows<V>(WindowRules rules, Aggregator<V, ?> aggregator)
     implements WindowStrategy<V> {
 

@@ -4,9 +4,9 @@ import io.escrowmq.streams.runtime.resources.ResourcePool;
 
 /**
  * A budget of cores and memory for several applications in one JVM; see {@link
- * Streams.Builder#share}. An application computes only during a time slice, which lasts for at most
- * one cycle and ends while the application waits for a broker. Slices are granted in the order of
- * their requests. Thread-safe.
+ * Streams.Builder#share}. An application processes events only while it holds a time slice, which
+ * is a permit to use one core. The application gives the permit back after each batch of events,
+ * and while it waits for a broker. Slices are granted in the order of their requests. Thread-safe.
  */
 public final class SharedResources {
 

@@ -38,7 +38,11 @@ final class StandardFormats {
     }
   }
 
-  /** The format of values with their metadata, which a topic receives apart from the body. */
+  /**
+   * The format of a value together with its ordering key, tag, keys and properties. When such a
+   * value is sent to a topic, the metadata becomes that of the message instead of being part of the
+   * body.
+   */
   record OfMessages<V>(Format<V> values) implements Format<StreamMessage<V>> {
     OfMessages {
       if (hasMetadata(values)) {

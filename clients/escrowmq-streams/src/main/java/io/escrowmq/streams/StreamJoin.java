@@ -20,14 +20,18 @@ import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Joins two streams. Each event is buffered in a slot for its time while a match may still arrive.
- * If an event without a match has a result, a second slot marks the event as unmatched.
+ * Joins two streams. Each event is kept in the store, sorted by event time, while a match may still
+ * arrive. In a left or outer join, an additional marker records that an event has no match yet; an
+ * event that still has the marker when it expires is joined with null.
  */
 final class StreamJoin<V, T, R> {
   private static final int LEFT = 0;
   private static final int RIGHT = 1;
 
-  /** The slot group of a side's markers is this number plus the side. */
+  /**
+   * The {@link StateSlot#group} of the markers for unmatched events is this number plus {@link
+   * #LEFT} or {@link #RIGHT}.
+   */
   private static final int UNMATCHED = 2;
 
   private static final byte[] NOTHING = {};
@@ -48,7 +52,10 @@ final class StreamJoin<V, T, R> {
    */
   private volatile List<Long> firstGraceMs;
 
-  /** The kinds of joins. Brokers compare their texts with the stored text. */
+  /**
+   * The kinds of joins. Their texts are part of state signatures, which brokers store and compare
+   * at each start, so the texts must never change.
+   */
   enum Kind {
     INNER("join"),
     LEFT("left join"),

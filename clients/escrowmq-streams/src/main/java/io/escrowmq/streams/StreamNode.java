@@ -25,7 +25,10 @@ final class StreamNode<V> implements Stream<V>, CompiledTopology.Sink<V> {
 
   /** A downstream step. */
   private interface Next<V> {
-    /** See {@link StreamNode#forward}. */
+    /**
+     * Receives an event. {@code input} is the bytes from which the event was decoded, or null if a
+     * function produced the event.
+     */
     void accept(V value, byte @Nullable [] input, ProcessingContext processingContext);
   }
 

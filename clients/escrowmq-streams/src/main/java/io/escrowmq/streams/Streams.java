@@ -103,7 +103,7 @@ public interface Streams extends AutoCloseable {
   /**
    * Returns the problem that affects the results although the instance works, if there is one: late
    * events were dropped in the last five minutes, or the watermark is stalled. {@link #lastError}
-   * returns it too unless there is an error.
+   * returns the same text while there is no error.
    */
   default Optional<String> warning() {
     return Optional.empty();
@@ -194,8 +194,8 @@ public interface Streams extends AutoCloseable {
 
     /**
      * Sets whether the watermark follows the server's clock while all queues are idle, so that the
-     * last window closes without a further event. The default is true. With false, idle queues are
-     * still passed over, but only events advance the watermark, which suits loads of historical
+     * last window closes without a further event. The default is true. With false, the watermark
+     * still ignores idle queues, but only events advance it. Use false to process historical
      * events.
      */
     public Builder followClock(boolean follow) {
@@ -205,9 +205,9 @@ public interface Streams extends AutoCloseable {
 
     /**
      * Sets whether the watermark waits for each input topic instead of each input queue. The
-     * default is false. With true, a topic counts with the newest event time of all its queues, so
-     * the same events are late for any number of queues. The grace period must then also cover the
-     * time by which one queue lags another.
+     * default is false. With true, a topic's watermark is the newest event time in any of its
+     * queues, so which events are late does not depend on the number of queues. The grace period
+     * must then also cover the time by which one queue lags another.
      */
     public Builder watermarkPerTopic(boolean perTopic) {
       watermarkPerTopic = perTopic;

@@ -105,7 +105,10 @@ record TableJoin<K, V, T, R>(
     return result(kind + " by foreign key", rows);
   }
 
-  /** The steps that receive the changes of left rows with and without a foreign key. */
+  /**
+   * The names of the steps that receive the changes of left rows: {@code index} for a row that has
+   * a foreign key, and {@code merge} for a row that has none.
+   */
   private record Routes(String index, String merge) {
     void send(
         Optional<StateKey> foreignKey,

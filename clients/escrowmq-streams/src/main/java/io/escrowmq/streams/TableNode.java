@@ -35,10 +35,15 @@ final class TableNode<K, V> implements Table<K, V> {
   private final TableQuery.Source<K, V> source;
   private final List<Listener<V>> listeners;
 
-  /** Null for a table of windows, and for the state of a processor. */
+  /**
+   * The writer of the table's rows. Null for a table of windows, and for the state of a processor.
+   */
   private final @Nullable TableRows<K, V> rows;
 
-  /** Null for the state of a processor, which can only be queried. */
+  /**
+   * The origin of the event time of the table's changes. Null for the state of a processor, which
+   * can only be queried.
+   */
   private @Nullable EventTimeSource eventTimeSource;
 
   /** True once another step depends on the table's event time. */
@@ -49,7 +54,7 @@ final class TableNode<K, V> implements Table<K, V> {
    * topic.
    */
   record Span(long startMs, long endMs) implements Comparable<Span> {
-    /** Stands for the only row of a key that has no windows. */
+    /** The placeholder that is used as the window of a row in a table without windows. */
     static final Span NONE = new Span(Long.MIN_VALUE, Long.MIN_VALUE);
 
     /** Returns the window of a slot whose two numbers are the end and the start. */
@@ -251,7 +256,10 @@ final class TableNode<K, V> implements Table<K, V> {
     });
   }
 
-  /** Sends a row with its metadata, or a deletion. Such rows are not merged within a commit. */
+  /**
+   * Sends a row with its metadata, or a deletion. Every update of such a row is sent, whereas for a
+   * row without metadata only the last update in each commit is sent.
+   */
   private static void sendMessage(
       String topic, @Nullable Span window, @Nullable MessageParts row, ProcessingContext context) {
     String key = Format.text().decode(context.key().bytes()) + (window == null ? "" : window);

@@ -21,12 +21,16 @@ final class TableRows<K, V> {
   final List<TableNode.Listener<V>> listeners = new ArrayList<>();
 
   /**
-   * The stores that may be accessed when a row expires. A derived table shares the list of its
-   * source table.
+   * The stores that the deletion of an expired row may access, which must be loaded before the
+   * timer fires. A table that is derived with {@code filter} or {@code map} shares this list with
+   * its source table.
    */
   List<StateStore> storesOfExpiry = new ArrayList<>();
 
-  /** Set for the table of a topic, which validates each value and forwards each tombstone. */
+  /**
+   * True if the table is read from a topic. Such a table decodes every value to validate it, and
+   * forwards a tombstone even if the key has no row.
+   */
   boolean isInput;
 
   /**

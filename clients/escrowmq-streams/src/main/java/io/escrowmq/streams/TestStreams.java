@@ -29,9 +29,9 @@ public final class TestStreams implements Streams {
   private static final int QUEUES_AND_PARTITIONS = 4;
 
   /**
-   * The number of consecutive idle iterations after which a task runner has no work left. One
-   * iteration is added for each step of the topology, because progress must propagate through all
-   * steps.
+   * The number of consecutive task runner iterations without work after which processing counts as
+   * complete. One further iteration is required for each step of the topology, because progress
+   * moves through one step per iteration.
    */
   private static final int IDLE_STEPS = 12;
 
@@ -72,7 +72,10 @@ public final class TestStreams implements Streams {
     return of(topology, start, settings -> settings.onPoison(poison));
   }
 
-  /** Starts the topology with the settings that the operator applies to a builder. */
+  /**
+   * Starts the topology with custom settings. The given function receives a builder with the
+   * default settings, and returns it with the changes.
+   */
   public static TestStreams of(Topology topology, Instant start, UnaryOperator<Builder> settings) {
     return new TestStreams(
         (TopologyGraph) topology, start, settings.apply(Streams.connect("test:1")));

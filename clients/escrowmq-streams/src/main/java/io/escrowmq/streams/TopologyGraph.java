@@ -373,8 +373,9 @@ final class TopologyGraph implements Topology, StoreHints.Provider {
   }
 
   /**
-   * Records that the events of these topics reach a keyed step, with the event times that the given
-   * steps assigned.
+   * Records which step assigned the event time of each input topic whose events reach a {@code
+   * keyBy}. Throws if a topic's events reach {@code keyBy} steps with times from different steps,
+   * because a topic has only one watermark.
    */
   void keyed(EventTimeSource eventTimeSource) {
     for (EventTimeSource.TimestampStep timestampStep : eventTimeSource.timestampSteps()) {
@@ -441,7 +442,7 @@ final class TopologyGraph implements Topology, StoreHints.Provider {
             it instanceof RepartitionStep<?> step
                 ? step.compile(timed.contains(step.name()))
                 : (CompiledTopology.Step) it));
-    // Tables go first, because they depend on nothing and joins depend on them.
+    // Run the steps of input tables first: they depend on no other step, and joins depend on them.
     all.sort(
         Comparator.comparing(
             it -> !(it instanceof CompiledTopology.Repartition step) || step.table().isEmpty()));

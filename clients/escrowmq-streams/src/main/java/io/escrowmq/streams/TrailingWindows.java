@@ -10,9 +10,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Trailing windows: one window for each time at which a key has events. One slot aggregates the
- * events of a millisecond and is kept while an open window needs it; a second slot marks the window
- * that ends at that millisecond as open.
+ * Trailing windows: one window for each time at which a key has events. For each such millisecond,
+ * the store has two values. One is the partial aggregate of that millisecond's events, which is
+ * kept while any open window includes them. The other is a marker that the window ending at that
+ * millisecond is still open.
  */
 record TrailingWindows<V>(WindowRules rules, Aggregator<V, ?> aggregator)
     implements WindowStrategy<V> {

@@ -66,8 +66,9 @@ record WindowRules(Kind kind, long sizeMs, long advanceMs, ZoneId zone, long gra
   }
 
   /**
-   * Returns the fixed windows that contain a time, in order, each as a slot of its end and start.
-   * Not for windows whose bounds depend on events.
+   * Returns the windows that contain a time, in order. Each is returned as the slot that stores it,
+   * whose numbers are the window's end and start. Must not be called for session or trailing
+   * windows.
    */
   List<StateSlot> windowsContaining(long timeMs) {
     if (kind == Kind.DAYS) {
@@ -91,7 +92,10 @@ record WindowRules(Kind kind, long sizeMs, long advanceMs, ZoneId zone, long gra
     return day.atStartOfDay(zone).toInstant().toEpochMilli();
   }
 
-  /** Brokers compare this text with the stored text, so its wording must never change. */
+  /**
+   * Describes the windows. This text is part of the store's state signature, which brokers store
+   * and compare at each start, so its wording must never change.
+   */
   @Override
   public String toString() {
     Duration size = Duration.ofMillis(sizeMs);

@@ -7,7 +7,10 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Maintains the windows of one kind in the slots of their keys. Stateless. */
+/**
+ * Implements one kind of window: assigns events to windows, and closes the windows. All window
+ * state is in the store, under the events' key. Stateless.
+ */
 interface WindowStrategy<V> {
   /** Receives a window's accumulator, or null if the window was removed. */
   interface Results {
@@ -30,12 +33,15 @@ interface WindowStrategy<V> {
    */
   boolean add(KeySlots key, V value, @Nullable Results changes);
 
-  /** Returns the watermark at which the key's next action is due. */
+  /**
+   * Returns the watermark at which {@link #close} must next be called for the key, or {@code
+   * StateStore.NEVER} if the key has no windows.
+   */
   long dueMs(KeyState state);
 
   /**
-   * Performs the action that is due, and reports a window's final result to the listener, if there
-   * is one.
+   * Closes the key's earliest window, or deletes state that no window needs any more. The final
+   * result of a closed window goes to {@code closed}, unless that is null.
    */
   void close(KeySlots key, @Nullable Results closed);
 

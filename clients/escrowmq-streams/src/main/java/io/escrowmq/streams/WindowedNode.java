@@ -24,7 +24,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Events grouped by key and window. */
 final class WindowedNode<K, V> extends AbstractAggregates<Window<K>, V> implements Windowed<K, V> {
-  /** The slot group of closed windows, which no {@link WindowStrategy} uses. */
+  /**
+   * The {@link StateSlot#group} in which closed windows are kept for queries. No {@link
+   * WindowStrategy} uses this group.
+   */
   private static final int CLOSED = 3;
 
   private final KeyedNode<K, V> keyed;
@@ -130,8 +133,8 @@ final class WindowedNode<K, V> extends AbstractAggregates<Window<K>, V> implemen
     private final WindowStrategy.Results results = this::report;
 
     /**
-     * The grace period when the application first started. Stored timers have it added to their
-     * time.
+     * The grace period when the application first started. The due times of stored timers include
+     * this grace period, so it stays in use after the topology has changed the period.
      */
     private volatile long firstGraceMs = rules.graceMs();
 
@@ -179,7 +182,10 @@ final class WindowedNode<K, V> extends AbstractAggregates<Window<K>, V> implemen
       return KeySlots.due(state, CLOSED, firstGraceMs);
     }
 
-    /** Performs the action that is due. */
+    /**
+     * Handles the key's timer: closes the earliest window, or deletes a closed window whose
+     * retention has ended. {@code reports} is true if a closing window emits its result.
+     */
     void fire(ProcessingContext context, boolean reports) {
       KeySlots key = new KeySlots(store, context);
       if (deletionMs(key.state()) < strategy.dueMs(key.state())) {

@@ -4,7 +4,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/** A running product together with its own Java client. Not thread-safe. */
+/**
+ * A running broker under test (EscrowMQ, RocketMQ or Kafka), together with the Java client through
+ * which it is measured. Not thread-safe.
+ */
 public interface MeasuredBroker extends AutoCloseable {
 
   /** Starts a product. The Kafka provider is found by {@link java.util.ServiceLoader}. */

@@ -3,7 +3,8 @@ package io.escrowmq.benchmarks.speed.shared;
 import java.util.SplittableRandom;
 
 /**
- * A topic and the use for which a product tunes the topic and its clients.
+ * The topic of one measurement. Its goal lets a broker under test choose topic and client settings
+ * for either throughput or latency.
  *
  * @param synced whether the server syncs before it acknowledges; only Kafka chooses this per topic
  */

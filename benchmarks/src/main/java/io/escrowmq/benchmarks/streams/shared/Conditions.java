@@ -12,9 +12,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The conditions that apply equally to both sides.
+ * The settings that are the same for all systems in a stream processing comparison.
  *
- * @param folder the directory for all files of one side
+ * @param folder the directory for all files of one system
  * @param synced whether the server syncs before it acknowledges
  * @param queues the number of queues of every topic
  * @param flags the JVM flags of the server and the application

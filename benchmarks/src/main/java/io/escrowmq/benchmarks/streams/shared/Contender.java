@@ -4,11 +4,11 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * One side of the comparison: a running server, its clients and the command line of its
- * application. Not thread-safe.
+ * One of the compared stream processing systems: a running server, its clients and the command line
+ * of its application. Not thread-safe.
  */
 public interface Contender extends AutoCloseable {
-  /** Starts a side. The Kafka provider is found by {@link java.util.ServiceLoader}. */
+  /** Starts a system. The Kafka provider is found by {@link java.util.ServiceLoader}. */
   interface Provider {
     String name();
 

@@ -36,7 +36,10 @@ public record Job(String name, String input, Shape shape, Part part, boolean rek
     }
   }
 
-  /** The measurement that the job belongs to. A side may use different settings for each. */
+  /**
+   * The measurement that the job belongs to. A system may use different settings for each
+   * measurement.
+   */
   public enum Part {
     BACKLOG,
     LATENCY,

@@ -108,7 +108,10 @@ public final class AggregateFunction {
     };
   }
 
-  /** Returns the count of an average, or the time of a first or last value. */
+  /**
+   * Returns the first element of a two-element accumulator: the count for AVG, or the event time
+   * for FIRST_VALUE and LAST_VALUE.
+   */
   private static long head(Object pair) {
     return ((Row) pair).getLong(0);
   }
@@ -142,7 +145,8 @@ public final class AggregateFunction {
               + " to a subquery with SELECT DISTINCT");
     }
     if (kind != SqlKind.COUNT && all.size() > earlier.size()) {
-      // An overflow must fail the row that causes it.
+      // Compute the result now, so that an overflow fails the row that causes it instead of a later
+      // read.
       result(all);
     }
     return all;

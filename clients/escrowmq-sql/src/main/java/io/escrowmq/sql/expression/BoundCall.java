@@ -19,7 +19,10 @@ import org.apache.calcite.rex.RexCall;
 import org.apache.calcite.rex.RexLiteral;
 import org.jspecify.annotations.Nullable;
 
-/** One call of a function, as its implementation sees it at compile time. */
+/**
+ * A function call whose operands have been validated and compiled. A function's implementation
+ * receives it at compile time, and builds an {@link Expression} from it.
+ */
 final class BoundCall {
   private final RexCall call;
   private final ScriptSettings settings;

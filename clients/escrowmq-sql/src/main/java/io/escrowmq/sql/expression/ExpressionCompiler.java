@@ -26,8 +26,8 @@ import org.apache.calcite.util.TimestampString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compiles Calcite's expressions. A compiled expression throws {@link RowException} with its place
- * in the script.
+ * Compiles Calcite's expressions. A compiled expression throws {@link RowException} with its line
+ * and column in the script.
  */
 public final class ExpressionCompiler {
   private final FunctionRegistry functions;
@@ -91,7 +91,10 @@ public final class ExpressionCompiler {
     }
   }
 
-  /** Makes the failures of an expression name a place. */
+  /**
+   * Wraps an expression so that its failures are thrown as {@link RowException}s whose message
+   * begins with the given location in the script.
+   */
   public static Expression located(Expression expression, String place) {
     return row -> {
       try {

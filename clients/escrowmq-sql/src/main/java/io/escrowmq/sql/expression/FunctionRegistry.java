@@ -25,8 +25,8 @@ import org.apache.calcite.sql.validate.SqlNameMatcher;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The functions and operators that a script may use. Any other call is refused, so a query reaches
- * no other code.
+ * The functions and operators that a script may use. Any other function is rejected at compile
+ * time, so a script cannot call arbitrary Java code.
  */
 public final class FunctionRegistry implements SqlOperatorTable {
   /**

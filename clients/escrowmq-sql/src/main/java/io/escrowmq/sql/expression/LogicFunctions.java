@@ -63,7 +63,10 @@ final class LogicFunctions {
     };
   }
 
-  /** The operands are pairs of a condition and a result, followed by the ELSE result. */
+  /**
+   * Implements CASE and IF. The operands are pairs of a condition and a result, followed by the
+   * ELSE result.
+   */
   private static Expression caseWhen(BoundCall call) {
     int last = call.size() - 1;
     List<Expression> parts =

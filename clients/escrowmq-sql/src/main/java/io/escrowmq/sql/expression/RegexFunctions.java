@@ -98,8 +98,9 @@ final class RegexFunctions {
   }
 
   /**
-   * Checks the size of a group. RE2/J expands counted repetitions, and does not limit their
-   * nesting.
+   * Returns the length that the current group of a regular expression has once counted repetitions
+   * such as {@code a{100}} are written out, and throws if it exceeds the limit. RE2/J writes them
+   * out when it compiles, and does not limit nested repetitions itself.
    */
   private static long expandedLength(Matcher elements) {
     long total = 0;

@@ -131,7 +131,10 @@ final class StringFunctions {
             text.offsetByCodePoints(0, (int) start), text.offsetByCodePoints(0, (int) end));
   }
 
-  /** As in Flink, 0 stands for 1, and a negative position counts from the end. */
+  /**
+   * Implements SUBSTRING. As in Flink, the start position 0 is treated as 1, and a negative
+   * position counts from the end.
+   */
   private static String substring(BoundCall.Arguments arguments) {
     long position = arguments.integer(1);
     long from = position < 0 ? length(arguments.text(0)) + position : Math.max(0, position - 1);

@@ -28,7 +28,8 @@ final class TimePatternCompiler {
   private TimePatternCompiler() {}
 
   /**
-   * Also rejects the patterns of other SQL dialects that Java would accept with another meaning.
+   * Returns the formatter for a pattern. Rejects patterns in the syntax of other SQL dialects, such
+   * as {@code YYYY-MM-DD}, which Java would accept with a different meaning.
    */
   static DateTimeFormatter printer(String pattern) {
     String letters = pattern.replaceAll("'[^']*'", "");

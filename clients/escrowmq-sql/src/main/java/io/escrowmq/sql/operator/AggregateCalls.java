@@ -36,8 +36,8 @@ final class AggregateCalls {
   }
 
   /**
-   * Prepares the calls for events that have the given columns of the input, followed by the event
-   * time.
+   * Prepares the aggregate calls. Each event that they receive has the input columns {@code kept},
+   * followed by the event time.
    */
   AggregateCalls(Aggregate aggregate, Relation input, List<Integer> kept, ScriptPosition query) {
     this.timeIndex = kept.size();

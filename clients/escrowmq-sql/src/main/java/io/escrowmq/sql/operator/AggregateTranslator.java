@@ -37,10 +37,13 @@ final class AggregateTranslator implements OperatorTranslator {
     private final boolean assignsWindows;
     private final List<Integer> group;
 
-    /** The input columns of the state's key. */
+    /** The indexes of the input columns that form the key of the state store. */
     private final List<Integer> key;
 
-    /** The input columns of an event: the key, and then the arguments. */
+    /**
+     * The indexes of the input columns that are repartitioned: the key columns, followed by the
+     * columns that the aggregate functions read.
+     */
     private final List<Integer> kept;
 
     private final AggregateCalls calls;

@@ -16,9 +16,10 @@ import org.apache.calcite.rex.RexNode;
 import org.apache.calcite.util.ImmutableBitSet;
 
 /**
- * The input of an aggregate that can assign the windows itself, so that a row of a HOP is
- * repartitioned once instead of once per window. Between the window function and the aggregate,
- * only projections and filters that do not read the window columns are allowed.
+ * Recognizes an aggregate over TUMBLE, HOP or SESSION whose windows can be assigned after
+ * repartitioning, by the aggregate itself. A row of a HOP is then repartitioned once instead of
+ * once per window. This is possible if only projections and filters that do not read the window
+ * columns lie between the window function and the aggregate.
  *
  * @param sources for each column of the input, its index in the window function's result, or -1 if
  *     it is computed

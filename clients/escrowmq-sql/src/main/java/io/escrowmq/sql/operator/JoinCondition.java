@@ -16,13 +16,19 @@ import org.apache.calcite.rex.RexUtil;
 import org.apache.calcite.sql.SqlKind;
 import org.apache.calcite.util.ImmutableBitSet;
 
-/** The conjuncts of a join's condition, over the left columns followed by the right columns. */
+/**
+ * A join condition, split into the terms that AND combines. Column indexes refer to the left side's
+ * columns, followed by the right side's columns.
+ */
 record JoinCondition(List<RexNode> conjuncts, int leftWidth) {
 
   /** An equality of two expressions, each over the columns of its own side. */
   record Equality(RexNode left, RexNode right) {
 
-    /** Returns the kind in which the two sides are compared. */
+    /**
+     * Returns the kind of value to which both sides are converted for the comparison, such as
+     * DOUBLE for an integer and a double.
+     */
     ValueKind kind() {
       List<ValueKind> kinds = List.of(ValueKind.of(left.getType()), ValueKind.of(right.getType()));
       return kinds.contains(ValueKind.DOUBLE)
@@ -76,8 +82,8 @@ record JoinCondition(List<RexNode> conjuncts, int leftWidth) {
   }
 
   /**
-   * Returns the equalities with an expression over the right side. The left expression may be a
-   * constant.
+   * Returns the terms of the form {@code a = b} in which one operand reads only columns of the
+   * right side, and the other is a constant or reads only columns of the left side.
    */
   List<Equality> equalities() {
     List<Equality> found = new ArrayList<>();

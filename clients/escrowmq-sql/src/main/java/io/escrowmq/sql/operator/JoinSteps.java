@@ -30,7 +30,10 @@ final class JoinSteps {
   private final TranslationContext context;
   private final BiPredicate<Row, Row> matches;
 
-  /** The equalities between the sides, sorted by their signatures. */
+  /**
+   * The equalities that form the join key. They are sorted by their text, so that the key does not
+   * depend on their order in the script.
+   */
   private final Map<String, JoinCondition.Equality> keys = new TreeMap<>();
 
   JoinSteps(
@@ -95,12 +98,15 @@ final class JoinSteps {
           default ->
               first.outerJoin(store, second, window, matches, this::joined, RowFormat.INSTANCE);
         };
-    // The result needs no grace period. The join delays its watermark by as long as it stores rows,
-    // so neither event time of a pair is late.
+    // The result needs no grace period. The join's output watermark lags by the time for which the
+    // join stores rows, so the event times of both rows of a pair are still ahead of it.
     return ResultIsolator.isolate(store, Relation.of(pairs, columns, 0), left, right);
   }
 
-  /** The rows of a window must have the same event time on both sides. */
+  /**
+   * Adds a window join. The caller must have given all rows of a window the same event time, on
+   * both sides; see {@link Relation#atWindowEnd}.
+   */
   Relation withinWindows(WindowSpec window, List<RelationColumn> columns) {
     String store = store("window-join", "in the same window");
     Function<Row, Row> leftKey = key(left, JoinCondition.Equality::left);

@@ -36,8 +36,8 @@ import org.jspecify.annotations.Nullable;
 record OverAggregateBuilder(OverPartitions input, List<RexOver> calls, TranslationContext context) {
 
   /**
-   * The largest ROWS frame. A key that expires deletes all its rows in one call, so the limit on
-   * deletions applies.
+   * The maximum number of preceding rows in a ROWS frame. All rows of an expiring key are deleted
+   * by one timer, so a frame cannot be larger than the number of rows that one timer may delete.
    */
   private static final int MAX_PRECEDING_ROWS = SortedRows.MAX_DELETIONS;
 

@@ -129,7 +129,10 @@ record OverPartitions(StoredColumns stored, RexWindow window, TranslationContext
         .keyBy(context.state().stepName(store, "key"), row -> key.apply(row), RowFormat.INSTANCE);
   }
 
-  /** Applies 'forget-after' to a store that would otherwise keep each key for ever. */
+  /**
+   * Returns the state accessor for a store whose keys have no time bound. The keys expire if the
+   * script sets {@code 'forget-after'}.
+   */
   ExpiringState expiring(String store) {
     return new ExpiringState(
         context.keyLifetime(store, !window.partitionKeys.isEmpty()).orElse(null));

@@ -35,7 +35,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class OverTranslator implements OperatorTranslator {
 
-  /** The highest value that a WHERE accepts for the ROW_NUMBER in a column. */
+  /**
+   * A condition such as {@code WHERE rank <= 10}: the column that has the ROW_NUMBER call, and the
+   * highest row number that passes.
+   */
   private record RankLimit(int column, RexOver call, long max) {}
 
   @Override
@@ -187,8 +190,8 @@ final class OverTranslator implements OperatorTranslator {
   }
 
   /**
-   * Groups the calls that one processor can compute. A limited ROW_NUMBER comes last, because it
-   * may drop rows.
+   * Groups the OVER calls so that one processor can compute each group. A ROW_NUMBER that a WHERE
+   * limits is the last group, because its processor may drop rows that the other calls need.
    */
   private static List<List<RexOver>> steps(List<RexNode> expressions, @Nullable RankLimit limit) {
 

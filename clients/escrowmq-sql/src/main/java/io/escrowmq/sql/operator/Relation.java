@@ -50,7 +50,10 @@ record Relation(
     return indexes.stream().map(columns::get).toList();
   }
 
-  /** Returns the origins and types of columns, for a state signature. */
+  /**
+   * Returns the defining expression ({@link RelationColumn#origin}) and the type of the given
+   * columns, as text for a state signature.
+   */
   String signature(Iterable<Integer> indexes) {
     StringJoiner text = new StringJoiner(", ", "[", "]");
     indexes.forEach(
@@ -69,7 +72,10 @@ record Relation(
     return ExpressionCompiler.isProcessingTime(expression) ? Role.PROCESSING_TIME : Role.VALUE;
   }
 
-  /** Changes the roles of all columns except those of PROCTIME(), which never have a value. */
+  /**
+   * Returns a copy in which the function has mapped the {@link Role} of each column. PROCTIME()
+   * columns keep their role, because they never have a value.
+   */
   Relation withRoles(UnaryOperator<Role> roles) {
     return with(
         rows,
@@ -78,7 +84,10 @@ record Relation(
             .toList());
   }
 
-  /** Gives all rows of a window the same event time, as rows from closed windows have. */
+  /**
+   * Sets the event time of each row to the last millisecond of its window. The results of a
+   * windowed aggregate already have that time, and are returned unchanged.
+   */
   Relation atWindowEnd(int endColumn) {
     if (requireNonNull(window).closed()) {
       return this;

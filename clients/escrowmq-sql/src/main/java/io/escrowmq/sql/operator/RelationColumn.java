@@ -8,9 +8,12 @@ import org.apache.calcite.rel.type.RelDataTypeField;
 /**
  * A column of a relation.
  *
- * @param origin the column as an expression over the script's tables, for state signatures
+ * @param origin the expression that computes the column from the columns of the script's topics.
+ *     State signatures use it instead of the name, so that aliases can change
  */
 record RelationColumn(String name, RelDataType type, String origin, Role role) {
+
+  /** The special meaning of a column for event time and windows. An ordinary column is a VALUE. */
   enum Role {
     VALUE,
     /** The value equals the event time of the row in the streams library. */
@@ -26,7 +29,10 @@ record RelationColumn(String name, RelDataType type, String origin, Role role) {
     /** The last millisecond of a window that has not been aggregated yet. */
     WINDOW_TIME;
 
-    /** The roles of {@link WindowAssignment#COLUMNS}. */
+    /**
+     * The roles of the three columns that a window function adds, in the order of {@link
+     * WindowAssignment#COLUMNS}.
+     */
     static final List<Role> OF_WINDOW = List.of(WINDOW_START, WINDOW_END, WINDOW_TIME);
   }
 
@@ -38,7 +44,10 @@ record RelationColumn(String name, RelDataType type, String origin, Role role) {
     return new RelationColumn(field.getName(), field.getType(), origin, Role.VALUE);
   }
 
-  /** Returns the columns of a join. In a self-join, the origins of the right side get a prefix. */
+  /**
+   * Returns the columns of a join. In a self-join, the {@link #origin} of a right column gets a
+   * prefix, to keep it distinct from that of the left column.
+   */
   static List<RelationColumn> joined(List<RelationColumn> left, List<RelationColumn> right) {
     List<String> taken = left.stream().map(RelationColumn::origin).toList();
     List<RelationColumn> columns = new ArrayList<>(left);

@@ -16,8 +16,8 @@ import org.apache.calcite.util.ImmutableBitSet;
 
 /**
  * Applies 'on-error' to each result of a step, so that a failing result changes neither the step's
- * state nor its other results. Not for updating results, where a resent row would replace a newer
- * one.
+ * state nor its other results. Must not be used for results that update earlier rows, because a
+ * resent dead letter would then overwrite a newer row.
  */
 final class ResultIsolator {
   private ResultIsolator() {}
@@ -26,7 +26,10 @@ final class ResultIsolator {
     return isolate(store, results, ImmutableBitSet.range(results.columns().size()));
   }
 
-  /** For results that consist of a stored row and appended values. */
+  /**
+   * Isolates the results of an OVER step, each of which consists of the stored input columns and
+   * the values that the step appended.
+   */
   static Relation isolate(String store, Relation results, StoredColumns input) {
     return isolate(
         store,
@@ -37,7 +40,7 @@ final class ResultIsolator {
                     input.relation().columns().size(), results.columns().size())));
   }
 
-  /** For results that consist of two stored rows. */
+  /** Isolates the results of a join, each of which consists of the stored columns of both sides. */
   static Relation isolate(String store, Relation results, StoredColumns left, StoredColumns right) {
     return isolate(
         store,
@@ -54,8 +57,9 @@ final class ResultIsolator {
   }
 
   /**
-   * Returns the JSON format of dead letters. Values are named by their columns' origins, because a
-   * dead letter may be resent to a corrected script with other aliases.
+   * Returns the JSON format of dead letters. Each JSON member is named by the expression that
+   * defines its column instead of the column's name, because a dead letter may be resent to a
+   * corrected script with other aliases.
    */
   static Format<Row> deadLetterFormat(StoredColumns stored) {
     List<RelationColumn> columns = stored.relation().select(stored.indexes());

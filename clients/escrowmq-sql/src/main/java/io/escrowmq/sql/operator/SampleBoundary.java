@@ -10,9 +10,15 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 
-/** Finds the results of a trial run that may lack rows from before its sample. Not thread-safe. */
+/**
+ * Detects incomplete results in a trial run. A trial run reads only a sample of a topic's newest
+ * messages, so an aggregate or a window may lack rows from older messages. Not thread-safe.
+ */
 public final class SampleBoundary {
-  /** The truncated tables whose first row has not been seen. */
+  /**
+   * The tables whose topic has messages before the sample, until the first sampled row of each has
+   * been read.
+   */
   private final Map<TableDefinition, MessageReader> unseen = new HashMap<>();
 
   private boolean truncated;
@@ -20,7 +26,7 @@ public final class SampleBoundary {
   /** The latest event time that a row before the sample can have. */
   private long omittedUntilMs = Long.MIN_VALUE;
 
-  /** Names the topics that have messages before the sample. */
+  /** Records the topics that have messages that are older than the sample. */
   public void truncate(Set<String> topics, TranslationContext context) {
     for (TableDefinition table : context.sources().tables()) {
       if (topics.contains(table.topic()) && table.primaryKey().isEmpty()) {

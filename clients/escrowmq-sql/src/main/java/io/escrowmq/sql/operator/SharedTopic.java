@@ -12,8 +12,9 @@ import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Reads a topic with its metadata for one or more tables. The library allows one timestamp step per
- * topic.
+ * Reads a topic once, with the metadata of its messages, and produces the rows of all tables that
+ * are declared on the topic. The tables must share this step, because the streams library allows
+ * only one source and one timestamp step per topic.
  */
 final class SharedTopic {
   private final List<Member> members = new ArrayList<>();

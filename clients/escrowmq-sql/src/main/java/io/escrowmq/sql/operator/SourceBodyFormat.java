@@ -6,8 +6,8 @@ import io.escrowmq.streams.Format;
 import io.escrowmq.streams.internal.ReadAheadFormat;
 
 /**
- * The input of a table without metadata. A value is a message's body, or the {@link Row} of its
- * columns if another thread has parsed the body.
+ * The format in which a topic is read for a table that has no metadata columns. A value is a
+ * message's body, or the {@link Row} of its columns if another thread has parsed the body.
  */
 record SourceBodyFormat(MessageReader reader) implements Format<Object>, ReadAheadFormat<Object> {
 

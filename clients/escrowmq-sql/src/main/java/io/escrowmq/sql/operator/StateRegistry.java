@@ -11,7 +11,10 @@ import java.util.Map;
 
 /** The stores of a script, with their state signatures. */
 public final class StateRegistry {
-  /** Leaves room for the suffixes of steps within the library's 48 characters. */
+  /**
+   * The maximum length of a store name. The streams library allows 48 characters, and the names of
+   * a store's steps add a suffix.
+   */
   private static final int MAX_NAME_LENGTH = 40;
 
   private static final int STEP_DIGEST_LENGTH = 7;
@@ -33,8 +36,8 @@ public final class StateRegistry {
   StateRegistry() {}
 
   /**
-   * Names a store after its view or output, so that other statements can change without renaming
-   * it.
+   * Registers a store and returns its name. The name is derived from the view or output table that
+   * owns the store, so it stays the same when other statements of the script change.
    */
   String add(String owner, String kind, String signature, List<String> lineage) {
     String base = owner.replaceAll("[^A-Za-z0-9_-]", "_") + "-" + kind;
@@ -48,9 +51,9 @@ public final class StateRegistry {
   }
 
   /**
-   * Names a step that repartitions the rows of a store. Brokers keep the queues of removed steps,
-   * so the name depends on the signature: a later store of the same name must not read rows with
-   * other columns.
+   * Returns the name of a step that repartitions rows for a store. The name includes a hash of the
+   * store's signature. Brokers keep the repartition queues of removed steps, so without the hash, a
+   * later store with the same name could read old rows that have other columns.
    */
   String stepName(String store, String role) {
     return withDigest(store + "-" + role, requireNonNull(stores.get(store)).signature());
@@ -80,9 +83,11 @@ public final class StateRegistry {
   }
 
   /**
-   * Returns the signatures; call after all statements are translated. If stores differ only in
-   * their lineage and the number in their names, their signatures include the lineage. Otherwise,
-   * removing or moving one of these stores would give its state to another.
+   * Returns the state signature of each store; must be called after all statements are translated.
+   * Two stores of one view or output table may have the same signature and differ only in the rows
+   * that they receive (their lineage). Their names then differ only in a running number, so the
+   * lineage is added to their signatures. Otherwise, removing or reordering one of them would
+   * silently give its state to the other.
    */
   public Map<String, String> signatures() {
     Map<String, String> signatures = new LinkedHashMap<>();

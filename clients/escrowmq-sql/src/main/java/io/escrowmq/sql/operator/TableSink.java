@@ -102,8 +102,9 @@ public final class TableSink {
   }
 
   /**
-   * Checks the rows like {@link #write}, but returns for each row the name of the table, a JSON
-   * object with all writable columns, and whether the result may lack input from before the sample.
+   * Used by a trial run instead of {@link #write}. Applies the same checks, but sends nothing to
+   * the table's topic. Each returned row has three values: the table's name, a JSON object with all
+   * writable columns, and whether the result may lack input from before the sample.
    */
   public Stream<Row> preview(SampleBoundary boundary) {
     MessageWriter writer = writer();

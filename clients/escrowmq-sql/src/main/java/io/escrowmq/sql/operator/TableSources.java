@@ -26,7 +26,10 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The input steps of a topology, which may read each topic only once. */
+/**
+ * Creates the source steps for the tables that a script reads. Each step is created once and then
+ * reused, because a topology may read each topic only once.
+ */
 public final class TableSources {
   /** Passes bodies on without the copies that {@link Format#bytes} makes. */
   static final Format<byte[]> BODIES = Format.of(bytes -> bytes, bytes -> bytes);

@@ -32,7 +32,10 @@ import org.apache.calcite.util.ImmutableBitSet;
 record TemporalJoinBuilder(
     TableDefinition table, boolean outer, JoinCondition condition, TranslationContext context) {
 
-  /** The key of an event that can have no partner. A table's key is never empty. */
+  /**
+   * The lookup key for an event whose key is NULL or too long. It matches no row, because the key
+   * of a table row is never empty.
+   */
   private static final String NO_KEY = "";
 
   private static final int MAX_KEY_BYTES = 512;
@@ -145,7 +148,10 @@ record TemporalJoinBuilder(
         events::decode);
   }
 
-  /** Applies the whole condition to pairs of a left row and the table's row or null. */
+  /**
+   * Evaluates the complete ON condition for each pair of a left row and the table row with its key,
+   * which is null if there is none. Returns the joined rows.
+   */
   private Relation results(Relation left, Stream<Row> pairs, long graceMs) {
     List<RelationColumn> columns =
         RelationColumn.joined(
@@ -204,8 +210,9 @@ record TemporalJoinBuilder(
   }
 
   /**
-   * Gives a number the scale of the key column. If that changes the number, the condition rejects
-   * the pair.
+   * Compiles the left side's value for one column of the primary key. A number is converted to the
+   * scale of that column. If the conversion changes the number, the lookup may find a row, but the
+   * ON condition then rejects the pair.
    */
   private Expression keyPart(JoinCondition.Equality equality, StoredColumns left) {
     Expression value = left.compile(equality.left(), context);

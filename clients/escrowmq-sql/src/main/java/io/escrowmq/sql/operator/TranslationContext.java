@@ -62,7 +62,10 @@ public final class TranslationContext {
   private final List<String> stores = new ArrayList<>();
   private final LongAdder filtered = new LongAdder();
 
-  /** The view or output that is being translated. */
+  /**
+   * The name of the view or output table whose query is being translated. New stores are named
+   * after it.
+   */
   private String owner = "";
 
   /** The tables, views and conditions at and below the node that is being translated. */
@@ -199,7 +202,10 @@ public final class TranslationContext {
     return name;
   }
 
-  /** Gives the topology the state signatures, after the last statement. */
+  /**
+   * Sets the state signature of each store in the topology. Must be called after the last statement
+   * has been translated.
+   */
   public void finish() {
     Map<String, String> signatures = state.signatures();
     stores.forEach(it -> topology.stateSignature(it, requireNonNull(signatures.get(it))));
@@ -210,7 +216,10 @@ public final class TranslationContext {
     return state.stepName(state.add(owner, kind, signature, List.of()), "key");
   }
 
-  /** Returns 'forget-after' for a store that would otherwise keep each key for ever. */
+  /**
+   * Returns the script's {@code 'forget-after'} setting for a store whose keys have no time bound.
+   * Without that setting, a store that has keys is recorded as unbounded.
+   */
   Optional<Duration> keyLifetime(String store, boolean hasKeys) {
     if (settings.forgetAfter().isPresent()) {
       state.markExpiring();
@@ -229,7 +238,10 @@ public final class TranslationContext {
     return output(topology.application() + "-late");
   }
 
-  /** Returns the format of a step's late rows, which is only written. */
+  /**
+   * Returns the JSON format in which a step sends late rows to the job's topic for late rows. The
+   * format cannot decode.
+   */
   Format<Row> lateFormat(String store, List<RelationColumn> columns) {
     List<String> names =
         SqlValidatorUtil.uniquify(

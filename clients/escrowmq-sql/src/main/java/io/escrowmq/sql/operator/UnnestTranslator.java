@@ -28,7 +28,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Translates a join with UNNEST, whose right side computes a list of rows from each left row. */
 final class UnnestTranslator implements OperatorTranslator {
-  /** The right side, or a part of it. */
+  /**
+   * A compiled node of the join's right side: the function that computes its rows from one left
+   * row, and its columns.
+   */
   private record Expansion(Function<Row, List<Row>> rows, List<RelationColumn> columns) {}
 
   @Override

@@ -24,8 +24,9 @@ final class VersionedTableProcessor implements Processor<String, Row, Row, Row> 
   }
 
   /**
-   * A late version applies to the events that still wait; otherwise, its predecessor would stay in
-   * force.
+   * Stores a table version even if it is late, so that it applies to the events that are still
+   * buffered and to later events. Ignoring it would leave the previous version in force
+   * indefinitely.
    */
   @Override
   public void late(String key, Row input, Context<Row, Row> context) {

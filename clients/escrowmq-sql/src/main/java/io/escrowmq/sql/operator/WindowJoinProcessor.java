@@ -11,8 +11,9 @@ import org.apache.calcite.rel.core.JoinRelType;
 
 /**
  * Joins the rows of one key and window when the window closes. An input has a left row or a right
- * row, and a result has both or one of them. Each row of the larger side emits its own pairs, so
- * that one row with many partners stays within the library's limit for an event.
+ * row, and a result has both or one of them. The pairs are emitted while the rows of the side with
+ * more rows are processed. Each such row has the fewer partners, which helps it to stay within the
+ * streams library's limit on the results of one event.
  */
 record WindowJoinProcessor(JoinRelType type, BiPredicate<Row, Row> condition)
     implements Processor<Row, Row, Row, Row> {

@@ -10,8 +10,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Appends values of earlier rows. Keeps the arguments of the calls for the last rows, by row
- * number.
+ * Computes LAG: appends values from earlier rows of the partition to each row. The state has the
+ * LAG arguments of the most recent rows, by row number.
  */
 public record LagProcessor(List<Call> calls, ExpiringState state)
     implements Processor<Row, Row, Row, Row> {

@@ -8,7 +8,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The first rows in an order.
+ * Maintains the top N rows of a partition in a given order.
  *
  * @param newestFirst whether a row precedes the equal rows that arrived before it
  */
@@ -18,7 +18,10 @@ public record Ranking(Comparator<Row> order, int limit, boolean newestFirst) {
     return order.compare(added, ranked) < (newestFirst ? 1 : 0);
   }
 
-  /** Adds a row to a ranking, which is a row of rows. */
+  /**
+   * Returns the ranking with a row inserted, cut to the limit. A ranking is stored as one {@link
+   * Row} whose values are the ranked rows, best first.
+   */
   public Row add(Row ranking, Row row) {
     int index = ranking.size();
     while (index > 0 && precedes(row, ranking.getRow(index - 1))) {

@@ -7,9 +7,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The stored state of one partition ({@code docs/formats/sql.md}). */
+/** The stored state of MATCH_RECOGNIZE for one PARTITION BY key ({@code docs/formats/sql.md}). */
 final class MatchState {
-  /** The attempts that are not yet decided, in the order of their first rows. */
+  /**
+   * The searches for a match that have neither failed nor been emitted, in the order of the rows at
+   * which they started.
+   */
   final List<Attempt> attempts = new ArrayList<>();
 
   /** The rows that PREV can still read, newest first. Each row begins with its event time. */
@@ -18,7 +21,12 @@ final class MatchState {
   /** The number of the last row, counted from 1 since the state was last empty. */
   long rowNumber;
 
-  /** One way to continue an attempt, which waits at an instruction. */
+  /**
+   * One state of the pattern's automaton: the instruction that will test the next row, and the
+   * accumulators over the rows that have matched so far.
+   *
+   * @param resumeAt the number of the row at which the next match may start if this one completes
+   */
   record PartialMatch(int instruction, long resumeAt, Row accumulators) {
     Row toRow() {
       return Row.of((long) instruction, resumeAt, accumulators);

@@ -9,8 +9,8 @@ import org.apache.calcite.sql.SqlNode;
 import org.apache.calcite.sql.SqlNumericLiteral;
 
 /**
- * Compiles a parsed PATTERN. Stored partial matches contain instruction indexes, so the layout must
- * not change.
+ * Compiles a parsed PATTERN. Running jobs store instruction indexes in their state, so a pattern
+ * must always compile to the same instructions.
  */
 public final class PatternCompiler {
   private static final int MAX_INSTRUCTIONS = 200;
@@ -34,7 +34,10 @@ public final class PatternCompiler {
         List.copyOf(compiler.instructions), List.copyOf(compiler.variables), text);
   }
 
-  /** Appends the instructions of a part, and returns its text. */
+  /**
+   * Appends the instructions for one element of the pattern, and returns the element's normalized
+   * text.
+   */
   private String emit(SqlNode node) {
     if (!(node instanceof SqlCall call)) {
       String name = node.toString();

@@ -6,7 +6,8 @@ import java.util.List;
 /**
  * The parts of a MATCH_RECOGNIZE clause that determine its state.
  *
- * @param conditionTerms the number of terms, from the first, that DEFINE reads
+ * @param conditionTerms the number of terms that DEFINE reads; these terms come first in {@code
+ *     terms}
  */
 public record PatternDefinition(
     PatternProgram program,
@@ -23,7 +24,10 @@ public record PatternDefinition(
     TO_LAST
   }
 
-  /** The place where the next match may start. Only TO_FIRST and TO_LAST have a variable. */
+  /**
+   * The AFTER MATCH SKIP clause, which determines the row at which the next match may start. Only
+   * TO_FIRST and TO_LAST have a variable.
+   */
   public record Skip(SkipKind kind, int variable) {
     /**
      * Returns the number of the row to resume at, after a row was assigned to a variable; 0 if

@@ -18,8 +18,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the matches in the rows of a partition, which arrive in event-time order and begin with
- * their event time. Emits the key and the terms of each match. Every row starts an attempt, whose
- * partial matches advance together in the standard's order of preference, as in a Pike VM.
+ * their event time. Emits the key and the terms of each match. Every row starts a new search (an
+ * attempt). An attempt advances all its partial matches together, in the SQL standard's order of
+ * preference, like the threads of a Pike VM for regular expressions.
  */
 public final class PatternMatcher implements Processor<Row, Row, Row, Row> {
   private static final int MAX_PARTIAL_MATCHES = 1_000;
@@ -59,7 +60,8 @@ public final class PatternMatcher implements Processor<Row, Row, Row, Row> {
     MatchState state = new MatchState(context.state());
     long timerMs = timerMs(state);
     long timeMs = row.getLong(0);
-    // An attempt outlives its deadline only if its timer failed and was skipped.
+    // A timer normally removes an attempt at its deadline. An expired attempt remains only if that
+    // timer failed and was skipped.
     state.attempts.removeIf(it -> it.deadlineMs() < timeMs);
     state.recent.removeIf(it -> deadlineMs(it) < timeMs);
     state.recent.add(0, row);
@@ -109,7 +111,10 @@ public final class PatternMatcher implements Processor<Row, Row, Row, Row> {
     return attempt.with(next, attempt.best());
   }
 
-  /** Emits each match that can neither grow nor be skipped by an earlier match. */
+  /**
+   * Emits each match that is final: no further row can extend it, and no match that starts earlier
+   * can still overlap it under AFTER MATCH SKIP.
+   */
   private void emitDecided(Row key, MatchState state, Context<Row, Row> context) {
     List<Attempt> undecided = new ArrayList<>();
     long resumeAt = 0;

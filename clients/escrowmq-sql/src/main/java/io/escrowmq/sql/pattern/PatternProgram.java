@@ -25,7 +25,10 @@ public record PatternProgram(List<Instruction> instructions, List<String> variab
    */
   record Take(int variable) implements Instruction {}
 
-  /** Continues at both instructions, and prefers the first. */
+  /**
+   * Branches without consuming a row. Both branches are followed, and a match through {@code
+   * preferred} wins.
+   */
   record Fork(int preferred, int other) implements Instruction {}
 
   int variableAt(int index) {
@@ -33,8 +36,9 @@ public record PatternProgram(List<Instruction> instructions, List<String> variab
   }
 
   /**
-   * Returns the {@link Take} instructions, and {@link #ACCEPT}, that follow without a row, in order
-   * of preference.
+   * Returns the epsilon closure of an instruction: the indexes of the {@link Take} instructions
+   * that can be reached without consuming a row, and {@link #ACCEPT} if the end can be reached. The
+   * list is in order of preference.
    */
   List<Integer> closure(int index) {
     List<Integer> found = new ArrayList<>();

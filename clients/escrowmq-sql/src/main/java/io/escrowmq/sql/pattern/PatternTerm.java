@@ -14,7 +14,10 @@ public record PatternTerm(
     Kind kind, int variable, int argument, int offset, int lag, RelDataType type) {
   public static final int ANY_VARIABLE = -1;
 
-  /** CURRENT reads the row that is being tested, and needs no state. */
+  /**
+   * The kinds of terms. CURRENT is a value of the row that is being tested, and MATCH_TIME is
+   * MATCH_ROWTIME(); these two need no accumulator.
+   */
   public enum Kind {
     CURRENT,
     MATCH_TIME,

@@ -61,7 +61,11 @@ final class TermEvaluator {
     return term.variable() == variable || term.variable() == PatternTerm.ANY_VARIABLE;
   }
 
-  /** FIRST keeps the first values and LAST the newest values, so that the offset is an index. */
+  /**
+   * Updates the values that FIRST or LAST keeps. FIRST keeps the oldest values, oldest first, and
+   * LAST the newest values, newest first. In both cases, the function's offset is the index of its
+   * result.
+   */
   private Row navigate(PatternTerm term, Row kept, List<Row> recent) {
     if (term.kind() == PatternTerm.Kind.FIRST) {
       return kept.size() > term.offset() ? kept : kept.concat(Row.of(argument(term, recent)));

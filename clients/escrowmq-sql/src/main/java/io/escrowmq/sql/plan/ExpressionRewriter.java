@@ -54,7 +54,8 @@ final class ExpressionRewriter extends SqlShuttle {
     }
     check(call);
     if (call.getKind() == SqlKind.BETWEEN) {
-      // The conversion repeats this operand, so it counts twice.
+      // BETWEEN is converted to two comparisons that both contain the first operand, so that
+      // operand counts twice toward the size limit.
       rewrite(call.operand(0));
     }
     SqlCall rewritten = (SqlCall) requireNonNull(super.visit(call));

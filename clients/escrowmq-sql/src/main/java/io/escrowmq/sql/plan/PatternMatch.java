@@ -9,7 +9,10 @@ import org.apache.calcite.rel.SingleRel;
 import org.apache.calcite.rel.type.RelDataType;
 import org.apache.calcite.rex.RexNode;
 
-/** A MATCH_RECOGNIZE clause: the columns of PARTITION BY, followed by the measures. */
+/**
+ * The plan node of a MATCH_RECOGNIZE clause. Its rows have the PARTITION BY columns, followed by
+ * the MEASURES.
+ */
 public final class PatternMatch extends SingleRel {
   private final Clause clause;
 

@@ -24,8 +24,9 @@ import org.apache.calcite.sql.SqlUtil;
 import org.apache.calcite.sql.type.SqlTypeUtil;
 
 /**
- * Plans one MATCH_RECOGNIZE clause. Calcite checks only the expressions: its own planning turns
- * PREV of another variable into LAST, and loses the variable of a nested field.
+ * Plans one MATCH_RECOGNIZE clause. Calcite is used only to validate the expressions, because its
+ * own planning of this clause turns PREV of another variable into LAST, and loses the variable of a
+ * nested field.
  */
 final class PatternPlanner {
   private final SqlMatchRecognize clause;

@@ -126,7 +126,7 @@ public final class QueryPlanner {
     return convert(new QueryRewriter(this, Map.of()).query(query));
   }
 
-  /** Returns the place of the clause that a node comes from. */
+  /** Returns the line and column of the clause from which a plan node was created. */
   public ScriptPosition position(RelNode node) {
     return positions.getOrDefault(node.getId(), ScriptPosition.UNKNOWN);
   }

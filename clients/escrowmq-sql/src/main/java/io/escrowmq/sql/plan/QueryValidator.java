@@ -64,8 +64,9 @@ final class QueryValidator extends SqlValidatorImpl {
   }
 
   /**
-   * JOIN USING asks for a common type although implicit casts are off. Without one, the columns are
-   * compared unchanged.
+   * Returns a coercion that never finds a common type for a comparison. Calcite asks for one in
+   * JOIN USING even though implicit casts are disabled; without a common type, it compares the
+   * columns unchanged.
    */
   @Override
   public TypeCoercion getTypeCoercion() {

@@ -21,8 +21,8 @@ import org.apache.calcite.sql2rel.SqlToRelConverter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts a validated query without simplifying it, and records the place of each node in the
- * script.
+ * Converts a validated query without simplifying it, and records the line and column of each node
+ * in the script.
  */
 final class RelConverter extends SqlToRelConverter {
   private static final SqlToRelConverter.Config LITERAL_CONVERSION =

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.apache.calcite.runtime.CalciteContextException;
 
-/** Turns Calcite's exceptions into errors with a place and a remedy. */
+/** Turns Calcite's exceptions into errors that have a line, a column and a remedy. */
 final class ValidationErrors {
   /** Parts of Calcite's messages, with their remedies. The first match applies. */
   private static final List<Map.Entry<String, String>> REMEDIES =

@@ -9,14 +9,17 @@ import org.apache.calcite.rel.SingleRel;
 import org.apache.calcite.rel.type.RelDataType;
 import org.apache.calcite.rel.type.RelDataTypeFactory;
 
-/** A call of TUMBLE, HOP or SESSION: the input's columns, followed by {@link #COLUMNS}. */
+/**
+ * The plan node of TUMBLE, HOP or SESSION. Its rows have the input's columns, followed by {@link
+ * #COLUMNS}.
+ */
 public final class WindowAssignment extends SingleRel {
   public static final List<String> COLUMNS = List.of("window_start", "window_end", "window_time");
 
   private final Call call;
   private final boolean deferred;
 
-  /** The arguments. Only sessions have a partition key. */
+  /** The arguments of the window function. {@code partitionKey} is empty except for SESSION. */
   public record Call(
       WindowSpec spec, int timeColumn, List<Integer> partitionKey, ScriptPosition position) {}
 

@@ -28,7 +28,10 @@ import org.apache.calcite.sql.SqlNodeList;
 final class WindowCallPlanner {
   private static final int MAX_OVERLAPPING = 500;
 
-  /** Days in winter and in summer, on which a zone's offsets are looked up. */
+  /**
+   * One day in January and one in July, which give a time zone's offsets with and without daylight
+   * saving time.
+   */
   private static final List<Instant> SEASONS =
       List.of(Instant.parse("2026-01-15T00:00:00Z"), Instant.parse("2026-07-15T00:00:00Z"));
 

@@ -18,7 +18,10 @@ import java.util.List;
  *     the same event time
  */
 public record WindowSpec(Kind kind, long sizeMs, long slideMs, ZoneId zone, boolean closed) {
-  /** DAYS are tumbling windows of one calendar day in the zone. */
+  /**
+   * The kinds of windows. DAYS is a TUMBLE of one day, whose windows are the calendar days in the
+   * time zone.
+   */
   public enum Kind {
     TUMBLE,
     HOP,
@@ -38,7 +41,10 @@ public record WindowSpec(Kind kind, long sizeMs, long slideMs, ZoneId zone, bool
     };
   }
 
-  /** Returns the three window columns for each window that contains a time. Not for sessions. */
+  /**
+   * Returns {@code window_start}, {@code window_end} and {@code window_time} for each window that
+   * contains a time. Must not be called for sessions.
+   */
   public List<Row> containing(long timeMs) {
     if (kind == Kind.DAYS) {
       LocalDate day = Timestamps.inZone(timeMs, zone).toLocalDate();
@@ -57,8 +63,8 @@ public record WindowSpec(Kind kind, long sizeMs, long slideMs, ZoneId zone, bool
   }
 
   /**
-   * Returns the three window columns for a window of the library, where a session ends with its
-   * last event.
+   * Returns {@code window_start}, {@code window_end} and {@code window_time} for a window of the
+   * streams library. The library ends a session at its last event, whereas SQL adds the gap.
    */
   public Row columns(Window<?> window) {
     return columns(

@@ -1,7 +1,7 @@
 /**
  * Validates queries with Calcite and converts them to relational trees, starting at {@link
  * io.escrowmq.sql.plan.QueryPlanner}. There is no optimizer: a tree has the shape of its query, so
- * a new release of Calcite does not move a job's state.
+ * a new release of Calcite does not change the stores in which a job keeps its state.
  */
 @NullMarked
 package io.escrowmq.sql.plan;

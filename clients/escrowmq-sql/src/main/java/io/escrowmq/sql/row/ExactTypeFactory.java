@@ -86,7 +86,10 @@ final class ExactTypeFactory extends SqlTypeFactoryImpl {
           : null;
     }
 
-    /** Flink's rule, except that a quotient never has fewer decimal places than its dividend. */
+    /**
+     * Derives the type of a decimal quotient as Flink does, except that a quotient never has fewer
+     * decimal places than its dividend.
+     */
     @Override
     public @Nullable RelDataType deriveDecimalDivideType(
         RelDataTypeFactory factory, RelDataType left, RelDataType right) {

@@ -17,7 +17,10 @@ public final class SortedRows {
     return context.sortedState(RowFormat.INSTANCE);
   }
 
-  /** Deletes the first rows, up to and including a position. */
+  /**
+   * Deletes the rows at or below a position, lowest first, but at most {@link #MAX_DELETIONS} of
+   * them.
+   */
   public static void deleteUpTo(Context.SortedState<Row> rows, long position) {
     for (int i = 0; i < MAX_DELETIONS && rows.floor(position).isPresent(); i++) {
       rows.put(rows.ceiling(Long.MIN_VALUE).getAsLong(), null);

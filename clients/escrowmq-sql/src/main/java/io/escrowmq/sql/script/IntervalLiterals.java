@@ -31,7 +31,10 @@ public final class IntervalLiterals {
     return millis;
   }
 
-  /** Refuses the digits that Calcite would drop. */
+  /**
+   * Rejects an interval that has fractions of a millisecond, because Calcite would silently drop
+   * them.
+   */
   public static void requireWholeMillis(SqlIntervalLiteral literal) {
     if (literal
         .getValueAs(SqlIntervalLiteral.IntervalValue.class)

@@ -21,7 +21,10 @@ public final class InvalidScriptException extends RuntimeException {
     return String.valueOf(getMessage());
   }
 
-  /** Returns this error, or a copy at the given place if this error has no place. */
+  /**
+   * Returns this error if its position in the script is known, and otherwise a copy with the given
+   * position.
+   */
   public InvalidScriptException orAt(ScriptPosition fallback) {
     if (position.line() > 0) {
       return this;

@@ -24,7 +24,10 @@ public final class QueryParser {
           .withConformance(SqlConformanceEnum.LENIENT)
           .withIdentifierMaxLength(256);
 
-  /** Reserved words that are more likely misplaced syntax than names. */
+  /**
+   * Reserved words for which a syntax error does not suggest backticks, because they are more
+   * likely a misplaced keyword than a column name.
+   */
   private static final Set<String> CLAUSE_WORDS =
       Set.of(
           "SELECT",
@@ -164,7 +167,11 @@ public final class QueryParser {
         .findFirst();
   }
 
-  /** Calcite's lookahead may report the token before or after the reserved word. */
+  /**
+   * Finds a reserved word that was probably meant as a name, at or next to the token of a syntax
+   * error. The neighbours are checked because Calcite's lookahead may report the token before or
+   * after that word.
+   */
   private static Optional<String> reservedWordNear(List<ScriptToken> tokens, int index) {
     return IntStream.of(index, index + 1, index - 1)
         .filter(i -> i >= 0 && i < tokens.size())

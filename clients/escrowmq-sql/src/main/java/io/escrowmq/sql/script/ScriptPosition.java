@@ -5,7 +5,9 @@ import org.apache.calcite.rex.RexNode;
 import org.apache.calcite.sql.SqlNode;
 import org.apache.calcite.sql.parser.SqlParserPos;
 
-/** A place in a script. Lines and columns count from 1; line 0 means that the place is unknown. */
+/**
+ * A line and a column in a script, both counted from 1. Line 0 means that the position is unknown.
+ */
 public record ScriptPosition(int line, int column) {
   public static final ScriptPosition UNKNOWN = new ScriptPosition(0, 0);
   public static final ScriptPosition START = new ScriptPosition(1, 1);
@@ -26,7 +28,10 @@ public record ScriptPosition(int line, int column) {
     return line > 0 ? this : fallback;
   }
 
-  /** Returns the error for this place. The reason gives the cause and the remedy. */
+  /**
+   * Returns an exception that rejects the script at this position. {@code reason} should state the
+   * cause and the remedy.
+   */
   public InvalidScriptException refuse(String reason) {
     return new InvalidScriptException(this, reason);
   }

@@ -7,7 +7,10 @@ import java.util.Collection;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** The reading position of the statement parsers. */
+/**
+ * A cursor over the tokens of a script, with the methods through which the parsers test and consume
+ * tokens.
+ */
 final class TokenCursor {
   static final int MAX_NESTING = 32;
 

@@ -20,7 +20,10 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 
-/** The kinds of values that a sample of JSON documents has at one path. */
+/**
+ * The schema that is inferred from sample JSON documents for one JSON path: the kinds of values
+ * seen there, and the shapes of their members or elements.
+ */
 public final class JsonShape {
   private static final int MAX_DEPTH = 8;
   private static final int MAX_MEMBERS = 200;
@@ -191,7 +194,10 @@ public final class JsonShape {
     };
   }
 
-  /** Leaves room for larger numbers than the sample has, and for cents. */
+  /**
+   * Returns the SQL type for the sampled numbers. The type allows larger numbers than the sample
+   * has, and a decimal type has at least two decimal places.
+   */
   private String numberType() {
     int places = scale == 0 ? 0 : Math.max(2, scale);
     if (places == 0 && integerDigits <= 18) {

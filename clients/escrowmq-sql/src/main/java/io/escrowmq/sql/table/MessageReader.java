@@ -50,8 +50,8 @@ public final class MessageReader {
   }
 
   /**
-   * Returns whether a table needs more than the bodies, which makes the broker unpack record
-   * batches.
+   * Returns whether a table needs the tags or other metadata of its messages. Reading metadata is
+   * slower than reading only bodies, because the broker must unpack record batches.
    */
   public static boolean needsMetadata(TableDefinition table) {
     return table.options().containsKey("tags")
@@ -72,7 +72,10 @@ public final class MessageReader {
     }
   }
 
-  /** Completes the parsed body of a table that needs no metadata. */
+  /**
+   * Returns the table's row for a parsed body: adds the computed columns, and checks the required
+   * columns. Only for a table without metadata columns.
+   */
   public Row read(Row bodyColumns) {
     return read(bodyColumns, null);
   }

@@ -10,7 +10,10 @@ public final class RequiredColumns {
   private final TableDefinition table;
   private final int[] required;
 
-  /** Covers the NOT NULL, PRIMARY KEY and WATERMARK columns that pass a test. */
+  /**
+   * Creates a check of the table's NOT NULL, PRIMARY KEY and WATERMARK columns, limited to the
+   * columns that pass the given test.
+   */
   public RequiredColumns(TableDefinition table, Predicate<ColumnDefinition> test) {
     this.table = table;
     this.required =

@@ -18,9 +18,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * One level of the index of a foreign-key join, which stores the left rows by their foreign key.
  *
- * <p>The state of one key and the output of one event are limited, so the rows of a foreign key
- * form a tree of keys. A node keeps the first rows that reach it, and passes the others to one of
- * its children. The root's key is the foreign key, and the root also stores the right row.
+ * <p>The state of one key and the output of one event have size limits, but any number of left rows
+ * may refer to one foreign key. The rows of a foreign key are therefore spread over a tree whose
+ * nodes are separate state keys. A node keeps the first rows that reach it, and passes the others
+ * to one of its children. The root's key is the foreign key, and the root also stores the right
+ * row.
  *
  * @param level 0 for the roots
  * @param childStep the step of the next level; empty for the last level
@@ -45,7 +47,7 @@ public record ForeignKeyIndex(int level, StateStore store, String childStep, Str
   }
 
   /**
-   * A change for a node.
+   * A change of a left row or of the right row, sent to one node of the index tree.
    *
    * @param row the key of the left row
    * @param moves see {@link ForeignKeyMerger.Response#moves}
@@ -83,7 +85,10 @@ public record ForeignKeyIndex(int level, StateStore store, String childStep, Str
       return new Request(kind, row, left, moves, known);
     }
 
-    /** Returns the response of the node that has the row. */
+    /**
+     * Returns the encoded {@link ForeignKeyMerger.Response} that the given node sends for this
+     * request.
+     */
     public byte[] response(byte[] node) {
       return new ForeignKeyMerger.Response(
               node,

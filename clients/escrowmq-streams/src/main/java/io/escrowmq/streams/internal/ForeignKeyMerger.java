@@ -44,7 +44,8 @@ public record ForeignKeyMerger(StateStore store, String resultStep) {
   /** Applies a response to the current left row. */
   public void apply(Response response, ProcessingContext context) {
     KeySlots row = new KeySlots(store, context);
-    // The nodes that have the row, each with the pair that has not been forwarded yet.
+    // Maps each index node that currently holds this left row to the node's pair of left and right
+    // row. The pair is empty once it has been forwarded.
     Map<byte[], byte[]> nodes = new TreeMap<>(Arrays::compareUnsigned);
     long moves = response.moves() + read(row, nodes);
     if (response.pair().length == 0) {
@@ -64,7 +65,10 @@ public record ForeignKeyMerger(StateStore store, String resultStep) {
     row.put(StateSlot.ONLY, moves == 0 && nodes.isEmpty() ? null : out.toArray());
   }
 
-  /** Reads the row's nodes, and returns the sum of its moves. */
+  /**
+   * Reads the stored index nodes of the left row into {@code nodes}. Returns the sum of the {@link
+   * Response#moves} received so far, which is 0 when every move between nodes is complete.
+   */
   private static long read(KeySlots row, Map<byte[], byte[]> nodes) {
     byte[] stored = row.state().get(StateSlot.ONLY);
     if (stored == null) {

@@ -5,7 +5,8 @@ import io.escrowmq.streams.runtime.StateSlot;
 import io.escrowmq.streams.runtime.StateStore;
 
 /**
- * Stores the event time at which each key of a table expires, in the key's only slot.
+ * Tracks the event time at which each key of a table expires. The expiry time is stored as the
+ * {@link StateSlot} of an empty value, which makes it the key's timer.
  *
  * @param lifetimeMs the time from a key's latest event to its expiry
  */

@@ -8,7 +8,10 @@ import io.escrowmq.streams.runtime.StateSlot;
 import io.escrowmq.streams.runtime.StateStore;
 import org.jspecify.annotations.Nullable;
 
-/** The slots that a store has for the current key. */
+/**
+ * Reads and writes the values that a store has for the key of the current event or timer. Each
+ * value is identified by a {@link StateSlot}.
+ */
 public record KeySlots(StateStore store, KeyState state, ProcessingContext processingContext) {
   public KeySlots(StateStore store, ProcessingContext processingContext) {
     this(store, processingContext.state(store), processingContext);

@@ -81,8 +81,10 @@ public final class MemoryBroker implements StreamRequests {
     }
 
     /**
-     * Returns the next message's number within its millisecond. Fetch responses report this number
-     * in their frontier, because a test's clock can stay in one millisecond indefinitely.
+     * Returns the next message's number within its millisecond. Fetch responses include this
+     * number, so that an instance knows that it has all earlier messages of the millisecond. The
+     * time alone would not show that, because a test's clock can stay in one millisecond
+     * indefinitely.
      */
     private int nextSequence() {
       return millis() > storedMs ? 0 : sequence + 1;

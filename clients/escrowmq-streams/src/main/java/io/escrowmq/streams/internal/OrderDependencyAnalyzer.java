@@ -41,9 +41,11 @@ public final class OrderDependencyAnalyzer {
   }
 
   /**
-   * Whether a step deletes keys, joins with a count or a sum, or receives each value of a running
-   * sum. The event time of each value of a running count depends on the order too, which matters in
-   * a {@code timed} topology.
+   * Whether a step's results can depend on the intermediate values of an aggregate, and so on the
+   * order of events. That is true of a step that deletes keys, that joins with a count, or that
+   * follows a running sum other than by sending it to a topic. In a topology with timers ({@code
+   * timed}), it is also true after a running count, because the order determines the event time of
+   * each value.
    */
   private static boolean observesIntermediateValues(TopologyNode node, boolean timed) {
     for (TopologyNode before : node.before()) {

@@ -4,9 +4,9 @@ package io.escrowmq.streams.internal;
 public interface ReadAheadFormat<V> {
 
   /**
-   * Returns a value that the stream receives instead of the result of {@code decode}. Must be
-   * thread-safe and have no side effects. If this method throws, the stream receives the result of
-   * {@code decode}.
+   * Decodes a body in advance, on another thread. The stream receives the returned value instead of
+   * the result of {@code decode}. Must be thread-safe and have no side effects. If this method
+   * throws, the stream receives the result of {@code decode}.
    */
   V decodeAhead(byte[] body);
 }

@@ -12,8 +12,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sorts the waiting events and the timers of a processor's key by event time. Both are slots of the
- * key. Stateless.
+ * Implements {@code inOrder}: buffers the events of a key in the processor's store, and releases
+ * them together with the key's timers in event-time order. This object has no state of its own.
  *
  * @param ties the order of serialized events with the same time, or null for arrival order
  */
@@ -33,7 +33,10 @@ public record ReorderBuffer(long graceMs, @Nullable Comparator<byte[]> ties) {
     return true;
   }
 
-  /** Returns the watermark at which no event can precede the key's next event or timer any more. */
+  /**
+   * Returns the watermark at which the key's earliest buffered event or timer is released. From
+   * that watermark on, any earlier event would be late.
+   */
   public long dueMs(KeyState state) {
     return Math.min(
         KeySlots.due(state, EVENTS, graceMs + 1), KeySlots.due(state, TIMERS, graceMs + 1));

@@ -19,8 +19,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The named steps of a topology, and the rules by which they continue with the state of an earlier
- * version. A broker only checks that equal names have equal state signatures.
+ * Checks whether a topology can continue with the state that an earlier version stored. Each named
+ * step has a state signature, a text that describes how its state is interpreted. A broker only
+ * checks that steps with equal names have equal signatures; the further rules are in this class.
  */
 public final class StateCompatibilityChecker {
   private static final Pattern GRACE =
@@ -50,7 +51,10 @@ public final class StateCompatibilityChecker {
     }
   }
 
-  /** Appends the application's own state signature to that of a store, which may be added later. */
+  /**
+   * Appends a text from the application to the state signature of a store. The store itself may be
+   * registered after this call.
+   */
   public void addSignature(String store, String signature) {
     if (signatures.putIfAbsent(store, requireNonNull(signature, "signature")) != null) {
       throw new IllegalArgumentException("store " + store + " already has a state signature");

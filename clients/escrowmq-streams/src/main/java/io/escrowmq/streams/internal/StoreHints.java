@@ -4,16 +4,16 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * The SQL compiler adds names to these sets, which change how the runtime treats a topology's
- * stores.
+ * Internal options for a topology's stores, each given as the set of names to which it applies.
+ * Only the SQL compiler sets them.
  *
  * @param changelogStores the stores that keep short-lived keys in a changelog ({@code
  *     docs/formats/streams.md}), if they have timers. Such a store cannot be queried, and must keep
  *     the changelog in all later versions
  * @param commutativeStores the stores whose results are the same for any order of their events; see
  *     {@link OrderDependencyAnalyzer}
- * @param preloadedTables the topics of tables whose existing messages precede all events when the
- *     application first reads the topic
+ * @param preloadedTables the topics of tables that are loaded first: the messages that exist at the
+ *     application's first read are processed before all stream events
  */
 public record StoreHints(
     Set<String> changelogStores, Set<String> commutativeStores, Set<String> preloadedTables) {

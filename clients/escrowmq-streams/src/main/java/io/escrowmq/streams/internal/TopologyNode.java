@@ -10,7 +10,10 @@ import org.jspecify.annotations.Nullable;
  * @param number the step's position in creation order
  */
 public record TopologyNode(int number, String label, List<TopologyNode> before) {
-  /** Compares only the numbers, because comparing all predecessors would be slow. */
+  /**
+   * Compares only the step numbers. The record's default would compare all preceding steps
+   * recursively, which is slow.
+   */
   @Override
   public boolean equals(@Nullable Object other) {
     return other instanceof TopologyNode that && number == that.number;

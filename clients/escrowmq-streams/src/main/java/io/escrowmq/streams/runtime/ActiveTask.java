@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 import io.escrowmq.stream.coordinator.Take;
 import io.escrowmq.stream.coordinator.TaskName;
 import io.escrowmq.stream.coordinator.TaskRow;
-import io.escrowmq.streams.runtime.CommitBatch.ResultSlice;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -24,13 +23,22 @@ final class ActiveTask {
   /** The value of a watermark that has not been set yet. */
   static final long NO_TIME = Long.MIN_VALUE;
 
-  /** The inputs by topic or step. In each list, the task's own broker comes first. */
+  /**
+   * The queues that the task reads, by the name of their topic or repartition step. Each list has
+   * one queue per broker, and the queue on the task's own broker comes first.
+   */
   final Map<String, List<InputQueue>> inputs = new LinkedHashMap<>();
 
-  /** A topology has few stores, so a search is faster than a hash lookup. */
+  /**
+   * The cached state of each store. This is a list because a topology has few stores, so a linear
+   * search is faster than a hash lookup.
+   */
   final List<StorePartition> stores = new ArrayList<>();
 
-  /** In a partition of an ordered topology, the waiting events of each repartition step. */
+  /**
+   * The events that wait to be processed in arrival order, with one queue for each repartition
+   * step. Empty unless the task is a partition and the topology depends on the order of events.
+   */
   final List<ArrivalQueue> arrivals = new ArrayList<>();
 
   /** The watermarks at the time when this instance took the task. */
@@ -42,7 +50,10 @@ final class ActiveTask {
   private final boolean beganEmpty;
   private TaskState beforeBatch;
 
-  /** The last row that was put into a commit. */
+  /**
+   * The task's metadata row (positions, watermarks, counts) in the newest commit, which the broker
+   * may not have confirmed yet.
+   */
   private TaskRow row;
 
   private volatile TaskRow committed;
@@ -52,7 +63,10 @@ final class ActiveTask {
   /** The last event that was dropped as late, and when it was dropped. */
   record DroppedEvent(long timeMs, long atMs, RepartitionedEvent.Origin origin) {}
 
-  /** The fields of the task's row that a batch changes, apart from the positions. */
+  /**
+   * The task's mutable progress, except for the queue positions. It is copied at the start of each
+   * batch, so that the batch can be rolled back.
+   */
   static final class TaskState {
     long[] watermarks;
     long activeMs;
@@ -63,14 +77,18 @@ final class ActiveTask {
     String skip = "";
 
     /**
-     * The number of results of the next message that earlier commits contain; see {@link
-     * ResultSlice}.
+     * How many results of the next input message have already been committed. Not 0 only while a
+     * message with very many results is spread over several commits; see {@link
+     * CommitBatch.ResultSlice}.
      */
     long sentResults;
 
     @Nullable DroppedEvent dropped;
 
-    /** Null unless the task reads a topic whose watermark a step waits for. */
+    /**
+     * The recent watermarks of the task's input queue. Null unless the task reads a topic and a
+     * later step, such as a window, depends on that topic's watermark.
+     */
     @Nullable WatermarkHistory history;
 
     /** True if the task must be included in the commit. */
@@ -95,7 +113,10 @@ final class ActiveTask {
     }
   }
 
-  /** Creates the task from its row. {@code brokers} lists the task's own broker first. */
+  /**
+   * Creates the task from the metadata row that the broker has stored for it. {@code brokers} lists
+   * the task's own broker first.
+   */
   ActiveTask(TaskRow row, CompiledTopology compiledTopology, List<String> brokers) {
     this.row = row;
     this.home = brokers.get(0);
@@ -140,9 +161,10 @@ final class ActiveTask {
   }
 
   /**
-   * Returns the stored offset at which a table's preloaded messages end, or {@link
-   * InputQueue#UNKNOWN} if that offset may still change. The offset is fixed once the task has
-   * processed a message, so that no later message overtakes a processed one.
+   * Returns the stored end offset of the messages that are preloaded into a table, which means that
+   * they are processed before all stream events. Returns {@link InputQueue#UNKNOWN} until the task
+   * has processed its first message. From then on the offset is fixed, because moving it would
+   * change the order of messages that were already processed.
    */
   private long storedPreloadEnd() {
     return compiledTopology.isPreloaded(name().topic()) && row.counts().events() == 0
@@ -175,7 +197,10 @@ final class ActiveTask {
     return Take.Held.of(committed);
   }
 
-  /** Returns a broker for which the row has a position but that is not in the given set. */
+  /**
+   * Returns a broker from which the task has read events, according to its row, but that is missing
+   * from the given set of known brokers.
+   */
   static Optional<String> missingBroker(TaskRow row, Set<String> brokers) {
     return row.progress().positions().keySet().stream()
         .filter(input -> !input.equals(TaskRow.SOURCE))
@@ -219,8 +244,9 @@ final class ActiveTask {
   }
 
   /**
-   * Returns the time up to which a store's windows count as closed for an event. A longer grace
-   * period, or an event from a new input, must not reopen windows.
+   * Returns the event time up to which an event must treat a store's windows as closed. The result
+   * is never below the task's current watermark, so that neither a longer grace period nor a newly
+   * added input can reopen a closed window.
    *
    * @param atArrivalMs the store's watermark at the event's arrival
    */
@@ -238,7 +264,7 @@ final class ActiveTask {
     return !isParked() && stores.stream().anyMatch(StorePartition::hasDueTimers);
   }
 
-  /** Returns the number of points of the watermark history in the last row. */
+  /** Returns the number of {@link WatermarkHistory} entries in the task's newest row. */
   long storedPoints() {
     return WatermarkHistory.storedSize(row.progress());
   }
@@ -253,7 +279,8 @@ final class ActiveTask {
   }
 
   /**
-   * Returns the task's row after the batch. Entries of steps that no longer exist are preserved.
+   * Builds the task's metadata row for the next commit. Positions and watermarks of steps that the
+   * topology no longer has are copied unchanged.
    */
   TaskRow nextRow() {
     current.changed = false;

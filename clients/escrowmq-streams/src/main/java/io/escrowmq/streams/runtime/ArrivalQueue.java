@@ -10,11 +10,13 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The events that wait for one step in one partition, sorted by arrival. The step's repartition
- * queues mix senders, so events are taken out of offset order. The task's row therefore stores the
- * sort key of the last event taken and, for each queue, the end of the taken offsets. An event has
- * been processed if it does not sort after that key and its offset is below that end. Not
- * thread-safe.
+ * The events that wait for one step in one partition, sorted by arrival.
+ *
+ * <p>Many tasks write to the step's repartition queues, so arrival order differs from offset order,
+ * and a single committed offset cannot say which events have been processed. The task's row
+ * therefore stores two more things: the sort key of the last processed event and, for each queue,
+ * the offset after the highest processed offset. An event has been processed if it does not sort
+ * after that key and its offset is below that offset. Not thread-safe.
  */
 final class ArrivalQueue {
   private final String step;
@@ -129,7 +131,10 @@ final class ArrivalQueue {
     return TaskRow.input("(" + field + ")" + step, lanes.get(lane).queue.source.broker());
   }
 
-  /** Sorts in the events that have been fetched since the last call. */
+  /**
+   * Decodes the events that have been fetched since the last call, and adds them to the sorted
+   * queue.
+   */
   void addFetched() {
     for (Lane lane : lanes) {
       ReadEvents.Event message = lane.queue.peek(lane.entries.size());
@@ -146,8 +151,8 @@ final class ArrivalQueue {
 
   private void add(Lane lane, RepartitionedEvent event, long offset) {
     Place place = new Place(event.arrival().stamp(), event.arrival().sender(), offset);
-    // An event is overdue if it does not sort after the last event taken, or has no stamp. Overdue
-    // events go first, in offset order.
+    // An event is overdue if an event with the same or a higher sort key has already been
+    // processed, or if it has no stamp. Overdue events are processed first, in offset order.
     boolean overdue = place.compareTo(last) <= 0;
     Entry entry =
         new Entry(event, overdue ? new Place(ArrivalPosition.NONE, 0, offset) : place, lane);
@@ -171,8 +176,9 @@ final class ArrivalQueue {
   }
 
   /**
-   * Returns the stamp of the next event, {@link ArrivalPosition#NONE} if it is overdue, or {@link
-   * ArrivalPosition#UNLIMITED} if there is none.
+   * Returns the stamp (arrival time) of the next event, {@link ArrivalPosition#NONE} if later
+   * events have already been processed, or {@link ArrivalPosition#UNLIMITED} if no event is
+   * waiting.
    */
   long nextStamp() {
     return waiting.isEmpty() ? ArrivalPosition.UNLIMITED : waiting.element().place.stamp();
@@ -184,7 +190,8 @@ final class ArrivalQueue {
   }
 
   /**
-   * Removes the next event. The caller must report it as {@link #taken}, or {@link #putBack} it.
+   * Removes the next event. The caller must then call {@link #taken} if the event was processed,
+   * and {@link #putBack} if it was not.
    */
   Entry remove() {
     return waiting.remove();

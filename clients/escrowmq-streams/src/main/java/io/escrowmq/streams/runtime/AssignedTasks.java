@@ -5,11 +5,11 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * The tasks of a task runner.
+ * The tasks that a task runner currently owns, and the queues that they read.
  *
- * @param sources the inputs of the tasks that read topics, in the order in which events with equal
- *     stamps are processed
- * @param queues the inputs of the partitions
+ * @param sources the queues of input topics, in the order in which messages with the same arrival
+ *     time are processed
+ * @param queues the repartition queues, which the partitions read
  */
 record AssignedTasks(
     List<ActiveTask> tasks,

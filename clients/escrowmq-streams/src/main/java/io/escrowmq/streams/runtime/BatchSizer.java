@@ -3,20 +3,22 @@ package io.escrowmq.streams.runtime;
 import java.util.List;
 
 /**
- * Decides how many events each round of a batch runs through all steps. The size of their output is
- * unknown in advance, so the count is derived from the previous round, and a batch that turns out
- * too large is rerun with fewer events. Not thread-safe.
+ * Chooses the number of events per round. A batch, which ends with one commit, consists of rounds,
+ * and each round runs some events through all steps. The size of a round's output is unknown in
+ * advance, so the count is derived from the previous round. A batch that turns out too large for
+ * one commit is rolled back and rerun with fewer events. Not thread-safe.
  */
 final class BatchSizer {
   /**
-   * The smallest round. If a batch of such rounds is still too large, events are processed one at a
-   * time and through the repartition queues, so that every commit fits.
+   * The minimum number of events per round. If a batch is too large for a commit even with this
+   * number, the next events are processed one at a time, and pass through the broker's repartition
+   * queues instead of memory. A single event always fits into a commit.
    */
   private static final int MIN_EVENTS = 8;
 
   /**
-   * Small enough that the objects created for the events become garbage before the collector has to
-   * copy them.
+   * The maximum number of events per round. The limit is low enough that the objects created for
+   * the events become garbage before the garbage collector has to copy them.
    */
   static final int MAX_EVENTS = 2_048;
 
@@ -33,8 +35,9 @@ final class BatchSizer {
   private static final long MAX_BATCH_MS = 500;
 
   /**
-   * The duration limit for the first batch of newly assigned tasks, whose consumers have been
-   * waiting since the previous owner stopped.
+   * The maximum duration of the first batch after tasks were assigned. The batch is short so that
+   * the first results are committed quickly: consumers have received no results since the tasks'
+   * previous owner stopped.
    */
   private static final long FIRST_BATCH_MS = 8;
 
@@ -43,8 +46,9 @@ final class BatchSizer {
   private int singlesLeft;
 
   /**
-   * A rerun has only one round. Otherwise, cheap rounds could raise the count again and lead to the
-   * same overflow for ever.
+   * True while a batch that was too large is being rerun. Such a batch is limited to one round.
+   * Otherwise, rounds with little output could raise the event count again, and the batch could
+   * overflow again on every attempt.
    */
   private boolean rerun;
 
@@ -57,7 +61,8 @@ final class BatchSizer {
   }
 
   /**
-   * Called when a round has ended.
+   * Adjusts the number of events for the next round to the output size and the duration of the
+   * round that has just ended.
    *
    * @param fill the fraction of a commit that the round used, from 0 to 1
    */
@@ -77,7 +82,7 @@ final class BatchSizer {
     return !rerun && fill < MAX_FILL && tookMs < maxBatchMs;
   }
 
-  /** Called when the task runner's set of tasks has changed. */
+  /** Makes the next batches short. Called when the task runner's set of tasks has changed. */
   void slowStart() {
     maxBatchMs = FIRST_BATCH_MS;
   }
@@ -88,7 +93,7 @@ final class BatchSizer {
     maxBatchMs = Math.min(MAX_BATCH_MS, GROWTH * maxBatchMs);
   }
 
-  /** Called when a batch was too large. */
+  /** Reduces the number of events per round, after a batch was too large for one commit. */
   void overflowed() {
     rerun = true;
     singlesLeft = events == MIN_EVENTS ? MIN_EVENTS : 0;
@@ -96,8 +101,9 @@ final class BatchSizer {
   }
 
   /**
-   * Distributes events evenly over the inputs, starting at a rotating input. Returns the number
-   * left over.
+   * Divides a budget of events evenly among the queues that have events, by raising their {@link
+   * InputQueue#allowed} counts. {@code turn} selects the queue that is served first, so that no
+   * queue is always last. Returns the unused part of the budget.
    */
   static int allot(List<InputQueue> inputQueues, int events, long turn) {
     int left = events;

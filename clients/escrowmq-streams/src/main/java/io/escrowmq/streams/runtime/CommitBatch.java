@@ -23,7 +23,8 @@ final class CommitBatch {
   static final int MAX_EVENT_BYTES = StreamLimits.COMMIT_BYTES / 2 - (16 << 10);
 
   /**
-   * The number of changes that each commit reserves for tasks that only report their watermarks.
+   * The part of a commit's capacity, in rows, that is reserved for tasks that have processed no
+   * event and only store their new watermarks.
    */
   private static final int SPARE_CHANGES = 150;
 
@@ -36,8 +37,8 @@ final class CommitBatch {
   final boolean single;
 
   /**
-   * The broker's clock at its last response, unless that clock is too far ahead of the instance's
-   * clock.
+   * The broker's time in its last response, or this instance's time if the broker's clock is too
+   * far ahead; see {@link InstanceSettings#trustedMs}.
    */
   long nowMs;
 
@@ -59,8 +60,8 @@ final class CommitBatch {
     private static final long serialVersionUID = 1L;
 
     /**
-     * The step whose events must go through the repartition queues, or empty if the batch was too
-     * large.
+     * The step whose events the rerun must send through the broker's repartition queues instead of
+     * memory. Empty if the batch must be rerun because it was too large.
      */
     final String step;
 
@@ -113,8 +114,8 @@ final class CommitBatch {
   }
 
   /**
-   * If the results of the current input message exceed the per-event limits, defers the last result
-   * to the next {@link ResultSlice}.
+   * Checks the per-event limits after a result of the current input message was added. If they are
+   * exceeded, removes that result again; a later commit will contain it. See {@link ResultSlice}.
    */
   void cutSlice(boolean inMemoryResult) {
     if (isEventTooLarge() && slice.cutBeforeLast()) {
@@ -232,20 +233,22 @@ final class CommitBatch {
   }
 
   /**
-   * Whether a further event or timer may start. A batch of single events must never become too
-   * large, because it cannot be rerun with fewer events.
+   * Whether a further event or timer may start. Always true for a normal batch, which is rerun with
+   * fewer events if it overflows. A {@link #single} batch cannot be made smaller, so it stops when
+   * the commit is half full.
    */
   boolean hasRoom() {
     return !single || fill() <= 0.5;
   }
 
   /**
-   * Returns the batch's size as a fraction of the preferred size, which the last round may exceed.
+   * Returns how full the batch is, where 1 is the preferred size of a commit. The value can exceed
+   * 1, because a round is not interrupted at that size.
    */
   double fill() {
-    // Messages that cannot be merged are held to the standard commit size, because a large commit
-    // delays other writes. Any capacity beyond that size is only for changes that a long batch can
-    // merge.
+    // Some brokers accept commits above the standard size. That extra capacity is used only for
+    // state rows and table rows, because a longer batch combines more updates of the same row.
+    // Other messages are limited to the standard size, because a large commit delays other writes.
     return Math.max(usedCapacity(), (double) outputBuffer.unmerged() / StreamLimits.COMMIT_CHANGES);
   }
 
@@ -301,12 +304,16 @@ final class CommitBatch {
   }
 
   /**
-   * Selects the results of an input message that go into the current commit. A message with more
-   * results than one commit holds is processed once for each slice. Only steps before the first
-   * repartition are sliced, because they have no state. Not thread-safe.
+   * Splits the results of one input message over several commits, if they exceed the limits for one
+   * event. The message is processed again for each commit, and each pass keeps only the next range
+   * (slice) of its results. This applies only to the steps before the first repartition, which have
+   * no state and can therefore be repeated. Not thread-safe.
    */
   static final class ResultSlice {
-    /** Each slice repeats the work of the whole message, so the number of slices is limited. */
+    /**
+     * The maximum number of results of one message. There is a limit because all results are
+     * computed again for each slice.
+     */
     private static final int MAX_RESULTS = 100_000;
 
     private long first;
@@ -315,7 +322,10 @@ final class CommitBatch {
     /** The number of the first result that did not fit, or 0 if all fit. */
     private long end;
 
-    /** Starts an attempt, after the results that earlier commits contain. */
+    /**
+     * Starts a pass over a message. The first {@code sentResults} results are skipped, because
+     * earlier commits contain them.
+     */
     void begin(long sentResults) {
       first = sentResults;
       count = 0;
@@ -338,8 +348,8 @@ final class CommitBatch {
     }
 
     /**
-     * Returns the number of results that have been sent after this slice, or 0 if the message is
-     * complete.
+     * Returns the number of the message's results in this slice and all earlier slices, or 0 if
+     * this slice is the last.
      */
     long sentResults() {
       return end;

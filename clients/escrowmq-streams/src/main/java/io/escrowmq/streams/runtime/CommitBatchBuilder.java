@@ -58,12 +58,18 @@ final class CommitBatchBuilder {
     stateCache.clearRequests();
   }
 
-  /** Returns the frontiers to report to the task runner's own broker. */
+  /**
+   * Returns the progress of this runner's tasks as of the last committed batch. The next fetch
+   * request reports it to the runner's own broker, which passes it on to other task runners.
+   */
   List<ReadEvents.Report> reports(long committedBatch) {
     return progressPublisher.reports(committedBatch);
   }
 
-  /** Records the newest response of each broker, or none if a broker has not responded. */
+  /**
+   * Records the newest fetch response of each broker. The list is empty until every broker has
+   * responded.
+   */
   void onResponses(List<UpstreamWatermarks> responses) {
     watermarks.onResponses(responses);
     sourceMerger
@@ -80,7 +86,9 @@ final class CommitBatchBuilder {
     return number;
   }
 
-  /** Whether the last batch paused the sources. */
+  /**
+   * Whether the last batch stopped reading input topics so that the repartition queues could drain.
+   */
   boolean areSourcesPaused() {
     return sourcesPaused;
   }
@@ -200,8 +208,9 @@ final class CommitBatchBuilder {
   }
 
   /**
-   * An ordered topology passes events in memory only if no other task runner has a source or a
-   * partition.
+   * Whether events can be repartitioned in memory without violating their order. If the topology
+   * depends on the order of events, this requires that this task runner owns all tasks; otherwise
+   * an earlier event could still come from another runner.
    */
   private boolean keepsOrderInMemory(UpstreamWatermarks home) {
     return partitionMerger == null
@@ -246,22 +255,28 @@ final class CommitBatchBuilder {
     return taken + partitionMerger.runInMemory(partitions, maxTimers);
   }
 
-  /** Trims the sources' watermark histories, and returns the highest stamp that they may take. */
+  /**
+   * Removes obsolete entries from the watermark histories of the input queues. Returns the highest
+   * stamp (arrival time) up to which input messages may be processed, which is unlimited unless the
+   * histories are full.
+   */
   private long trimHistories(CommitBatch commitBatch) {
     long processedBefore =
         partitionMerger != null && repartitionRouter.isAllDirect()
             ? partitionMerger.nextTimer(assigned.partitions())
             : sourceMerger.window().processedBefore();
-    // Even if the histories are full, the sources may take events up to processedBefore, because
-    // the partitions are waiting for those events.
+    // Even if the histories are full, input messages up to processedBefore may be processed. The
+    // partitions need those messages to advance, and only their progress makes room in the
+    // histories.
     return watermarks.trim(assigned.sources(), processedBefore, commitBatch)
         ? processedBefore
         : ArrivalPosition.UNLIMITED;
   }
 
   /**
-   * Takes events from the repartition queues, or allots them to be taken later in the round.
-   * Returns their number.
+   * Takes up to {@code maxEvents} events from the repartition queues, and returns their number. If
+   * the topology depends on the order of events, they are processed at once; otherwise they are
+   * only reserved, and processed later in the round.
    */
   private int takeQueued(PartitionEventProcessor partitions, int maxEvents) {
     if (partitionMerger != null) {

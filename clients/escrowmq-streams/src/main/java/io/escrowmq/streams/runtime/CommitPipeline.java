@@ -19,9 +19,10 @@ import org.jspecify.annotations.Nullable;
 final class CommitPipeline {
 
   /**
-   * The task runner starts another batch with up to this many commits unconfirmed. Timer batches
-   * are quick to build and slow for the broker to apply, and event batches are the opposite; with
-   * only one commit, each side would wait for the other.
+   * The maximum number of unconfirmed commits with which the task runner starts another batch. A
+   * batch of timers is quick to build and slow for the broker to apply, while a batch of events is
+   * slow to build and quick to apply. With a limit of one, the runner and the broker would
+   * therefore often wait for each other.
    */
   static final int MAX_UNCONFIRMED = 2;
 
@@ -44,7 +45,10 @@ final class CommitPipeline {
     return pending.isEmpty();
   }
 
-  /** Returns the newest batch up to which the broker has stored everything. */
+  /**
+   * Returns the number of the newest batch that the broker has committed, together with all earlier
+   * batches.
+   */
   long committedBatch() {
     return committedBatch;
   }
@@ -66,7 +70,10 @@ final class CommitPipeline {
     committedBatch = pending.isEmpty() ? batchNumber : committedBatch;
   }
 
-  /** Discards all pending commits. Nothing up to the given batch is sent any more. */
+  /**
+   * Discards all pending commits, after the task runner has dropped its local state. The batches up
+   * to the given number then count as finished.
+   */
   void clear(long batchNumber) {
     pending.clear();
     verdict = null;
@@ -82,8 +89,9 @@ final class CommitPipeline {
   }
 
   /**
-   * Handles only a successful response. Used in the middle of a batch, where a failure cannot be
-   * handled yet.
+   * Handles the response to the commit in flight if it has arrived and reports success. This
+   * variant is called in the middle of a batch, where the task runner cannot discard its state; a
+   * failure is left for {@link #pollResponse}.
    */
   void pollSuccess() {
     CompletableFuture<Commit.Verdict> answer = verdict;

@@ -34,7 +34,10 @@ final class CommitRows {
     return new Commit.Change(row, true, EMPTY, bytesBefore);
   }
 
-  /** Returns the insertions of the slots and the timer of a key that has no rows. */
+  /**
+   * Returns the changes that store a key as separate rows: one for each of its values, and one for
+   * its timer. Used when the key leaves the {@link StateChangelog}, so it has no rows yet.
+   */
   static List<Commit.Change> rowsOf(StorePartition part, KeyState state) {
     List<Commit.Change> rows = new ArrayList<>();
     state
@@ -51,7 +54,10 @@ final class CommitRows {
     return part.store.timerRow(part.partition(), new TimerCache.Timer(dueMs, state.key));
   }
 
-  /** Adds the row of a slot, if the value differs from the stored value. */
+  /**
+   * Adds a change that writes or deletes the row of one of a key's values, unless the new value
+   * equals the stored value.
+   */
   void updateSlot(StorePartition part, KeyState state, StateSlot slot, byte @Nullable [] stored) {
     byte[] value = state.get(slot);
     if (!Arrays.equals(stored, value)) {
@@ -101,7 +107,7 @@ final class CommitRows {
     return change.key().length + change.value().length;
   }
 
-  /** Returns a task's changes in key order, in which stores write rows faster. */
+  /** Returns a task's changes sorted by key, because storage engines write sorted rows faster. */
   List<Commit.Change> of(ActiveTask task) {
     List<Commit.Change> changes = byTask.getOrDefault(task, new ArrayList<>());
     changes.sort((one, other) -> Arrays.compareUnsigned(one.key(), other.key()));

@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  * The executable form of a topology. It is stateless, so instances and threads can share it.
  *
  * @param sources the sources by topic
- * @param resendTargets the receivers of resent results, by the first part of their route
+ * @param resendTargets the steps at which the resent dead letters of {@code isolateFailures}
+ *     continue, by step name plus {@link #RESULT_ROUTE_SUFFIX}
  * @param steps the steps, each after all steps that send to it
  * @param watermarks the names of all watermarks that a task keeps; the first is the source
  *     watermark
@@ -22,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  *     queues must be merged by arrival
  * @param commutative whether each step has the same results for any order of its events, given the
  *     watermark at each event's arrival
- * @param adapt returns the form that continues with the state of the stored steps, or rejects them
+ * @param adapt receives the steps that the brokers have stored for the application, and returns
+ *     this topology adjusted to their state; throws if the state is incompatible
  */
 public record CompiledTopology(
     String application,
@@ -36,7 +38,9 @@ public record CompiledTopology(
     Function<Open.StoredSteps, CompiledTopology> adapt) {
 
   /**
-   * Follows the step's name in the route of a failed result. No repartition step has such a name.
+   * Appended to the name of an {@code isolateFailures} step in the route property of its dead
+   * letters. Step names cannot contain a slash, so the route cannot be mistaken for that of a
+   * repartition step.
    */
   public static final String RESULT_ROUTE_SUFFIX = "/result";
 
@@ -47,7 +51,7 @@ public record CompiledTopology(
   }
 
   /**
-   * The destination of a topic's messages.
+   * An input topic: the sink that receives its messages, and how the topic is read.
    *
    * @param usesSendTime true unless a later step assigns the event time
    * @param usesProperties whether the sink reads the message's tag, keys or properties
@@ -73,13 +77,17 @@ public record CompiledTopology(
     }
   }
 
-  /** A step that partitions run in each batch. */
+  /**
+   * A stateful step, which runs in the partitions: either it processes repartitioned events, or it
+   * fires the timers of a store.
+   */
   public sealed interface Step {
     String name();
   }
 
   /**
-   * An upstream watermark that another watermark waits for.
+   * An input of a step's watermark: the watermark of a topic or an earlier step that sends events
+   * to the step.
    *
    * @param topic the topic whose tasks have the watermark; empty for the partitions
    * @param watermark the watermark's name in those tasks
@@ -99,7 +107,7 @@ public record CompiledTopology(
    *
    * @param stores the stores that its events may access
    * @param upstream the watermarks of all topics and steps that send to it
-   * @param timed whether any step depends on its own watermark
+   * @param timed whether a later step, such as a window, depends on this step's watermark
    * @param table the topic if the events are the messages of a table, otherwise empty
    * @param tables the table steps whose stores it only reads
    */
@@ -148,7 +156,7 @@ public record CompiledTopology(
       long shiftMs,
       Function<KeyState, Optional<BufferedEvent>> bufferedEvent)
       implements Step {
-    /** The delay of a store whose timers only delete state. */
+    /** The {@code delayMs} of a step whose timers only delete state and emit no results. */
     public static final long NO_RESULTS = -1;
 
     public TimerStep(
@@ -180,7 +188,8 @@ public record CompiledTopology(
   /** Returns the inputs whose events must include the message's properties. */
   List<String> inputsWithProperties() {
     boolean any = sources.values().stream().anyMatch(Source::usesProperties);
-    // The retry topic has no source of its own, and may have messages of any input.
+    // The retry topic, which holds resent dead letters, has no entry in sources. Its messages may
+    // come from any input, so it needs properties if any input does.
     return plan.inputs().stream()
         .filter(
             it -> sources.containsKey(it) ? requireNonNull(sources.get(it)).usesProperties() : any)
@@ -216,7 +225,10 @@ public record CompiledTopology(
     return repartitions().stream().anyMatch(Repartition::timed);
   }
 
-  /** Whether the name is that of a store whose timers have results. */
+  /**
+   * Whether the topology has a store of that name whose timers emit results, as those of a closing
+   * window do.
+   */
   boolean hasTimerResults(String name) {
     return timerSteps().stream()
         .anyMatch(it -> it.name().equals(name) && it.delayMs() != TimerStep.NO_RESULTS);

@@ -18,20 +18,21 @@ import org.jspecify.annotations.Nullable;
  */
 final class EventFetcher {
   /**
-   * The maximum long-poll time. An idle task runner learns of elapsed time and departed members
-   * with this delay.
+   * The maximum duration of a long poll. It also bounds how long an idle task runner takes to
+   * notice that the broker's clock has advanced or that another instance has left.
    */
   static final int MAX_WAIT_MS = 250;
 
   /**
-   * A short wait while an input's buffer is full, so that its backlog is requested soon after there
-   * is room.
+   * The duration of a long poll while the buffer of a queue is full. Such a queue is left out of
+   * the request, so the poll must end soon for the queue to be fetched again when there is room.
    */
   private static final int WAIT_WHILE_FULL_MS = 50;
 
   /**
-   * The maximum age of the frontier that the broker may return while no event is waiting. A fresh
-   * frontier costs the broker a round trip to its store.
+   * How old the broker's frontier (the store time before which a response includes all messages)
+   * may be while no event is waiting for it. A cached frontier is accepted then, because a fresh
+   * one costs the broker a round trip to its storage engine.
    */
   private static final int IDLE_FRONTIER_AGE_MS = 1_000;
 
@@ -104,8 +105,8 @@ final class EventFetcher {
   }
 
   /**
-   * Records a revision from another response of the broker, which is newer than that of any request
-   * in flight.
+   * Records the task assignment's revision from a response to a request for tasks. A fetch in
+   * flight is discarded, because its response could have an older revision.
    */
   void updateRevision(long newRevision) {
     revision = newRevision;
@@ -171,8 +172,9 @@ final class EventFetcher {
   }
 
   /**
-   * Whether the frontier reports have changed since the pending long poll was sent. Other task
-   * runners of an ordered topology wait for these reports, so the poll must not delay them.
+   * Whether this runner's tasks have made progress that the pending long poll does not report.
+   * Progress is reported only in fetch requests, and other task runners of an order-dependent
+   * topology wait for it, so such a poll is replaced at once.
    */
   private boolean hasNewReports(InFlightFetch earlier) {
     return runnerContext.compiledTopology().ordered()
@@ -185,7 +187,10 @@ final class EventFetcher {
     return isHome() && inputQueues.stream().anyMatch(InputQueue::needsFetchResponse);
   }
 
-  /** Whether an event waits for events that arrived earlier. */
+  /**
+   * Whether a fetched event cannot be processed yet, because events that arrived earlier may still
+   * come from other queues.
+   */
   boolean hasBlockedEvents() {
     return inputQueues.stream().anyMatch(it -> it.blocked && !it.source.activeTask().isParked());
   }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * thread-safe.
  */
 final class InputQueue {
-  /** A placeholder for a value that the next response will supply. */
+  /** Stands for an offset that is unknown until the next fetch response arrives. */
   static final long UNKNOWN = Long.MAX_VALUE;
 
   private static final int MAX_FETCH_EVENTS = 8_192;
@@ -25,11 +25,11 @@ final class InputQueue {
   final Source source;
 
   /**
-   * The number of events that the current round may take. The next field counts those that the
-   * current batch has taken.
+   * The number of buffered events that the current round may process; see {@link BatchSizer#allot}.
    */
   int allowed;
 
+  /** The number of buffered events that the current batch has processed. */
   int taken;
 
   /** True while the next event waits for events that arrived earlier in other queues. */
@@ -41,12 +41,16 @@ final class InputQueue {
   private long position;
   private long committed;
 
-  /** The end of the last compacted range that the current batch has skipped, or 0. */
+  /**
+   * The offset to which the current batch has skipped because compaction removed the messages
+   * before it, or 0 if the batch has skipped none.
+   */
   private long skippedTo;
 
   /**
-   * All events that this task runner, or a former owner of its tasks, wrote to the queue lie before
-   * this offset.
+   * An end offset that includes all events that this task runner, or a former owner of its tasks,
+   * has written to this repartition queue. Once the position has reached it, new events can be
+   * passed in memory without overtaking them.
    */
   private long ownEnd = UNKNOWN;
 
@@ -78,10 +82,13 @@ final class InputQueue {
     long first;
     long end;
 
-    /** The offset below which the messages of a table precede all events, or {@link #UNKNOWN}. */
+    /**
+     * For the topic of a preloaded table: the messages below this offset are processed before all
+     * stream events, whatever their store times. May be {@link #UNKNOWN}.
+     */
     long preloadEnd;
 
-    /** The stamp of the last fetched event. */
+    /** The stamp (position in the arrival order) of the last fetched event. */
     private long lastStamp = ArrivalPosition.NONE;
 
     /** True if the messages that follow the buffered events are missing from the queue. */
@@ -147,12 +154,16 @@ final class InputQueue {
     return events.decodedAhead(taken, decoder, executor);
   }
 
-  /** Returns the newest response up to whose end offset all events have been fetched. */
+  /**
+   * Returns the newest fetch response whose end offset for this queue has been fetched. The
+   * senders' progress in a response applies only after all events that they had written by then are
+   * buffered.
+   */
   @Nullable UpstreamWatermarks fetchedResponse() {
     return bounds.fetched.at(events.end(), bounds.newest, bounds.end);
   }
 
-  /** Whether all events that the broker is known to have were taken. */
+  /** Whether the task has processed the queue up to the end offset of the last fetch response. */
   boolean isDrained() {
     return bounds.newest != null && !bounds.gap && position() >= bounds.end;
   }
@@ -163,8 +174,8 @@ final class InputQueue {
   }
 
   /**
-   * Returns a lower bound on the stamps of the events that have not been taken. Only for a topic's
-   * queue.
+   * Returns a lower bound on the stamps (arrival times) of the events that have not been processed
+   * yet. Only for the queue of an input topic.
    */
   long frontier() {
     ReadEvents.Event next = peek(0);
@@ -192,9 +203,10 @@ final class InputQueue {
   }
 
   /**
-   * Whether a blocked repartition queue must be fetched beyond the buffer limit, because the next
-   * event in arrival order may be anywhere in the queue. {@link SourceMerger.HandOverWindow} limits
-   * the length of such a queue.
+   * Whether this queue must be fetched even if its buffer is full. That applies to a repartition
+   * queue whose buffered events wait for an earlier event, because the earlier event may be
+   * anywhere further on in the queue. {@link SourceMerger.HandOverWindow} limits the length of such
+   * a queue.
    */
   private boolean mustFetchAll() {
     return blocked && source.activeTask().name().isPartition();
@@ -214,7 +226,7 @@ final class InputQueue {
   }
 
   /**
-   * Adds the response to this input's last cursor.
+   * Adds the events and offsets that a fetch response has for this queue.
    *
    * @param committedBatch the last batch that was committed when the request was sent
    */
@@ -251,14 +263,20 @@ final class InputQueue {
     lastWrittenIn = batchNumber;
   }
 
-  /** Called when the task runner's set of tasks has changed. */
+  /**
+   * Discards the progress that earlier fetch responses reported. Called when the task runner's set
+   * of tasks has changed, or the position has jumped.
+   */
   void resetWatermarks() {
     ownEnd = UNKNOWN;
     bounds.fetched.clear();
     bounds.newest = null;
   }
 
-  /** Continues after a gap in the offsets. */
+  /**
+   * Moves a position that lies outside the queue to the queue's first offset or end offset,
+   * whichever is nearer.
+   */
   void skipGap() {
     position = position < bounds.first ? bounds.first : bounds.end;
     events = new FetchBuffer(position);
@@ -293,8 +311,9 @@ final class InputQueue {
     private long nextEnd;
 
     /**
-     * Returns the response that applies at a position. Under load the newest end offset is never
-     * reached, so an older end offset is kept as the target until it is reached.
+     * Returns the newest response whose end offset the position has reached, or null if there is
+     * none. Under load, the newest end offset is always ahead of the reader. One older response is
+     * therefore remembered until the reader reaches its end offset.
      */
     @Nullable UpstreamWatermarks at(
         long position, @Nullable UpstreamWatermarks newest, long newestEnd) {

@@ -29,17 +29,21 @@ public record InstanceSettings(
     boolean deletesRemovedState) {
 
   /**
-   * A broker's clock is trusted only this far ahead of this instance's clock, because a closed
-   * window cannot be reopened.
+   * How far a broker's clock may be ahead of this instance's clock and still advance watermarks. A
+   * clock that is wrongly far ahead would close windows early, and a closed window cannot be
+   * reopened.
    */
   private static final long MAX_CLOCK_SKEW_MS = 60_000;
 
-  /** Returns the latest broker time that is trusted. */
+  /** Returns the latest time that a broker's clock may show without counting as wrong. */
   long latestMs() {
     return clock.millis() + MAX_CLOCK_SKEW_MS;
   }
 
-  /** Returns a broker's time if it is trusted, and otherwise the time of this instance. */
+  /**
+   * Returns the given broker time, or this instance's time if the broker's clock is more than a
+   * minute ahead.
+   */
   long trustedMs(long brokerMs) {
     long ownMs = clock.millis();
     return brokerMs <= ownMs + MAX_CLOCK_SKEW_MS ? brokerMs : ownMs;

@@ -29,15 +29,22 @@ public final class KeyState {
   /** The due time of the key's timer. */
   long dueMs = StateStore.NEVER;
 
-  /** The changelog segment with the key's latest record, or null if the key is stored in rows. */
+  /**
+   * The {@link StateChangelog} segment that holds the key's current state, or null if the key is
+   * stored as separate rows.
+   */
   StateChangelog.@Nullable Segment segment;
 
   private final boolean hasSlots;
 
-  /** The only value in a store without slots; otherwise the {@link PackedSlots} of a small key. */
+  /**
+   * The key's state as one array. In a store with one value per key, this is that value. Otherwise
+   * it holds all values in the format of {@link PackedSlots}, and is null while {@link #slots} is
+   * used.
+   */
   private byte @Nullable [] bytes;
 
-  /** The slots of a large key. */
+  /** The key's values once they are too large to be packed into {@link #bytes}; otherwise null. */
   private @Nullable NavigableMap<StateSlot, byte[]> slots;
 
   private int packedLength;
@@ -109,7 +116,10 @@ public final class KeyState {
     return packedLength;
   }
 
-  /** Returns the {@link PackedSlots} of a packable key. */
+  /**
+   * Returns all values of the key in the format of {@link PackedSlots}. Requires {@link
+   * #isPackable}.
+   */
   byte[] packed() {
     return slots == null ? requireNonNull(bytes) : PackedSlots.pack(slots, packedLength);
   }

@@ -16,10 +16,17 @@ import org.jspecify.annotations.Nullable;
  * event succeeds. Not thread-safe.
  */
 final class OutputBuffer {
-  /** Leaves room for the ordering key and for the properties that the broker adds. */
+  /**
+   * The maximum size of a result's tag, keys and user properties. It is below the limit for a
+   * message's properties, to leave room for the ordering key and the properties that the broker
+   * adds.
+   */
   private static final int MAX_PROPERTY_BYTES = 30_000;
 
-  /** An allowance for the properties that the broker gives the dead letter of a result. */
+  /**
+   * The space in a commit that is reserved for the properties that the broker adds to the dead
+   * letter of a failed result.
+   */
   private static final int RESULT_LETTER_OVERHEAD_BYTES = 8 << 10;
 
   private final int maxBodyBytes;
@@ -43,7 +50,9 @@ final class OutputBuffer {
     }
   }
 
-  /** A point within the current event. */
+  /**
+   * The buffer's state during the processing of an event, to which {@link #rollBackTo} can return.
+   */
   record Savepoint(int entries, int failures, long bytes) {}
 
   /** Identifies a table row in an output topic. */
@@ -68,7 +77,9 @@ final class OutputBuffer {
     }
 
     /**
-     * See {@link KeyState#prefetchChanges}. A type check is the cheapest way to touch the window.
+     * Loads this entry's body and window into the CPU cache; see {@link KeyState#prefetchChanges}.
+     * The result has no meaning. The type check is there only because it is the cheapest read of
+     * the window object.
      */
     int prefetch() {
       return body.length + (row != null && row.window() instanceof String ? 1 : 0);
@@ -153,7 +164,10 @@ final class OutputBuffer {
     eventBytes += result.sizeBytes();
   }
 
-  /** Removes and returns the failures of the results of successful events. */
+  /**
+   * Removes and returns the failures that {@code isolateFailures} has caught. Each is the failure
+   * of one result of an event that otherwise succeeded.
+   */
   List<CommitBatch.Failure> drainFailures() {
     if (unreportedFailures.isEmpty()) {
       return List.of();
@@ -177,7 +191,10 @@ final class OutputBuffer {
     return kept.size() + deadLetters.size();
   }
 
-  /** Returns the number of messages that no later event can replace. */
+  /**
+   * Returns the number of buffered messages other than table rows. Unlike a table row, such a
+   * message cannot be replaced by a later update in the same batch.
+   */
   int unmerged() {
     return count() - outputRow.size();
   }
@@ -243,7 +260,8 @@ final class OutputBuffer {
   }
 
   List<Commit.Output> messages() {
-    // Formatting times is slow, and most rows share their window.
+    // Cache the text of each window, because formatting times is slow and most rows have the same
+    // window.
     Map<Object, String> printed = new HashMap<>();
     return kept.stream().map(it -> it.output(printed)).toList();
   }

@@ -10,9 +10,10 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The slots of a small key in one immutable array, which is much faster to reach than a tree. Each
- * entry has the slot, the value's length in two bytes, and the value. The {@link StateChangelog}
- * stores these arrays, so the layout must never change.
+ * Encodes all values (slots) of a key in one immutable byte array. This is used for keys with
+ * little state, because scanning the array is much faster than searching a tree. Each entry has the
+ * slot, the value's length in two bytes, and the value. The {@link StateChangelog} stores these
+ * arrays, so the layout must never change.
  */
 final class PackedSlots {
   static final byte[] EMPTY = {};

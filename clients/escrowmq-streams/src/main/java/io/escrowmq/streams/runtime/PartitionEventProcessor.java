@@ -10,8 +10,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Processes, within a batch, the partitions' events. Missing state is first loaded in bulk. Not
- * thread-safe.
+ * Runs repartitioned events through the stateful steps, as part of one batch. State that is not
+ * cached is loaded from the broker first, for many keys at once. Not thread-safe.
  */
 record PartitionEventProcessor(
     TaskRunner.RunnerContext runnerContext,
@@ -40,7 +40,10 @@ record PartitionEventProcessor(
     stateCache.load(!commitBatch.single);
   }
 
-  /** Processes the events of one step of a topology that does not depend on their order. */
+  /**
+   * Processes the waiting events of one step without sorting them by arrival. Only for a topology
+   * whose results do not depend on the order of events.
+   */
   void run(CompiledTopology.Repartition step) {
     List<PartitionEvent> events = new ArrayList<>();
     for (ActiveTask task : partitions) {
@@ -116,7 +119,7 @@ record PartitionEventProcessor(
   /**
    * Processes an event whose state has been loaded. Returns false if the task is parked.
    *
-   * @param arrival the place of the event's results in the arrival order
+   * @param arrival the position in the arrival order that the event's results get
    */
   boolean process(
       CompiledTopology.Repartition step,
@@ -148,7 +151,7 @@ record PartitionEventProcessor(
       task.current.events++;
     } else if (inMemory) {
       throw new CommitBatch.RerunException(
-          step.name()); // the event needs a place in a queue, where it can wait
+          step.name()); // an event in memory cannot wait for a resume
     } else if (failure != null) {
       poisonPillHandler.park(task, event.origin().toString(), failure);
     }

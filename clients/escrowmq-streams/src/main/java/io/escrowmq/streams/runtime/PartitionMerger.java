@@ -13,13 +13,18 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Feeds the events and timers of an ordered topology to the partitions' steps in arrival order. An
- * event is ready when no earlier event can still reach its step or a step that shares state with
- * it. A <em>frontier</em> is the stamp before which a step has received all its events. Not
- * thread-safe.
+ * Processes the events and timers of the partitions in arrival order, for a topology whose results
+ * depend on that order. An event is <em>ready</em> when no earlier event can still reach its step,
+ * or a step that shares state with that step. Readiness is decided from <em>frontiers</em>: a
+ * step's frontier is the stamp (arrival time) before which the step has received all its events.
+ * Not thread-safe.
  */
 final class PartitionMerger {
-  /** The number of timers that a round fires while events in memory wait for their results. */
+  /**
+   * The maximum number of timers that one round fires while events that were passed in memory are
+   * waiting for the results of those timers. It exceeds the usual limit, because the batch must be
+   * rerun if such events remain.
+   */
   private static final int MAX_AWAITED_TIMERS = 4 * BatchSizer.MAX_EVENTS;
 
   private final CompiledTopology topology;
@@ -160,7 +165,10 @@ final class PartitionMerger {
     return frontiers;
   }
 
-  /** Returns the lowest stamp of the given timers of a partition whose results are outstanding. */
+  /**
+   * Returns the stamp of a partition's earliest unfired timer in the given stores, counting only
+   * timers that emit results. Later events must wait for those results.
+   */
   private long nextTimer(ActiveTask task, List<StepGraph.Timers> all) {
     long lowest = ArrivalPosition.UNLIMITED;
     for (StepGraph.Timers timers : all) {
@@ -172,7 +180,10 @@ final class PartitionMerger {
     return lowest;
   }
 
-  /** Returns the lowest stamp of the timers whose results are outstanding. */
+  /**
+   * Returns the stamp of the earliest unfired timer that emits results, over all stores of the
+   * given partitions.
+   */
   long nextTimer(List<ActiveTask> partitions) {
     long lowest = ArrivalPosition.UNLIMITED;
     for (ActiveTask task : partitions) {
@@ -190,7 +201,10 @@ final class PartitionMerger {
     return fired;
   }
 
-  /** Advances a store's watermark to the events that have been processed, and fires its timers. */
+  /**
+   * Advances a store's watermark in each partition as far as the partition's processed events
+   * allow, and then fires the timers that are due. Returns the number of timers fired.
+   */
   private int fireTimers(
       PartitionEventProcessor processor,
       StepGraph.Timers timers,
@@ -202,7 +216,8 @@ final class PartitionMerger {
         long stamp = timeline.end();
         for (int step : timers.users()) {
           long progress = Math.min(frontiers[step], task.arrivals.get(step).nextStamp());
-          // The events of a later step go after the timers with the same stamp.
+          // At equal stamps, these timers fire before the events of a step that comes later in the
+          // topology, so such a step does not hold them back.
           stamp = progress >= stamp ? stamp : progress + (step < timers.stepsBefore() ? 0 : 1);
         }
         task.advance(timers, timeline.at(stamp));
@@ -223,7 +238,11 @@ final class PartitionMerger {
     }
   }
 
-  /** Among events with equal stamps, those of the earlier step go first. */
+  /**
+   * Whether the next event of a step can be processed, because neither this step nor a step that
+   * shares state with it can still receive an earlier event. Among events with equal stamps, those
+   * of the earlier step in the topology go first.
+   */
   private boolean isReady(ActiveTask task, int step, long[] frontiers) {
     long stamp = task.arrivals.get(step).nextStamp();
     if (stamp == ArrivalPosition.NONE) {
@@ -253,7 +272,9 @@ final class PartitionMerger {
       ArrivalQueue queue = it.task().arrivals.get(it.step());
       RepartitionedEvent event = it.entry().event;
       List<StepGraph.Timers> own = graph.timersOf(it.step());
-      // The results of an overdue event must not overtake those of the events before it.
+      // An event may reach the step after later events have been processed. Its results then get
+      // the stamp of the last processed event, so that they do not overtake results that were
+      // already sent.
       ArrivalPosition arrival =
           new ArrivalPosition(
               Math.max(event.arrival().stamp(), queue.lastStamp()),
@@ -270,7 +291,10 @@ final class PartitionMerger {
     }
   }
 
-  /** Prefetches the first store of the next events into the CPU cache. */
+  /**
+   * Loads the state of the next events' keys into the CPU cache, for the first store of each
+   * event's step.
+   */
   private void prefetch(List<ReadyEvent> ready, int from) {
     @Nullable KeyState[] states =
         new KeyState[Math.min(PartitionEventProcessor.PREFETCH_EVENTS, ready.size() - from)];
@@ -317,7 +341,9 @@ final class PartitionMerger {
   }
 
   /**
-   * Returns the frontiers that other tasks wait for. {@link TaskRow#SOURCE} stands for all steps.
+   * Returns how far a partition has progressed, for the report to other tasks. For each step that
+   * sends to another step, the map has the stamp before which the partition has sent all results.
+   * The entry for {@link TaskRow#SOURCE} is the minimum over all steps.
    *
    * @param withFired whether to add the time up to which the timers of each sender have fired
    */

@@ -100,7 +100,10 @@ final class PoisonPillHandler {
         failure.cause());
   }
 
-  /** Describes the failure in one line, with its cause and the place where it was thrown. */
+  /**
+   * Describes the failure in one line, with its cause and the application's stack frame that threw
+   * it.
+   */
   static String describe(Throwable failure) {
     StringBuilder text = new StringBuilder(failure.toString());
     if (failure.getCause() != null) {

@@ -120,7 +120,10 @@ public final class ProcessingContext {
     }
   }
 
-  /** Lets the current event time advance the watermark of the source queue. */
+  /**
+   * Records the current event time, which advances the watermark of the input queue when the event
+   * succeeds.
+   */
   public void recordSourceTime() {
     sourceTimeMs = Math.max(sourceTimeMs, timeMs);
   }

@@ -73,7 +73,10 @@ final class ProgressMonitor {
     }
   }
 
-  /** Looks for recently dropped events in the committed rows. */
+  /**
+   * Updates the warning about late events that were dropped, from the last committed metadata row
+   * of each task.
+   */
   void checkDrops(Collection<ActiveTask> tasks, long brokerNowMs) {
     String reason = "";
     for (ActiveTask task : tasks) {
@@ -139,8 +142,8 @@ final class ProgressMonitor {
         home.sources().stream()
             .filter(it -> hasAwaitedWatermark(it) && limitsWatermark(it, all))
             .filter(it -> ahead.watermarkMs() - heldAtMs(it) > MIN_LAG_MS && !home.isIdle(it))
-            // Ignore a queue that merely has a backlog: its last processed event is old by arrival
-            // time too.
+            // Ignore a queue that is only behind because of a backlog. The last processed event of
+            // such a queue has an old arrival time as well as an old event time.
             .filter(it -> it.drained() || ahead.activeMs() - it.activeMs() < idleAfterMs)
             .min(Comparator.comparingLong(SourceProgress::watermarkMs))
             .map(it ->
@@ -155,8 +158,9 @@ final class ProgressMonitor {
   }
 
   /**
-   * Returns the time at which a queue holds the watermark back. That is later than the queue's own
-   * watermark if the steps' watermarks advanced while the queue was idle.
+   * Returns the event time at which a queue keeps the steps' watermarks. This is normally the
+   * queue's own watermark. It is later if the steps' watermarks advanced while the queue was idle,
+   * because watermarks never move back.
    */
   private long heldAtMs(SourceProgress source) {
     Map<String, Long> reachedMs = source.history().get().checkpoint().watermarksMs();
@@ -169,7 +173,10 @@ final class ProgressMonitor {
             .orElse(ActiveTask.NO_TIME));
   }
 
-  /** With a watermark per topic, only the queue with the newest event time counts. */
+  /**
+   * Whether a queue can hold the watermark back. By default, every queue can. With one watermark
+   * per topic, only the topic's queue with the newest event time can.
+   */
   private boolean limitsWatermark(SourceProgress source, Collection<UpstreamWatermarks> all) {
     return !runnerContext.settings().time().perTopic()
         || all.stream()

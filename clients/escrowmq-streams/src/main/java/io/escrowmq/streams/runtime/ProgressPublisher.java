@@ -11,11 +11,15 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports the progress of this runner's tasks to other task runners. Frontiers are sent to the
- * broker but not stored, so that idle tasks cause no writes. Not thread-safe.
+ * Reports the progress of this runner's tasks to other task runners. A task's progress is its
+ * frontier: the stamp before which it has processed all events. Frontiers travel in fetch requests
+ * and the broker keeps them only in memory, so that idle tasks cause no writes. Not thread-safe.
  */
 final class ProgressPublisher {
-  /** A frontier is valid only once its batch has been committed. */
+  /**
+   * The progress after each batch that the broker has not committed yet. It must not be reported
+   * before the commit, because the batch may still fail.
+   */
   private final Deque<Snapshot> unconfirmed = new ArrayDeque<>();
 
   private List<ReadEvents.Report> confirmed = List.of();
@@ -23,7 +27,7 @@ final class ProgressPublisher {
   private record Snapshot(long batch, List<ReadEvents.Report> reports) {}
 
   /**
-   * Records the frontiers at the end of a batch.
+   * Records how far each task has progressed at the end of a batch.
    *
    * @param partitions returns the frontiers of a partition; null if events are passed in memory
    */
@@ -33,7 +37,8 @@ final class ProgressPublisher {
       @Nullable Function<ActiveTask, Map<String, Long>> partitions) {
     List<ReadEvents.Report> reports = new ArrayList<>();
     for (InputQueue queue : assigned.sources()) {
-      // A drained queue needs no report, because the broker already knows its frontier.
+      // A fully processed queue needs no report, because the broker's own frontier then applies to
+      // it.
       if (!queue.isDrained()) {
         reports.add(
             new ReadEvents.Report(
@@ -49,7 +54,7 @@ final class ProgressPublisher {
     unconfirmed.add(new Snapshot(batch, reports));
   }
 
-  /** Returns the newest frontiers that may be reported. */
+  /** Returns the tasks' progress at the end of the newest committed batch. */
   List<ReadEvents.Report> reports(long committedBatch) {
     while (!unconfirmed.isEmpty() && unconfirmed.element().batch() <= committedBatch) {
       confirmed = unconfirmed.remove().reports();

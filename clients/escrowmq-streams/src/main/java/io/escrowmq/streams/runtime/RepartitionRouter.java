@@ -16,14 +16,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class RepartitionRouter {
   /**
-   * The maximum number of batches for which sources pause until the queues are drained, so that
-   * events can be passed in memory again.
+   * The maximum number of consecutive batches in which input topics are not read, to let the
+   * repartition queues drain. Events can be passed in memory only after these queues have drained.
    */
   private static final int MAX_PAUSED_BATCHES = 8;
 
   /**
-   * The number of batches until the next attempt, if the pause did not drain the queues or passing
-   * events in memory failed.
+   * The number of batches for which the router keeps using the repartition queues after a failed
+   * attempt to pass events in memory: either pausing the input did not drain the queues, or a batch
+   * had to be rerun.
    */
   private static final int BACKOFF_BATCHES = 64;
 
@@ -65,7 +66,10 @@ final class RepartitionRouter {
     return requireNonNull(partitions[key.partition(partitions.length)]);
   }
 
-  /** Returns the step's queue on this broker, if this task runner reads it. */
+  /**
+   * Returns the step's repartition queue for a partition on this runner's own broker, or empty if
+   * another task runner owns the partition.
+   */
   Optional<InputQueue> ownInput(String step, int partition) {
     return Optional.ofNullable(partitions[partition]).map(task -> task.inputsOf(step).get(0));
   }
@@ -75,7 +79,8 @@ final class RepartitionRouter {
   }
 
   /**
-   * Whether the batch passes all events in memory. An ordered topology passes either all or none.
+   * Whether the current batch passes all events in memory. If the topology depends on the order of
+   * events, false means that all events go through the repartition queues.
    */
   boolean isAllDirect() {
     return allDirect;
@@ -89,7 +94,7 @@ final class RepartitionRouter {
    * Chooses for each step and partition whether the next batch passes events in memory or through
    * the queue.
    *
-   * @return true if the sources must pause
+   * @return true if the batch must not read input topics, so that the repartition queues drain
    */
   boolean plan(boolean useMemory) {
     round++;

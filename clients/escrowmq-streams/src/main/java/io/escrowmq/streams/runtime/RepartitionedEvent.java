@@ -24,7 +24,10 @@ record RepartitionedEvent(
     long timeMs,
     ArrivalPosition arrival,
     Origin origin) {
-  /** Begins a body that has a stamp. Other bodies begin with the length of the key. */
+  /**
+   * The first number of an encoded event that includes its {@link ArrivalPosition}. An event
+   * without one begins with the length of its key, which is never negative.
+   */
   private static final int STAMPED = -1;
 
   /**
@@ -71,7 +74,10 @@ record RepartitionedEvent(
         .toArray();
   }
 
-  /** Decodes a message of a step's queue. A body without a stamp gets the given stamp. */
+  /**
+   * Decodes a message from a repartition queue. {@code defaultStamp} is used if the body includes
+   * no {@link ArrivalPosition}.
+   */
   static RepartitionedEvent of(ReadEvents.Event event, long defaultStamp) {
     ByteReader in = new ByteReader(event.body());
     int length = in.between(STAMPED, Integer.MAX_VALUE);

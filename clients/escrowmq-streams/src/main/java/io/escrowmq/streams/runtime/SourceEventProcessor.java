@@ -8,7 +8,10 @@ import io.escrowmq.streams.runtime.responses.BodyDecompressor;
 import java.util.Base64;
 import java.util.Optional;
 
-/** Processes, within a batch, the messages that source tasks read from topics. Not thread-safe. */
+/**
+ * Runs the messages of input topics through the stateless steps, as part of one batch. Not
+ * thread-safe.
+ */
 record SourceEventProcessor(
     TaskRunner.RunnerContext runnerContext,
     CommitBatch commitBatch,
@@ -23,7 +26,8 @@ record SourceEventProcessor(
     ActiveTask task = inputQueue.source.activeTask();
     ReadEvents.Event event = requireNonNull(inputQueue.peek(0));
     if (inputQueue.skipCompacted()) {
-      // Compaction has removed the message whose results were being counted, so reset the count.
+      // Compaction has removed the message at the previous position. If some results of that
+      // message were already committed, their count must not be applied to the next message.
       task.current.sentResults = 0;
     }
     RepartitionedEvent.Origin origin =
@@ -79,7 +83,8 @@ record SourceEventProcessor(
       routeResent(route, bodyOf(event), context);
       return;
     }
-    // The retry topic mixes the formats of all inputs.
+    // A resent dead letter is never decoded ahead, because the retry topic has messages of all
+    // inputs, in different formats.
     CompiledTopology.ReadAhead readAhead = event.route().isEmpty() ? source.readAhead() : null;
     Object decoded =
         readAhead == null

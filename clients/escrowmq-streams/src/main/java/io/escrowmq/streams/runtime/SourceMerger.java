@@ -42,7 +42,10 @@ final class SourceMerger {
     return window;
   }
 
-  /** Whether the merge waits for messages that have not been fetched. */
+  /**
+   * Whether processing in arrival order must wait for a fetch, because the next message of an input
+   * queue exists but has not been fetched.
+   */
   boolean isStarved() {
     return ordered
         && sources.stream().anyMatch(it -> it.isStarved() && !it.source.activeTask().isParked());
@@ -51,8 +54,8 @@ final class SourceMerger {
   /**
    * Takes about {@code maxEvents} events, and returns their number.
    *
-   * @param paused whether the repartition queues should drain
-   * @param limit a further limit on the stamps
+   * @param paused whether reading is paused, so that the repartition queues can drain
+   * @param limit the highest stamp (arrival time) that may be processed
    */
   int run(
       SourceEventProcessor processor,
@@ -92,8 +95,9 @@ final class SourceMerger {
     if (batch.repartitionRouter.isAllDirect()) {
       return home.brokerFrontier() - 1;
     }
-    // Paused sources still take the remaining events of the last stamp, because the repartition
-    // queues cannot drain until they have all events of that stamp.
+    // Even while reading is paused, the remaining messages with the last processed stamp are taken.
+    // Partitions process a stamp only when they have all its events, so the repartition queues
+    // could not drain otherwise.
     return Math.min(window.maxStamp(), paused ? lastStamp : ArrivalPosition.UNLIMITED);
   }
 
@@ -112,7 +116,10 @@ final class SourceMerger {
     return lowest;
   }
 
-  /** Takes the events of one stamp. Returns false if the round must end. */
+  /**
+   * Processes the messages of all input queues that have the given stamp (arrival time). Returns
+   * false if the round must end before all of them are processed.
+   */
   private boolean take(SourceEventProcessor processor, long stamp) {
     for (int i = 0; i < sources.size(); i++) {
       InputQueue queue = sources.get(i);
@@ -127,8 +134,9 @@ final class SourceMerger {
   }
 
   private boolean take(SourceEventProcessor processor, InputQueue queue, ArrivalPosition arrival) {
-    // Events in memory are sorted only within a round. The round must therefore take all events of
-    // its last stamp, even beyond the round's limit.
+    // Events that are passed in memory are sorted only with the other events of the same round. A
+    // round must therefore take all messages with its last stamp, even if that exceeds its event
+    // limit.
     boolean whole =
         processor.repartitionRouter().isAllDirect()
             && !runnerContext.compiledTopology().commutative();
@@ -146,14 +154,18 @@ final class SourceMerger {
   }
 
   /**
-   * Limits how far a task runner's sources run ahead of the slowest partition in an ordered
-   * topology. Partitions sort the events in the heap, so this limit bounds their memory. Not
+   * Applies back pressure to a task runner's input topics when too many of its repartitioned events
+   * are unprocessed. It applies only to topologies that depend on the order of events: their
+   * partitions sort the waiting events on the heap, so this limit bounds their memory. Not
    * thread-safe.
    */
   static final class HandOverWindow {
     private static final long MAX_BYTES = 8 << 20;
 
-    /** The handed-over events that some partition may not have processed, by round. */
+    /**
+     * The size of the events that each round wrote to repartition queues, for the rounds that some
+     * partition may not have processed yet.
+     */
     private final Deque<Round> rounds = new ArrayDeque<>();
 
     private long bytes;
@@ -181,8 +193,9 @@ final class SourceMerger {
     }
 
     /**
-     * Returns the highest stamp that the sources may take. The limit never excludes events that the
-     * partitions are waiting for.
+     * Returns the highest stamp (arrival time) up to which input messages may be processed. When
+     * the byte limit is reached, this is the stamp that the partitions have reached, so that they
+     * still receive the events that they need to advance.
      */
     long maxStamp() {
       return bytes < MAX_BYTES ? ArrivalPosition.UNLIMITED : processedBefore;

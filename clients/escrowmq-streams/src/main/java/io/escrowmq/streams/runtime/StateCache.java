@@ -34,8 +34,8 @@ final class StateCache {
   }
 
   /**
-   * Loads the requested keys. Blocks. No in-flight commit can have changed them, because keys with
-   * uncommitted changes stay in memory.
+   * Loads the requested keys. Blocks. The stored values are current even while a commit is in
+   * flight, because keys with uncommitted changes are never evicted and so are never loaded.
    *
    * @param mayRerun whether the batch can be rerun with fewer events if memory is insufficient
    */
@@ -134,7 +134,8 @@ final class StateCache {
       }
     }
     limitBytes = resources.stateLimitBytes(usedBytes);
-    // The keys of changelogs cannot be evicted, so they get half of the memory.
+    // Keys that are stored in a changelog cannot be evicted, so all changelogs together are limited
+    // to half of the memory.
     changelogs.forEach(
         it -> it.limitTo(limitBytes / 2 / StateChangelog.HEAP_FACTOR / changelogs.size()));
     if (usedBytes > limitBytes) {

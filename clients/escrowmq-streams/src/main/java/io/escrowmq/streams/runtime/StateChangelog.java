@@ -20,7 +20,10 @@ import org.jspecify.annotations.Nullable;
  * thread-safe.
  */
 final class StateChangelog {
-  /** The highest limit of a changelog. A new owner of the partition reads the whole changelog. */
+  /**
+   * The upper bound on a changelog's size limit. It is small because a new owner of the partition
+   * must read the whole changelog.
+   */
   static final int MAX_BYTES = 256 << 10;
 
   /** The approximate heap size of cached keys, as a multiple of the size of their records. */
@@ -30,7 +33,10 @@ final class StateChangelog {
   private static final int MAX_SEGMENTS = 128;
   private static final int MERGED_SEGMENTS = 16;
 
-  /** Keeps the rows of a segment's keys within the spare capacity of a commit. */
+  /**
+   * The size at which a segment is closed. Deleting a segment writes its remaining keys as separate
+   * rows, and this size keeps those rows within the spare capacity of a commit.
+   */
   private static final int SEGMENT_BYTES = 6 << 10;
 
   private final StorePartition part;
@@ -95,7 +101,10 @@ final class StateChangelog {
     restored = true;
   }
 
-  /** Offers the timers of all keys to the timer cache, because these timers have no rows. */
+  /**
+   * Adds the timers of the changelog's keys to the timer cache. The cache cannot load these timers
+   * from the broker, because keys in the changelog have no timer rows.
+   */
   void offerTimers() {
     for (Segment segment : segments) {
       segment.live(part).forEach(it -> part.timerCache.move(it.key, StateStore.NEVER, it.dueMs));
@@ -123,7 +132,10 @@ final class StateChangelog {
     assign(state, append(state, state.packed(), rows));
   }
 
-  /** Appends a tombstone, and writes any remaining slots of the key as rows. */
+  /**
+   * Takes a key out of the changelog: appends a tombstone record, and writes the key's remaining
+   * values, if any, as separate rows.
+   */
   void remove(KeyState state, CommitRows rows) {
     Segment unused = append(state, PackedSlots.EMPTY, rows);
     assign(state, null);
@@ -171,14 +183,16 @@ final class StateChangelog {
   }
 
   /**
-   * Deletes segments while the commit has room, and moves their live keys to rows. The oldest goes
-   * first, so a tombstone outlives the records that it hides.
+   * Deletes obsolete or excess segments while the commit has room, and writes the keys that still
+   * live in them as separate rows. Segments are deleted oldest first, so that a key's tombstone is
+   * never deleted before the key's older records.
    */
   void truncate(CommitRows rows) {
     if (segments.size() > MAX_SEGMENTS && sizeBytes <= limitBytes / 2) {
       mergeOldest(rows);
     }
-    // A commit may change a row only once.
+    // A segment that this commit writes cannot also be deleted by it, because a commit may change a
+    // row only once.
     while (needsTruncation() && segments.element().writtenIn != rows.batchNumber) {
       Segment oldest = segments.element();
       List<KeyState> live = oldest.live(part);
@@ -198,8 +212,9 @@ final class StateChangelog {
   }
 
   /**
-   * Appends the live keys of the oldest segments again. Frequent small commits would otherwise move
-   * keys to rows within a second.
+   * Replaces the oldest segments by appending their current keys again. Each commit adds a segment,
+   * so with frequent small commits the segment limit would otherwise push keys out of the changelog
+   * within a second.
    */
   private void mergeOldest(CommitRows rows) {
     List<Segment> oldest = segments.stream().limit(MERGED_SEGMENTS).toList();

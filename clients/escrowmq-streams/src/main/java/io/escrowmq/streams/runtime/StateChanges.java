@@ -17,7 +17,10 @@ final class StateChanges {
   /** The maximum heap size of all slots of one key. */
   private static final int MAX_KEY_STATE_BYTES = 16 << 20;
 
-  /** The slots, timer and tombstone of a key that has outgrown its changelog. */
+  /**
+   * The maximum number of rows that are written when a key becomes too large for the changelog: one
+   * for each value, one for the timer, and one for the changelog's tombstone.
+   */
   private static final int MOVED_KEY_ROWS = PackedSlots.MAX_SLOTS + 2;
 
   private final long batchNumber;
@@ -36,16 +39,25 @@ final class StateChanges {
     private final long dueMs;
     private final boolean wasEmpty;
 
-    /** The first changed slot and its value before the batch. Most keys have no other. */
+    /**
+     * The first slot that the batch changed; {@link #firstValue} is its value before the batch. It
+     * is kept outside {@link #otherValues} because most batches change only one slot of a key.
+     */
     private @Nullable StateSlot first;
 
     private byte @Nullable [] firstValue;
     private @Nullable Map<StateSlot, Optional<byte[]>> otherValues;
 
-    /** True if the batch has reserved the rows that replace the key's changelog record. */
+    /**
+     * True if the key has become too large for the changelog, and the batch has already reserved
+     * commit capacity for writing it as separate rows.
+     */
     private boolean rowsReserved;
 
-    /** The key's last table row that the batch has sent to a topic. */
+    /**
+     * The buffered output message with the key's latest table row. A further update of that row in
+     * the same batch overwrites the message.
+     */
     OutputBuffer.@Nullable Entry sent;
 
     private ChangedKey(StorePartition part, KeyState state) {
@@ -108,7 +120,10 @@ final class StateChanges {
       }
     }
 
-    /** See {@link KeyState#prefetchChanges}. */
+    /**
+     * Loads this record's objects into the CPU cache; see {@link KeyState#prefetchChanges}. The
+     * result has no meaning.
+     */
     int prefetch() {
       return (first == null ? 0 : first.group()) + (sent == null ? 0 : sent.prefetch());
     }
@@ -189,7 +204,10 @@ final class StateChanges {
         : 0;
   }
 
-  /** Counts capacity that a changelog may need in addition to that of the changed slots. */
+  /**
+   * Reserves commit capacity for the rows and bytes that the changelog may write, in addition to
+   * the rows of the changed slots.
+   */
   private void reserve(int moreRows, int moreBytes) {
     rows += moreRows;
     eventRows += moreRows;

@@ -85,8 +85,8 @@ public record StateQueries(String application, Layout layout, Map<String, Stream
     long share = MIN_PAGE_ROWS + 2L * expectedKeys / layout.partitions();
     int pageRows = (int) Math.min(share, ReadState.MAX_ROWS);
     if (from != null && !store.hasSlots()) {
-      // A range excludes its start row. In a store without slots, that is the first key's only row,
-      // so the key is read separately.
+      // A range read starts after the given row. In a store with one row per key, that would skip
+      // the first key, so the first key is read separately.
       KeyState first = read(store, from);
       if (first.get(StateSlot.ONLY) != null && !visitor.test(first)) {
         return;
@@ -150,7 +150,7 @@ public record StateQueries(String application, Layout layout, Map<String, Stream
     boolean hasRow() {
       if (rows.isEmpty() && page.more()) {
         int count = page.rows().size();
-        // A key may have many more slots than the first page has rows.
+        // Double the page size, because one key may have many more rows than the first page had.
         int most = Math.min(ReadState.MAX_ROWS, Math.max(range.most(), 2 * count));
         page =
             stored.pageAfter(

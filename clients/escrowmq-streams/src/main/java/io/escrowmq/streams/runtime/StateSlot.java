@@ -1,9 +1,11 @@
 package io.escrowmq.streams.runtime;
 
 /**
- * Identifies a value within the state of a key. Slots are sorted by their three numbers.
+ * Identifies one of the values that a store keeps for a key, such as one window or one buffered
+ * event. A key's values are sorted by these three numbers, whose meaning depends on the store
+ * ({@code docs/formats/streams.md}).
  *
- * @param group 0 to 127
+ * @param group the kind of value within the store, from 0 to 127
  */
 public record StateSlot(int group, long first, long second) implements Comparable<StateSlot> {
   /** The slot of a store that has one value per key. */

@@ -35,11 +35,11 @@ final class StepGraph {
   private final List<List<String>> joinedTopics = new ArrayList<>();
 
   /**
-   * The timers of a store.
+   * The step that fires the timers of one store, with its position in the topology.
    *
    * @param index the index among all timer steps
-   * @param stepsBefore the number of repartition steps whose events go before a timer with the same
-   *     stamp
+   * @param stepsBefore the number of repartition steps that precede this step; at equal arrival
+   *     times, their events are processed before these timers
    * @param watermark the index of the store's watermark in a task
    * @param users the repartition steps that use a store of the timers' {@linkplain #groupOf group}
    */
@@ -80,7 +80,10 @@ final class StepGraph {
     timersByName.put(step.name(), timers.get(timers.size() - 1));
   }
 
-  /** Returns the stores that these timers, and all timers that share a store with them, access. */
+  /**
+   * Returns the stores that a timer step accesses, together with the stores of all timer steps that
+   * are connected to it through a shared store, directly or indirectly.
+   */
   private static Set<StateStore> sharedStores(
       CompiledTopology.TimerStep step, CompiledTopology topology) {
     Set<StateStore> shared = new HashSet<>(storesOf(step));
@@ -125,7 +128,10 @@ final class StepGraph {
     return requireNonNull(indexes.get(step));
   }
 
-  /** Returns the step of that name, or the inputs of the store of that name. */
+  /**
+   * Returns the index of the repartition step with the given name. If the name is that of a store
+   * with timers, returns the indexes of the steps that feed the store.
+   */
   IntStream stepsOf(String name) {
     Timers named = timersByName.get(name);
     return named == null
@@ -133,7 +139,10 @@ final class StepGraph {
         : named.step().inputs().stream().mapToInt(this::indexOf);
   }
 
-  /** Returns the timers of the store of that name if they have results, and otherwise nothing. */
+  /**
+   * Returns a list with the timer step of the named store. The list is empty if there is no such
+   * store, or if its timers emit no results.
+   */
   List<Timers> timersNamed(String name) {
     Timers named = timersByName.get(name);
     return named == null || !named.hasResults() ? List.of() : List.of(named);

@@ -12,8 +12,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cached part of one store in one partition. Only the task's owner writes its rows, so the
- * cache is always current. Not thread-safe.
+ * The in-memory cache of one state store in one partition. Only the task's owner writes the
+ * partition's rows, so the cache is never stale. Not thread-safe.
  */
 final class StorePartition {
   private static final int LOADS_BEFORE_FIRST_SCAN = 256;
@@ -26,7 +26,7 @@ final class StorePartition {
   /** The time up to which timers may fire, because all earlier events have been processed. */
   long dueUntilMs = ActiveTask.NO_TIME;
 
-  /** In insertion order, oldest first. */
+  /** The cached keys in insertion order, which is the order of eviction. */
   private final Map<StateKey, KeyState> keys = new LinkedHashMap<>();
 
   /** True while every key that has rows is cached. */
@@ -102,13 +102,18 @@ final class StorePartition {
     return cache(state);
   }
 
-  /** Whether so many keys were loaded singly that an attempt to load all keys is worthwhile. */
+  /**
+   * Whether so many keys have been loaded one by one that it is worth trying to load the whole
+   * store with one scan.
+   */
   boolean needsScan() {
     return !complete && loads >= loadsBeforeScan;
   }
 
   /**
-   * Caches all keys if the page has all rows and is small enough. New keys then need no request.
+   * Caches the result of a scan, provided that the page has all rows of the store and fits into
+   * {@code maxBytes}. After that, a key that is not cached is known to have no state, so it needs
+   * no request to the broker.
    */
   void onScanned(ReadState.Page page, long maxBytes) {
     long bytes = page.rows().stream().mapToLong(it -> it.key().length + it.value().length).sum();
@@ -129,7 +134,8 @@ final class StorePartition {
   }
 
   /**
-   * Forgets the keys whose deletion is committed, so that they do not displace keys with values.
+   * Evicts the keys whose deletion has been committed, so that they do not take cache space from
+   * keys that have values.
    */
   void dropEmptied(long committedBatch) {
     while (!emptied.isEmpty() && emptied.element().batch() <= committedBatch) {

@@ -65,7 +65,10 @@ public final class StreamsInstance {
     private final Semaphore wakeups = new Semaphore(0);
     private final TaskRunner taskRunner;
 
-    /** The start time of the current step. */
+    /**
+     * The time at which the current call of {@link #step} began, or {@link Long#MAX_VALUE} between
+     * calls.
+     */
     private volatile long busySinceMs = Long.MAX_VALUE;
 
     private Worker(Function<Runnable, TaskRunner.RunnerContext> runnerContext) {
@@ -195,14 +198,18 @@ public final class StreamsInstance {
         : usedBytes -> settings.memoryBytes() / brokers.size();
   }
 
-  /** Returns the instance's part of the shared resources, once the task runners have stopped. */
+  /**
+   * Gives this instance's memory back to the shared {@link ResourcePool}. Called after the task
+   * runners have stopped.
+   */
   public void releaseResources() {
     workers.forEach(it -> it.taskRunner.runnerContext().resources().close());
   }
 
   /**
    * Registers this instance's topology again if the topology that replaced it has no instance left.
-   * The first broker arbitrates, so that instances with different topologies agree.
+   * Only the broker whose name sorts first is asked, so that instances with different topologies
+   * reach the same decision.
    *
    * @return whether this instance's topology is the current one
    */
@@ -224,8 +231,9 @@ public final class StreamsInstance {
   private record ContactedBroker(StreamRequests requests, Open.Answer answer) {}
 
   /**
-   * Determines the layout. The first broker arbitrates between instances that start at the same
-   * time.
+   * Returns the application's layout (its id, and the brokers that own its partitions), and creates
+   * the layout at the first start. If several instances start at once, the proposal that the
+   * alphabetically first broker stores first is used.
    */
   private Layout negotiateLayout(Map<String, ContactedBroker> contacted) {
     if (contacted.isEmpty()) {
@@ -304,8 +312,9 @@ public final class StreamsInstance {
   }
 
   /**
-   * Tables are always read from their oldest message, and so are the queues of a broker that was
-   * added later.
+   * Returns the store time from which the broker reads each newly added input topic. A topic that
+   * is not in the map is read from its oldest message; that applies to tables, and to all topics on
+   * a broker that joined after the application's first start.
    */
   private Map<String, Long> startsMs(ContactedBroker broker, Layout proposed) {
     Open.Answer answer = broker.answer();

@@ -54,8 +54,8 @@ final class TaskRunner {
   private final ProgressMonitor progressMonitor;
 
   /**
-   * The broker's assignment revision to which the tasks correspond, or empty if the tasks must be
-   * acquired.
+   * The revision of the broker's task assignment from which {@link #tasks} was taken, or empty if
+   * the tasks must be requested again.
    */
   private OptionalLong revision = OptionalLong.empty();
 
@@ -182,8 +182,8 @@ final class TaskRunner {
     try {
       boolean worked = work();
       idleSteps = worked ? 0 : Math.min(idleSteps + 1, EventFetcher.MAX_WAIT_MS);
-      // An idle runner has no commit that would show a recovery, so assume a recovery after some
-      // time without errors.
+      // An error is normally cleared by the next successful commit. An idle runner makes no
+      // commits, so its error is cleared after some time without further errors.
       if (runnerContext.steadyMs().getAsLong() - lastErrorMs > 2 * REFUSAL_BACKOFF_MS) {
         recovered();
       }
@@ -221,7 +221,8 @@ final class TaskRunner {
       fetch();
       return false;
     }
-    // In an ordered topology, the next request should report the frontiers of this batch.
+    // In a topology that depends on the order of events, the fetch is postponed until after the
+    // batch, so that the request reports the batch's progress to other task runners.
     if (!runnerContext.compiledTopology().ordered() || commitBatchBuilder.isFull()) {
       fetch();
     }
@@ -254,8 +255,9 @@ final class TaskRunner {
       fetch();
       commits.add(commit.get(), commitBatchBuilder.number());
     }
-    // If the sources are paused, wait for the commits of all earlier batches. The sources resume
-    // when the events that those batches repartitioned have been processed.
+    // If reading from input topics is paused, wait for the commits of all earlier batches. Reading
+    // resumes when the events that those batches repartitioned have been processed, and they can be
+    // fetched only after their commit.
     int ofThisBatch = commit.isPresent() ? 1 : 0;
     awaitCommits(
         commitBatchBuilder.areSourcesPaused() ? ofThisBatch : CommitPipeline.MAX_UNCONFIRMED);
@@ -270,7 +272,10 @@ final class TaskRunner {
     return requireNonNull(fetchers.get(runnerContext.home()));
   }
 
-  /** Fetches more events between two rounds of a batch. A longer batch merges more changes. */
+  /**
+   * Fetches more events in the middle of a batch, so that the batch can continue. A longer batch
+   * combines more updates of the same key into one write.
+   */
   private UpstreamWatermarks refill() {
     commits.pollSuccess();
     collect(!commitBatchBuilder.isFull());

@@ -15,12 +15,18 @@ final class TimerCache {
 
   private final NavigableSet<Timer> earliest = new TreeSet<>();
 
-  /** All timers up to this one are cached. Null before the first page. */
+  /**
+   * The last timer of the cached range: all timers up to this one are cached. Null until the first
+   * page of timer rows has been loaded.
+   */
   private @Nullable Timer horizon;
 
   private boolean complete;
 
-  /** Sorted in the same order as the timer rows. */
+  /**
+   * The timer of one key. Timers are sorted by due time and then by key, like the rows that store
+   * them.
+   */
   record Timer(long dueMs, StateKey key) implements Comparable<Timer> {
     @Override
     public int compareTo(Timer other) {

@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
-/** Fires, within a batch, the partitions' due timers. Not thread-safe. */
+/** Fires the due timers of the partitions, as part of one batch. Not thread-safe. */
 record TimerProcessor(
     TaskRunner.RunnerContext runnerContext,
     CommitBatch commitBatch,
@@ -24,14 +24,20 @@ record TimerProcessor(
     }
   }
 
-  /** Fires the timers of a key that go before its event in a step. */
+  /**
+   * Fires the key's timers that precede an event in the arrival order. Called before the given step
+   * processes that event, which has the given stamp.
+   */
   void fireBeforeEvent(
       ActiveTask task, List<StepGraph.Timers> group, StateKey key, long stamp, int step) {
     fireKey(
         task, group, key, it -> step < it.stepsBefore() ? stamp : stamp + 1, ArrivalPosition.NONE);
   }
 
-  /** Fires the timers that an event has set for a time that the watermark had already reached. */
+  /**
+   * Fires the timers that an event has just set and that are already due, because the watermark had
+   * reached their time before the event arrived.
+   */
   void fireOverdue(ActiveTask task, List<StepGraph.Timers> group, StateKey key, long stamp) {
     fireKey(task, group, key, it -> stamp, stamp);
   }
@@ -39,7 +45,8 @@ record TimerProcessor(
   /**
    * Fires timers of a key in the order of their stamps, while the batch has room.
    *
-   * @param dueAt returns the stamp at which the timers of a store must be due
+   * @param dueAt returns, for each store, the stamp (arrival time) whose watermark decides whether
+   *     a timer is due
    * @param minStamp the lowest stamp for the results
    */
   private void fireKey(

@@ -15,8 +15,9 @@ import java.util.function.Supplier;
 import java.util.stream.LongStream;
 
 /**
- * The watermarks and frontiers from one fetch response of a broker, which show how far the broker's
- * tasks had committed. Not thread-safe.
+ * The committed progress of all tasks on one broker, as one fetch response reports it. For each
+ * task, it has the watermarks and the frontier, which is the stamp (arrival time) before which the
+ * task has processed all events. Not thread-safe.
  */
 final class UpstreamWatermarks {
   private final ReadEvents.Answer answer;
@@ -29,7 +30,7 @@ final class UpstreamWatermarks {
   private final Map<String, Long> frontiers = new HashMap<>();
 
   /**
-   * Creates the watermarks from a response. {@code own} contains this task runner's tasks if the
+   * Reads the progress from a fetch response. {@code own} contains this task runner's tasks if the
    * response is from their broker.
    */
   UpstreamWatermarks(
@@ -84,7 +85,10 @@ final class UpstreamWatermarks {
     return trustedNowMs;
   }
 
-  /** Returns the stamp before which the response's end offsets include all messages. */
+  /**
+   * Returns the broker's frontier: every message with a lower stamp (arrival time) lies before the
+   * end offsets in this response.
+   */
   long brokerFrontier() {
     return ArrivalPosition.frontierOf(answer);
   }
@@ -106,18 +110,27 @@ final class UpstreamWatermarks {
     return sources.stream().anyMatch(it -> it.name().topic().equals(topic));
   }
 
-  /** Returns the arrival time that a stamp stands for. No watermark exceeds it. */
+  /**
+   * Converts a stamp to its arrival time in milliseconds, capped by the current time. No watermark
+   * at that stamp exceeds the result.
+   */
   long timeOf(long stamp) {
     return Math.min(ArrivalPosition.toMs(stamp), trustedNowMs);
   }
 
-  /** Returns the watermark of the applications that write a topic, or {@link Long#MAX_VALUE}. */
+  /**
+   * Returns the watermark of the other stream applications that write to a topic, or {@link
+   * Long#MAX_VALUE} if there are none.
+   */
   long writerWatermarkMs(String topic) {
     ReadEvents.Writer writer = writers.isEmpty() ? null : writers.get(topic);
     return writer == null ? Long.MAX_VALUE : writer.watermarkMs();
   }
 
-  /** Whether the source's queue is idle at the source's frontier. */
+  /**
+   * Whether an input queue had been without events for the idle timeout, at the arrival time up to
+   * which its task has progressed.
+   */
   boolean isIdle(SourceProgress source) {
     long arrivalMs = timeOf(source.frontier());
     return arrivalMs
@@ -138,7 +151,8 @@ final class UpstreamWatermarks {
       return Long.MAX_VALUE;
     }
     long servingSinceMs = answer.servingSinceMs();
-    // A time that is in the future by both clocks was recorded while one of them was wrong.
+    // If the last activity lies in the future by both the broker's and the instance's clock, it was
+    // recorded while a clock was wrong, and is ignored.
     boolean future = activeMs > answer.nowMs() && activeMs > settings.latestMs();
     long sinceMs = future ? servingSinceMs : activeMs;
     // The time before the broker began serving does not count as idle, because no client could
@@ -147,14 +161,17 @@ final class UpstreamWatermarks {
     return sinceMs + settings.idleAfter().toMillis();
   }
 
-  /** Returns the name under which a partition reports how far the timers of a store have fired. */
+  /**
+   * Returns the map key under which a partition reports the event time up to which it has fired the
+   * timers of a store.
+   */
   static String firedName(String store) {
     return "(fired)" + store;
   }
 
   /**
-   * Returns the lowest frontier of a step or store among the partitions, or {@link
-   * ArrivalPosition#UNLIMITED} if there are none.
+   * Returns the stamp before which all partitions on the broker have sent all results of a step or
+   * store, or {@link ArrivalPosition#UNLIMITED} if the broker has no partitions.
    */
   long lowestFrontier(String step) {
     return ofPartitions(ArrivalPosition.frontierName(step), ArrivalPosition.NONE)
@@ -169,8 +186,9 @@ final class UpstreamWatermarks {
   }
 
   /**
-   * Returns the time up to which all partitions have fired the timers of a store, or {@link
-   * Long#MAX_VALUE} if that time follows from their frontiers.
+   * Returns the event time up to which all partitions on the broker have fired the timers of a
+   * store. Partitions report this time only if task runners may compute different watermarks; if no
+   * report is needed, the result is {@link Long#MAX_VALUE}.
    */
   long firedMs(String store) {
     return ofPartitions(firedName(store), writers.isEmpty() ? Long.MAX_VALUE : ActiveTask.NO_TIME)
@@ -188,7 +206,8 @@ final class UpstreamWatermarks {
     return frontiers.computeIfAbsent(
         step.name(),
         name -> {
-          // Every source counts, because a resent dead letter can enter at any step.
+          // Wait for all input queues, not only those upstream of the step, because a resent dead
+          // letter can enter at any step.
           long lowest =
               sources.stream()
                   .mapToLong(SourceProgress::frontier)
@@ -209,7 +228,8 @@ final class UpstreamWatermarks {
    * @param activeMs the arrival time of its last event
    * @param frontier a lower bound on the stamps of the events that it has not processed
    * @param drained whether it has processed its whole queue
-   * @param history only for a topic whose watermark a step waits for
+   * @param history supplies the queue's watermark history, which exists only if a step depends on
+   *     the topic's watermark
    */
   record SourceProgress(
       TaskName name,

@@ -8,29 +8,38 @@ import java.util.Base64;
 import java.util.Map;
 
 /**
- * The watermark of an input queue after each stamp at which the queue had events. The task's row
- * stores the points that some partition may not have passed, so that every task runner computes the
- * same {@link WatermarkTimeline}. Not thread-safe.
+ * The recent watermarks of one input queue, as a list of <em>points</em>. A point is a stamp
+ * (arrival time) at which the queue had events, and the queue's watermark after those events. The
+ * task's metadata row stores the points until all partitions have processed the events up to them,
+ * so that every task runner can compute the same {@link WatermarkTimeline}. Not thread-safe.
  */
 final class WatermarkHistory {
-  /** Begins the name of the row's watermark that holds the history, in Base64. */
+  /**
+   * The history is stored in the watermark map of the task's row, as an entry whose name is this
+   * prefix followed by the history in Base64.
+   */
   private static final String NAME_PREFIX = "(history)";
 
   private static final int VERSION = 1;
 
   private Checkpoint checkpoint = Checkpoint.NONE;
 
-  /** The watermark and the time of the last arrival before the first point, if there was one. */
+  /**
+   * The queue's watermark before the first point, or {@link ActiveTask#NO_TIME} if the queue had no
+   * event before that point.
+   */
   private long baseWatermarkMs = ActiveTask.NO_TIME;
 
+  /** The arrival time of the last event before the first point. */
   private long baseActiveMs;
+
   private long[] stamps = {};
   private long[] watermarksMs = {};
   private int size;
 
   /**
-   * The result of all points before a stamp, on all queues. All partitions have processed the
-   * events and timers before that stamp.
+   * The watermarks of all steps at one stamp. A checkpoint replaces the earlier points of all
+   * queues, once all partitions have processed the events and timers before its stamp.
    *
    * @param firstArrivalMs the arrival time of the first event, or {@link ActiveTask#NO_TIME}
    * @param watermarksMs the watermarks at the stamp, by step
@@ -77,7 +86,7 @@ final class WatermarkHistory {
     }
   }
 
-  /** Replaces the history among the watermarks of a row. */
+  /** Writes this history into the watermark map of a task's row, replacing the previous history. */
   void save(Map<String, Long> watermarks) {
     ByteWriter out = new ByteWriter(128 + 6 * size).number(VERSION).number(checkpoint.stamp());
     out.number(checkpoint.firstArrivalMs()).numbers(checkpoint.watermarksMs());
@@ -92,7 +101,10 @@ final class WatermarkHistory {
         (long) size);
   }
 
-  /** Returns the number of points in a stored row. */
+  /**
+   * Returns the number of points in the history that a task's row stores, without decoding the
+   * history.
+   */
   static long storedSize(TaskRow.Progress progress) {
     return progress.watermarks().entrySet().stream()
         .filter(it -> it.getKey().startsWith(NAME_PREFIX))

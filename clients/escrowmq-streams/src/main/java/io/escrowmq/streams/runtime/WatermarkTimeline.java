@@ -9,16 +9,21 @@ import java.util.Map;
 import java.util.function.IntPredicate;
 
 /**
- * The watermarks of all steps as a function of the stamp. The value at a stamp results from the
- * messages before that stamp. Watermarks are indexed like those of a task. Not thread-safe.
+ * Maps each stamp (arrival time) to the watermarks of all steps at that moment. An event is
+ * compared with the watermark at its own stamp, so whether it is late does not depend on when it is
+ * processed. The value at a stamp results from the messages before that stamp. The arrays are
+ * indexed like {@link CompiledTopology#watermarks}. Not thread-safe.
  */
 final class WatermarkTimeline {
   private final List<String> names;
 
-  /** One for each timed step, each after those that it depends on. */
+  /**
+   * The formula of each step that has a watermark, in dependency order: a step follows the steps
+   * from which its watermark is computed.
+   */
   private final List<Formula> formulas = new ArrayList<>();
 
-  /** Never empty. */
+  /** The consecutive ranges of the timeline, in the order of their stamps. Never empty. */
   private final List<Segment> segments = new ArrayList<>();
 
   private Checkpoint checkpoint = Checkpoint.NONE;
@@ -28,12 +33,16 @@ final class WatermarkTimeline {
   /** The watermarks at {@link #cachedStamp}. */
   private long[] cached = {};
 
-  /** A step's watermark is the lowest of the watermarks {@code inputs}, each less its delay. */
+  /**
+   * Defines the watermark at {@code index} as the minimum of the watermarks at the indexes {@code
+   * inputs}, each reduced by its delay.
+   */
   @SuppressWarnings("ArrayRecordComponent")
   private record Formula(int index, int[] inputs, long[] delaysMs) {}
 
   /**
-   * A range of stamps in which only the arrival time moves the watermarks.
+   * A range of stamps in which no input queue changes its watermark or becomes idle. Within the
+   * range, the steps' watermarks depend only on the arrival time.
    *
    * @param floorsMs the watermarks before the range
    * @param limitsMs the limit that the input queues set for each step, or {@link Long#MAX_VALUE} if
@@ -96,8 +105,9 @@ final class WatermarkTimeline {
   }
 
   /**
-   * Appends the stamps from {@code first} to {@code last}. {@code first} is the end or the stamp
-   * after it; the watermarks at the end can only rise.
+   * Extends the timeline to the stamp {@code last}, with the given limits from {@code first} on.
+   * {@code first} is either the current {@link #end} or the stamp after it. In the first case, the
+   * watermarks at that stamp can rise, but never fall.
    */
   void append(long first, long last, long[] limitsMs, long maxArrivalMs) {
     Segment previous = segments.get(segments.size() - 1);
@@ -116,7 +126,10 @@ final class WatermarkTimeline {
     cached = evaluate(segment, last);
   }
 
-  /** Whether the last segment has the same watermarks up to the end with these limits. */
+  /**
+   * Whether the last segment can be extended instead of adding a new one. That is possible if the
+   * new limits would not change any watermark that the segment already covers.
+   */
   private boolean canExtend(Segment last, long[] limitsMs, long maxArrivalMs) {
     long endMs = ArrivalPosition.toMs(end);
     return Arrays.equals(last.limitsMs(), limitsMs)
@@ -190,7 +203,10 @@ final class WatermarkTimeline {
     return Math.min(ArrivalPosition.stampOf(dueAtMs), last) - 1;
   }
 
-  /** Returns the last of the leading segments that pass a test, or -1 if the first one fails. */
+  /**
+   * Returns the index of the last segment that passes a test, or -1 if none does. Uses binary
+   * search, so all segments that pass must precede all that fail.
+   */
   private int lastSegment(IntPredicate test) {
     int passes = -1;
     int fails = segments.size();

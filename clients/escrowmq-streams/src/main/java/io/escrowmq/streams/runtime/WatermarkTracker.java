@@ -15,20 +15,27 @@ import java.util.Map;
  */
 final class WatermarkTracker {
   /**
-   * Sources wait for the partitions while one history, or all histories together, have this many
-   * points. A round adds at most {@link BatchSizer#MAX_EVENTS}, so a history fits into its row.
+   * The number of points (entries) in one queue's watermark history at which reading from input
+   * topics pauses until the partitions catch up. One round adds at most {@link
+   * BatchSizer#MAX_EVENTS} further points, so the history still fits into the task's row.
    */
   private static final int MAX_POINTS_OF_QUEUE = 1_024;
 
+  /** Like {@link #MAX_POINTS_OF_QUEUE}, for the histories of all queues together. */
   private static final int MAX_POINTS = 32_768;
 
   /**
-   * A task's row is rewritten if it stores more obsolete points than this, because the rows are
-   * sent in every fetch response.
+   * The number of obsolete watermark history entries in a task's stored row above which the row is
+   * rewritten although the task has processed nothing. Rows should be small, because every fetch
+   * response includes them.
    */
   private static final int MAX_OBSOLETE_POINTS = 32;
 
-  /** The limit of a queue that is idle. Only the arrival time then limits the watermark. */
+  /**
+   * The watermark limit that stands for an idle queue. It is so high that only the arrival time
+   * limits the watermark, but differs from {@link Long#MAX_VALUE}, which means that a step reads no
+   * queue at all.
+   */
   private static final long IDLE = Long.MAX_VALUE - 1;
 
   final WatermarkTimeline timeline;
@@ -44,7 +51,8 @@ final class WatermarkTracker {
   private boolean responsesApplied;
 
   /**
-   * There is no watermark before the first event, so the application's start time has no effect.
+   * The arrival time of the application's first event. No queue counts as idle before this time, so
+   * the results do not depend on when the application was started.
    */
   private long firstArrivalMs = ActiveTask.NO_TIME;
 
@@ -104,13 +112,20 @@ final class WatermarkTracker {
     responses = newest;
   }
 
-  /** Whether the timeline may differ from that of another task runner. */
+  /**
+   * Whether other task runners may compute different watermarks than this one. That can happen if
+   * another stream application writes to an input topic, or if a broker's clock is too far ahead to
+   * be trusted.
+   */
   boolean dependsOnTiming() {
     return responses.stream()
         .anyMatch(it -> !it.writers().isEmpty() || it.nowMs() != it.trustedNowMs());
   }
 
-  /** Extends the timeline from the uncommitted progress of a task runner that reads all inputs. */
+  /**
+   * Extends the timeline from the in-memory progress of this runner's own tasks, which need not be
+   * committed yet. Valid only if this task runner reads all input queues.
+   */
   void extendFromOwn(List<InputQueue> sources, UpstreamWatermarks home) {
     if (!timedSteps.isEmpty()) {
       fired.clear();
@@ -209,7 +224,8 @@ final class WatermarkTracker {
   }
 
   /**
-   * Appends stamps without events up to {@code last}, or up to the stamp at which a queue idles.
+   * Extends the timeline over a range of stamps in which no queue has events. The range ends at
+   * {@code last}, or earlier if a queue becomes idle before that.
    */
   private void appendSegment(List<QueueGroup> groups, long first, long last, long maxArrivalMs) {
     long firstMs = Math.min(ArrivalPosition.toMs(first), maxArrivalMs);
@@ -262,8 +278,8 @@ final class WatermarkTracker {
   }
 
   /**
-   * Discards the points that no partition needs. Returns whether the sources must wait because the
-   * histories are too long.
+   * Removes the watermark history entries that all partitions have passed. Returns true if the
+   * histories are still so long that reading from input topics must pause.
    */
   boolean trim(List<InputQueue> sources, long processedBefore, CommitBatch batch) {
     if (timedSteps.isEmpty()) {
@@ -299,7 +315,10 @@ final class WatermarkTracker {
     private long[] appliedMs = {};
     private long[] nextMs = {};
 
-    /** The stamp from which {@link #nextMs} is valid: earlier results may still be in a queue. */
+    /**
+     * The stamp that the timeline must reach before {@link #nextMs} may be applied. Timer results
+     * with lower stamps may still be waiting in a repartition queue.
+     */
     private long nextFrom;
 
     private FiredWatermarks(CompiledTopology topology) {

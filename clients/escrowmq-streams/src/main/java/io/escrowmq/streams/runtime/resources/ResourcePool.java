@@ -109,7 +109,10 @@ public final class ResourcePool {
       }
     }
 
-    /** Each member with state is entitled to an equal part, and may borrow the unused memory. */
+    /**
+     * Each task runner that caches state may use an equal share of the state memory, or all memory
+     * that the other task runners leave unused if that is more.
+     */
     @Override
     public long stateLimitBytes(long usedBytes) {
       long ofOthers = 0;
@@ -131,8 +134,9 @@ public final class ResourcePool {
     }
 
     /**
-     * Members with lag divide the fetch memory among themselves. For a member without lag, the
-     * memory is divided by all members, because all of them may get a backlog at once.
+     * The task runners that have a backlog divide the fetch memory among themselves. A task runner
+     * without a backlog gets only the memory divided by the number of all task runners, because all
+     * of them may get a backlog at once.
      */
     @Override
     public int fetchLimitBytes(int brokers) {

@@ -8,12 +8,18 @@ public interface ResourceShare {
   /** The maximum size of the events that a task runner prefetches from one broker. */
   int MAX_FETCH_BYTES = 24 << 20;
 
-  /** Runs a computation in a time slice. Blocks until a slice is free. */
+  /**
+   * Runs a computation while holding a time slice, which is a permit to use one of the shared
+   * cores. Blocks until a permit is free.
+   */
   default <T> T compute(Supplier<T> computation) {
     return computation.get();
   }
 
-  /** Ends the current time slice, if there is one, for the duration of a wait for a broker. */
+  /**
+   * Runs a blocking request to a broker. If the task runner holds a time slice, other task runners
+   * can use the core until the request returns.
+   */
   default <T> T await(Supplier<T> request) {
     return request.get();
   }
@@ -36,6 +42,6 @@ public interface ResourceShare {
     return MAX_FETCH_BYTES;
   }
 
-  /** Returns the memory to the other task runners. */
+  /** Releases this task runner's memory, so that other task runners can use it. */
   default void close() {}
 }

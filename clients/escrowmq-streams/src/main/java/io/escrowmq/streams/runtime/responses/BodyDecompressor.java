@@ -66,7 +66,7 @@ public final class BodyDecompressor {
     }
   }
 
-  /** See {@link Lz4}. */
+  /** A class of its own, so that the Zstandard library is loaded only for a body that needs it. */
   private static final class Zstd {
     static InputStream open(byte[] body) throws IOException {
       return new ZstdInputStreamNoFinalizer(new ByteArrayInputStream(body));

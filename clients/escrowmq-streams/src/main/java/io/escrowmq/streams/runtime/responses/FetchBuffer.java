@@ -24,13 +24,14 @@ public final class FetchBuffer {
   private static final int MAX_READ_AHEAD_EVENTS = 2_048;
 
   /**
-   * Decoded values are larger than their bodies, so only this part of the buffer is decoded ahead.
+   * At most the buffered events divided by this number are decoded in advance, because decoded
+   * values take more memory than their bodies.
    */
   private static final int READ_AHEAD_DIVISOR = 8;
 
   private static final int MAX_READ_AHEAD_EVENT_BYTES = 4 << 10;
 
-  /** Keyed by the number of events that were added before the pack. */
+  /** The events of each fetch response, by the running number of the response's first event. */
   private final NavigableMap<Long, Pack> packs = new TreeMap<>();
 
   private long added;
@@ -38,10 +39,13 @@ public final class FetchBuffer {
   private long end;
   private long sizeBytes;
 
-  /** The most recently used pack, which usually contains the next event. */
+  /** The most recently used response, which usually also contains the next event. */
   private @Nullable Pack current;
 
-  /** The most recently decoded event. The merge looks at each event before it is processed. */
+  /**
+   * The most recently decoded event. It is cached because each event is read at least twice: to
+   * find its arrival time, and to process it.
+   */
   private ReadEvents.@Nullable Event decoded;
 
   private long decodedNumber;
@@ -114,8 +118,8 @@ public final class FetchBuffer {
   }
 
   /**
-   * Returns an event's value if another thread has decoded it, and in a backlog offers the
-   * following events to the executor.
+   * Returns an event's value if another thread has already decoded it, and otherwise null. If many
+   * events are buffered, also asks the executor to decode the next events in advance.
    */
   public @Nullable Object decodedAhead(
       int index, Function<byte[], Object> decoder, Executor executor) {

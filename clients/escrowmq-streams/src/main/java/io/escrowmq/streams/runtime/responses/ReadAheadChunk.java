@@ -8,8 +8,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Consecutive events that another thread decodes in advance. That thread works from the last event
- * toward the task runner, which never waits and decodes the remaining events itself.
+ * Consecutive events that another thread decodes in advance. That thread decodes from the last
+ * event backward, while the task runner reads from the first event forward. The task runner never
+ * waits: it decodes an event itself if the value is not ready.
  */
 final class ReadAheadChunk {
 
