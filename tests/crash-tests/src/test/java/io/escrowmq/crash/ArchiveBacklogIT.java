@@ -96,7 +96,7 @@ final class ArchiveBacklogIT {
     }
   }
 
-  /** Sends no faster than the server uploads, and returns the peak of the local space. */
+  /** Sends no faster than the server uploads, and returns the peak local disk use in bytes. */
   private static long fill(ServerProcess server, ArchivedLedger ledger, Callable<Long> localBytes)
       throws Exception {
     long startNanos = System.nanoTime();

@@ -41,7 +41,7 @@ final class ArchiveCampaignIT {
   private static final long LOCAL_BYTES = 4 << 20;
   private static final Duration REPLAY_PACE = Duration.ofMillis(5);
 
-  /** Longer than an election, and than a read waits for the bucket. */
+  /** Longer than a leader election, and longer than a read waits for the bucket. */
   private static final int MAX_FAULT_MS = 3000;
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)

@@ -27,7 +27,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A server is killed while operators change topics: what changed is recorded, and nothing else. */
+/**
+ * Kills a server while operators change topics. The audit log must record exactly the changes that
+ * took effect.
+ */
 final class AuditCrashIT {
 
   private static final int OPERATORS = 4;
@@ -84,7 +87,7 @@ final class AuditCrashIT {
     }
   }
 
-  /** Makes topics and deletes every third of them until the server is gone. */
+  /** Creates topics, and deletes every third one, until the server is killed. */
   private static void change(
       HttpClient client,
       String server,
@@ -102,13 +105,13 @@ final class AuditCrashIT {
         changes.countDown();
       }
     } catch (IOException _) {
-      // The server is gone. If it was too early, the changes before the kill are missed above.
+      // The server was killed. If that happened too early, the test's wait for the changes fails.
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
   }
 
-  /** Whether a topic is there, by the newest record of each. */
+  /** Returns whether each topic exists, according to its newest audit record. */
   private static Map<String, Boolean> recorded(HttpClient client, ServerProcess server)
       throws Exception {
     Map<String, Boolean> recorded = new TreeMap<>();

@@ -4,7 +4,9 @@ import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/** Looks three times a second which shards have a broker, and for how long one had none. */
+/**
+ * Polls three times a second which shards have a broker, and measures how long a shard had none.
+ */
 final class BrokerGaps implements AutoCloseable {
 
   private static final int PAUSE_MS = 300;
@@ -32,14 +34,16 @@ final class BrokerGaps implements AutoCloseable {
     }
   }
 
-  /** The shard has a broker: a server says so, or a client was just answered by one. */
+  /**
+   * Records that the shard has a broker, because a server reported one or a client got a response.
+   */
   synchronized void served(int shard) {
     long now = System.nanoTime();
     longestNanos = Math.max(longestNanos, now - servedNanos[shard]);
     servedNanos[shard] = now;
   }
 
-  /** What was before does not count. */
+  /** Starts a new measurement, and discards earlier gaps. */
   synchronized void begin() {
     long now = System.nanoTime();
     java.util.Arrays.fill(servedNanos, now);

@@ -92,7 +92,9 @@ final class BurstLoad implements Load {
     sender.join();
   }
 
-  /** A campaign that stored no record batch has not tested what it claims. */
+  /**
+   * Reports a violation if no record batch was stored, because the campaign then tested nothing.
+   */
   @Override
   public List<String> violations(VisibleLog live) {
     return live.batched() > 0 ? List.of() : List.of("no message was stored in a record batch");

@@ -5,8 +5,8 @@ import org.apache.rocketmq.client.consumer.DefaultMQPullConsumer;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
 
 /**
- * How long an official client waits for an answer: its own 3 s are too short for a machine that
- * does much else, above all right after a server's start.
+ * Raises the request timeouts of the official clients. Their default of 3 s is too short on a busy
+ * machine, especially just after a server has started.
  */
 public final class CallTimeouts {
 
@@ -14,8 +14,8 @@ public final class CallTimeouts {
 
   private CallTimeouts() {}
 
-  /** For all calls of a client that has not started. */
-  @SuppressWarnings("deprecation") // The classic pull consumer has a time-out of its own.
+  /** Raises the timeouts of all requests. Call this method before the client starts. */
+  @SuppressWarnings("deprecation") // The deprecated pull consumer has a separate timeout.
   public static void lengthen(ClientConfig client) {
     client.setMqClientApiTimeout(AWAIT_TIMEOUT_MS);
     if (client instanceof DefaultMQProducer producer) {

@@ -15,8 +15,8 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * What clients know, written down before they are killed. All of them append to one file, so its
- * lines stand in the order in which things happened. Thread-safe.
+ * A file in which client processes record their events, so that the records survive a kill. All
+ * clients append to one file, so the lines are in chronological order. Thread-safe.
  */
 final class ClientJournal {
 
@@ -26,29 +26,29 @@ final class ClientJournal {
 
   /** What happened to a message. */
   enum Event {
-    /** It is about to be sent. */
+    /** The message is about to be sent. */
     ATTEMPTED,
-    /** The send failed, which says nothing about the message. */
+    /** The send failed; the message may or may not be stored. */
     FAILED,
-    /** The server has it in the order of its message group. */
+    /** The server acknowledged an ordered message. */
     ORDERED,
-    /** The server has it, to be delivered later. */
+    /** The server acknowledged a delayed message. */
     DELAYED,
-    /** Its transaction is committed, whoever says so to the server. */
+    /** The local transaction committed. Either the sender or a check-back may tell the server. */
     COMMITTED,
-    /** Its transaction is rolled back. */
+    /** The local transaction rolled back. */
     ROLLED_BACK,
-    /** The server refused to decide it the other way. */
+    /** The server rejected an attempt to reverse the transaction's decision. */
     UPHELD,
-    /** The server decided it the other way. */
+    /** The server accepted the opposite decision, which is a violation. */
     REVERSED,
-    /** A consumer has it. */
+    /** A consumer received the message. */
     TAKEN,
-    /** No message: this sender sends nothing more. */
+    /** The sender has stopped sending. This event refers to no message. */
     QUIET
   }
 
-  /** A line. */
+  /** One line of the file. */
   record Entry(Event event, String key) {}
 
   ClientJournal(Path path) {
@@ -68,7 +68,7 @@ final class ClientJournal {
     }
   }
 
-  /** The entries since the last call, by whomever. */
+  /** Returns the entries that any client has appended since the last call. */
   synchronized List<Entry> more() {
     try (InputStream in = Files.newInputStream(path)) {
       in.skipNBytes(read);

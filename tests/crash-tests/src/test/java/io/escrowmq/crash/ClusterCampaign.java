@@ -14,9 +14,9 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
 
 /**
- * Two servers on one database under a mixed load, with a fault in each round. After each fault a
- * consumer group must go on with the queues of both brokers in time, and in the end nothing of what
- * was promised may be missing.
+ * Runs two servers on one database under a mixed load, and injects one fault in each round. After
+ * each fault, a consumer group must resume on the queues of both brokers in time. At the end, no
+ * acknowledged message may be missing.
  */
 final class ClusterCampaign {
 
@@ -34,9 +34,9 @@ final class ClusterCampaign {
   private long longestSilenceMs;
 
   /**
-   * A campaign.
+   * Creates a campaign.
    *
-   * @param mostSilence how long consumers may hear nothing from one of the brokers after a fault
+   * @param mostSilence how long consumers may receive nothing from one of the brokers after a fault
    */
   ClusterCampaign(Path directory, int rounds, long seed, Duration mostSilence) {
     this.mostSilence = mostSilence;
@@ -45,29 +45,31 @@ final class ClusterCampaign {
     this.seed = seed;
   }
 
-  /** A database, and what happens to it and to its servers. */
+  /** Provides the database, and injects faults into the database and the servers. */
   interface Faults {
 
     /** Starts the first or the second server. */
     ServerProcess start(int server, Path directory);
 
-    /** Between two messages of each thread. */
+    /** Returns the pause of each sending thread between two messages. */
     default long sendPauseMs() {
       return 1;
     }
 
-    /** Both servers serve, and nothing was sent yet. */
+    /** Called when both servers are ready, before the first message is sent. */
     default void begin() throws SQLException {}
 
     /**
-     * Brings a fault about and ends it; its name.
+     * Injects a fault, ends it, and returns its name.
      *
-     * @param goesOn waits until consumers go on after the fault of that name
+     * @param goesOn waits until consumers resume after the fault with the given name
      */
     String strike(Random random, List<ServerProcess> servers, Consumer<String> goesOn)
         throws InterruptedException;
 
-    /** What the database itself shows to have gone wrong, once nothing is sent any more. */
+    /**
+     * Returns the violations that the database's own data shows. Called after sending has stopped.
+     */
     default List<String> violations() {
       return List.of();
     }
@@ -120,12 +122,12 @@ final class ClusterCampaign {
       List<ServerProcess> servers,
       ContinuingConsumer consumer)
       throws InterruptedException {
-    // The random time before a fault is the experiment itself, not a wait for something.
+    // Not a wait for a condition: the pause makes the fault happen at a random time.
     never.await(200 + random.nextInt(1500), TimeUnit.MILLISECONDS);
     String of = "round " + round + ", ";
     String what =
         of + faults.strike(random, servers, fault -> awaitContinued(consumer, of + fault));
-    // Both servers are there again and divide the shards before the next fault, as a rule.
+    // Usually both servers are back, and have divided the shards, before the next fault.
     awaitContinued(consumer, what + ", after it");
     if (round % 5 == 0 || round == rounds) {
       System.out.printf(
@@ -134,7 +136,9 @@ final class ClusterCampaign {
     }
   }
 
-  /** Waits until the group has consumed, from each broker, something that was sent from now on. */
+  /**
+   * Waits until the group has consumed a message from each broker that was sent after this call.
+   */
   private void awaitContinued(ContinuingConsumer consumer, String what) {
     long sinceMs = System.currentTimeMillis();
     long sinceNanos = System.nanoTime();

@@ -15,7 +15,9 @@ final class ClusterCampaignIT {
 
   @TempDir Path directory;
 
-  /** Beside other tests on the same machine: the time is measured by the long one. */
+  /**
+   * Has a generous limit on the recovery time. The campaign of fifty faults checks a strict one.
+   */
   @Test
   @Tag("campaign")
   void faultsOfServersAndDatabaseLoseNothing() throws Exception {
@@ -28,7 +30,10 @@ final class ClusterCampaignIT {
     onPostgres(50, Duration.ofSeconds(15), "auto");
   }
 
-  /** Nobody can be evicted: a server that is stopped in a transaction keeps its shard for 15 s. */
+  /**
+   * The plain dialect cannot end another server's session, so a server that is paused in a
+   * transaction keeps its shard for 15 s.
+   */
   @Test
   @Tag("campaign")
   void faultsLoseNothingWithThePlainDialect() throws Exception {

@@ -13,7 +13,7 @@ final class ClusterServers {
 
   private ClusterServers() {}
 
-  /** Starts a server that takes its part of so many shards. */
+  /** Starts one server of a cluster with the given number of shards. */
   static ServerProcess start(Path directory, DevPostgres database, int shards, String... more) {
     return start(directory, database.url("cluster"), shards, more);
   }
@@ -31,7 +31,9 @@ final class ClusterServers {
     return ServerProcess.start(directory, settings.toArray(String[]::new));
   }
 
-  /** Waits until each of two servers serves one of two shards, and both know it of each other. */
+  /**
+   * Waits until each of the two servers serves one shard, and knows that the other shard is served.
+   */
   static void awaitShared(ServerProcess one, ServerProcess two) {
     Awaitility.await("each server to serve a shard")
         .atMost(Duration.ofMinutes(3))
@@ -39,7 +41,10 @@ final class ClusterServers {
             () -> knowsBoth(one.get("/api/v1/cluster")) && knowsBoth(two.get("/api/v1/cluster")));
   }
 
-  /** Whether a server's answer says that it serves one of two shards, and somebody the other. */
+  /**
+   * Whether a server's cluster status shows one shard on that server, and the other on another
+   * server.
+   */
   static boolean knowsBoth(String cluster) {
     return cluster.contains("\"cluster-shards-served-here\":1")
         && cluster.split("\"served\":true", -1).length == 3

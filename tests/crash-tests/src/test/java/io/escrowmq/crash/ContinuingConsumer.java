@@ -13,9 +13,9 @@ import org.apache.rocketmq.client.exception.MQClientException;
 import org.apache.rocketmq.common.message.MessageExt;
 
 /**
- * A push consumer that remembers, for each broker, when the newest message was born that it got
- * from there. It asks the name server and greets the brokers every second instead of every half
- * minute: the official client learns a new address no other way.
+ * A push consumer that records, for each broker, the send time of the newest message received. It
+ * refreshes routes and sends heartbeats every second instead of every 30 s, because the official
+ * client has no other way to learn a broker's new address.
  */
 final class ContinuingConsumer implements AutoCloseable, MessageListenerConcurrently {
 
@@ -48,27 +48,27 @@ final class ContinuingConsumer implements AutoCloseable, MessageListenerConcurre
     return ConsumeConcurrentlyStatus.CONSUME_SUCCESS;
   }
 
-  /** From how many brokers something came that was sent after this moment. */
+  /** Returns the number of brokers that have delivered a message sent after the given time. */
   int brokersSince(long momentMs) {
     return (int) newestBornMs.values().stream().filter(bornMs -> bornMs > momentMs).count();
   }
 
-  /** Broker names with the birth of the newest message, for people. */
+  /** Returns the send time of each broker's newest message, for failure messages. */
   String state() {
     return newestBornMs.toString();
   }
 
-  /** The keys of the messages that came. */
+  /** Returns the keys of the received messages. */
   Set<String> keys() {
     return seen;
   }
 
-  /** Different messages. */
+  /** Returns the number of distinct messages received. */
   long consumed() {
     return seen.size();
   }
 
-  /** Messages that had come before. */
+  /** Returns the number of duplicate deliveries. */
   long again() {
     return again.get();
   }

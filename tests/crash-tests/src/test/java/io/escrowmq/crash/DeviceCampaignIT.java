@@ -31,8 +31,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Sessions, retained messages, wills and the state of QoS 2 outlive kills of the server: QoS 1
- * loses nothing, and QoS 2 loses and doubles nothing; {@code -Descrowmq.rounds=10}.
+ * Sessions, retained messages, wills and QoS 2 state survive kills of the server. QoS 1 loses no
+ * message, and QoS 2 neither loses nor duplicates one. {@code -Descrowmq.rounds=10} sets the number
+ * of kills.
  */
 final class DeviceCampaignIT {
 
@@ -41,7 +42,7 @@ final class DeviceCampaignIT {
 
   @TempDir Path directory;
 
-  /** Where devices connect: to any of them. */
+  /** The MQTT addresses. A device may connect to any of them. */
   private final List<InetSocketAddress> servers = new CopyOnWriteArrayList<>();
 
   @Test
@@ -68,7 +69,7 @@ final class DeviceCampaignIT {
     }
   }
 
-  /** Whoever leads the first shard, which has the sessions, is killed. */
+  /** Kills the leader of the first shard, which owns the sessions. */
   @Test
   @Tag("campaign")
   void onThreeServers() {
@@ -131,9 +132,11 @@ final class DeviceCampaignIT {
   }
 
   /**
-   * Two meters and two collectors go on through all kills; a third is away during all of them.
+   * Two meters and two collectors keep running through all kills, and a third collector is offline
+   * throughout.
    *
-   * @param awaitsWill whether to wait the half minute until the will of a client that stays away
+   * @param awaitsWill whether to wait the 30 s until the will of a client that does not reconnect
+   *     is published
    */
   private void run(int rounds, boolean awaitsWill, Runnable kill) {
     try (SequenceSubscriber exact =
@@ -162,7 +165,8 @@ final class DeviceCampaignIT {
       for (int round = 0; round < rounds; round++) {
         int before = 50 + ThreadLocalRandom.current().nextInt(300);
         int goal = once.acknowledged() + before;
-        // The kill meets them at full speed; the start that follows needs the processor.
+        // The clients run at full speed at the kill, and then slow down to leave CPU time for the
+        // restart.
         once.throttleAfter(before + 300);
         often.throttleAfter(3 * (before + 300));
         await("messages in round " + round)

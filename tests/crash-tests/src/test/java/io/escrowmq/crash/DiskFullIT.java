@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A small file system of its own is filled by a stranger's file (needs root for the mount). */
+/** Fills the server's small file system with an unrelated file. Needs root for the mount. */
 @Tag("campaign")
 final class DiskFullIT {
 
@@ -30,7 +30,9 @@ final class DiskFullIT {
 
   @TempDir Path directory;
 
-  /** Without its limits the server runs into the device's own "no space left". */
+  /**
+   * With its disk limits disabled, the server gets the operating system's "no space left" error.
+   */
   @ParameterizedTest
   @ValueSource(strings = {"", "100"})
   void sendsAreRefusedConsumersGoOnAndServiceResumes(String limitPercent) throws Exception {
@@ -96,7 +98,10 @@ final class DiskFullIT {
     }
   }
 
-  /** Not zeros: the client compresses, and little would reach the disk. */
+  /**
+   * The body is not all zeros, because the client would compress it and little would reach the
+   * disk.
+   */
   private static Message message() {
     byte[] body = new byte[16 * 1024];
     new Random(7).nextBytes(body);

@@ -22,9 +22,9 @@ import java.util.stream.Collectors;
 import org.awaitility.Awaitility;
 
 /**
- * Applications that enqueue in their own transactions while the server and the database are killed.
- * A row of the journal, in the same transaction, says what was committed: each of these is one
- * visible message, in the order of its application, and there is no other.
+ * Applications enqueue messages in their own transactions while the server and the database are
+ * killed. Each transaction also writes a journal row. Every committed row must have exactly one
+ * visible message, in the order of its application, and no other message may be visible.
  */
 final class EnqueueCampaign {
 
@@ -38,13 +38,13 @@ final class EnqueueCampaign {
   private final Random random;
   private volatile boolean over;
 
-  /** Where the messages go. */
+  /** Where the server stores the enqueued messages. */
   enum Layout {
-    /** Into a store in the applications' database. */
+    /** One server, with its store in the applications' database. */
     BESIDE,
-    /** The same, by two servers that share the store. */
+    /** Two servers that share a store in the applications' database. */
     SHARED,
-    /** Into a commitlog. */
+    /** One server with a commitlog store. */
     RELAYED
   }
 
@@ -56,7 +56,7 @@ final class EnqueueCampaign {
     System.out.printf("EnqueueCampaign %s kills=%d seed=%d%n", layout, kills, seed);
   }
 
-  /** Runs; what was wrong. */
+  /** Runs the campaign, and returns the violations. */
   List<String> run() throws Exception {
     try (DevPostgres database = DevPostgres.start()) {
       String bank = database.url("bank");
@@ -85,7 +85,8 @@ final class EnqueueCampaign {
         }
         return compare(servers, bank);
       } finally {
-        // Also after a failure: else they go on beside the next campaign, without a database.
+        // Stop the applications after a failure too, or they would keep running during the next
+        // campaign.
         over = true;
         servers.forEach(ServerProcess::close);
       }
@@ -122,7 +123,7 @@ final class EnqueueCampaign {
         server.restart();
       }
       case 1 ->
-          // It may still be recovering from the last one.
+          // The database may still be recovering from the previous kill.
           Awaitility.await("the database to be there to be killed")
               .atMost(AWAIT_TIMEOUT)
               .ignoreExceptions()
@@ -135,7 +136,7 @@ final class EnqueueCampaign {
     }
   }
 
-  /** One application: messages with ascending numbers, some of them rolled back. */
+  /** Runs one application, which enqueues messages with ascending numbers and rolls some back. */
   private void apply(String bank, String name, Random own) {
     int number = 0;
     while (!over) {
@@ -145,7 +146,7 @@ final class EnqueueCampaign {
           number = transact(connection, name, number, own);
         }
       } catch (SQLException e) {
-        // The database was killed: whether the last one was committed, the journal knows.
+        // The database was killed. The journal shows whether the last transaction committed.
         number++;
         LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
       }

@@ -11,14 +11,16 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What applications enqueued is moved exactly once, whoever is killed meanwhile. */
+/**
+ * Enqueued messages reach their queues exactly once, although servers and the database are killed.
+ */
 final class EnqueueCampaignIT {
 
   @TempDir Path directory;
 
   /**
-   * One layout, by the seed. Two servers on one store are for the long run: the other layouts have
-   * all of their parts.
+   * The seed selects one layout. Only the campaign runs two servers on one store, because the other
+   * layouts cover the same components.
    */
   @Test
   void fourMishapsLoseAndDoubleNothing() throws Exception {

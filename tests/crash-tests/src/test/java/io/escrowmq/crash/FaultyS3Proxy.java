@@ -18,7 +18,7 @@ import java.util.concurrent.locks.LockSupport;
  * bytes, so that signatures stay valid. Thread-safe.
  */
 final class FaultyS3Proxy implements AutoCloseable {
-  /** A longer read ends in a body, not in headers. */
+  /** A read of more bytes than this ends in a body, and not in the headers. */
   private static final int MAX_HEADER_BYTES = 2048;
 
   private static final byte[] SLOW_DOWN =
@@ -112,7 +112,7 @@ final class FaultyS3Proxy implements AutoCloseable {
       try {
         transfer.run();
       } catch (IOException _) {
-        // One side is gone; the other side learns that from its closed socket.
+        // One side has disconnected. Closing the sockets tells the other side.
       }
     });
   }

@@ -19,8 +19,9 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 
 /**
- * Two servers on different nodes of a Galera cluster: twice the node is killed by way of which a
- * shard is written, then a server. A trigger notes who wrote each group of each shard, and where.
+ * Runs two servers on different nodes of a Galera cluster. Two of three faults kill the node
+ * through which a shard is written, and the third kills a server. A trigger records the server and
+ * the node that wrote each group commit of each shard.
  */
 final class GaleraFaults implements ClusterCampaign.Faults {
 
@@ -30,7 +31,10 @@ final class GaleraFaults implements ClusterCampaign.Faults {
       "create table cluster.writers (no bigint auto_increment primary key, shard int, group_no"
           + " bigint, epoch bigint, who varchar(128), node varchar(16), key (shard, group_no))";
 
-  /** Groups that do not follow the one before, and epochs that go back or change their writer. */
+  /**
+   * Finds signs of two writers: gaps in the numbers of group commits, and epochs that decrease or
+   * change their writer.
+   */
   private static final String TWO_WRITERS =
       """
       select concat_ws(' ', 'two writers: shard', shard, 'group', group_no, 'epoch', epoch, who,
@@ -58,7 +62,8 @@ final class GaleraFaults implements ClusterCampaign.Faults {
     String user = USERS.get(server);
     String url = galera.url(server, "cluster").replace("user=root", "user=" + user);
     try {
-      // The rights that the manual names. Anonymous accounts would hide this one from 127.0.0.1.
+      // Grants the privileges that the manual lists. The account is for localhost, because
+      // anonymous accounts would take precedence otherwise.
       query(0, "create user " + user + "@localhost");
       String rights = "select, insert, update, delete, create, alter, index, drop, create view";
       for (String databases : List.of("cluster", "`cluster\\_%`")) {
@@ -106,7 +111,7 @@ final class GaleraFaults implements ClusterCampaign.Faults {
     String what = "kill of node " + node + " while shards are written at " + nodes;
     galera.kill(node);
     goesOn.accept(what);
-    // A node gives up if it finds no cluster in time; a service manager starts it again.
+    // A node exits if it finds no cluster in time, so restart it as a service manager would.
     patiently()
         .ignoreException(IllegalStateException.class)
         .untilAsserted(() -> galera.restart(node));
@@ -142,7 +147,7 @@ final class GaleraFaults implements ClusterCampaign.Faults {
     return found;
   }
 
-  /** The node that took the newest group of a shard. */
+  /** Returns the node that wrote the newest group commit of a shard. */
   private int nodeOf(int shard) {
     String newest =
         "select substr(node, 5) from cluster.writers where shard = %d order by group_no desc limit 1"
@@ -150,7 +155,7 @@ final class GaleraFaults implements ClusterCampaign.Faults {
     return Integer.parseInt(read(0, newest).getFirst());
   }
 
-  /** A query, which a node refuses while the cluster agrees on its members. */
+  /** Runs a query, with retries, because a node refuses queries during a membership change. */
   private List<String> read(int node, String sql) {
     return patiently()
         .ignoreExceptionsInstanceOf(SQLException.class)
@@ -164,7 +169,7 @@ final class GaleraFaults implements ClusterCampaign.Faults {
         .pollInSameThread();
   }
 
-  /** The first column of what a statement gives, as of now. */
+  /** Runs a statement, and returns the first column of its up-to-date result. */
   private List<String> query(int node, String sql) throws SQLException {
     List<String> rows = new ArrayList<>();
     try (Connection connection = DriverManager.getConnection(galera.nodeUrl(node));

@@ -10,8 +10,9 @@ import org.apache.rocketmq.client.apis.ClientServiceProvider;
 import org.awaitility.Awaitility;
 
 /**
- * A client of the gRPC protocol as a process, made to be killed. A sender sends until its standard
- * input says something; then it only answers check-backs. Both end with their standard input.
+ * The main class of a gRPC client process that the test kills. A sender sends until it receives
+ * input on standard input, and then only answers check-backs. Senders and receivers exit when
+ * standard input is closed.
  */
 final class GrpcClientMain {
 
@@ -48,7 +49,7 @@ final class GrpcClientMain {
     while (System.in.read() >= 0) {
       quiet.countDown();
     }
-    // The clients' threads would go on, and take their time to end.
+    // The clients' threads would keep the JVM running, and a clean shutdown is slow.
     Runtime.getRuntime().halt(0);
   }
 
@@ -60,7 +61,7 @@ final class GrpcClientMain {
     }
   }
 
-  /** A client; its start fails while the server is away. */
+  /** Starts a client, with retries, because the start fails while the server is down. */
   static <T> T started(Callable<T> start) {
     return Awaitility.await("a client that starts")
         .atMost(Duration.ofMinutes(3))

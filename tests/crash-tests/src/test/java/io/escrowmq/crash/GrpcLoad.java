@@ -18,15 +18,15 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
 
 /**
- * Clients of the gRPC protocol, each a process that is killed from time to time. They send and
- * consume in the order of message groups, and decide transactions.
+ * Runs gRPC clients, each in a process that is killed from time to time. The clients send and
+ * consume ordered messages in message groups, and decide transactions.
  */
 final class GrpcLoad implements Load {
 
   private static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(2);
   private static final int MAX_SHOWN = 20;
 
-  /** Ordered messages between two kills, at least. */
+  /** The minimum number of ordered messages between two kills. */
   private static final int WORK = 10;
 
   private final ServerProcess server;
@@ -56,7 +56,7 @@ final class GrpcLoad implements Load {
     }
   }
 
-  @SuppressWarnings("deprecation") // The client's own tools have no other way.
+  @SuppressWarnings("deprecation") // The client can create groups only through a deprecated API.
   private void createOrderedGroup() throws Exception {
     DefaultMQProducer admin = new DefaultMQProducer("crash-admin");
     admin.setNamesrvAddr(server.nameServer());
@@ -65,7 +65,7 @@ final class GrpcLoad implements Load {
     SubscriptionGroupConfig group = new SubscriptionGroupConfig();
     group.setGroupName(GrpcReceiver.GROUP);
     group.setConsumeMessageOrderly(true);
-    // Who is killed has not failed: nothing is to become a dead letter.
+    // Kills use up attempts, and no message should become a dead letter because of them.
     group.setRetryMaxTimes(10_000);
     admin
         .getDefaultMQProducerImpl()
@@ -102,7 +102,7 @@ final class GrpcLoad implements Load {
     }
   }
 
-  /** To kill a server that did next to nothing since the last time would be no test. */
+  /** Waits for progress first, because killing a server that has done no work tests nothing. */
   @Override
   public void beforeKill(Random random) throws InterruptedException {
     report();
@@ -135,7 +135,7 @@ final class GrpcLoad implements Load {
         throw new UncheckedIOException("a client ended by itself; see " + directory, e);
       }
     }
-    // What is on its way counts too.
+    // Wait for the sends in flight too.
     Awaitility.await("senders to be quiet")
         .atMost(AWAIT_TIMEOUT)
         .until(() -> {

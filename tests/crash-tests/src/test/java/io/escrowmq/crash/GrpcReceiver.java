@@ -13,7 +13,7 @@ import org.apache.rocketmq.client.apis.consumer.SimpleConsumer;
 import org.apache.rocketmq.client.apis.message.MessageView;
 import org.apache.rocketmq.shaded.io.grpc.StatusRuntimeException;
 
-/** Members of a group that consumes in order, of both kinds. */
+/** Runs push consumers and simple consumers as members of an ordered group. */
 final class GrpcReceiver {
 
   static final String GROUP = "crash-ordered";
@@ -22,7 +22,7 @@ final class GrpcReceiver {
       Map.of(MixedLoad.PLAIN, FilterExpression.SUB_ALL);
   private static final int BATCH = 16;
 
-  /** So long nobody gets what a killed consumer had. */
+  /** How long the messages of a killed consumer stay invisible to other consumers. */
   private static final Duration INVISIBLE = Duration.ofSeconds(5);
 
   private GrpcReceiver() {}
@@ -73,7 +73,7 @@ final class GrpcReceiver {
         consumer.ack(message);
       }
     } catch (ClientException | StatusRuntimeException e) {
-      // Expected while the server is down: what was not acknowledged comes again.
+      // Expected while the server is down. Unacknowledged messages are redelivered.
       System.out.println(e);
       LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
     }

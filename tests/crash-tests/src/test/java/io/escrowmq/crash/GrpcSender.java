@@ -18,15 +18,18 @@ import org.apache.rocketmq.client.apis.producer.TransactionResolution;
 import org.apache.rocketmq.shaded.io.grpc.StatusRuntimeException;
 
 /**
- * Sends ordered, delayed and transactional messages, each key at most once. How a transaction ends
- * is written in its key, so that whoever is asked about it after a kill says the same.
+ * Sends ordered, delayed and transactional messages, each key at most once. A transaction's outcome
+ * follows from its key, so any process gives the same answer to a check-back after a kill.
  */
 final class GrpcSender {
 
   private static final int MAX_PAUSE_MS = 30;
   private static final int MESSAGE_GROUPS = 3;
 
-  /** Answers that no repetition changes: decided otherwise, and not known. */
+  /**
+   * Errors that a retry does not change: the opposite decision is recorded, or the transaction is
+   * unknown.
+   */
   private static final String CONFLICT = "response-code=42800";
 
   private static final String NOT_KNOWN = "response-code=40018";
@@ -35,7 +38,7 @@ final class GrpcSender {
   private final ClientJournal journal;
   private final CountDownLatch quiet;
 
-  /** Greater than that of any process before this one. */
+  /** Starts above the numbers that earlier processes have used. */
   private final AtomicLong number = new AtomicLong(System.currentTimeMillis() * 1_000_000);
 
   GrpcSender(String name, ClientJournal journal, CountDownLatch quiet) {
@@ -48,7 +51,7 @@ final class GrpcSender {
     void send(Producer producer, Random random) throws ClientException, InterruptedException;
   }
 
-  /** Sends until it is quiet, and says when nothing of it is on its way any more. */
+  /** Sends until told to stop, and writes a journal entry once no send is in flight. */
   void send(ClientConfiguration configuration) throws InterruptedException {
     Producer producer =
         GrpcClientMain.started(() ->
@@ -56,7 +59,7 @@ final class GrpcSender {
                 .newProducerBuilder()
                 .setClientConfiguration(configuration)
                 .setTopics(MixedLoad.PLAIN, MixedLoad.DELAYED, MixedLoad.TRANSACTIONAL)
-                // Or a key may be there twice.
+                // A retry could store a key twice.
                 .setMaxAttempts(1)
                 .setTransactionChecker(this::check)
                 .build());
@@ -121,7 +124,7 @@ final class GrpcSender {
     journal.write(Event.DELAYED, key);
   }
 
-  /** Every fifth is left to a check-back. */
+  /** Sends a transactional message, and leaves every fifth decision to a check-back. */
   private void sendTransactional(Producer producer, Random random) throws ClientException {
     String key = "t-" + name + "-" + number.incrementAndGet();
     Transaction transaction = begin(producer, key);
@@ -159,7 +162,9 @@ final class GrpcSender {
     return commits(key) ? TransactionResolution.COMMIT : TransactionResolution.ROLLBACK;
   }
 
-  /** Decides a transaction and then says the opposite, maybe to a server that was killed since. */
+  /**
+   * Decides a transaction, and then sends the opposite decision, possibly to a restarted server.
+   */
   private void contradict(Producer producer) throws ClientException, InterruptedException {
     String key = "t-liar-" + name + "-" + number.incrementAndGet();
     Transaction transaction = begin(producer, key);
@@ -169,7 +174,7 @@ final class GrpcSender {
     journal.write(reversed ? Event.REVERSED : Event.UPHELD, key);
   }
 
-  /** Says it until the server obeys, or refuses for good. */
+  /** Repeats a decision until the server accepts it or rejects it permanently. */
   private boolean insist(Transaction transaction, boolean commit) throws InterruptedException {
     while (true) {
       try {

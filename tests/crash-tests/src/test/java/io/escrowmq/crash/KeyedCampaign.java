@@ -24,15 +24,16 @@ import java.util.regex.Pattern;
 import org.awaitility.Awaitility;
 
 /**
- * Messages with keys over HTTP while the server is killed. Who gets no answer sends again, and some
- * do so although they have one. In the end each message is there once, where every answer said.
+ * Sends messages with idempotency keys over HTTP while the server is killed. Senders retry if they
+ * get no response, and sometimes although they got one. At the end, each message must be stored
+ * once, at the location that every response gave.
  */
 final class KeyedCampaign {
 
   private static final String TOPIC = "keyed";
   private static final int SENDERS = 16;
 
-  /** One message of so many is sent again after its answer. */
+  /** One in this many messages is sent again although it was acknowledged. */
   private static final int FORGOTTEN = 20;
 
   private static final int TOO_MANY_REQUESTS = 429;
@@ -62,7 +63,7 @@ final class KeyedCampaign {
     this.kills = kills;
   }
 
-  /** Runs; what was wrong. */
+  /** Runs the campaign, and returns the violations. */
   List<String> run() throws Exception {
     List<Thread> senders = new ArrayList<>();
     try (ServerProcess server =
@@ -109,7 +110,7 @@ final class KeyedCampaign {
     }
   }
 
-  /** Sends a message until there is an answer. */
+  /** Retries a send until the server responds. */
   private void send(String key) throws InterruptedException {
     while (true) {
       try {
@@ -119,7 +120,7 @@ final class KeyedCampaign {
           return;
         }
       } catch (IOException e) {
-        // The server was killed: the message is stored, or it is not.
+        // The server was killed, so the message may or may not be stored.
         unanswered.incrementAndGet();
       }
       LockSupport.parkNanos(PAUSE.toNanos());

@@ -9,8 +9,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * A message that is sent until there is an answer is stored once. The usual run has {@link
- * LightCampaignIT}.
+ * A message that is retried with its idempotency key is stored once. In regular builds, {@link
+ * LightCampaignIT} covers this.
  */
 final class KeyedCampaignIT {
 

@@ -10,9 +10,9 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Kills a server with SIGKILL at random moments of a mixed load and checks, during and after, what
- * was promised: nothing acknowledged is lost, nothing undecided is visible, no decision is
- * reversed, offsets are dense, and what stood at an offset stays there.
+ * Kills a server with SIGKILL at random moments under a mixed load. Checks, during and after the
+ * kills, that no acknowledged message is lost, no undecided message is visible, no decision is
+ * reversed, offsets have no gaps, and the message at an offset never changes.
  */
 final class KillCampaign {
 
@@ -28,7 +28,7 @@ final class KillCampaign {
    * Prepares a campaign.
    *
    * @param storage the server's settings that choose its storage engine
-   * @param clients whose load it bears
+   * @param clients the clients that produce the load
    */
   KillCampaign(Path directory, List<String> storage, int kills, long seed, Clients clients) {
     this.clients = clients;
@@ -40,11 +40,11 @@ final class KillCampaign {
 
   /** The protocol that clients speak. */
   enum Clients {
-    /** Clients of the campaign's own process. */
+    /** Remoting clients in the test's JVM. */
     REMOTING,
-    /** Clients in processes of their own, which are killed too. */
+    /** gRPC clients in separate processes, which are killed too. */
     GRPC,
-    /** The same, and more of them. */
+    /** Like {@link #GRPC}, with more processes. */
     MANY_GRPC
   }
 
@@ -103,7 +103,7 @@ final class KillCampaign {
     CountDownLatch never = new CountDownLatch(1);
     for (int kill = 1; kill <= kills; kill++) {
       load.beforeKill(random);
-      // The random time between ready and kill is the experiment itself, not a wait for something.
+      // Not a wait for a condition: the pause makes the kill happen at a random time.
       never.await(300 + random.nextInt(2200), TimeUnit.MILLISECONDS);
       server.kill();
       server.restart();

@@ -18,7 +18,10 @@ final class KillCampaignIT {
 
   @TempDir Path directory;
 
-  /** In every build the contract kit kills the other engines. */
+  /**
+   * Runs only the commitlog, because the storage contract kit kills the other engines in every
+   * build.
+   */
   @Test
   void killsUnderMixedLoadLoseNothing() throws Exception {
     List<String> storage = engine("commitlog");

@@ -52,7 +52,7 @@ final class LaggingPromotionIT {
           "lost messages in postgres\\.(\\w+): topic %s, queue (\\d+), offsets (\\d+)-(\\d+)"
               .formatted(MixedLoad.PLAIN));
 
-  /** The places ({@code schema/queue/offset}) of the messages that are not known to be lost. */
+  /** The locations ({@code schema/queue/offset}) of the messages that are not known to be lost. */
   private final Map<String, String> acknowledged = new ConcurrentHashMap<>();
 
   private final AtomicInteger acknowledgements = new AtomicInteger();
@@ -151,8 +151,8 @@ final class LaggingPromotionIT {
       throws Exception {
     database.cutOffStandby();
     awaitAcknowledgements(SENDERS + 10 + random.nextInt(40));
-    // Waiting takes seconds, so only some rounds make sure that all consumers are beyond the
-    // standby.
+    // Waiting takes seconds, so only some rounds ensure that all consumers have read past the
+    // standby's data.
     if (last || random.nextInt(5) == 0) {
       awaitDelivered(Set.copyOf(acknowledged.keySet()), official);
     }
@@ -191,7 +191,7 @@ final class LaggingPromotionIT {
     }
   }
 
-  /** Returns the messages that the database does not have at their places. */
+  /** Returns the messages that the database does not have at their acknowledged locations. */
   private Map<String, String> missing(ReplicatedPostgres database, Map<String, String> messages)
       throws SQLException {
     Set<String> stored = new HashSet<>();
@@ -208,7 +208,7 @@ final class LaggingPromotionIT {
         .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
   }
 
-  /** Returns the places that the servers have reported as lost, once for each report. */
+  /** Returns the locations that the servers have reported as lost, once for each report. */
   private static List<String> reports(List<ServerProcess> servers) throws IOException {
     List<String> places = new ArrayList<>();
     for (ServerProcess server : servers) {

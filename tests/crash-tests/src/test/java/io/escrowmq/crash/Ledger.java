@@ -4,7 +4,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** What the producers know: what was acknowledged, and what their local transactions decided. */
+/**
+ * Records the sends that were acknowledged to the producers, and the outcomes of their local
+ * transactions.
+ */
 final class Ledger {
 
   final Map<String, Address> plainAcknowledged = new ConcurrentHashMap<>();
@@ -13,21 +16,24 @@ final class Ledger {
   final Map<String, Boolean> transactionCommitted = new ConcurrentHashMap<>();
   final Map<String, Boolean> attempted = new ConcurrentHashMap<>();
 
-  /** Where an acknowledged message was said to be. */
+  /** The location that the server's acknowledgement gave for a message. */
   record Address(String topic, String broker, int queue, long offset) {
-    /** Name of the queue among those of all brokers. */
+    /** Returns a name for the queue that is unique across brokers. */
     String queueName() {
       return topic + "/" + broker + "/" + queue;
     }
   }
 
-  /** The truth about a transaction: the first word counts, as with a unique row in a database. */
+  /**
+   * Records a local transaction's outcome. The first outcome wins, like an insert with a unique
+   * key.
+   */
   boolean decide(String key, boolean commit) {
     Boolean earlier = transactionCommitted.putIfAbsent(key, commit);
     return earlier == null ? commit : earlier;
   }
 
-  /** One line for people. */
+  /** Returns a one-line summary for the log. */
   String summary() {
     long committed = transactionCommitted.values().stream().filter(commit -> commit).count();
     return "%d attempted; acknowledged: %d plain, %d ordered, %d delayed; transactions: %d committed, %d rolled back"

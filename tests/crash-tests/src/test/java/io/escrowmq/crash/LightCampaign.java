@@ -29,20 +29,23 @@ import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 
 /**
- * Light clients that send all kinds of messages, each once, while servers and a sender's process
- * are killed in turns. Every send has to succeed. In the end the official client finds each message
- * once and in order, and light listeners have had them all, by pops and by queue.
+ * Light clients send all kinds of messages, each once, while servers and a sender's process are
+ * killed in turn. Every send must succeed. At the end, the official client must find each message
+ * once and in order, and light listeners must have received all messages, both by POP and by queue.
  */
 final class LightCampaign {
 
-  /** Of each sender between two messages. */
+  /** The pause of each sender between two messages. */
   static final Duration PAUSE = Duration.ofMillis(20);
 
   private static final Duration SLOW = Duration.ofMillis(100);
   private static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(5);
   private static final int SENDERS = 16;
 
-  /** Further senders send bursts, which become record batches; every second one in order. */
+  /**
+   * Additional senders that send bursts, which become record batches. Every second one sends
+   * ordered messages.
+   */
   private static final int BURST_SENDERS = 2;
 
   private static final int BURST_SIZE = 12;
@@ -62,10 +65,12 @@ final class LightCampaign {
 
   private record SlowSend(long beginNanos, long ms) {}
 
-  /** Kills a server, and returns when it is back. */
+  /** Kills a server, and returns when the server is running again. */
   @FunctionalInterface
   interface Killer {
-    /** Returns for how long no broker could be reached, as the servers say it; 0 if they cannot. */
+    /**
+     * Returns how long no broker was available, according to the servers; 0 if they cannot tell.
+     */
     Duration strike(int round) throws Exception;
   }
 
@@ -73,7 +78,7 @@ final class LightCampaign {
     this.nameServers = nameServers;
   }
 
-  /** So many kills of a server, and as many of the sender's process; what was wrong. */
+  /** Kills a server and the sender's process once in each round, and returns the violations. */
   List<String> run(int rounds, Killer killer) throws Exception {
     try (EscrowClient client = connect()) {
       List<Thread> senders =
@@ -178,7 +183,7 @@ final class LightCampaign {
             System.getProperty("java.class.path"),
             LightSenderMain.class.getName(),
             nameServers,
-            // As an application whose notes are behind: it sends the last ones again.
+            // Resend the last messages, like an application whose saved progress is behind.
             Integer.toString(Math.max(0, storedByProcess.get() - 8)))
         .redirectError(ProcessBuilder.Redirect.INHERIT)
         .start();

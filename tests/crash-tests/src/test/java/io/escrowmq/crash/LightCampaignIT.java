@@ -14,7 +14,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** With the light client nothing is lost and nothing stored twice; {@code -Descrowmq.rounds=10}. */
+/**
+ * The light client neither loses nor duplicates a message. {@code -Descrowmq.rounds=10} sets the
+ * number of kills.
+ */
 final class LightCampaignIT {
 
   private static final int ROUNDS = Integer.getInteger("escrowmq.rounds", 100);
@@ -75,7 +78,10 @@ final class LightCampaignIT {
     }
   }
 
-  /** One that asks about open transactions soon, and for ever. */
+  /**
+   * Starts a server that sends a check-back for each open transaction every second, without a
+   * limit.
+   */
   static ServerProcess startAsking(Path directory, String... storage) {
     List<String> settings = new ArrayList<>(List.of(storage));
     settings.add("--escrowmq.transactions.check-first=1s");

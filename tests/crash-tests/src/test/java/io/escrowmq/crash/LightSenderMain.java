@@ -11,9 +11,10 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 
 /**
- * A light client in a process that is killed. It sends numbered messages with idempotency keys,
- * from the number in its second argument on, and prints up to which number all are stored. It also
- * reads queues of a group that it shares with the test, and prints what it has heard.
+ * The main class of a light client process that the test kills. The client sends numbered messages
+ * with idempotency keys, starting at the number in the second argument, and prints the number up to
+ * which all are stored. It also consumes by queue in a group that it shares with the test, and
+ * prints the received messages.
  */
 final class LightSenderMain {
 

@@ -40,15 +40,18 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Kills both sites and cuts their line under load in both directions, then compares the stored
- * topics.
+ * Kills both sites and cuts the network between them, under load in both directions. Then compares
+ * the stored topics.
  */
 @Tag("campaign")
 final class LinkCampaignIT {
 
   private static final int ROUNDS = Integer.getInteger("escrowmq.rounds", 200);
 
-  /** The share of rounds that kill the edge, and of the other rounds that kill a single centre. */
+  /**
+   * The percentage of rounds that kill the edge. The same percentage of the other rounds kills a
+   * centre that is a single server.
+   */
   private static final int KILL_PERCENT = Integer.getInteger("escrowmq.kill-percent", 30);
 
   private static final int KEYS = 8;

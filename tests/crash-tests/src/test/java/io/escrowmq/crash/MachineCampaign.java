@@ -15,9 +15,10 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
 
 /**
- * Three servers that replicate, on machines of their own, and official clients that send messages
- * of all kinds. Fault after fault, drawn by a seed: afterwards everybody is back in step by
- * himself, and in the end nothing is lost, doubled or reversed.
+ * Runs three replicating servers on simulated machines, with official clients that send all kinds
+ * of messages, and injects random faults one after another. After each fault, all members must
+ * catch up without intervention. At the end, no message may be lost or duplicated, and no decision
+ * reversed.
  */
 final class MachineCampaign {
 
@@ -40,12 +41,13 @@ final class MachineCampaign {
   private final List<Long> gapsMs = new ArrayList<>();
 
   /**
-   * When it ends, and what is too long.
+   * The length of a campaign, and the limits on outages.
    *
-   * @param rounds faults
-   * @param time after which no fault begins, also if there were fewer
-   * @param silence of a shard, for all but one in a hundred
-   * @param gap longest time without a broker
+   * @param rounds the number of faults
+   * @param time the time after which no further fault begins
+   * @param silence the limit on the 99th percentile of the time in which a shard acknowledges
+   *     nothing
+   * @param gap the limit on the time in which a shard has no broker
    */
   record Limits(int rounds, Duration time, Duration silence, Duration gap) {}
 
@@ -62,7 +64,7 @@ final class MachineCampaign {
     System.out.printf("machine campaign: %s, seed %d%n", limits, seed);
     try (Machines machines = new Machines(directory);
         MachineServers servers = new MachineServers(machines, jar)) {
-      Runtime.getRuntime() // also if somebody ends this process
+      Runtime.getRuntime() // Clean up even if this JVM is terminated.
           .addShutdownHook(
               new Thread(() -> {
                 servers.close();
@@ -116,7 +118,7 @@ final class MachineCampaign {
       throws Exception {
     long end = System.nanoTime() + limits.time().toNanos();
     for (int round = 1; round <= limits.rounds() && System.nanoTime() < end; round++) {
-      // The random times are the experiment itself, not a wait for something.
+      // Not a wait for a condition: the pause makes the fault happen at a random time.
       never.await(300 + random.nextInt(1_500), TimeUnit.MILLISECONDS);
       Strike strike = Strike.draw(random);
       pulses.forEach(ShardPulse::begin);
@@ -134,7 +136,8 @@ final class MachineCampaign {
       List<Long> silent = pulses.stream().map(ShardPulse::noteMs).toList();
       long gap = gaps.longestMs();
       gapsMs.add(gap);
-      if (strike.fault() != Fault.KILL_ALL) { // servers that start cannot answer
+      if (strike.fault()
+          != Fault.KILL_ALL) { // After all servers were killed, the outage is their start-up time.
         silencesMs.addAll(silent);
       }
       System.out.printf(
@@ -166,7 +169,10 @@ final class MachineCampaign {
     }
   }
 
-  /** Every member is back in step without a hand. */
+  /**
+   * Waits until every member has caught up without intervention, and returns false after the
+   * timeout.
+   */
   private boolean isBackInStep(MachineServers servers, String what) {
     try {
       servers.awaitWell(BACK_IN_STEP);
@@ -180,7 +186,7 @@ final class MachineCampaign {
   private void awaitGoingOn(List<ShardPulse> pulses, String what) {
     for (int shard = 0; shard < pulses.size(); shard++) {
       ShardPulse pulse = pulses.get(shard);
-      long before = pulse.count() + 1; // one answer may have been on its way
+      long before = pulse.count() + 1; // One acknowledgement may have been in flight already.
       try {
         Awaitility.await().atMost(BACK_IN_STEP).until(() -> pulse.count() > before);
       } catch (ConditionTimeoutException e) {
@@ -216,7 +222,7 @@ final class MachineCampaign {
     verdict.violations().forEach(System.out::println);
   }
 
-  /** What that share of them does not exceed. */
+  /** Returns the quantile of the sorted values. */
   private static long share(List<Long> sorted, double share) {
     return sorted.isEmpty() ? 0 : sorted.get((int) Math.ceil(sorted.size() * share) - 1);
   }

@@ -15,9 +15,10 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * As long as one likes: {@code -Descrowmq.rounds=300 -Descrowmq.minutes=180 -Descrowmq.seed=1}. How
- * long faults last is drawn between {@code escrowmq.fault-least-ms} and {@code
- * escrowmq.fault-most-ms}. The machine should have nothing else to do, or the times say nothing.
+ * The length is configurable: {@code -Descrowmq.rounds=300 -Descrowmq.minutes=180
+ * -Descrowmq.seed=1}. Each fault lasts a random time between {@code escrowmq.fault-least-ms} and
+ * {@code escrowmq.fault-most-ms}. Run the test on an idle machine, or the measured times are
+ * meaningless.
  */
 final class MachineCampaignIT {
 
@@ -28,7 +29,7 @@ final class MachineCampaignIT {
           Duration.ofSeconds(5),
           Duration.ofSeconds(15));
 
-  /** With the servers' logs, which say why. */
+  /** Contains the servers' logs, which explain a failure. */
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   Path directory;
 

@@ -4,45 +4,45 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Random;
 
-/** What happens to one of the {@link Machines}, or to all at once. */
+/** Injects faults into one of the {@link Machines}, or into all at once. */
 record MachineFaults(Machines machines, MachineServers servers) {
 
-  /** The limit of the disks is 95 %. */
+  /** The free fraction of a full disk. The servers refuse writes at 95 % usage. */
   private static final double FULL = 0.02;
 
   private static final double NEARLY_FULL = 0.07;
 
-  /** Until the next server may be updated. */
+  /** The timeout until the next server of a rolling update may be restarted. */
   private static final Duration UPDATE = Duration.ofMinutes(4);
 
   enum Fault {
     KILL,
     PAUSE,
-    /** Nothing gets to it or away from it, but from clients. */
+    /** The machine is cut off from the other machines, but not from clients. */
     ALONE,
-    /** It does not hear the others. */
+    /** The machine receives nothing from the other machines. */
     DEAF,
-    /** The others do not hear it. */
+    /** The other machines receive nothing from this machine. */
     MUTE,
-    /** It has one of the others still. */
+    /** The machine is connected to only one of the other machines. */
     ONE_LINK,
-    /** The same, and that link works one way. */
+    /** Like {@link #ONE_LINK}, but the remaining link works in one direction only. */
     HALF_A_LINK,
-    /** Its network comes and goes. */
+    /** The machine's network fails and recovers repeatedly. */
     FLAPPING,
-    /** Its disk is new when it is back. */
+    /** The server is killed, and restarts with an empty disk. */
     WIPED,
     NEARLY_FULL_DISK,
     FULL_DISK,
     KILL_ALL,
     PAUSE_ALL,
-    /** Nobody hears anybody. */
+    /** All machines are cut off from each other. */
     NO_NETWORK,
     FULL_DISKS,
-    /** One after the other is drained and started again. */
+    /** The servers are drained and restarted one after another. */
     ROLLING_UPDATE;
 
-    /** True if nobody can serve while it lasts. */
+    /** Whether the fault affects all machines, so that no shard is served while it lasts. */
     boolean isOfAll() {
       return switch (this) {
         case KILL_ALL, PAUSE_ALL, NO_NETWORK, FULL_DISKS -> true;
@@ -63,17 +63,21 @@ record MachineFaults(Machines machines, MachineServers servers) {
     }
   }
 
-  /** A fault of a machine; of any if it is of all. */
+  /**
+   * A fault and the machine that it hits. The machine is irrelevant for a fault of all machines.
+   */
   record Strike(Fault fault, int machine) {
 
-    /** Always the same one with {@code -Descrowmq.fault=ALONE}. */
+    /**
+     * Chooses a random fault, unless an option such as {@code -Descrowmq.fault=ALONE} names one.
+     */
     static Strike draw(Random random) {
       int machine = random.nextInt(Machines.COUNT);
       String wanted = System.getProperty("escrowmq.fault", "");
       return new Strike(wanted.isEmpty() ? any(random) : Fault.valueOf(wanted), machine);
     }
 
-    /** An update of all takes minutes, and is one in a hundred. */
+    /** A rolling update takes minutes, so it is chosen only once in a hundred times. */
     private static Fault any(Random random) {
       Fault[] faults = Fault.values();
       return random.nextInt(100) == 0
@@ -135,7 +139,7 @@ record MachineFaults(Machines machines, MachineServers servers) {
     }
   }
 
-  /** Something in the middle of the fault, for those that are not the same all the time. */
+  /** Switches a flapping network off or on during the fault. Does nothing for other faults. */
   void goOn(Strike strike, boolean off) {
     if (strike.fault() == Fault.FLAPPING) {
       if (off) {

@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 
-/** A server on each of the {@link Machines}. They replicate three shards. */
+/** Runs one server on each of the {@link Machines}. The servers replicate three shards. */
 final class MachineServers implements AutoCloseable {
 
   private static final int NAME_SERVER_PORT = 9876;
@@ -28,7 +28,10 @@ final class MachineServers implements AutoCloseable {
   private static final long AWAIT_TIMEOUT_SECONDS = 90;
   private static final Duration ANSWER = Duration.ofSeconds(2);
 
-  /** Clients have to know where the other shards are before each one moves. */
+  /**
+   * The timeout of a drain, which waits for clients to learn the new routes before it moves each
+   * shard.
+   */
   private static final Duration GOING_AWAY = Duration.ofMinutes(4);
 
   private static final Pattern SERVED =
@@ -45,7 +48,10 @@ final class MachineServers implements AutoCloseable {
     this.jar = jar;
   }
 
-  /** Lets all starts be as fast as those of an installed server, which does the same once. */
+  /**
+   * Creates the AOT class cache with a training run, so that servers start as fast as installed
+   * ones.
+   */
   void rehearse() throws IOException, InterruptedException {
     List<String> java = java("-XX:AOTCacheOutput=" + startCache());
     java.add("rehearsal");
@@ -81,7 +87,7 @@ final class MachineServers implements AutoCloseable {
             jar.toString()));
   }
 
-  /** Starts the server there; does not wait for it. */
+  /** Starts the server on the machine, without waiting until it is ready. */
   void start(int machine) {
     List<String> java = java("-XX:AOTCache=" + startCache());
     settings(machine).forEach(setting -> java.add("--escrowmq." + setting));
@@ -137,7 +143,9 @@ final class MachineServers implements AutoCloseable {
     int _ = running[machine].destroyForcibly().waitFor();
   }
 
-  /** As an update does: its shards go to the others first. */
+  /**
+   * Moves the server's shards to the other servers and then restarts it, as a rolling update does.
+   */
   void restartGracefully(int machine) throws InterruptedException {
     Optional<String> _ = ask(machine, "POST", "/api/v1/cluster/drain", "");
     Awaitility.await("server " + machine + " to give its shards away")
@@ -151,7 +159,7 @@ final class MachineServers implements AutoCloseable {
     start(machine);
   }
 
-  /** Takes everything that a stopped server had. */
+  /** Deletes all data of a stopped server. */
   void wipe(int machine) throws IOException {
     try (Stream<Path> files = Files.walk(data(machine))) {
       for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
@@ -166,7 +174,7 @@ final class MachineServers implements AutoCloseable {
         .collect(Collectors.joining(";"));
   }
 
-  /** Until each says that any of them may be stopped. */
+  /** Waits until every server reports a healthy cluster, in which any one member may be stopped. */
   void awaitWell(Duration patience) {
     Awaitility.await("all servers to be well")
         .atMost(patience)
@@ -179,14 +187,14 @@ final class MachineServers implements AutoCloseable {
         .allMatch(it -> status(it).filter(text -> text.startsWith("{\"well\":true")).isPresent());
   }
 
-  /** What is wrong, as each says it. */
+  /** Returns each server's view of the cluster, for failure messages. */
   String describe() {
     return Machines.all().stream()
         .map(it -> it + ": " + status(it).map(text -> text.split(",\"server\"", 2)[0]).orElse("-"))
         .collect(Collectors.joining("; "));
   }
 
-  /** The shards that it says it serves. */
+  /** Returns the shards that the machine's server reports as its own. */
   List<Integer> served(int machine) {
     String status = status(machine).orElse("");
     Matcher self = SELF.matcher(status);
@@ -205,7 +213,7 @@ final class MachineServers implements AutoCloseable {
     return ask(machine, "GET", "/api/v1/cluster/status", "");
   }
 
-  /** The answer, if there is one in time. */
+  /** Sends a REST request, and returns the response, or empty if none arrives in time. */
   Optional<String> ask(int machine, String method, String path, String json) {
     URI address = URI.create("http://" + Machines.address(machine) + ":" + HTTP_PORT + path);
     HttpRequest request =
@@ -217,7 +225,7 @@ final class MachineServers implements AutoCloseable {
     try {
       return Optional.of(http.send(request, HttpResponse.BodyHandlers.ofString()).body());
     } catch (IOException e) {
-      return Optional.empty(); // it is down, or cut off
+      return Optional.empty(); // The server is down or cut off.
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return Optional.empty();

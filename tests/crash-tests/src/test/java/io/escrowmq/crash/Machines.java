@@ -12,14 +12,14 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 
 /**
- * Three machines with a network and a disk each, made by {@code machines.sh}. This process reaches
- * them at their addresses, and nobody else does. Not thread-safe.
+ * Three simulated machines, each with its own network and disk, which {@code machines.sh} creates.
+ * Their addresses are reachable only from this host. Not thread-safe.
  */
 final class Machines implements AutoCloseable {
 
   static final int COUNT = 3;
 
-  /** Of the disks. */
+  /** The size of each machine's disk. */
   private static final int DISK_MB = 3_000;
 
   private static final long AWAIT_TIMEOUT_SECONDS = 60;
@@ -34,7 +34,7 @@ final class Machines implements AutoCloseable {
     try (var source = Machines.class.getResourceAsStream("/machines.sh")) {
       Files.copy(source, script);
     }
-    run("down"); // what a campaign left that was killed
+    run("down"); // Remove the leftovers of a campaign that was killed.
     run("up", COUNT);
     for (int machine = 0; machine < COUNT; machine++) {
       run("disk", folderOf(machine), DISK_MB);
@@ -50,12 +50,14 @@ final class Machines implements AutoCloseable {
     return IntStream.range(0, COUNT).boxed().toList();
   }
 
-  /** Where its disk is. */
+  /** Returns the mount point of the machine's disk. */
   Path folderOf(int machine) {
     return folder.resolve("machine-" + machine);
   }
 
-  /** Of the member there: {@code pem} for the certificate, {@code key}. */
+  /**
+   * Returns the certificate ({@code pem}) or the private key ({@code key}) of the machine's member.
+   */
   Path certificate(int machine, String kind) {
     return folder.resolve(address(machine) + "." + kind);
   }
@@ -64,14 +66,14 @@ final class Machines implements AutoCloseable {
     return folder.resolve("ca.pem");
   }
 
-  /** The command as that machine runs it. */
+  /** Wraps a command so that it runs on the machine. */
   static List<String> on(int machine, List<String> command) {
     List<String> all = new ArrayList<>(List.of("ip", "netns", "exec", "emq-" + (machine + 1)));
     all.addAll(command);
     return all;
   }
 
-  /** What one sends does not reach the other any more. */
+  /** Drops the traffic from one machine to another, in that direction only. */
   void cut(int from, int to) {
     if (from != to) {
       run("cut", from + 1, to + 1);
@@ -82,7 +84,7 @@ final class Machines implements AutoCloseable {
     run("heal", COUNT);
   }
 
-  /** Somebody's file takes so much of the disk that only a part is left. */
+  /** Writes a file that leaves only the given fraction of the disk free. */
   void fill(int machine, double freeShare) throws IOException {
     var disk = Files.getFileStore(folderOf(machine));
     long bytes = disk.getUsableSpace() - (long) (disk.getTotalSpace() * freeShare);

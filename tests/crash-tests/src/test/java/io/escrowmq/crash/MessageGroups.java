@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The order of message groups. A key tells its group and, by a number that grows, its place in what
- * was sent to the group, one message after the other.
+ * Checks the order of message groups. A message's key contains its group and an increasing sequence
+ * number; the messages of a group are sent one at a time.
  */
 final class MessageGroups {
 
@@ -31,11 +31,11 @@ final class MessageGroups {
   }
 
   /**
-   * Looks at what is stored.
+   * Checks the order of the stored messages.
    *
    * @param queues keys by queue, in the order of their offsets
-   * @param acknowledged those after whose acknowledgement the next of their group was sent: others
-   *     may have been overtaken
+   * @param acknowledged the keys that were acknowledged before the next message of their group was
+   *     sent; other messages may have been overtaken
    */
   MessageGroups(Map<String, List<String>> queues, Set<String> acknowledged) {
     Map<String, String> last = new HashMap<>();
@@ -58,10 +58,10 @@ final class MessageGroups {
   }
 
   /**
-   * Looks at what consumers were given. It may come again, but nothing comes before all that is
-   * stored before it in its group came.
+   * Checks the order of deliveries. A message may be redelivered, but must not arrive before all
+   * earlier messages of its group.
    *
-   * @return what they are still to get
+   * @return the keys that consumers have not received yet
    */
   List<String> consumed(List<String> taken) {
     Map<String, Integer> places = new HashMap<>();

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** What the campaign calls a disorder. */
+/** Tests which sequences the campaign reports as out of order. */
 final class MessageGroupsIT {
 
   private static final String A1 = key("a", 1);

@@ -20,9 +20,8 @@ import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.common.message.MessageExt;
 
 /**
- * Producers that never give up: plain, delayed and transactional messages from several threads,
- * each key sent at most once. Failed sends are expected while the server is down and are simply not
- * acknowledged.
+ * Producers that send plain, delayed and transactional messages from several threads, each key at
+ * most once. Sends fail while the server is down; such messages count as unacknowledged.
  */
 final class MixedLoad implements Load {
 
@@ -43,7 +42,9 @@ final class MixedLoad implements Load {
     this(nameServer, ledger, seed, 1);
   }
 
-  /** For campaigns of hours: each thread pauses for so long between two messages. */
+  /**
+   * Creates a load in which each thread pauses between messages, for campaigns that run for hours.
+   */
   MixedLoad(String nameServer, Ledger ledger, long seed, long pauseMs) throws MQClientException {
     this.ledger = ledger;
     this.seed = seed;
@@ -57,8 +58,8 @@ final class MixedLoad implements Load {
     transactions.start();
   }
 
-  /** Creates the topics on every broker there is. */
-  @SuppressWarnings("deprecation") // The client's own tools have no other way.
+  /** Creates the topics on every broker. */
+  @SuppressWarnings("deprecation") // The client can create topics only through a deprecated API.
   void createTopics() throws MQClientException {
     for (String topic : List.of(PLAIN, DELAYED, TRANSACTIONAL)) {
       producer.createTopic("TBW102", topic, 4, Map.of());
@@ -180,7 +181,10 @@ final class MixedLoad implements Load {
     transactions.sendMessageInTransaction(message(TRANSACTIONAL, "t"), null);
   }
 
-  /** Six of ten commit, two roll back, two say unknown although they have decided. */
+  /**
+   * Of ten local transactions, six commit, two roll back, and two report UNKNOWN although they have
+   * an outcome.
+   */
   private final class Decisions implements TransactionListener {
 
     @Override

@@ -66,7 +66,10 @@ final class MixedVersionsIT {
     assertThat(verdict.violations()).isEmpty();
   }
 
-  /** Members of both versions lead and follow, and one of each is refilled by the others. */
+  /**
+   * Members of both versions lead and follow, and one member of each version is restored from the
+   * others.
+   */
   private void updateAllButOne(ReplicatedServers servers, BurstLoad load) throws Exception {
     servers.server(0).stop();
     servers.server(0).restart(ServerProcess.jar());

@@ -33,7 +33,10 @@ final class PhaseKiller {
     this.random = random;
   }
 
-  /** Kills the server in the current or next phase, or outside of one once none is expected. */
+  /**
+   * Kills the server in the current or next phase, or outside a phase once no further phase is
+   * expected.
+   */
   void kill(ServerProcess server, BooleanSupplier noneExpected) throws IOException {
     StringBuilder lines = new StringBuilder();
     try (InputStream log = new FileInputStream(server.log().toFile())) {

@@ -9,10 +9,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/**
- * One of the servers is killed or stopped for longer than its lease, or their PostgreSQL crashes or
- * stands still.
- */
+/** Kills a server, pauses a server for longer than its lease, or crashes or pauses PostgreSQL. */
 record PostgresFaults(DevPostgres database, String dialect) implements ClusterCampaign.Faults {
 
   private enum Fault {
@@ -53,7 +50,7 @@ record PostgresFaults(DevPostgres database, String dialect) implements ClusterCa
       }
       case STOP_DATABASE -> {
         database.pause();
-        // The random time is the experiment itself, not a wait for something.
+        // Not a wait for a condition: the pause gives the fault a random length.
         new CountDownLatch(1).await(500 + random.nextInt(6000), TimeUnit.MILLISECONDS);
         database.resume();
         goesOn.accept(what);

@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The machine of the database is lost, and its synchronous standby promoted, again and again under
- * load. The server knows both addresses and is not restarted.
+ * Repeatedly kills the primary database under load, and promotes its synchronous standby. The
+ * server knows both addresses, and is not restarted.
  */
 @Tag("campaign")
 final class PromotionIT {
@@ -73,7 +73,7 @@ final class PromotionIT {
     Thread reader = new Thread(() -> verdict.readUntil(live, done), "live-reader");
     reader.start();
     for (int promotion = 1; promotion <= PROMOTIONS; promotion++) {
-      // The random time before a loss is the experiment itself, not a wait for something.
+      // Not a wait for a condition: the pause makes the failover happen at a random time.
       never.await(500 + random.nextInt(2000), TimeUnit.MILLISECONDS);
       long began = System.nanoTime();
       database.losePrimary();
@@ -91,7 +91,7 @@ final class PromotionIT {
     return live;
   }
 
-  /** Something that was sent from now on has been acknowledged. */
+  /** Waits until a message that was sent after this call is acknowledged. */
   private void awaitSends() {
     int before = ledger.plainAcknowledged.size();
     Awaitility.await("an acknowledged message")

@@ -190,7 +190,7 @@ final class ProtocolConsumers {
       while (!stopped) {
         try {
           poll.into(received.get(name));
-        } catch (Exception e) { // top of a thread
+        } catch (Exception e) { // This is the top of the thread, so record the error for the test.
           errors.put(name, e.toString());
           LockSupport.parkNanos(Duration.ofSeconds(1).toNanos());
         }

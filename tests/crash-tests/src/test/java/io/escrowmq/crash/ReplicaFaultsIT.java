@@ -115,7 +115,7 @@ final class ReplicaFaultsIT {
     }
   }
 
-  /** Causes a fault, waits until all members are well again, and returns a description. */
+  /** Injects a fault, waits until all members are healthy again, and returns a description. */
   private String strike(ReplicatedServers servers) throws IOException {
     int member = servers.serverOf(random.nextInt(ReplicatedServers.MEMBERS));
     ServerProcess server = servers.server(member);

@@ -21,8 +21,8 @@ import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 
 /**
- * Two PostgreSQL servers of this machine's own packages: a primary, which may wait for its standby,
- * and the standby. What an administrator does after a loss is done with the database's own tools.
+ * A PostgreSQL primary and its synchronous or asynchronous standby, from the packages installed on
+ * this machine. Failover uses PostgreSQL's own tools, as an administrator would.
  */
 final class ReplicatedPostgres implements AutoCloseable {
 
@@ -35,7 +35,7 @@ final class ReplicatedPostgres implements AutoCloseable {
   private final boolean synchronous;
   private int primary;
 
-  /** Both run, and the standby has everything. */
+  /** Starts both servers, and waits until the standby has caught up. */
   ReplicatedPostgres(Path programs, boolean synchronous) throws Exception {
     this.synchronous = synchronous;
     this.programs = programs;
@@ -52,7 +52,10 @@ final class ReplicatedPostgres implements AutoCloseable {
     }
   }
 
-  /** Where the newest version has its programs; Debian's packages are looked for. */
+  /**
+   * Returns the directory with the programs of the newest PostgreSQL that Debian's packages have
+   * installed.
+   */
   static Optional<Path> programs() throws IOException {
     if (!Files.isDirectory(VERSIONS)) {
       return Optional.empty();
@@ -70,7 +73,7 @@ final class ReplicatedPostgres implements AutoCloseable {
     return String.valueOf(path.getFileName());
   }
 
-  /** Names both servers, the one that is the standby now perhaps first. */
+  /** Returns a JDBC URL with both servers. The current standby may come first. */
   String url() {
     return String.format(
         Locale.ROOT,
@@ -79,7 +82,7 @@ final class ReplicatedPostgres implements AutoCloseable {
         ports.get(1));
   }
 
-  /** The standby receives nothing more from now on. */
+  /** Stops the replication to the standby. */
   void cutOffStandby() throws SQLException {
     sql(1 - primary, "alter system set primary_conninfo = ''");
     sql(1 - primary, "select pg_reload_conf()");
@@ -88,7 +91,7 @@ final class ReplicatedPostgres implements AutoCloseable {
         .until(() -> sql("select count(*) from pg_stat_replication").equals("0"));
   }
 
-  /** The primary's machine burns, and the standby is promoted. */
+  /** Kills the primary, as if its machine were lost, and promotes the standby. */
   void losePrimary() throws Exception {
     long postmaster = Long.parseLong(Files.readAllLines(pidFile(primary)).getFirst());
     ProcessHandle server = ProcessHandle.of(postmaster).orElseThrow();
@@ -101,12 +104,12 @@ final class ReplicatedPostgres implements AutoCloseable {
     Files.delete(pidFile(primary));
     primary = 1 - primary;
     run(program("pg_ctl"), "-D", data(primary), "-w", "promote");
-    // It would wait for a standby of its own, which there is not yet.
+    // Otherwise the new primary would wait for a synchronous standby, which does not exist yet.
     sql("alter system reset synchronous_standby_names");
     sql("select pg_reload_conf()");
   }
 
-  /** The other one begins anew as the standby; returns when it receives what the primary writes. */
+  /** Recreates the former primary as the standby, and waits until it replicates. */
   void addStandby() throws Exception {
     int standby = 1 - primary;
     run("rm", "-rf", data(standby));
@@ -183,7 +186,10 @@ final class ReplicatedPostgres implements AutoCloseable {
     }
   }
 
-  /** As the account {@code postgres} where this process is root: the server does not run as it. */
+  /**
+   * Runs a command. If this process is root, uses the account {@code postgres}, because PostgreSQL
+   * refuses to run as root.
+   */
   private static String run(String... command) throws Exception {
     List<String> whole = new ArrayList<>();
     if (System.getProperty("user.name").equals("root")) {
@@ -192,7 +198,7 @@ final class ReplicatedPostgres implements AutoCloseable {
     whole.addAll(List.of(command));
     Path output = Files.createTempFile("postgres", ".out");
     try {
-      // Not a pipe: the server keeps it open.
+      // The output does not go to a pipe, because the started server would keep the pipe open.
       int status =
           new ProcessBuilder(whole)
               .directory(new File("/"))

@@ -19,7 +19,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 
-/** Three servers that replicate, each with a shard that it should lead; or two and a witness. */
+/**
+ * Three replicating servers, each the preferred leader of one shard; or two such servers and a
+ * witness.
+ */
 final class ReplicatedServers implements AutoCloseable {
 
   static final int MEMBERS = 3;
@@ -37,7 +40,7 @@ final class ReplicatedServers implements AutoCloseable {
     return start(directory, MEMBERS);
   }
 
-  /** The same with two that have a shard each, and a witness, which is the last one. */
+  /** Starts two servers with one shard each, and a witness as the last member. */
   static ReplicatedServers startWithWitness(Path directory, String... more) {
     return start(directory, MEMBERS - 1, more);
   }
@@ -78,7 +81,10 @@ final class ReplicatedServers implements AutoCloseable {
     return servers.stream().map(ServerProcess::nameServer).collect(Collectors.joining(";"));
   }
 
-  /** As {@code ./mq cluster drain} does: until it serves nothing and the others are well. */
+  /**
+   * Drains a member as {@code ./mq cluster drain} does, and waits until it serves no shard and the
+   * others are healthy.
+   */
   void drain(int member) {
     assertThat(servers.get(member).request("POST", "/api/v1/cluster/drain", ""))
         .contains("\"drained\":true");
@@ -90,7 +96,7 @@ final class ReplicatedServers implements AutoCloseable {
         });
   }
 
-  /** Until any of them may be stopped. */
+  /** Waits until the cluster is healthy, so that any one member may be stopped. */
   void awaitWell() {
     Awaitility.await("all members to be well")
         .atMost(AWAIT_TIMEOUT)
@@ -110,10 +116,10 @@ final class ReplicatedServers implements AutoCloseable {
   }
 
   /**
-   * Kills the server of a shard, and starts it again when the others have taken over. It does not
-   * wait the half minute until shards go back.
+   * Kills the server of a shard, and restarts it when the others have taken over. Does not wait the
+   * 30 s until shards return to their preferred leaders.
    *
-   * @return which member that was
+   * @return the killed member
    */
   int killServerOf(int shard) {
     int member = serverOf(shard);
@@ -160,7 +166,7 @@ final class ReplicatedServers implements AutoCloseable {
     }
   }
 
-  /** Until the others serve all shards, as each says of itself. */
+  /** Waits until the other members together serve all shards, according to their own reports. */
   void awaitServedWithout(int member) {
     int one = (member + 1) % MEMBERS;
     int two = (member + 2) % MEMBERS;
@@ -180,7 +186,7 @@ final class ReplicatedServers implements AutoCloseable {
     return count.find() ? Long.parseLong(count.group(1)) : 0;
   }
 
-  /** Messages of a topic on all brokers. */
+  /** Returns the number of a topic's messages on all brokers. */
   long messages(String topic) {
     long all = 0;
     for (int shard = 0; shard < MEMBERS; shard++) {
@@ -200,7 +206,10 @@ final class ReplicatedServers implements AutoCloseable {
     return status.startsWith("{\"well\":true");
   }
 
-  /** Shards, not replicas, which name their member first. */
+  /**
+   * Counts the shards that the member serves. The pattern does not match replicas, whose JSON has
+   * another field order.
+   */
   private static long served(String status, int member) {
     return Pattern.compile("\"broker\":\"[^\"]+\",\"server\":\"server-" + member + "/")
         .matcher(status)

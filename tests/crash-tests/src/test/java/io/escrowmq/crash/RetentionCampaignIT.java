@@ -23,10 +23,10 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Sends many times a store's size limit past a topic with a long retention and a compacted topic,
- * and kills the server while it moves messages into blocks or compacts them. Both topics must stay
- * whole, and the disk may hold 1.5 times the live data. Only the bodies of readable messages that
- * are not superseded count as live.
+ * Sends many times a store's size limit, while the store also has a topic with a long retention and
+ * a compacted topic. Kills the server while it moves messages into blocks or compacts them. Both
+ * topics must stay complete, and the disk use may be 1.5 times the live data. Only the bodies of
+ * readable messages that are not superseded count as live.
  */
 @Tag("campaign")
 final class RetentionCampaignIT {

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three servers that replicate are started anew one after the other, and no sender notices. */
+/** Restarts three replicating servers one after another. No send may fail. */
 final class RollingUpdateIT {
 
   private static final int MESSAGES_AT_HOME = 100;
@@ -31,7 +31,7 @@ final class RollingUpdateIT {
   @TempDir Path directory;
 
   @Test
-  @Tag("campaign") // not for its work, but because clients ask for routes every 30 s only
+  @Tag("campaign") // Slow because clients refresh their routes only every 30 s.
   @Timeout(value = 20, unit = TimeUnit.MINUTES)
   void noSendFailsWhileEachServerIsDrainedAndRestarted() throws Exception {
     try (ReplicatedServers servers = ReplicatedServers.start(directory)) {
@@ -69,7 +69,7 @@ final class RollingUpdateIT {
     }
   }
 
-  /** Sends one message after the other, with breaks that leave the machine to the servers. */
+  /** Sends one message at a time, with pauses that leave CPU time to the servers. */
   private static final class Sender implements Runnable {
 
     private final DefaultMQProducer producer;

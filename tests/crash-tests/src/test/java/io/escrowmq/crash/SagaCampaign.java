@@ -30,9 +30,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
 
 /**
- * Sagas while their services, the application that starts them, the server and the database are
- * killed in turns, and a meddler sends commands again, late. In the end each trip that was
- * committed has ended once, whole or undone, and no other has left a trace.
+ * Runs sagas while their services, the starting application, the server and the database are killed
+ * in turn, and a client resends commands late. At the end, each committed trip must have ended
+ * once, either complete or undone, and no other trip may have left an effect.
  */
 final class SagaCampaign {
   private static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(8);
@@ -50,7 +50,7 @@ final class SagaCampaign {
   private final Path log;
   private final Map<String, Process> running = new HashMap<>();
 
-  /** By key and the id of the message: a listener may hear one message twice. */
+  /** The outcomes by saga key and message id, because a listener may receive a message twice. */
   private final Map<String, Map<String, SagaEnd>> ends = new ConcurrentHashMap<>();
 
   private final AtomicInteger complete = new AtomicInteger();
@@ -63,7 +63,7 @@ final class SagaCampaign {
     this.log = directory.resolve("applications.log");
   }
 
-  /** So many kills of each of the four; what was wrong. */
+  /** Kills each of the four kinds of process once per round, and returns the violations. */
   List<String> run(int rounds, LightCampaign.Killer server) throws Exception {
     execute(TABLES + Fence.ddl("PostgreSQL"));
     try (EscrowClient client = EscrowClient.at(nameServers).timeout(AWAIT_TIMEOUT).start()) {
@@ -109,7 +109,7 @@ final class SagaCampaign {
     }
   }
 
-  /** One command in four comes again, up to five seconds later; its answer then does too. */
+  /** Resends one command in four, up to five seconds later, which also causes a duplicate reply. */
   private void meddle(Received command) {
     if (ThreadLocalRandom.current().nextInt(4) == 0) {
       Instant later = Instant.now().plusMillis(ThreadLocalRandom.current().nextInt(5_000));

@@ -11,8 +11,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Each saga is whole or undone, whatever dies. A round has four kills; {@code
- * -Descrowmq.rounds=25}.
+ * Each saga ends complete or undone, whichever process is killed. A round has four kills; {@code
+ * -Descrowmq.rounds=25} sets the number of rounds.
  */
 @Tag("campaign")
 final class SagaCampaignIT {
@@ -27,7 +27,7 @@ final class SagaCampaignIT {
     }
   }
 
-  /** The server's store dies with the applications' database. */
+  /** The store is in the applications' database, so a kill of the database hits both. */
   @Test
   void onPostgres() throws Exception {
     try (DevPostgres database = DevPostgres.start()) {

@@ -25,14 +25,14 @@ import java.util.concurrent.locks.LockSupport;
 import javax.sql.DataSource;
 
 /**
- * An application of {@link SagaCampaign} in a process that is killed. Arguments: the servers, the
- * database, and {@code agency} or {@code services}. Each effect is a row, so that one which happens
- * twice shows.
+ * The main class of an application process that {@link SagaCampaign} kills. Arguments: the servers,
+ * the database, and {@code agency} or {@code services}. Each effect inserts a row, so that a
+ * duplicate effect is visible.
  */
 final class SagaServiceMain {
   /**
-   * Two side by side, of which the second is confirmed; one with a provider; the pivot; one after
-   * it.
+   * Two parallel steps, of which the second has a confirmation; a step with an external provider;
+   * the pivot; and a step after the pivot.
    */
   static final Saga<String> TRAVEL =
       Saga.of("travel", String.class)
@@ -46,7 +46,7 @@ final class SagaServiceMain {
 
   static final List<String> STEPS = List.of("flight", "hotel", "car", "payment", "mail");
 
-  /** Commands and answers are texts without quotation marks in them. */
+  /** Commands and replies are strings without quotation marks, so they need no escaping. */
   static final SagaJson TEXTS =
       new SagaJson() {
         @Override
@@ -100,7 +100,10 @@ final class SagaServiceMain {
         });
   }
 
-  /** A trip's row is its journal: whoever asks first writes it as given up. */
+  /**
+   * The trip's row serves as the journal: a check-back that comes first inserts the row as rolled
+   * back.
+   */
   private void book(EscrowClient client, EscrowSagas sagas, String trip) throws SQLException {
     if (ask("select count(*) from closed where ? is not null", trip).equals("0")) {
       Transaction transaction = client.begin(trip);
@@ -176,7 +179,7 @@ final class SagaServiceMain {
         .concurrency(3);
   }
 
-  /** The provider commits by itself, and remembers what was cancelled. */
+  /** Simulates a provider that commits independently of the step, and remembers cancellations. */
   private String rent(StepCall call) throws SQLException {
     ask(
         "insert into provider values (?, '"

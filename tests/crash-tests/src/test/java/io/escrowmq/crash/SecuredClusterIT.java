@@ -49,7 +49,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Two servers on one database that ask everybody who they are, with TLS on their REST API. */
+/** Two servers on one database, with authentication, and with TLS on their REST API. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class SecuredClusterIT {
 
@@ -79,7 +79,7 @@ final class SecuredClusterIT {
       "--escrowmq.security.enabled=true",
       "--escrowmq.security.admin-user=admin",
       "--escrowmq.security.admin-secret=admin-secret",
-      // Shorter, a server that stands still for a moment loses its shard.
+      // With a shorter lease, a server that stalls on a busy machine loses its shard.
       "--escrowmq.cluster.lease=20s",
       "--server.ssl.certificate=file:" + certificates.certificate(),
       "--server.ssl.certificate-private-key=file:" + certificates.key(),
@@ -286,7 +286,7 @@ final class SecuredClusterIT {
     two.restart();
   }
 
-  /** The servers that tell this user the routes, who can then send to the broker he is known at. */
+  /** Returns the servers that give this user a route on which the user can send. */
   private static List<ServerProcess> routesFor(String user) throws Exception {
     List<ServerProcess> servers = new ArrayList<>();
     for (ServerProcess server : List.of(one, two)) {
@@ -332,7 +332,7 @@ final class SecuredClusterIT {
     return "{\"password\":\"" + name + "-secret\"}";
   }
 
-  @SuppressWarnings("deprecation") // the way to a broker's address
+  @SuppressWarnings("deprecation") // Only a deprecated API gives a broker's address.
   private static void call(
       DefaultMQProducer admin, String broker, int code, Map<String, String> fields, String body)
       throws Exception {
@@ -391,7 +391,7 @@ final class SecuredClusterIT {
     return ask(https, server, user, method + " " + path, json);
   }
 
-  /** For example {@code GET /api/v1/topics}. */
+  /** Sends a REST request that is given as, for example, {@code GET /api/v1/topics}. */
   private static HttpResponse<String> ask(
       HttpClient client,
       ServerProcess server,

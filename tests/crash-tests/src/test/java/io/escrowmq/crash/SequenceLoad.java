@@ -20,8 +20,8 @@ import org.apache.rocketmq.common.message.MessageQueue;
 import org.apache.rocketmq.remoting.exception.RemotingException;
 
 /**
- * Ordered messages, one after the other into a queue of each broker, and batches. What it is told
- * is in the ledger; whatever goes backwards is a violation.
+ * Sends ordered messages, one at a time to one queue of each broker, and batches. Records the
+ * acknowledgements in the ledger; an offset that decreases is a violation.
  */
 final class SequenceLoad implements AutoCloseable {
 
@@ -79,7 +79,7 @@ final class SequenceLoad implements AutoCloseable {
     try {
       step.send();
     } catch (MQClientException | RemotingException | MQBrokerException e) {
-      // Expected while the broker is away: nothing was acknowledged.
+      // Expected while the broker is down. The message counts as unacknowledged.
     }
   }
 

@@ -14,8 +14,8 @@ import org.apache.rocketmq.common.message.MessageQueue;
 import org.apache.rocketmq.remoting.exception.RemotingException;
 
 /**
- * Sends to one shard again and again, asks five times a second where it is, and measures for how
- * long nothing is acknowledged.
+ * Sends continuously to one shard, refreshes the shard's route five times a second, and measures
+ * the time without acknowledgements.
  */
 final class ShardPulse implements AutoCloseable {
 
@@ -37,7 +37,7 @@ final class ShardPulse implements AutoCloseable {
     this(nameServers, shard, () -> {});
   }
 
-  /** Tells somebody of each acknowledgement. */
+  /** Creates a probe that calls {@code answered} for each acknowledgement. */
   ShardPulse(String nameServers, int shard, Runnable answered) throws MQClientException {
     this.answered = answered;
     String broker = "escrowmq-" + shard;
@@ -60,7 +60,7 @@ final class ShardPulse implements AutoCloseable {
           acknowledged();
           answered.run();
         } catch (MQClientException | RemotingException | MQBrokerException e) {
-          // That is the silence.
+          // A failed send is part of the outage that is measured.
         }
       }
     } catch (InterruptedException e) {
@@ -75,25 +75,25 @@ final class ShardPulse implements AutoCloseable {
     count++;
   }
 
-  /** Something happens to the servers now: what was before does not count. */
+  /** Starts a new measurement. Call this method just before a fault. */
   synchronized void begin() {
     acknowledgedNanos = System.nanoTime();
     longestNanos = 0;
   }
 
-  /** How often something was acknowledged. */
+  /** Returns the number of acknowledged sends. */
   synchronized long count() {
     return count;
   }
 
-  /** Longest time without an acknowledgement since {@link #begin}. */
+  /** Records and returns the longest time without an acknowledgement since {@link #begin}. */
   synchronized long noteMs() {
     long ms = TimeUnit.NANOSECONDS.toMillis(longestNanos);
     silencesMs.add(ms);
     return ms;
   }
 
-  /** What was noted. */
+  /** Returns the times that {@link #noteMs} has recorded. */
   synchronized List<Long> silencesMs() {
     return List.copyOf(silencesMs);
   }

@@ -28,7 +28,10 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Two servers on one database, in peace: to clients they are two brokers, to operators one. */
+/**
+ * Two servers on one database, without faults. Clients see two brokers, and operators see one
+ * cluster.
+ */
 final class SharedDatabaseIT {
 
   @TempDir static Path directory;
@@ -40,7 +43,7 @@ final class SharedDatabaseIT {
   @BeforeAll
   static void start() {
     database = DevPostgres.start();
-    // Shorter, a server that stands still for a moment loses its shard.
+    // With a shorter lease, a server that stalls on a busy machine loses its shard.
     String lease = "--escrowmq.cluster.lease=30s";
     one = ClusterServers.start(directory.resolve("one"), database, 2, lease);
     two = ClusterServers.start(directory.resolve("two"), database, 2, lease);
@@ -99,7 +102,7 @@ final class SharedDatabaseIT {
     assertThat(one.get(topic + "?broker=escrowmq-1")).contains("TOPIC_NOT_FOUND");
   }
 
-  /** Of an answer that has no end. */
+  /** Returns the first line of a streaming response. */
   private static String firstLine(ServerProcess server, String path) throws Exception {
     HttpRequest request = HttpRequest.newBuilder(URI.create(server.http() + path)).build();
     try (HttpClient client = HttpClient.newHttpClient();
@@ -159,17 +162,17 @@ final class SharedDatabaseIT {
     producer.setNamesrvAddr(two.nameServer());
     CallTimeouts.lengthen(producer);
     producer.start();
-    // Each client knows another server's name server.
+    // Each client uses the name server of a different server.
     DefaultMQPushConsumer a = consumer(one.nameServer(), "a", seen, first);
     DefaultMQPushConsumer b = consumer(two.nameServer(), "b", seen, second);
     try {
       Awaitility.await("both clients to hold queues, and all eight together")
           .atMost(Duration.ofMinutes(3))
-          // A round whose messages do not all come in time, while queues change hands, is no
-          // answer.
+          // During a rebalance, a round's messages may not all arrive in time; try another round.
           .ignoreException(ConditionTimeoutException.class)
           .untilAsserted(() -> {
-            // Before the first message: consumers may have it before the last one is sent.
+            // Clear before sending, because consumers may receive the first message before the last
+            // one is sent.
             first.clear();
             second.clear();
             String round = Long.toString(System.nanoTime());

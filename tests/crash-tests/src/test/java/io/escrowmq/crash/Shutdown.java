@@ -1,6 +1,9 @@
 package io.escrowmq.crash;
 
-/** Shuts clients down without waiting: each waits three seconds for a thread of its own. */
+/**
+ * Shuts clients down in the background, because each shutdown waits three seconds for a client
+ * thread.
+ */
 final class Shutdown {
 
   private Shutdown() {}

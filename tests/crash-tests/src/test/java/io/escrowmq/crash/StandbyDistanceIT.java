@@ -84,7 +84,7 @@ final class StandbyDistanceIT {
     try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       port = free.getLocalPort();
     }
-    // With any other name, the standby would also listen at the address of the line.
+    // With any other host name, the standby would also listen at the address of the delaying proxy.
     String address = "localhost:" + port;
     List<String> settings = new ArrayList<>(memberSettings);
     settings.removeIf(it -> it.contains(".address=") || it.contains(".server-name="));
@@ -115,7 +115,8 @@ final class StandbyDistanceIT {
   }
 
   /**
-   * Each server has its own hosts file, in which the members find the line instead of the standby.
+   * Each server has its own hosts file, which resolves the standby's name to the delaying proxy for
+   * the members.
    */
   private ServerProcess launch(String standbyIp, List<String> ownSettings) throws IOException {
     String name = "server-" + servers.size();

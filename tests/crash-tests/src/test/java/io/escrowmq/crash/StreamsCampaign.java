@@ -27,14 +27,18 @@ import java.util.stream.Collectors;
 import org.awaitility.Awaitility;
 
 /**
- * A stream application under load, while its instances come, go, die and hang for longer than their
- * leases, and servers die and hang too. In the end its results are those of a recount of the input.
+ * Runs a stream application under load while its instances start, stop, are killed, and are paused
+ * for longer than their leases. Servers are killed and paused too. At the end, the results must
+ * equal a recount of the input.
  */
 final class StreamsCampaign {
   private static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(5);
   private static final int KEYS = 500;
 
-  /** Each key has a queue, and each burst an event for every queue: so all watermarks go on. */
+  /**
+   * Each key has one queue, and each burst has an event for every queue, so that all watermarks
+   * advance.
+   */
   private static final int BURST = 60;
 
   private final String nameServers;
@@ -42,13 +46,13 @@ final class StreamsCampaign {
   private final Random random;
   private final List<Process> instances = new ArrayList<>();
 
-  /** By topic and the id of the message: a listener may hear one message twice. */
+  /** The results by topic and message id, because a listener may receive a message twice. */
   private final Map<String, Map<String, String>> heard = new ConcurrentHashMap<>();
 
   private final AtomicLong sent = new AtomicLong();
   private volatile boolean sending = true;
 
-  /** What happens to servers. */
+  /** Injects faults into the servers. */
   interface Servers {
     void kill(int round) throws Exception;
 
@@ -63,7 +67,10 @@ final class StreamsCampaign {
     this.random = new Random(seed);
   }
 
-  /** A round has four kills, a pause and a member that goes in peace; what was wrong. */
+  /**
+   * Runs the campaign, and returns the violations. A round has four kills, a pause and a clean
+   * shutdown of an instance.
+   */
   List<String> run(int rounds, Servers servers) throws Exception {
     servers
         .any(0)
@@ -115,7 +122,7 @@ final class StreamsCampaign {
         round % 4 == 3 ? servers.any(round).pid() : instances.get(random.nextInt(2)).pid();
     signal("-STOP", hanging);
     try {
-      // The fault is that this time passes.
+      // Not a wait for a condition: this is the length of the pause.
       new CountDownLatch(1)
           .await(StreamsMain.LEASE.toMillis() + 50 + random.nextInt(700), TimeUnit.MILLISECONDS);
     } finally {
@@ -150,8 +157,8 @@ final class StreamsCampaign {
   }
 
   /**
-   * Until all that was sent so far is counted: every task works, and the next fault meets them at
-   * it.
+   * Waits until all events sent so far are counted, so that the next fault hits tasks that are
+   * working.
    */
   private void awaitProgress() {
     long wanted = sent.get() + BURST;
@@ -162,8 +169,8 @@ final class StreamsCampaign {
   }
 
   /**
-   * Bursts, each a second of event time later; the last is far ahead and closes all windows before
-   * it. Tells its time.
+   * Sends bursts that are one second of event time apart. The last burst is far ahead, and closes
+   * all earlier windows. Returns its event time in seconds.
    */
   private long send(EscrowClient client) {
     long second = 0;

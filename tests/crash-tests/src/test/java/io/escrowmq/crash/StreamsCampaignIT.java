@@ -11,12 +11,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Results of streams count once, whatever dies or hangs; {@code -Descrowmq.rounds=50}. */
+/**
+ * Stream results are exactly once, whichever process is killed or paused. {@code
+ * -Descrowmq.rounds=50} sets the number of rounds.
+ */
 @Tag("campaign")
 final class StreamsCampaignIT {
   private static final int ROUNDS = Integer.getInteger("escrowmq.rounds", 50);
 
-  /** With the logs, which say why. */
+  /** Contains the logs, which explain a failure. */
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   Path directory;
 

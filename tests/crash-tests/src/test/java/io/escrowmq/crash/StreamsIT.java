@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The library with a real server. */
+/** Tests {@code escrowmq-streams} against a real server. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class StreamsIT {
   private static final Format<String> TEXT = Format.text();
@@ -49,7 +49,8 @@ final class StreamsIT {
 
   @BeforeAll
   void start(@TempDir Path directory) {
-    // Under two names, as after a migration: an instance has to see that it is one broker.
+    // The server has two broker names, as after a migration. An instance must detect that they are
+    // one broker.
     server =
         ServerProcess.startQuickly(
             ServerProcess.jar(),

@@ -11,19 +11,25 @@ import java.io.OutputStream;
 import java.time.Duration;
 import java.time.Instant;
 
-/** An instance of the campaign's application, until its input ends. */
+/**
+ * The main class of one instance of the campaign's application. Exits when standard input is
+ * closed.
+ */
 final class StreamsMain {
   static final String EVENTS = "stream-events";
   static final String COUNTED = "stream-counted";
   static final String WINDOWS = "stream-windows";
   static final Duration LEASE = Duration.ofSeconds(1);
 
-  /** An event is "key second", and so many seconds are a window. */
+  /** The length of a window. An event's body is its key and its time in seconds. */
   static final int WINDOW_SECONDS = 10;
 
   private StreamsMain() {}
 
-  /** Each count of each key once; and each window's count once, summed up by a second key. */
+  /**
+   * Emits every running count of each key, and the final count of each window, which is then summed
+   * under a second key.
+   */
   static Topology topology() {
     Topology topology = Topology.of("campaign");
     Format<String> text = Format.text();
@@ -50,7 +56,7 @@ final class StreamsMain {
   }
 
   public static void main(String[] arguments) throws IOException {
-    // With so little memory, state is read from the broker all the time. No queue is ever idle.
+    // The small cache forces frequent state reads from the broker. No queue ever becomes idle.
     try (Streams _ =
         RoughNetwork.start(
             Streams.connect(arguments[0]).lease(LEASE).memory(20_000).idleAfter(Duration.ofDays(1)),

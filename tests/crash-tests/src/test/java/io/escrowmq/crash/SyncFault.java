@@ -24,8 +24,8 @@ final class SyncFault implements AutoCloseable {
   }
 
   /**
-   * Attaches to the process. Leaves the calling test out where the machine has no strace, or does
-   * not let this user attach to the server.
+   * Attaches to the process. Skips the calling test if the machine has no strace, or does not let
+   * this user attach to the server.
    *
    * @param when strace's expression: {@code 3} for the third call only, {@code 3+} from the third
    *     on
@@ -71,7 +71,7 @@ final class SyncFault implements AutoCloseable {
         .anyMatch(folder -> Files.isExecutable(Path.of(folder, "strace")));
   }
 
-  /** {@code ./mq test} shows these lines at its end. */
+  /** Skips the test, and prints a line that {@code ./mq test} repeats in its summary. */
   private static SyncFault leaveOut(String missing) {
     System.out.println("left out: SyncFaultIT (disks that fail to sync) needs " + missing);
     return Assumptions.abort("needs " + missing);

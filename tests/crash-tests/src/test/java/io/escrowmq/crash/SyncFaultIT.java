@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A disk that refuses to sync must never lead to an acknowledgement. */
+/** A write whose disk sync fails must never be acknowledged. */
 final class SyncFaultIT {
 
   private static final String TOPIC = "sync-fault";
@@ -29,7 +29,7 @@ final class SyncFaultIT {
 
   @TempDir Path directory;
 
-  /** It fails once, and works again. */
+  /** The sync fails once, and later syncs succeed. */
   @Test
   void noAcknowledgementAfterAFailedSync() throws Exception {
     check("1");
@@ -51,7 +51,7 @@ final class SyncFaultIT {
     try (ServerProcess server = ServerProcess.start(directory.resolve("data"))) {
       DefaultMQProducer producer = producer(server);
       try {
-        // Enough before the fault to have a topic and some history.
+        // Send enough before the fault to create the topic and some data.
         for (int i = 0; i < 20; i++) {
           sendInto(producer, "before-" + i, acknowledged);
         }
@@ -87,7 +87,7 @@ final class SyncFaultIT {
         sendInto(producer, "after-" + i, afterFailure);
       }
     }
-    // The fault has ended: the engine must not trust the file again.
+    // Syncs succeed again, but the engine must not trust the file any more.
     for (int i = 0; i < SENDS_AFTER_FAILURE; i++) {
       sendInto(producer, "later-" + i, afterFailure);
     }
@@ -129,7 +129,7 @@ final class SyncFaultIT {
       }
       return false;
     } catch (Exception e) {
-      // A refusal is what this test waits for: nothing was acknowledged.
+      // The test expects a refusal, which acknowledges nothing.
       return false;
     }
   }

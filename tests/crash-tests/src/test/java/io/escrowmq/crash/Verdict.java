@@ -10,9 +10,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.awaitility.Awaitility;
 
 /**
- * Compares what consumers see with what was promised: nothing acknowledged is lost, nothing
- * undecided is visible, no decision is reversed, offsets are dense, and what stood at an offset
- * stays there.
+ * Compares the visible messages with the ledger: no acknowledged message is lost, no undecided
+ * message is visible, no decision is reversed, offsets have no gaps, and the message at an offset
+ * never changes.
  */
 final class Verdict {
 
@@ -39,7 +39,10 @@ final class Verdict {
     return failedReads.get();
   }
 
-  /** Consumes all the time, so that whatever becomes visible between two kills is seen. */
+  /**
+   * Consumes continuously, so that a message is noticed even if it is visible only between two
+   * kills.
+   */
   void readUntil(VisibleLog live, CountDownLatch done) {
     try {
       while (!done.await(20, TimeUnit.MILLISECONDS)) {
@@ -123,7 +126,9 @@ final class Verdict {
     });
   }
 
-  /** A second reading from the start must show what consumers were shown during the kills. */
+  /**
+   * Reads everything again, which must give the same messages that consumers saw during the kills.
+   */
   void checkReread(String nameServer, VisibleLog live) throws Exception {
     try (VisibleLog again = new VisibleLog(nameServer, "again")) {
       for (String topic : TOPICS) {

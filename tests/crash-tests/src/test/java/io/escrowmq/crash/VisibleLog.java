@@ -14,10 +14,10 @@ import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.common.message.MessageQueue;
 
 /**
- * Reads every queue of some topics from its beginning and remembers what stood where. One thread.
+ * Reads all queues of some topics from the start, and records the message at each offset. Not
+ * thread-safe.
  */
-@SuppressWarnings(
-    "deprecation") // The classic pull consumer is the one that leaves offsets to the caller.
+@SuppressWarnings("deprecation") // Only the deprecated pull consumer leaves offsets to the caller.
 final class VisibleLog implements AutoCloseable {
 
   private final DefaultMQPullConsumer consumer;
@@ -33,13 +33,13 @@ final class VisibleLog implements AutoCloseable {
     consumer.setNamesrvAddr(nameServer);
     consumer.setInstanceName(name + "-" + System.nanoTime());
     consumer.setPollNameServerInterval(1000);
-    // Only topics that it knows of get their routes refreshed.
+    // The consumer refreshes the routes of registered topics only.
     consumer.setRegisterTopics(Set.of(MixedLoad.PLAIN, MixedLoad.DELAYED, MixedLoad.TRANSACTIONAL));
     CallTimeouts.lengthen(consumer);
     consumer.start();
   }
 
-  /** Reads what is new in the topic; returns the number of messages. */
+  /** Reads the topic's new messages, and returns their number. */
   int readMore(String topic) throws Exception {
     int count = 0;
     Set<MessageQueue> found = consumer.fetchSubscribeMessageQueues(topic);
@@ -83,7 +83,7 @@ final class VisibleLog implements AutoCloseable {
     return queues;
   }
 
-  /** Copies per key over all queues. */
+  /** Returns how often each key occurs in all queues. */
   Map<String, Integer> copies() {
     Map<String, Integer> copies = new HashMap<>();
     queues

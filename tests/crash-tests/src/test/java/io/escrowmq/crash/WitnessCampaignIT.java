@@ -19,8 +19,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Two machines and a witness under a mixed load: each machine in turn is killed, and nothing that
- * was promised may be missing in the end. Prints for how long each shard was silent.
+ * Runs two servers and a witness under a mixed load, and kills each server in turn. No acknowledged
+ * message may be missing at the end. Prints how long each shard acknowledged nothing.
  */
 final class WitnessCampaignIT {
 
@@ -44,7 +44,10 @@ final class WitnessCampaignIT {
     run(true);
   }
 
-  /** What it lacks when the other one is killed has the witness alone. */
+  /**
+   * When the other server is killed, only the witness has the entries that the restarted server
+   * lacks.
+   */
   @Test
   @Tag("campaign")
   @Timeout(value = 60, unit = TimeUnit.MINUTES)
@@ -99,14 +102,14 @@ final class WitnessCampaignIT {
   private void loseMachine(
       int turn, boolean wiped, ReplicatedServers servers, List<ShardPulse> pulses)
       throws IOException, InterruptedException {
-    // The random time before a kill is the experiment itself, not a wait for something.
+    // Not a wait for a condition: the pause makes the kill happen at a random time.
     never.await(500 + random.nextInt(2500), TimeUnit.MILLISECONDS);
     int which = turn % STORES;
     ServerProcess lost = servers.server(which);
     pulses.forEach(ShardPulse::begin);
     lost.kill();
     for (ShardPulse pulse : pulses) {
-      long before = pulse.count() + 1; // one answer may have been on its way
+      long before = pulse.count() + 1; // One acknowledgement may have been in flight already.
       Awaitility.await("a shard to go on")
           .atMost(AWAIT_TIMEOUT)
           .until(() -> pulse.count() > before);

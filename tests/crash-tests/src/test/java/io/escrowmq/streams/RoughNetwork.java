@@ -15,9 +15,8 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The way to a broker, on which often happens what a kill or a pause brings about only if it hits
- * the right millisecond: a commit comes twice, or just after its tasks have gone to another
- * instance.
+ * Wraps the requests to a broker, and often causes races that a kill or a pause causes only rarely:
+ * a commit arrives twice, or just after its tasks have moved to another instance.
  */
 public final class RoughNetwork implements StreamRequests {
 
@@ -31,7 +30,7 @@ public final class RoughNetwork implements StreamRequests {
     this.broker = broker;
   }
 
-  /** Starts an instance that has no other ways. */
+  /** Starts an instance whose requests to all brokers pass through this wrapper. */
   public static Streams start(Streams.Builder builder, Topology topology) {
     Map<StreamRequests, StreamRequests> ways = new ConcurrentHashMap<>();
     return builder.start(topology, broker -> ways.computeIfAbsent(broker, RoughNetwork::new));

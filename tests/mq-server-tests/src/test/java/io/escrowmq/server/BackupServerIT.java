@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** What a person types to back up a running server, and to get it back. */
+/** Tests the commands that back up a running server and restore the backup. */
 final class BackupServerIT {
 
   private static final QueueId QUEUE = new QueueId("orders", 0);

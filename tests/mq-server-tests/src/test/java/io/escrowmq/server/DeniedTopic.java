@@ -34,8 +34,8 @@ import java.util.OptionalInt;
 import java.util.Set;
 
 /**
- * A topic with messages in every place where messages can be, and an operator with the roles for
- * everything but users, to whom an entry denies the topic.
+ * A topic with messages in every possible state, and an operator who is denied the topic by an ACL
+ * entry. The operator has all roles except user administration.
  */
 final class DeniedTopic {
 
@@ -44,17 +44,17 @@ final class DeniedTopic {
   private static final String LETTERS = "%DLQ%" + GROUP;
   private static final String RETRIES = "%RETRY%" + GROUP;
 
-  /** In every body, key and unique id. */
+  /** Occurs in every body, key and unique id of the topic, so that a leak can be detected. */
   private static final String SECRET = "SALARY";
 
   private static final int MAX_BYTES = 1 << 20;
 
-  /** Answers without end. */
+  /** The route whose response is an endless stream. */
   private static final String STREAM = "GET /api/v1/live";
 
   private static final List<String> THINGS = List.of(TOPIC, LETTERS, RETRIES, GROUP);
 
-  /** What routes need to do harm. */
+  /** Request bodies with which the routes would change or reveal the topic. */
   private static final Map<String, String> BODIES =
       Map.of(
           "POST /api/v1/topics/{name}/messages",

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
-/** What operators see of devices and do about them: routes, commands, findings and metrics. */
+/** Tests the routes, commands, findings and metrics with which operators manage devices. */
 final class DevicesIT {
 
   static String mq(RunningServer server, String... words) {

@@ -7,8 +7,9 @@ import java.net.http.HttpResponse;
 import java.time.Duration;
 
 /**
- * Tries wrong secrets until the right one has to wait as well. The first pause is a second long: a
- * machine that needs longer for a request gets the longer pauses after further guesses.
+ * Tries wrong secrets until the server also throttles a login with the right secret. The first
+ * back-off is one second; on a machine where a request takes longer, further guesses cause longer
+ * back-offs.
  */
 final class Guesses {
 
@@ -24,7 +25,7 @@ final class Guesses {
     HttpResponse<String> with(String secret) throws Exception;
   }
 
-  /** What the right secret got, directly after the last guess. */
+  /** Returns the response to the right secret, sent directly after the last wrong guess. */
   static HttpResponse<String> slowDown(String secret, Attempt attempt) throws Exception {
     for (int guess = 0; guess < FREE; guess++) {
       assertThat(attempt.with("a guess").statusCode()).isEqualTo(401);

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Every list answers at once, however many topics, groups and dead letters there are. */
+/** Every listing responds quickly, regardless of the number of topics, groups and dead letters. */
 @Tag("campaign")
 final class ManyLettersIT {
 
@@ -42,7 +42,10 @@ final class ManyLettersIT {
   private static final int WARM_UP = 100;
   private static final double MAX_MS = 300;
 
-  /** Of both processors, the client's part included; as long as the machine has nothing else. */
+  /**
+   * Measures the CPU time of the whole JVM, including the client. The figure is reliable only on an
+   * idle machine.
+   */
   private static final OperatingSystemMXBean PROCESS =
       ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
 

@@ -14,7 +14,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Members come and go as operators type it, on servers that replicate. */
+/** Adds and removes the members of a replicated store through the command line. */
 final class MemberServersIT {
 
   @TempDir private Path directory;
@@ -57,8 +57,8 @@ final class MemberServersIT {
     String second = members.get(1);
     try (RunningServer _ = start("one", first, List.of(first));
         RunningServer _ = start("two", second, members)) {
-      // Asked while the store has one member. With two, the leader steps down whenever the other
-      // is late, and the command then fails as "try again" before it looks at the address.
+      // Run while the store has one member. With two, the leader steps down whenever the other is
+      // late, and the command then fails with "try again" before it checks the address.
       CliRun refused = member("one", "add", members.getLast());
       assertThat(refused.code()).isEqualTo(2);
       assertThat(refused.err())
@@ -67,7 +67,7 @@ final class MemberServersIT {
       CliRun added = member("one", "add", second, "--reason", "two are better");
       assertThat(added.err()).isEmpty();
       assertThat(added.out()).contains(second + " is a member and has caught up.");
-      // The other server hears it from the leader, twice a second.
+      // The other server learns the membership from the leader, twice a second.
       Awaitility.await("both servers to say the same")
           .atMost(Duration.ofMinutes(1))
           .untilAsserted(() ->
@@ -75,7 +75,7 @@ final class MemberServersIT {
                   .containsPattern(first + " +one\\S* +votes")
                   .containsPattern(second + " +two\\S* +votes"));
 
-      // Typed on the one that goes: it passes it on to who leads.
+      // The command goes to the member that is removed, which forwards it to the leader.
       assertThat(member("two", "remove", second).out()).contains("is no longer a member");
       Awaitility.await("the one that goes to know it")
           .atMost(Duration.ofMinutes(1))

@@ -28,8 +28,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Single messages over REST and by command: looking, following, sending, dead letters. Each case
- * has topics and groups of its own.
+ * Tests browsing, tracing and sending messages, and dead letters, over REST and the command line.
+ * Each case has its own topics and groups.
  */
 final class MessagesIT {
 
@@ -246,7 +246,7 @@ final class MessagesIT {
     String handle = SampleSend.half(broker(), "lived", "t");
     SampleSend.end(broker(), handle, Decision.COMMIT);
     broker().offsets().commit("ahead", new QueueId("lived", 0), 1);
-    // The register hears of a decision a moment after the producer does.
+    // The transaction list shows a decision shortly after the producer gets its response.
     await()
         .atMost(Duration.ofMinutes(1))
         .until(() -> server.get(MESSAGES + "/lived/0/0/life").body().contains("HELD"));
@@ -386,7 +386,9 @@ final class MessagesIT {
     assertThat(server.request("POST", "/api/v1/topics", wish).statusCode()).isEqualTo(201);
   }
 
-  /** Messages that the group gave up at once; it read its retry topic before. */
+  /**
+   * Sends messages that the group dead-letters at once. The group has read its retry topic before.
+   */
   private static void dead(String topic, String group, String... bodies) throws Exception {
     topic(topic, 1);
     broker().operations().groups().createOrUpdate(GroupConfig.of(group, 16));

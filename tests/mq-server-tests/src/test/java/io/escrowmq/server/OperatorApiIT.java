@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
-/** What operators see and change over REST: groups, clients, topics, and what needs them. */
+/** Tests the REST routes for groups, clients, topics and the overview's findings. */
 final class OperatorApiIT {
 
   @TempDir private static Path directory;
@@ -71,7 +71,7 @@ final class OperatorApiIT {
     broker.offsets().commit(name, new QueueId(topic, 0), offset);
   }
 
-  /** A negative level makes a dead letter of it. */
+  /** Sends a message back for a retry. A negative delay level makes it a dead letter. */
   private static void giveBack(String group, String topic, int offset, int delayLevel)
       throws Exception {
     long position = broker.offsets().look(new QueueId(topic, 0), offset, 1).getFirst().position();
@@ -207,7 +207,7 @@ final class OperatorApiIT {
     try (HttpClient client = HttpClient.newHttpClient()) {
       HttpResponse<InputStream> live = client.send(request, BodyHandlers.ofInputStream());
       assertThat(live.headers().firstValue("Content-Type")).hasValue("text/event-stream");
-      // Else a proxy in front of the server keeps events until it has some kilobytes of them.
+      // Without this header, a proxy in front of the server buffers several kilobytes of events.
       assertThat(live.headers().firstValue("X-Accel-Buffering")).hasValue("no");
       assertThat(live.headers().allValues("Cache-Control"))
           .containsExactly("no-store, no-transform");

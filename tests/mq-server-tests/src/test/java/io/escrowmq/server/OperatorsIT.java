@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** People who look after a server: how they log in, what they may do, and what is known of it. */
+/** Tests operators' logins, roles and audit records. */
 final class OperatorsIT {
 
   private static final String ADMIN = "admin:admin-secret";
@@ -50,7 +50,7 @@ final class OperatorsIT {
     client.close();
   }
 
-  /** Somebody who has logged in as a browser does. */
+  /** The session of a user who has logged in like a browser. */
   private record Browser(String cookie, String csrf) {
 
     static Browser logIn(String user, String secret) throws Exception {

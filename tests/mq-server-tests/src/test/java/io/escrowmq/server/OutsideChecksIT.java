@@ -33,7 +33,10 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Checks over HTTP, in a journal table, and by looking oneself, on a started server. */
+/**
+ * Tests the other ways to check transactions on a running server: an HTTP endpoint, a journal
+ * table, and polling by the producer.
+ */
 final class OutsideChecksIT {
 
   private static final String SECRET = "a-secret-of-the-service";

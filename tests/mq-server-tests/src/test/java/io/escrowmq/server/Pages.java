@@ -11,7 +11,8 @@ import java.util.Arrays;
 import java.util.stream.Stream;
 
 /**
- * What pages of different sites can make a browser ask a server, with headers that only it sets.
+ * Checks the server's defence against cross-site requests, by sending the headers that a browser
+ * sets for pages of different sites.
  */
 record Pages(URI server) {
 
@@ -19,7 +20,7 @@ record Pages(URI server) {
   private static final String CHANGE = "POST /api/v1/backups";
   private static final String FROM_OTHER = "Origin: http://other.example";
 
-  /** Where nobody logs in. */
+  /** Runs the checks for a server without authentication. */
   void checkWithoutUsers() throws IOException {
     String own = "Host: localhost:" + server.getPort();
     String rebound = "Host: other.example:" + server.getPort();
@@ -32,7 +33,10 @@ record Pages(URI server) {
     checkForeign(own);
   }
 
-  /** Whoever logs in: his browser may send his name and secret by itself. */
+  /**
+   * Checks that cross-site requests are refused even with credentials, which a browser may add
+   * automatically.
+   */
   void checkForeign(String own, String... more) throws IOException {
     assertThat(status(CHANGE, with(more, own, FROM_OTHER))).isEqualTo(403);
     assertThat(status(CHANGE, with(more, own, "Origin: null"))).isEqualTo(403);

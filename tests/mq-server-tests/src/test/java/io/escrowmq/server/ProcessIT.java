@@ -10,10 +10,13 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What only a process shows: the ready line, exit codes, signals, locks between processes. */
+/**
+ * Tests the behaviour that needs a separate process: the ready line, exit codes, signals, and locks
+ * between processes.
+ */
 final class ProcessIT {
 
-  /** How the Java virtual machine says that SIGTERM ended it, after its shutdown hooks ran. */
+  /** The JVM's exit code after SIGTERM, once its shutdown hooks have run. */
   private static final int ENDED_BY_SIGTERM = 143;
 
   @TempDir private Path directory;

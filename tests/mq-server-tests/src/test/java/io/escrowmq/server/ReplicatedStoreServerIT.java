@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What a person types to bring a single server's data to servers that replicate, to back these up,
- * and to get back from there. One member is enough for that.
+ * Tests the commands that move a single server's data to a replicated store, back that store up,
+ * and restore it. One member is enough for these tests.
  */
 final class ReplicatedStoreServerIT {
 
@@ -96,7 +96,8 @@ final class ReplicatedStoreServerIT {
       assertThat(made.out()).contains(" of the shards [0,1], verified, in ");
       send(firstShard(server), "later");
 
-      // What the single server had is on the first broker, until somebody says more.
+      // The single server's topics are only on the first broker, until an operator creates them on
+      // others.
       MessageBroker second = broker(server, "escrowmq-1");
       assertThat(second.topics().configured(QUEUE.topic())).isEmpty();
       run("topic", "create", QUEUE.topic(), "--data=" + data);

@@ -30,9 +30,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Each route of the REST API as each kind of user, against the table that administrators read. A
- * route that is not in the table, or whose answer is another, fails. On the same server each route
- * as an operator to whom a topic is denied.
+ * Calls each REST route as each kind of user, and compares the status with the permission table in
+ * the manual. A route that is missing from the table fails too. Also calls each route as an
+ * operator who is denied a topic.
  */
 final class RestRightsTableIT {
 
@@ -40,7 +40,7 @@ final class RestRightsTableIT {
   private static final String TOPIC = "secret";
   private static final String GROUP = "others";
 
-  /** In the order of the table's columns; the first does not log in. */
+  /** The users, in the order of the table's columns. The first one is anonymous. */
   private static final List<String> USERS =
       List.of(
           "", "none", "sub", "pub", "owner", "look", "operate", "settle", "administer", "admin");
@@ -50,7 +50,7 @@ final class RestRightsTableIT {
       {"topic":"secret","receipts":[{"queue":0,"offset":0,"popTimeMs":1,"generation":1}]}\
       """;
 
-  /** What a route needs to be understood. */
+  /** Valid request bodies for the routes that need one. */
   private static final Map<String, String> BODIES =
       Map.of(
           "POST /api/v1/groups/{group}/receive", "{\"topic\":\"secret\"}",
@@ -151,7 +151,7 @@ final class RestRightsTableIT {
       request.header("Authorization", "Basic " + Base64.getEncoder().encodeToString(login));
     }
     HttpResponse<InputStream> response = client.send(request.build(), BodyHandlers.ofInputStream());
-    response.body().close(); // some answers have no end
+    response.body().close(); // Do not read the body, because some responses are endless streams.
     return response.statusCode();
   }
 }

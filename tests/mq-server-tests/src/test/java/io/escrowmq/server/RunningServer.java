@@ -34,7 +34,10 @@ final class RunningServer implements AutoCloseable {
     return new RunningServer(EscrowServer.application().run(arguments(dataDir, more)));
   }
 
-  /** Free ports and the directory, then what the test wants; the last value of a key counts. */
+  /**
+   * Returns arguments for free ports and the data directory, followed by the test's arguments. The
+   * last value of a key wins.
+   */
   static String[] arguments(Path dataDir, String... more) {
     List<String> arguments = new ArrayList<>();
     arguments.add("--escrowmq.data-dir=" + dataDir);

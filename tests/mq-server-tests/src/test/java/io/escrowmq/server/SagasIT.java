@@ -47,7 +47,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Who may start, see and steer sagas. */
+/** Tests the permissions to start, view and manage sagas. */
 final class SagasIT {
   private static final String SAGAS = "/api/v1/sagas";
   private static final JsonMapper JSON = new JsonMapper();

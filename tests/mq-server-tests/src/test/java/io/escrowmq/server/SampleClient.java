@@ -13,10 +13,10 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
-/** A client at the broker's door, without a network. */
+/** A fake client connection that calls {@code BrokerServices} directly, without a network. */
 final class SampleClient implements ClientConnection, AutoCloseable {
 
-  /** What the broker told it, in order. */
+  /** The requests and notifications that the broker has pushed, in order. */
   final Queue<ServerPush> told = new ConcurrentLinkedQueue<>();
 
   private final BrokerServices broker;

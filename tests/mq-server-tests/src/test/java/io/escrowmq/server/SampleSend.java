@@ -16,7 +16,7 @@ import java.util.HexFormat;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/** Sends through the broker's door, without a network. */
+/** Sends messages by calling {@code BrokerServices} directly, without a network. */
 final class SampleSend {
 
   static final InetSocketAddress CLIENT =
@@ -34,12 +34,12 @@ final class SampleSend {
     return send(door, "producers", new QueueId(topic, queue), body, properties(key));
   }
 
-  /** Holds a half message of the group {@code producers}; its unique key is unique-KEY. */
+  /** Sends a half message for the group {@code producers}, with the unique key unique-KEY. */
   static String half(BrokerServices door, String topic, String key) {
     return half(door, "producers", topic, key);
   }
 
-  /** Holds a half message; its unique key is unique-KEY. */
+  /** Sends a half message with the unique key unique-KEY. */
   static String half(BrokerServices door, String group, String topic, String key) {
     Map<String, String> properties = new HashMap<>(properties(key));
     properties.put(MessageProperties.TRANSACTION, "true");
@@ -49,7 +49,7 @@ final class SampleSend {
         + HexFormat.of().toHexDigits(receipt.queueOffset());
   }
 
-  /** What the producer itself says. */
+  /** Sends the producer's own decision. */
   static void end(BrokerServices door, String handle, TransactionServices.Decision decision) {
     door.sending()
         .transactions()

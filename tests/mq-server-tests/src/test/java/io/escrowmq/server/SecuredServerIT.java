@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** The REST API of a server that asks who its users are. */
+/** Tests the REST API of a server with authentication. */
 final class SecuredServerIT {
 
   private static final String ADMIN = "admin:admin-secret";
@@ -359,7 +359,7 @@ final class SecuredServerIT {
     assertThat(post(api + "/" + id + "/rearm", TELLER, wish).statusCode()).isEqualTo(403);
   }
 
-  /** A user with the password NAME-pw that may send to these. */
+  /** Creates a user with the password NAME-pw that may send to the given resources. */
   private static void producer(String name, String... resources) {
     Authority authority = server.node().broker().authority();
     authority

@@ -34,7 +34,7 @@ final class ServerIT {
 
   @BeforeAll
   static void start() {
-    // In Kubernetes the framework has other defaults.
+    // In Kubernetes, Spring Boot has other defaults.
     server =
         RunningServer.start(
             directory,
@@ -109,7 +109,10 @@ final class ServerIT {
         .containsPattern("escrowmq_consumer_lag_max_messages [1-9]");
   }
 
-  /** An address in X-Forwarded-For would count for the limits of users and in the audit. */
+  /**
+   * If the server trusted X-Forwarded-For, a client could forge its address for users' address
+   * restrictions and the audit log.
+   */
   @Test
   void aClientCannotSayWhereItComesFrom() {
     TomcatWebServer http =

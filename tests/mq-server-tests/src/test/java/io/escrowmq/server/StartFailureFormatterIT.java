@@ -10,7 +10,10 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Every foreseeable refusal says what, where, why, and what to do, and leaves nothing behind. */
+/**
+ * Every foreseeable start failure reports the problem, its location, its cause and the remedy, and
+ * leaves nothing behind.
+ */
 final class StartFailureFormatterIT {
 
   @TempDir private Path directory;

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
-/** What operators see of stream applications and do about them, on a server with two shards. */
+/** Tests how operators view and manage stream applications, on a server with two shards. */
 final class StreamOperationsIT {
   private static final String FIRST = "escrowmq-0";
   private static final String SECOND = "escrowmq-1";
@@ -41,7 +41,7 @@ final class StreamOperationsIT {
   @TempDir private static Path directory;
   private static RunningServer server;
 
-  /** Words at which the application fails, before and behind its keys. */
+  /** The words on which the application fails, before and after its {@code keyBy}. */
   private final Set<String> unreadable = ConcurrentHashMap.newKeySet();
 
   private final Set<String> uncountable = ConcurrentHashMap.newKeySet();

@@ -28,7 +28,7 @@ final class TlsServerIT {
   @Test
   void theCommandLineKnowsTheServerByItsCertificate() throws Exception {
     Path keys = directory.resolve("keys.p12");
-    // Its name is not the address by which it is reached.
+    // The certificate's name differs from the address to which the client connects.
     keytool(keys, "CN=mq.bank.example");
     Path certificate = directory.resolve("certificate.pem");
     Files.writeString(certificate, pem(keys));

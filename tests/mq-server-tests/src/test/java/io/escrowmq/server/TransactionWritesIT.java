@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Transactions of several messages over REST: what is answered to right and to wrong requests. */
+/** Tests the responses to valid and invalid REST requests for multi-message transactions. */
 final class TransactionWritesIT {
 
   private static final String API = "/api/v1/transactions";

@@ -17,7 +17,10 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** The register and decisions by hand, over REST and the command line, on a server of its own. */
+/**
+ * Tests the transaction list and manual decisions, over REST and the command line, on a separate
+ * server.
+ */
 final class TransactionsIT {
 
   private static final String API = "/api/v1/transactions";

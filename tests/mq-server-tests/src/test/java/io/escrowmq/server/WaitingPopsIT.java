@@ -13,7 +13,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 final class WaitingPopsIT {
   /**
-   * A stop, or a shard that moves, waits for requests in flight; a pop may wait for half a minute.
+   * A stop or a shard move waits for requests in flight. It must not wait for a long-polling pop,
+   * which can take 30 s.
    */
   @Test
   void aPopThatWaitsForMessagesIsNoRequestInFlight(@TempDir Path directory) throws Exception {

@@ -9,7 +9,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a server does for its class cache is what applications have it do. */
+/** The warm-up that trains the class cache must exercise the same operations as applications do. */
 final class WarmUpIT {
 
   @Test

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a person sees of a witness, and what it answers although it has no messages. */
+/** Tests how a witness appears to operators, and how it responds although it stores no messages. */
 final class WitnessServerIT {
 
   @TempDir private Path directory;
@@ -40,7 +40,10 @@ final class WitnessServerIT {
     return String.join(",", members);
   }
 
-  /** Settings name an odd number: the last one comes later, at another port. */
+  /**
+   * The settings must name an odd number of members. The last member is added later, on another
+   * port.
+   */
   private String three() {
     return all() + ",127.0.0.1:1";
   }
@@ -52,7 +55,7 @@ final class WitnessServerIT {
   }
 
   @Test
-  @Tag("campaign") // for the work of three servers
+  @Tag("campaign") // Slow because it runs three servers.
   void aWitnessIsAddedAndAnswersLikeTheOthers() throws IOException {
     try (RunningServer _ = start("one", false);
         RunningServer _ = start("two", false)) {

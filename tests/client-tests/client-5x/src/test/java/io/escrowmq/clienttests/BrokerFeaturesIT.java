@@ -31,8 +31,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * What an operator sets or moves and clients feel, on every engine: the same through the command
- * line is in the tests of mqadmin.
+ * Tests, on every engine, how an operator's changes to settings and offsets affect clients. The
+ * mqadmin tests make the same changes through the command line.
  */
 final class BrokerFeaturesIT {
   private static final int CONSUMER_NOT_ONLINE = 206;
@@ -108,7 +108,7 @@ final class BrokerFeaturesIT {
     admin.createAndUpdateSubscriptionGroupConfig(broker, config(first));
     admin.cloneGroupOffset(online, first, topic, false);
     awaitOffset(first, topic, 6);
-    // Nobody of this group was ever there.
+    // This group has never had a member.
     String second = clients.name("second-clone");
     admin.createAndUpdateSubscriptionGroupConfig(broker, config(second));
     admin.cloneGroupOffset(first, second, topic, true);
@@ -131,7 +131,7 @@ final class BrokerFeaturesIT {
         .hasMessageContaining("message.type");
     admin.createAndUpdateTopicConfig(broker, config(topic, "+message.type", "DELAY"));
     clients.producer().send(delayed);
-    // As RocketMQ's own broker, which takes plain messages there.
+    // Like RocketMQ's broker, the server accepts plain messages in this topic.
     clients.producer().send(message(topic, "at once"));
     clients.inbox(topic).awaitExactly(List.of("plain", "at once", "delayed"));
   }
@@ -162,7 +162,8 @@ final class BrokerFeaturesIT {
     Inbox inbox = clients.inbox(slow.getGroupName(), topic, "*");
 
     inbox.awaitExactly(numbered("m", 120));
-    // Before the last answer, of 32 at most, there was time for 87 at 40 a second.
+    // At 40 messages a second, the 87 or more messages before the last response (of at most 32)
+    // take this long.
     assertThat(Duration.ofNanos(System.nanoTime() - begin)).isGreaterThan(Duration.ofSeconds(2));
   }
 
@@ -189,14 +190,14 @@ final class BrokerFeaturesIT {
     clients.start(consumer);
     clients.producer().send(message(topic, "again"));
 
-    // By the delay levels three retries take 100 s.
+    // With the default delay levels, three retries would take 100 s.
     await().atMost(Duration.ofSeconds(90)).until(() -> inbox.bodies().size() == 4);
     assertThat(inbox.messages())
         .extracting(MessageExt::getReconsumeTimes)
         .containsExactly(0, 1, 2, 3);
   }
 
-  /** By the way that mqadmin goes: the other one if nobody of the group is there. */
+  /** Resets a group's offsets as mqadmin does, with a fallback for a group without members. */
   private static void moveByTime(String topic, String group, long time) throws Exception {
     try {
       admin.resetOffsetByTimestamp(topic, group, time, true);
@@ -206,7 +207,9 @@ final class BrokerFeaturesIT {
     }
   }
 
-  /** A time, in ms, that is later than everything sent before and not later than what follows. */
+  /**
+   * Returns a time in milliseconds that is after all earlier sends, and not after any later send.
+   */
   private static long moment() {
     long sent = System.currentTimeMillis();
     await()

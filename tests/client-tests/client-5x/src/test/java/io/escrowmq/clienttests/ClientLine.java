@@ -6,7 +6,7 @@ import org.apache.rocketmq.client.exception.MQClientException;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
 import org.apache.rocketmq.remoting.protocol.heartbeat.MessageModel;
 
-/** What has another form in the other line of the client. */
+/** Hides the API differences between the 4.x and 5.x clients. */
 final class ClientLine {
   private ClientLine() {}
 

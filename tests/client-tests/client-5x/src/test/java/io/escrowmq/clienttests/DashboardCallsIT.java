@@ -39,9 +39,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * What the pages of rocketmq-dashboard 2.1 ask a cluster for, call by call (its services {@code
- * *ServiceImpl}), with the same official library. The dashboard itself is not in the public
- * repositories of artifacts.
+ * Repeats the calls that the pages of rocketmq-dashboard 2.1 make (in its {@code *ServiceImpl}
+ * classes), with the same official library. The dashboard itself is not in a public Maven
+ * repository.
  */
 final class DashboardCallsIT {
   private static final int TIMEOUT_MS = 20_000;
@@ -198,7 +198,7 @@ final class DashboardCallsIT {
     assertThat(admin.examineConsumeStats(group, topic).computeTotalDiff()).isEqualTo(1);
 
     admin.deleteSubscriptionGroup(address, group, true);
-    // Also the topic for dead letters, which was never made.
+    // Includes the dead-letter topic, which was never created.
     for (String topicOfGroup : List.of("%RETRY%" + group, "%DLQ%" + group)) {
       admin.deleteTopicInBroker(Set.of(address), topicOfGroup);
       admin.deleteTopicInNameServer(Set.of(SERVER.nameServer()), topicOfGroup);
@@ -208,7 +208,10 @@ final class DashboardCallsIT {
     assertThat(admin.fetchAllTopicList().getTopicList()).doesNotContain("%RETRY%" + group);
   }
 
-  /** First as for a group with members, and if that says that it has none, the other way. */
+  /**
+   * Tries the reset for a group with members, and falls back to the reset for a group without
+   * members.
+   */
   private static void resetAsThePageDoes(String topic, String group) throws Exception {
     try {
       admin.resetOffsetByTimestamp(topic, group, 0, true);
@@ -261,7 +264,10 @@ final class DashboardCallsIT {
         .hasSize(1);
   }
 
-  /** What the page shows of a time: between two offsets that are looked up, page by page. */
+  /**
+   * Returns the messages of a time range as the dashboard does: looks up two offsets, and reads the
+   * pages between them.
+   */
   private List<String> between(String topic, long beginMs, long endMs) throws Exception {
     DefaultMQPullConsumer puller = new DefaultMQPullConsumer("TOOLS_CONSUMER");
     clients.start(puller);
@@ -402,7 +408,7 @@ final class DashboardCallsIT {
     Object run() throws Exception;
   }
 
-  /** The code with which a call is refused; -1 if it is not. */
+  /** Returns the error code of a rejected call, or -1 if the call succeeds. */
   private static int codeOf(Call call) throws Exception {
     try {
       call.run();

@@ -19,18 +19,16 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /**
- * Runs commands of the official {@code mqadmin} against a server and gives what they print. A
- * process is started when it is needed, and serves all tests that want no files of their own.
+ * Runs commands of the official {@code mqadmin} against a server, and returns their output.
+ * Processes start on demand, and are shared by all tests that need no configuration files.
  */
 final class MqAdmin implements AutoCloseable {
   private static final Path NO_FILES = Path.of("target");
 
-  /** Its processes end with this one, when their input does. */
+  /** The pool's processes exit with this JVM, when their standard input is closed. */
   private static final Pool SHARED = new Pool(4);
 
-  /**
-   * Longer than any command takes; a process that is silent for good must not hold up the build.
-   */
+  /** The timeout of a command, so that a hanging process cannot block the build. */
   private static final long SECONDS_PER_COMMAND = 90;
 
   private final String nameServer;
@@ -42,8 +40,8 @@ final class MqAdmin implements AutoCloseable {
   }
 
   /**
-   * With the user in {@code conf/tools.yml} and the log of {@code conf/rmq.tools.logback.xml} below
-   * that folder, if they are there.
+   * Creates a runner that reads the credentials in {@code conf/tools.yml} and the logging
+   * configuration {@code conf/rmq.tools.logback.xml} below the home folder, if they exist.
    */
   MqAdmin(String nameServer, Path home) {
     this(nameServer, home, new Pool(2));
@@ -55,7 +53,7 @@ final class MqAdmin implements AutoCloseable {
     this.pool = pool;
   }
 
-  /** So many at a time: most of a command's time is its client's waiting. */
+  /** A bounded pool of processes. Several run at once, because a command mostly waits. */
   private record Pool(Semaphore places, Queue<Session> idle) {
     Pool(int processes) {
       this(new Semaphore(processes), new ConcurrentLinkedQueue<>());
@@ -76,14 +74,14 @@ final class MqAdmin implements AutoCloseable {
     return tell(withNameServer(command));
   }
 
-  /** What it prints when it is given no command. */
+  /** Returns the output of mqadmin without a command. */
   String help() {
     return tell(List.of());
   }
 
   /**
-   * Runs a command that does not end by itself, in a process of its own, until it prints a line
-   * that matches, or until it fails; then the process is killed.
+   * Runs a command that never exits in its own process, and kills the process once the command
+   * prints a matching line or fails.
    */
   String until(Pattern enough, String... command) {
     return alone(line -> enough.matcher(line).find() || line.equals(MqAdminLoop.DONE), command);
@@ -104,8 +102,8 @@ final class MqAdmin implements AutoCloseable {
   }
 
   /**
-   * A process whose client has its classes, thanks to a first command: the client waits only 3 s
-   * for its own locks, which loading classes can exceed on a busy machine.
+   * Starts a process, and warms it up with a first command. The client waits only 3 s for its own
+   * locks, and class loading can take longer on a busy machine.
    */
   private Session start() {
     Session session = Session.start(home);
@@ -126,7 +124,7 @@ final class MqAdmin implements AutoCloseable {
       Session known = pool.idle().poll();
       Session session = known == null ? start() : known;
       String printed = session.run(arguments, MqAdminLoop.DONE::equals);
-      // Not after a failure: its process has ended.
+      // A failed session is not reused, because its process has ended.
       pool.idle().add(session);
       return printed;
     } finally {
@@ -174,7 +172,7 @@ final class MqAdmin implements AutoCloseable {
       }
     }
 
-    /** What it prints up to the line that is the last one. */
+    /** Runs a command, and returns its output up to the line that matches {@code last}. */
     String run(List<String> arguments, Predicate<String> last) {
       StringBuilder printed = new StringBuilder();
       CompletableFuture<String> answer = new CompletableFuture<>();

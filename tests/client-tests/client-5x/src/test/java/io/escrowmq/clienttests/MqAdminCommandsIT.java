@@ -28,8 +28,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * More commands of the official mqadmin, and of its API where no command asks: some change a whole
- * server, so this class has one of its own.
+ * Tests further commands of the official mqadmin, and API calls that no command makes. Some change
+ * the whole server, so this class has its own server.
  */
 @Tag("escrowmq-only")
 final class MqAdminCommandsIT {
@@ -116,7 +116,7 @@ final class MqAdminCommandsIT {
     String group = clients.name("rated");
     Inbox inbox = clients.inbox(group, topic, "*");
     List<String> sent = new ArrayList<>();
-    // Each time anew: the rates are those of the last minute.
+    // Run the command in each attempt, because the rates cover the last minute.
     await()
         .atMost(Inbox.AWAIT_TIMEOUT.multipliedBy(2))
         .untilAsserted(() -> {
@@ -296,7 +296,7 @@ final class MqAdminCommandsIT {
             });
     clients.start(consumer);
     clients.producer().send(message(topic, "again"));
-    // By the delay levels three retries take 100 s.
+    // With the default delay levels, three retries would take 100 s.
     await().atMost(Duration.ofSeconds(90)).until(() -> inbox.bodies().size() == 4);
   }
 
@@ -337,7 +337,8 @@ final class MqAdminCommandsIT {
     long begin = System.nanoTime();
     Inbox inbox = clients.inbox(group, topic, "*");
     inbox.awaitAtLeast(120);
-    // Before the last answer, of 32 at most, there was time for 87 at 40 a second.
+    // At 40 messages a second, the 87 or more messages before the last response (of at most 32)
+    // take this long.
     assertThat(Duration.ofNanos(System.nanoTime() - begin)).isGreaterThan(Duration.ofSeconds(2));
     assertThat(inbox.bodies()).doesNotHaveDuplicates();
   }

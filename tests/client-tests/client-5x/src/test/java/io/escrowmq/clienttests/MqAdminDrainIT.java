@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A broker is taken out of the routes of senders: it must have no other tests beside it. */
+/** Removes a broker from the producers' routes, so no other test may share the server. */
 @Tag("escrowmq-only")
 final class MqAdminDrainIT {
   @RegisterExtension

@@ -285,7 +285,7 @@ final class MqAdminIT {
     assertThat(admin.run("deleteExpiredCommitLog", "-b", brokerAddress())).contains("success");
   }
 
-  /** As the progress command shows it; -1 if it shows none. */
+  /** Returns the offset that the progress command shows, or -1 if it shows none. */
   private static long offset(String group, String topic) {
     return admin
         .run("consumerProgress", "-g", group, "-t", topic)

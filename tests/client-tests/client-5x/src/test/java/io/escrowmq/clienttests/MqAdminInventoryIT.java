@@ -15,9 +15,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Each command that the official mqadmin 5.5.0 has is a command line of one of the tests here, and
- * is in the list on the page about compatibility, as one that works or as one that is refused. The
- * list is written with {@code -Descrowmq.docs.update=true}, else compared.
+ * Checks that each command of the official mqadmin 5.5.0 is run by a test in this module, and is
+ * listed as supported or refused on the compatibility page. {@code -Descrowmq.docs.update=true}
+ * rewrites that list.
  */
 @Tag("escrowmq-only")
 final class MqAdminInventoryIT {
@@ -27,13 +27,13 @@ final class MqAdminInventoryIT {
   private static final String END = "<!-- End of the generated list. -->\n";
   private static final String UNUSED = "127.0.0.1:9";
 
-  /** They read files of a broker and send nothing. */
+  /** These commands read a broker's files, and send no request. */
   private static final Set<String> OFFLINE = Set.of("dumpCompactionLog", "exportMetadataInRocksDB");
 
-  /** The tests see them refused: a server reads its settings when it starts. */
+  /** These commands are refused, because a server reads its settings only at start-up. */
   private static final Set<String> SETTINGS = Set.of("updateBrokerConfig", "updateNamesrvConfig");
 
-  /** About parts that this server does not have; the tests see them refused. */
+  /** These commands are refused, because they manage components that EscrowMQ does not have. */
   private static final Set<String> REFUSED =
       Set.of(
           "addBroker",
@@ -112,7 +112,7 @@ final class MqAdminInventoryIT {
     return "| " + what + " | " + String.join(", ", new TreeSet<>(commands)) + " |\n";
   }
 
-  /** The tests' lines, without this class, which knows every name. */
+  /** Returns the source code of the tests, except for this class, which names every command. */
   private static String sources() throws IOException {
     try (Stream<Path> files = Files.list(TESTS)) {
       List<Path> tests =
@@ -128,7 +128,10 @@ final class MqAdminInventoryIT {
     }
   }
 
-  /** As its help lists them: three blanks, the name, what it does. */
+  /**
+   * Parses the commands from mqadmin's help, whose lines have three spaces, the name and a
+   * description.
+   */
   private static Set<String> commands() {
     try (MqAdmin admin = new MqAdmin(UNUSED)) {
       return admin

@@ -9,11 +9,11 @@ import java.util.Arrays;
 import org.apache.rocketmq.tools.command.MQAdminStartup;
 
 /**
- * The official command line in a process of its own, for many commands: arguments come in as lines,
- * separated by tabs; after what a command printed there is a line that says so.
+ * Runs many commands of the official mqadmin in one process. Each input line has a command's
+ * arguments, separated by tabs, and a marker line follows each command's output.
  *
- * <p>At its end each command waits, up to three seconds, until its client's event thread notices
- * that it is to stop. Here that thread is woken.
+ * <p>Each command ends by waiting up to three seconds for its client's event thread to stop. This
+ * class wakes that thread to save the time.
  */
 final class MqAdminLoop {
   static final String DONE = "--- done ---";

@@ -14,7 +14,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The command that watches: it looks around after 20 seconds, and says what it sees in its log. */
+/**
+ * Tests mqadmin's monitoring command, which starts to poll after 20 seconds and writes its results
+ * to its log.
+ */
 @Tag("campaign")
 final class MqAdminMonitorIT {
   private static final String LOG_TO_CONSOLE =

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** What the official mqadmin says about one server with several broker names. */
+/** Tests the official mqadmin against one server with several broker names. */
 @Tag("escrowmq-only")
 final class MqAdminNamesIT {
   private static final String CLUSTER = "DefaultCluster";
@@ -100,7 +100,7 @@ final class MqAdminNamesIT {
         (MessageListenerConcurrently)
             (messages, context) -> {
               messages.forEach(inbox::add);
-              // Each comes once more, ten seconds later: the client's first delay.
+              // Each message is retried once, after the first retry delay of ten seconds.
               return messages.get(0).getReconsumeTimes() == 0
                   ? ConsumeConcurrentlyStatus.RECONSUME_LATER
                   : ConsumeConcurrentlyStatus.CONSUME_SUCCESS;
@@ -157,7 +157,7 @@ final class MqAdminNamesIT {
     awaitProgress(group, topic);
   }
 
-  /** Waits until the group is at the end of the one queue of either name. */
+  /** Waits until the group has consumed the single queue of each broker name to its end. */
   private static void awaitProgress(String group, String topic) {
     await()
         .atMost(Inbox.AWAIT_TIMEOUT)

@@ -12,7 +12,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Messages that are out when the server is killed are still out after it, and nothing else is. */
+/**
+ * After a kill of the server, exactly the messages that were popped and unacknowledged are still in
+ * flight.
+ */
 @Tag("escrowmq-only")
 final class PopCrashIT {
   private static final long MINUTE = 60_000;
@@ -51,7 +54,8 @@ final class PopCrashIT {
         });
     List<String> expected = new ArrayList<>(bodies.subList(10, 20));
     assertThat(again).containsExactlyInAnyOrderElementsOf(expected);
-    // Handles from before count; the ordered group waits for its batch, which its own attempt gets.
+    // Receipt handles from before the kill stay valid. The ordered group stays blocked on its
+    // batch, which a pop with the same attempt id receives again.
     for (MessageExt message : kept) {
       assertThat(member.ack(message)).isTrue();
     }

@@ -30,8 +30,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * Transactions that were given up, and an operator with the official API who asks once more: who
- * has the right to change the topic may, who only sends and reads it may not.
+ * An operator resumes the check-backs of parked transactions through the official API. This needs
+ * the permission to update the topic; the permissions to send and read are not enough.
  */
 @Tag("escrowmq-only")
 final class ResumedChecksIT {
@@ -90,7 +90,7 @@ final class ResumedChecksIT {
     assertThat(resumes(operator, topic, checks.id.get())).as("decided").isFalse();
   }
 
-  /** What the application knows, and how often it was asked. */
+  /** Answers check-backs with the application's outcome, and counts them. */
   private static final class Checks implements TransactionListener {
     final AtomicReference<LocalTransactionState> known =
         new AtomicReference<>(LocalTransactionState.UNKNOW);
@@ -104,14 +104,18 @@ final class ResumedChecksIT {
 
     @Override
     public LocalTransactionState checkLocalTransaction(MessageExt half) {
-      // The id that has the server's number in it; a send in a transaction does not say it.
+      // This id contains the transaction's handle. The result of a transactional send does not have
+      // it.
       id.set(half.getMsgId());
       asked.incrementAndGet();
       return known.get();
     }
   }
 
-  /** The API first looks at the message, and fails in one of two ways if it is not parked. */
+  /**
+   * The API first fetches the message, and fails in one of two ways if the transaction is not
+   * parked.
+   */
   private static boolean resumes(DefaultMQAdminExt api, String topic, String id) throws Exception {
     try {
       return api.resumeCheckHalfMessage(topic, id);
@@ -120,7 +124,7 @@ final class ResumedChecksIT {
     }
   }
 
-  /** A topic, an application that sends and reads it, and the operator's tool. */
+  /** Creates a topic, a user that may send to it and read it, and the operator's admin client. */
   private DefaultMQAdminExt users(String topic) throws Exception {
     DefaultMQProducer admin = new DefaultMQProducer(clients.name("admins"), ADMIN);
     clients.start(admin);

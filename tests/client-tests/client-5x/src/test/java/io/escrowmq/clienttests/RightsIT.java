@@ -47,14 +47,17 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** What users of a bank's server try with what is not theirs, each with a right of its own. */
+/**
+ * Users with narrow permissions try to access other users' topics, groups and transactions, and
+ * must be refused.
+ */
 @Tag("escrowmq-only")
 final class RightsIT {
   private static final String PAYMENTS = "payments";
   private static final String ORDERS = "orders";
   private static final String NEWS = "news";
 
-  /** No other test sends there: a pull waits until this one does. */
+  /** No other test sends to this topic, so a pull waits until this test sends. */
   private static final String QUIET = "quiet";
 
   private static final String READERS = "readers";
@@ -82,7 +85,9 @@ final class RightsIT {
 
   private final Map<String, DefaultMQProducer> producers = new ConcurrentHashMap<>();
 
-  /** The transactions of one group are looked up in its own database. */
+  /**
+   * Writes the file that makes the server check one group's transactions in that group's database.
+   */
   private static Path checks() {
     try {
       Path file = Files.createTempFile("checks", ".properties");
@@ -197,7 +202,7 @@ final class RightsIT {
     for (String user : List.of("nobody", "reader", "sender")) {
       for (int decision : List.of(Remoting.COMMIT, Remoting.ROLLBACK)) {
         end.put("commitOrRollback", decision);
-        // Some name no topic, and a liar names one of its own.
+        // Some clients name no topic, and a malicious client names a topic that it may access.
         end.remove("topic");
         RemotingCommand answer = call(user, Remoting.END_TRANSACTION, end, "");
         refused(answer);
@@ -211,7 +216,7 @@ final class RightsIT {
     refused(call("sender", Remoting.END_TRANSACTION, end, ""));
   }
 
-  /** A decision that does not say which topic it is about, as clients 4.x send it. */
+  /** Returns an END request without a topic, as 4.x clients send it. */
   private static Map<String, Object> end(HalfMessage half, String group) throws Exception {
     Map<String, Object> end = new HashMap<>();
     end.put("producerGroup", group);
@@ -285,7 +290,9 @@ final class RightsIT {
     return refusal.getCause().getMessage();
   }
 
-  /** As official consumers give a message back when the request for it failed. */
+  /**
+   * Builds the retry message that an official consumer sends when its send-back request has failed.
+   */
   private static Message back(String body, String id, String topic) {
     Message message = message("%RETRY%" + READERS, body);
     MessageAccessor.putProperty(message, "UNIQ_KEY", id);

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** A server that is killed between, and in the middle of, the steps of transactions. */
+/** Kills the server between and during the requests of multi-message transactions. */
 @Tag("escrowmq-only")
 @Execution(ExecutionMode.SAME_THREAD)
 final class SeveralMessagesCrashIT {
@@ -84,7 +84,8 @@ final class SeveralMessagesCrashIT {
           expected.add(key + "/" + i);
         }
       });
-      // Those whose end was lost are asked about; consumers may see what they had before a kill.
+      // Transactions whose decision was lost are checked back. Consumers may receive messages again
+      // after a kill.
       await()
           .atMost(Inbox.AWAIT_TIMEOUT)
           .untilAsserted(() ->
@@ -115,14 +116,14 @@ final class SeveralMessagesCrashIT {
         for (int i = 0; i < MESSAGES; i++) {
           transaction.send(message(topic, key + "/" + i));
         }
-        // A check that was faster wrote the opposite.
+        // A check-back that came first may have recorded a rollback.
         if (journal.putIfAbsent(key, outcome) != null || outcome == LocalOutcome.ROLLBACK) {
           transaction.rollback();
         } else if (n % 5 != 4) {
           transaction.commit();
         }
       } catch (EscrowException e) {
-        // Not every message is known to be held: the local transaction does not happen.
+        // Some messages may not be stored, so the local transaction is not run.
         journal.putIfAbsent(key, LocalOutcome.ROLLBACK);
       }
     }

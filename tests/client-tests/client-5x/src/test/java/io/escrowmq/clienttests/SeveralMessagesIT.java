@@ -132,7 +132,7 @@ final class SeveralMessagesIT {
       inbox.awaitExactly(IntStream.range(0, 5).mapToObj(i -> committed + i).toList());
       await().atMost(Inbox.AWAIT_TIMEOUT).until(() -> asked.contains(rolledBack));
     }
-    // Again if an answer takes longer than the server waits for it, but not for each message.
+    // A slow answer can cause a repeated check-back, but there must not be one for each message.
     for (String key : List.of(committed, rolledBack)) {
       assertThat(asked).filteredOn(key::equals).hasSizeBetween(1, 4);
     }
@@ -232,7 +232,7 @@ final class SeveralMessagesIT {
     assertThat(decide(remoting, "0".repeat(32), "COMMIT", "all").getCode()).isEqualTo(30_101);
     assertThat(decide(remoting, id, "COMMIT", "2-1").getCode()).isEqualTo(1);
     inbox.awaitExactly(List.of("first", "second"));
-    // Several threads consume: they lie in the queue in order, whoever came first here.
+    // Several threads consume, so check the order of the offsets instead of the order of arrival.
     assertThat(inbox.messages())
         .extracting(it -> it.getQueueOffset() + " " + Inbox.body(it))
         .containsExactlyInAnyOrder("0 first", "1 second");

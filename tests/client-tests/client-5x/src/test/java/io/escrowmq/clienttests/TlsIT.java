@@ -36,8 +36,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * The client with {@code tls.enable=true}, which checks the server's certificate, and a server that
- * takes nothing else. In a JVM of its own: the client reads these system properties once.
+ * Tests the client with {@code tls.enable=true}, which verifies the server's certificate, against a
+ * server that requires TLS. Runs in its own JVM, because the client reads these system properties
+ * once.
  */
 @Tag("escrowmq-only")
 final class TlsIT {
@@ -60,7 +61,7 @@ final class TlsIT {
           new TestCertificates(Files.createTempDirectory(target, "tls-"));
       certificates.install("first");
       System.setProperty("tls.enable", "true");
-      // The client's test mode, its default, trusts everybody.
+      // In its default test mode, the client trusts every certificate.
       System.setProperty("tls.test.mode.enable", "false");
       System.setProperty("tls.client.authServer", "true");
       System.setProperty("tls.client.trustCertPath", certificates.authority().toString());
@@ -86,7 +87,7 @@ final class TlsIT {
     inbox.awaitExactly(sent);
   }
 
-  /** Also the server's question goes through TLS. */
+  /** Check-backs also use the TLS connection. */
   @Test
   void transactionsAreDecidedAndAskedFor() throws Exception {
     String topic = clients.topic(1);
@@ -168,7 +169,7 @@ final class TlsIT {
     String topic = clients.topic(4);
     Inbox inbox = clients.inbox(topic);
     AtomicBoolean enough = new AtomicBoolean();
-    // One that stays connected, and one after another that connects anew.
+    // One producer stays connected, while other producers connect one after another.
     CompletableFuture<List<String>> steady =
         CompletableFuture.supplyAsync(
             () -> sendUntil(enough, topic, "steady", false), Thread::startVirtualThread);
@@ -191,7 +192,7 @@ final class TlsIT {
     inbox.awaitExactly(sent);
   }
 
-  /** What was acknowledged; every send must be. */
+  /** Returns the acknowledged messages. Every send must succeed. */
   private List<String> sendUntil(
       AtomicBoolean enough, String topic, String name, boolean connectEachTime) {
     List<String> sent = new ArrayList<>();
@@ -240,7 +241,9 @@ final class TlsIT {
     return context;
   }
 
-  /** The certificate that the server shows to who trusts this one. */
+  /**
+   * Returns the certificate that the server presents to a client that trusts the given certificate.
+   */
   private static X509Certificate presented(X509Certificate trusted) throws Exception {
     SSLContext context = trusting(trusted);
     String[] address = SERVER.nameServer().split(":", 2);

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What only the clients 5.x can do and no other class of these tests has. */
+/** Tests the features of the 5.x clients that no other class covers. */
 final class NewClientIT {
   private static final long SEED = 20_261_123;
 

@@ -21,7 +21,10 @@ import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The 5.x client in POP mode: the server hands messages out, and each is acknowledged. */
+/**
+ * Tests the 5.x client in POP mode, in which the server hands out single messages and each is
+ * acknowledged.
+ */
 final class PopIT {
   private static final long MINUTE = 60_000;
 
@@ -29,7 +32,7 @@ final class PopIT {
 
   @RegisterExtension final TestClients clients = new TestClients(SERVER);
 
-  /** A push consumer that lets the server decide what it gets, and how. */
+  /** Creates a push consumer that gets its assignment and its consumption mode from the server. */
   private DefaultMQPushConsumer consumer(String group, String topic, String tags, Inbox inbox)
       throws Exception {
     DefaultMQPushConsumer consumer = clients.pushConsumer(group);
@@ -197,7 +200,7 @@ final class PopIT {
     List<MessageExt> first = member.popInOrder(2, MINUTE, "one");
     assertThat(first).extracting(Inbox::body).containsExactly("m0", "m1");
     assertThat(member.popInOrder(2, MINUTE, "two")).isEmpty();
-    // Long enough for the acknowledgement, on a machine that does other things too.
+    // Long enough for the acknowledgement, even on a busy machine.
     List<MessageExt> same = member.popInOrder(2, 10_000, "one");
     assertThat(same).extracting(Inbox::body).containsExactly("m0", "m1");
     assertThat(member.ack(same.get(0))).isTrue();

@@ -22,8 +22,8 @@ import org.apache.rocketmq.remoting.protocol.header.PopMessageRequestHeader;
 import org.apache.rocketmq.remoting.protocol.subscription.SubscriptionGroupConfig;
 
 /**
- * Pops by hand, through the official client's own requests: what its push consumer in POP mode does
- * inside, and what it cannot be told to do (short invisible times, order, batches).
+ * Sends POP requests directly through the official client's internal API. This allows options that
+ * its push consumer lacks: short invisible times, ordered pops and batches.
  */
 final class RawPop {
   private static final long TIMEOUT_MS = 20_000;
@@ -50,7 +50,10 @@ final class RawPop {
     return new RawPop(instance.getMQClientAPIImpl(), broker, address, group, topic);
   }
 
-  /** Creates the group; members that ask the server then pop. */
+  /**
+   * Creates the group in POP mode, which applies to members that request their assignment from the
+   * server.
+   */
   RawPop inPopMode(int maxRetries) throws Exception {
     SubscriptionGroupConfig config = new SubscriptionGroupConfig();
     config.setGroupName(group);
@@ -136,7 +139,7 @@ final class RawPop {
     return answer.done();
   }
 
-  /** Another end; the message has the new handle then. */
+  /** Changes the message's invisible time, and stores the new receipt handle in the message. */
   boolean change(MessageExt message, long invisibleMs) throws Exception {
     ChangeInvisibleTimeRequestHeader header = new ChangeInvisibleTimeRequestHeader();
     header.setConsumerGroup(group);

@@ -14,8 +14,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * Messages that appear at any time the sender likes, and can be recalled until then: only the 5.x
- * client can ask for it.
+ * Tests messages with an arbitrary delivery time, and their recall before that time. Only the 5.x
+ * client supports both.
  */
 final class TimedDeliveryIT {
   private static final Clock CLOCK = Clock.systemUTC();
@@ -95,8 +95,8 @@ final class TimedDeliveryIT {
   }
 
   private static void assertNotBefore(MessageExt message, long timeMs) {
-    // Timers on the wire are whole seconds in the reference server; none may be early by more than
-    // one of its ticks.
+    // Apache RocketMQ's timer has a resolution of one second, so a message may be early by at most
+    // one tick.
     assertThat(message.getStoreTimestamp())
         .as("visible, ms")
         .isGreaterThanOrEqualTo(timeMs - 1_000);

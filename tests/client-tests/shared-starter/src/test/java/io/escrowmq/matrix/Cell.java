@@ -43,7 +43,7 @@ record Cell(String name, MethodKind kind, Variant variant) {
     return List.copyOf(cells);
   }
 
-  /** Returns words of the refusal; empty if the application must start. */
+  /** Returns a text that the start-up error must contain; empty if the application must start. */
   Optional<String> refusal() {
     return Optional.ofNullable(variant.refusals.get(kind));
   }

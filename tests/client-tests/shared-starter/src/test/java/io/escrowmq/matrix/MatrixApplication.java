@@ -81,7 +81,7 @@ public class MatrixApplication {
       };
     }
 
-    /** Has the message delivered again even after its commit, so that the inbox is tested. */
+    /** Redelivers the message even after its commit, so that the inbox is tested. */
     @Bean
     ReceiveErrorHandler redeliveries() {
       return error -> NextStep.RETRY;

@@ -23,7 +23,7 @@ final class Variant {
   private static final String SERIALIZABLE = "@Transactional(isolation = Isolation.SERIALIZABLE)";
   private static final String JAKARTA = "@jakarta.transaction.Transactional";
 
-  /** Where the annotation stands. */
+  /** The element that carries the annotation. */
   enum Place {
     METHOD,
     CLASS,

@@ -11,8 +11,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * Members that get every message and keep on the server how far they are, each under a name of its
- * own, instead of in a file: what the client's {@code setOffsetStore} is for.
+ * Tests broadcasting consumers that store their offsets on the server, each under its own name,
+ * instead of in a file. They use the client's {@code setOffsetStore}.
  */
 final class BroadcastOffsetsIT {
   @RegisterExtension static final ServerFixture SERVER = ServerFixture.shared();
@@ -51,7 +51,7 @@ final class BroadcastOffsetsIT {
     return bodies;
   }
 
-  /** Not started yet. */
+  /** Creates a consumer without starting it. */
   private DefaultMQPushConsumer member(String group, String name, String topic, Inbox inbox)
       throws Exception {
     DefaultMQPushConsumer consumer = clients.pushConsumer(group);

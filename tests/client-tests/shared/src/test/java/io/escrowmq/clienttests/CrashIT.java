@@ -26,8 +26,7 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
- * What was acknowledged before SIGKILL is there after it, and what was not decided is still not
- * visible.
+ * After SIGKILL, acknowledged messages are still there, and undecided messages are still invisible.
  */
 @Tag("escrowmq-only")
 @Execution(ExecutionMode.SAME_THREAD)
@@ -133,7 +132,7 @@ final class CrashIT {
     await()
         .atMost(Inbox.AWAIT_TIMEOUT)
         .untilAsserted(() -> {
-          // Not containsAll, which compares each of ten thousands with each.
+          // containsAll would take quadratic time for tens of thousands of messages.
           Set<String> missing = new HashSet<>(acknowledged);
           inbox.bodies().forEach(missing::remove);
           assertThat(missing).isEmpty();
@@ -152,8 +151,7 @@ final class CrashIT {
           acknowledged.add(prefix + i);
         }
       } catch (Exception e) {
-        // The server is dead at the moment: this message is not acknowledged, and the next one is
-        // tried a little later.
+        // The server is down, so this message is not acknowledged. Try the next one after a pause.
         pause(stop);
       }
     }
@@ -181,7 +179,8 @@ final class CrashIT {
     clients.start(first);
     before.awaitExactly(numbered("m", 10));
     first.shutdown();
-    // The client commits without waiting for an answer. This commit is answered, so it survives.
+    // The client's own offset commits are one-way. This commit is acknowledged, so it must survive
+    // the kill.
     Map<String, ?> place = Map.of("consumerGroup", group, "topic", topic, "queueId", 0);
     Remoting remoting = Remoting.toBrokerOf(topic, clients.producer());
     await()

@@ -11,7 +11,10 @@ import org.apache.rocketmq.common.message.MessageExt;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Messages that appear later: the fixed levels, which both lines of the client know. */
+/**
+ * Tests delayed messages with the fixed delay levels, which both the 4.x and the 5.x client
+ * support.
+ */
 final class DelayIT {
   @RegisterExtension static final ServerFixture SERVER = ServerFixture.shared();
 
@@ -70,8 +73,8 @@ final class DelayIT {
   }
 
   /**
-   * Not before its time, by the server's clock when it became visible; how long after is the
-   * machine's affair.
+   * Checks by the server's clock that the message did not become visible early. Lateness depends on
+   * the machine, and is not checked.
    */
   static void assertDelayed(MessageExt message, long delayMs) {
     assertThat(message.getStoreTimestamp() - message.getBornTimestamp())

@@ -9,8 +9,8 @@ import org.apache.rocketmq.common.message.MessageDecoder;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 
 /**
- * A half message sent step by step: the transactional producer hides the steps, these tests need
- * them.
+ * Sends a half message and its decision as separate steps, which the transactional producer does
+ * not allow.
  */
 final class HalfMessage {
   private final DefaultMQProducer producer;
@@ -37,20 +37,20 @@ final class HalfMessage {
     return result;
   }
 
-  /**
-   * Sends END for this message, as the client would, and waits for the answer, which the client
-   * would not.
-   */
+  /** Sends END for this message. Unlike the client, waits for the response. */
   RemotingCommand end(int decision) throws Exception {
     return end(group, decision, 0);
   }
 
-  /** The same in the name of another producer group. */
+  /** Sends END under the name of another producer group. */
   RemotingCommand endAs(String anotherGroup, int decision) throws Exception {
     return end(anotherGroup, decision, 0);
   }
 
-  /** Sends END for a message whose address is so many bytes off: one that never was. */
+  /**
+   * Sends END with a position that is shifted by the given number of bytes, and so names no
+   * message.
+   */
   RemotingCommand end(int decision, long offBy) throws Exception {
     return end(group, decision, offBy);
   }

@@ -13,11 +13,9 @@ import org.apache.rocketmq.client.consumer.listener.ConsumeConcurrentlyStatus;
 import org.apache.rocketmq.client.consumer.listener.MessageListenerConcurrently;
 import org.apache.rocketmq.common.message.MessageExt;
 
-/** What a consumer has received, in order of arrival. Safe for use by many threads. */
+/** Collects the messages that a consumer receives, in order of arrival. Thread-safe. */
 final class Inbox implements MessageListenerConcurrently {
-  /**
-   * How long anything may take that should happen at once, on a machine that does other things too.
-   */
+  /** The timeout for anything that should happen immediately. It is generous, for busy machines. */
   static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(60);
 
   private final List<MessageExt> messages = new ArrayList<>();
@@ -52,7 +50,7 @@ final class Inbox implements MessageListenerConcurrently {
         .untilAsserted(() -> assertThat(bodies()).containsExactlyInAnyOrderElementsOf(bodies));
   }
 
-  /** Waits for the only message and gives it. */
+  /** Waits for exactly one message, and returns it. */
   MessageExt awaitOne() {
     await().atMost(AWAIT_TIMEOUT).untilAsserted(() -> assertThat(messages()).hasSize(1));
     return messages().get(0);

@@ -89,7 +89,8 @@ final class PropertyFilterIT {
 
     DefaultMQPullConsumer classic = clients.start(new DefaultMQPullConsumer(clients.name("group")));
     MessageQueue queue = classic.fetchSubscribeMessageQueues(topic).iterator().next();
-    // The client refuses by itself until its first heartbeat told it what the server can do.
+    // The client rejects the filter locally until its first heartbeat has shown that the server
+    // supports filters.
     PullResult some =
         await()
             .atMost(Inbox.AWAIT_TIMEOUT)
@@ -118,7 +119,7 @@ final class PropertyFilterIT {
                 + topic
                 + " is invalid at column 22, near \"AND region != 'eu'\": the character ! is"
                 + " not allowed here. Write <> for 'not equal'.");
-    // The original stops reading after the first condition and says nothing.
+    // Apache RocketMQ silently ignores the text after the first condition.
     assertThat(startWith(topic, "name LIKE 'x%'").getErrorMessage())
         .contains("column 6")
         .contains("Write CONTAINS, STARTSWITH or ENDSWITH");
@@ -131,13 +132,13 @@ final class PropertyFilterIT {
     DefaultMQPushConsumer consumer = consumer(topic, "a = 1", inbox);
     send(topic, "first", "any", "a", "1");
     send(topic, "not yet", "any", "a", "2");
-    // Who has this one has left the one before it behind.
+    // A marker: once it has arrived, the previous message is known to have been skipped.
     send(topic, "last", "any", "a", "1");
     inbox.awaitExactly(List.of("first", "last"));
 
     consumer.subscribe(topic, MessageSelector.bySql("a = 2"));
     List<String> wanted = new ArrayList<>(List.of("first", "last"));
-    // The server hears of it with the next heartbeat: until then it may skip what comes.
+    // The server learns the new filter from the next heartbeat, and may skip messages until then.
     await()
         .atMost(Inbox.AWAIT_TIMEOUT)
         .until(() -> {

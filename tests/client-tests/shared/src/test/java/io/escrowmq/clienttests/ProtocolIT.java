@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** What no method of the client shows but every client relies on. */
+/** Tests protocol behaviour on which clients rely, but which their APIs do not expose. */
 final class ProtocolIT {
   private static final int GET_MAX_OFFSET = 30;
   private static final int SEND_MESSAGE_V2 = 310;
@@ -26,7 +26,7 @@ final class ProtocolIT {
   private static final int NOT_SUPPORTED = 3;
   private static final int TOPIC_NOT_EXIST = 17;
 
-  /** The least version that lets a 4.x client use filters: its ordinal of 4.1.0. */
+  /** The ordinal of version 4.1.0, the lowest version with which a 4.x client uses filters. */
   private static final int V4_1_0 = 232;
 
   @RegisterExtension static final ServerFixture SERVER = ServerFixture.shared();

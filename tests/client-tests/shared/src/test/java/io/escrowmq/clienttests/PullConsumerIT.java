@@ -21,7 +21,7 @@ import org.apache.rocketmq.common.message.MessageQueue;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Consumers that ask: the lite pull consumer and the classic one. */
+/** Tests the lite pull consumer and the deprecated pull consumer. */
 final class PullConsumerIT {
   @RegisterExtension static final ServerFixture SERVER = ServerFixture.shared();
 
@@ -82,7 +82,8 @@ final class PullConsumerIT {
     List<MessageQueue> queues = List.copyOf(consumer.fetchMessageQueues(topic));
     consumer.assign(queues);
 
-    // Drained first: the client may still hand out what it was pulling at the moment of a seek.
+    // Drain the consumer first, because after a seek it may still return the messages of a pull in
+    // flight.
     assertThat(poll(consumer, 10)).containsExactlyElementsOf(numbered("m", 10));
 
     consumer.seek(queues.get(0), 7);
@@ -153,7 +154,7 @@ final class PullConsumerIT {
         clients.start(new DefaultMQPullConsumer(clients.name("group")));
     MessageQueue queue = consumer.fetchSubscribeMessageQueues(topic).iterator().next();
 
-    // Again and again, because the client forgets offsets of queues that it was not assigned.
+    // Retry, because the client discards the offsets of queues that are not assigned to it yet.
     await()
         .atMost(Inbox.AWAIT_TIMEOUT)
         .untilAsserted(() -> {

@@ -24,10 +24,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/**
- * Consumers that are called with messages: one or several in a group, in order or not, each message
- * or a part.
- */
+/** Tests push consumers: alone and in groups, ordered and concurrent, with and without filters. */
 final class PushConsumerIT {
   @RegisterExtension static final ServerFixture SERVER = ServerFixture.shared();
 
@@ -177,7 +174,7 @@ final class PushConsumerIT {
     start(topic, group, first);
     DefaultMQPushConsumer leaving = start(topic, group, second);
 
-    // Membership spreads in moments: send in rounds until a round is shared half and half.
+    // A rebalance takes a moment, so send in rounds until both members get half of a round.
     AtomicInteger round = new AtomicInteger();
     await()
         .atMost(Inbox.AWAIT_TIMEOUT)
@@ -289,8 +286,8 @@ final class PushConsumerIT {
   }
 
   /**
-   * On a queue from which nothing was deleted yet, a new group starts at the beginning whatever it
-   * asks for.
+   * If nothing was deleted from a queue yet, a new group starts at the beginning regardless of this
+   * setting.
    */
   @ParameterizedTest
   @EnumSource(

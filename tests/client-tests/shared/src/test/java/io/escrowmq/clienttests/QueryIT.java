@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Finding messages again: by key, by id, by place and by time. */
+/** Tests message lookups by key, id, position and time. */
 final class QueryIT {
   @RegisterExtension static final ServerFixture SERVER = ServerFixture.shared();
 
@@ -90,8 +90,9 @@ final class QueryIT {
   }
 
   /**
-   * As {@code escrowmq_send} gives them. The client takes a part of the id for the time since the
-   * month began and asks for nothing older: here for nothing older than the 19th of the month.
+   * Uses an id such as {@code escrowmq_send} generates. The client reads part of any id as the time
+   * since the start of the month, and asks only for newer messages; this id means the 19th of the
+   * month.
    */
   @Test
   @Tag("escrowmq-only")
@@ -171,7 +172,7 @@ final class QueryIT {
     assertThat(producer.earliestMsgStoreTime(queue)).isEqualTo(stored.get(0).getStoreTimestamp());
   }
 
-  /** The server's clock, as seen on a message in some other topic. */
+  /** Returns the server's current time, as the store time of a new message in another topic. */
   private long storeTimeOfNewMessage() throws Exception {
     String topic = clients.topic(1);
     SendResult sent = clients.producer().send(message(topic, "clock"));

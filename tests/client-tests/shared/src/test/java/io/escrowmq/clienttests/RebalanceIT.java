@@ -55,7 +55,10 @@ final class RebalanceIT {
     }
   }
 
-  /** Changes both groups so many times, with so many messages in each queue in between. */
+  /**
+   * Changes the members of both groups in each round, and waits for the given number of messages
+   * per queue in between.
+   */
   private List<Ledger> run(int rounds, int messages) throws Exception {
     long seed = System.nanoTime();
     Random random = new Random(seed);
@@ -89,7 +92,7 @@ final class RebalanceIT {
     return ledgers;
   }
 
-  /** Waits until every queue of every group has moved on by so many. */
+  /** Waits until every group has consumed the given number of further messages from every queue. */
   private static void awaitProgress(List<Ledger> ledgers, int messages) {
     for (Ledger ledger : ledgers) {
       int[] before = ledger.counts();
@@ -150,7 +153,7 @@ final class RebalanceIT {
     }
   }
 
-  /** Numbered messages to every queue, in the order of their numbers, until told to stop. */
+  /** Sends numbered messages in order to every queue, until closed. */
   private static final class Load implements AutoCloseable {
     private static final int THREADS = 4;
     private static final long PAUSE_NANOS = 2_000_000;
@@ -201,7 +204,7 @@ final class RebalanceIT {
     }
   }
 
-  /** What a group has received, by queue and number. Safe for use by many threads. */
+  /** Records the messages that a group has received, by queue and number. Thread-safe. */
   private static final class Ledger {
     private final boolean orderly;
     private final List<BitSet> seen = new ArrayList<>();
@@ -250,7 +253,7 @@ final class RebalanceIT {
         duplicates++;
       }
       seen.get(queue).set(number);
-      // What was not committed comes again, in order; nothing is left out.
+      // Uncommitted messages may be redelivered in order, but no message may be skipped.
       if (orderly && number > last[queue] + 1) {
         violations.add("queue " + queue + ": " + number + " came after " + last[queue]);
       }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A producer that is called with the answer to its message. */
+/** Tests a request whose reply is delivered to a callback. */
 final class RequestCallbackIT {
   private static final long TIMEOUT_MS = 30_000;
 
@@ -38,7 +38,8 @@ final class RequestCallbackIT {
               new RequestCallback() {
                 @Override
                 public void onSuccess(@Nullable Message answer) {
-                  // The line 5.3 also calls, without a message, as soon as the question is sent.
+                  // The 5.3 client also calls the callback with null as soon as the request is
+                  // sent.
                   if (answer != null) {
                     answers.add(new String(answer.getBody(), UTF_8));
                   }
@@ -59,7 +60,10 @@ final class RequestCallbackIT {
     }
   }
 
-  /** The call of the line 5.3 when the question is sent carries the answer if that was quicker. */
+  /**
+   * The 5.3 client's extra callback after the send carries the reply if the reply has already
+   * arrived.
+   */
   private static boolean tellsQuickAnswersTwice() {
     return MQVersion.getVersionDesc(MQVersion.CURRENT_VERSION).startsWith("V5_3_");
   }

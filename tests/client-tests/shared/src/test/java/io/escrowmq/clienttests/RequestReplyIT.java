@@ -19,7 +19,7 @@ import org.apache.rocketmq.common.message.MessageExt;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A producer that waits for an answer to its message. */
+/** Tests a producer that blocks until the reply to its request arrives. */
 final class RequestReplyIT {
   private static final long TIMEOUT_MS = 30_000;
 
@@ -40,7 +40,7 @@ final class RequestReplyIT {
     }
   }
 
-  /** A consumer that answers every question in the topic. */
+  /** Starts a consumer that replies to every request in the topic. */
   static void startReplying(TestClients clients, String topic, DefaultMQProducer replier)
       throws MQClientException {
     DefaultMQPushConsumer consumer = clients.pushConsumer(clients.name("group"));
@@ -68,7 +68,8 @@ final class RequestReplyIT {
   void aRequestWithoutAnAnswerEndsWithItsTime() throws Exception {
     String topic = clients.topic(1);
 
-    // On a busy machine the time may be over before the question is sent: that is another failure.
+    // On a busy machine, the timeout may expire before the request is sent, which gives a different
+    // exception.
     await()
         .atMost(Inbox.AWAIT_TIMEOUT)
         .untilAsserted(() ->

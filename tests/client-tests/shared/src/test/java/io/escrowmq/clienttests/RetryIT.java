@@ -19,7 +19,7 @@ import org.apache.rocketmq.common.message.MessageQueue;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Messages that a consumer cannot digest: tried again later, and set aside in the end. */
+/** A message on which a consumer fails is retried later, and finally becomes a dead letter. */
 final class RetryIT {
   @RegisterExtension static final ServerFixture SERVER = ServerFixture.shared();
 

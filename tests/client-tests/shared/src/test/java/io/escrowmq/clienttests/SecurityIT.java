@@ -33,7 +33,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** Clients that sign their requests, and those that should not get far. */
+/** Tests clients that sign their requests, and clients that must be rejected. */
 @Tag("escrowmq-only")
 @Execution(ExecutionMode.SAME_THREAD)
 final class SecurityIT {

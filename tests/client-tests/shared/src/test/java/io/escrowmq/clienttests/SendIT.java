@@ -25,7 +25,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * Everything that a producer can do with a message at once: the answers it gets, and what arrives.
+ * Tests all kinds of immediate sends: the producer's results, and the messages that consumers
+ * receive.
  */
 final class SendIT {
   private static final int MAX_BODY_BYTES = 4 * 1024 * 1024;

@@ -50,7 +50,7 @@ final class ServerFixture implements BeforeAllCallback, AfterAllCallback {
     return new ServerFixture(true, List.of());
   }
 
-  /** With these settings besides those that all have. */
+  /** Returns a server for one test class, with these settings in addition to the common ones. */
   static ServerFixture own(String... settings) {
     return new ServerFixture(false, List.of(settings));
   }
@@ -127,12 +127,12 @@ final class ServerFixture implements BeforeAllCallback, AfterAllCallback {
     static final DevPostgres POSTGRES = DevPostgres.start();
   }
 
-  /** The same with MariaDB, which the machine must have. */
+  /** One MariaDB for all tests of a JVM. MariaDB must be installed. */
   private static final class MariaDb {
     static final DevMariaDb SERVER = DevMariaDb.start();
   }
 
-  /** The same with MySQL. */
+  /** One MySQL for all tests of a JVM. MySQL must be installed. */
   private static final class MySql {
     static final DevMySql SERVER = DevMySql.start();
   }
@@ -165,7 +165,10 @@ final class ServerFixture implements BeforeAllCallback, AfterAllCallback {
     owned().restart();
   }
 
-  /** The same, with these settings of its own from now on. */
+  /**
+   * Stops the server, and starts it with these settings instead of its previous additional
+   * settings.
+   */
   void stopAndStartWith(String... settings) {
     owned().stop();
     owned().restart(settings(data, List.of(settings)));

@@ -44,7 +44,7 @@ final class StartingPointIT {
   void ofAQueueWithoutItsHead() throws Exception {
     DefaultMQProducer producer = clients.producer();
     MessageQueue queue = trimmed(clients.topic(1));
-    // With the usual retention from here on: what follows stays.
+    // Restart with the default retention, so that further messages are kept.
     SERVER.stopAndStartWith();
     long begin = producer.minOffset(queue);
     assertThat(begin).as("first offset that is left").isPositive();
@@ -69,13 +69,14 @@ final class StartingPointIT {
     last.awaitExactly(List.of("last"));
   }
 
-  /** Sends until the retention has deleted the first of it. */
+  /** Sends until retention has deleted the queue's first messages. */
   private MessageQueue trimmed(String topic) throws Exception {
     DefaultMQProducer producer = clients.producer();
     MessageQueue queue = producer.fetchPublishMessageQueues(topic).get(0);
     byte[] body = new byte[3_000];
     new Random(SEED).nextBytes(body);
-    // Pauses, because an engine deletes what lies together when the last of it is old.
+    // Pause between sends, because an engine deletes messages that are stored together only when
+    // the newest has expired.
     await()
         .atMost(Inbox.AWAIT_TIMEOUT)
         .pollDelay(Duration.ZERO)
@@ -113,7 +114,7 @@ final class StartingPointIT {
     return inbox;
   }
 
-  /** Waits until the server has heard from the group that it stands at this offset. */
+  /** Waits until the group has committed this offset to the server. */
   private void awaitBegun(String group, MessageQueue queue, long offset) throws Exception {
     Remoting broker = Remoting.toBrokerOf(queue.getTopic(), clients.producer());
     Map<String, String> question =
@@ -126,7 +127,10 @@ final class StartingPointIT {
         });
   }
 
-  /** The client's clock knows seconds here: the first one after everything so far. */
+  /**
+   * Returns the first whole second after all earlier sends, because the client's start time has a
+   * resolution of seconds.
+   */
   private static Instant nextSecond() {
     long next = Instant.now().getEpochSecond() + 1;
     await()

@@ -27,13 +27,10 @@ final class TestClients implements BeforeEachCallback, AfterEachCallback {
   private static final String RUN = UUID.randomUUID().toString().substring(0, 8);
   private static final AtomicInteger COUNTER = new AtomicInteger();
 
-  /** How often clients look for new topics and say that they live; their default is 30 s. */
+  /** The interval of route refreshes and heartbeats. The clients' default is 30 s. */
   private static final int PERIOD_MS = 1_000;
 
-  /**
-   * How long one call may take: the client's own 3 s are too short for a machine that builds at the
-   * same time.
-   */
+  /** The timeout of a request. The client's default of 3 s is too short on a busy machine. */
   private static final int CALL_TIMEOUT_MS = 20_000;
 
   private static final String UNNAMED = "DEFAULT";
@@ -51,7 +48,10 @@ final class TestClients implements BeforeEachCallback, AfterEachCallback {
     producer = start(new DefaultMQProducer(name("producers")));
   }
 
-  /** In the background: each client waits up to three seconds for a thread of its own to notice. */
+  /**
+   * Shuts the clients down in the background, because each waits up to three seconds for one of its
+   * threads.
+   */
   @Override
   public void afterEach(ExtensionContext context) {
     while (!shutdowns.isEmpty()) {
@@ -75,7 +75,7 @@ final class TestClients implements BeforeEachCallback, AfterEachCallback {
     return topic;
   }
 
-  /** The producer that this test may use for everything ordinary. */
+  /** Returns the test's default producer. */
   DefaultMQProducer producer() {
     return producer;
   }
@@ -107,14 +107,14 @@ final class TestClients implements BeforeEachCallback, AfterEachCallback {
     return pushConsumer(group, null);
   }
 
-  /** The same that signs its requests. */
+  /** Creates a push consumer with a hook that signs its requests. */
   DefaultMQPushConsumer pushConsumer(String group, RPCHook hook) {
     DefaultMQPushConsumer client =
         new DefaultMQPushConsumer(group, hook, new AllocateMessageQueueAveragely());
     client.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
     client.setConsumeThreadMin(4);
     client.setConsumeThreadMax(4);
-    // Else its end does not wait for the last message, whose offset it would not commit.
+    // Otherwise the shutdown does not wait for the last message, and does not commit its offset.
     client.setAwaitTerminationMillisWhenShutdown(CALL_TIMEOUT_MS);
     return client;
   }
@@ -141,22 +141,22 @@ final class TestClients implements BeforeEachCallback, AfterEachCallback {
     return client;
   }
 
-  /** Everything that appears in a topic, received by a group of its own. */
+  /** Starts a consumer in a new group that receives all messages of the topic. */
   Inbox inbox(String topic) throws MQClientException {
     return inbox(topic, "*");
   }
 
-  /** Everything in a topic that has one of these tags. */
+  /** Starts a consumer in a new group that receives the topic's messages with one of these tags. */
   Inbox inbox(String topic, String tags) throws MQClientException {
     return inbox(name("inbox"), topic, tags);
   }
 
-  /** What a member of a group gets of a topic. */
+  /** Starts a member of the group that receives the topic's messages with one of these tags. */
   Inbox inbox(String group, String topic, String tags) throws MQClientException {
     return inbox(group, topic, tags, null);
   }
 
-  /** The same with a hook that sees the consumer's requests. */
+  /** Starts a member of the group, with a hook that sees the consumer's requests. */
   Inbox inbox(String group, String topic, String tags, RPCHook hook) throws MQClientException {
     Inbox inbox = new Inbox();
     DefaultMQPushConsumer consumer = pushConsumer(group, hook);
@@ -166,7 +166,10 @@ final class TestClients implements BeforeEachCallback, AfterEachCallback {
     return inbox;
   }
 
-  /** Where the server is, and a name if it has none; {@code start} does this too. */
+  /**
+   * Sets the name server address, and an instance name if the client has none. {@code start} also
+   * does this.
+   */
   void configure(ClientConfig client) {
     client.setNamesrvAddr(server.nameServer());
     if (client.getInstanceName().equals(UNNAMED)) {

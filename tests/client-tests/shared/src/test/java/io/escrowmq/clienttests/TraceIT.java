@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * Clients that tell what became of a message: records in a topic, found by the message's id. A
- * record is text, its first field says of what.
+ * Tests message traces, which clients write to a trace topic and look up by message id. A trace
+ * record is text, and its first field is its type.
  */
 final class TraceIT {
   private static final String TRACE_TOPIC = "RMQ_SYS_TRACE_TOPIC";

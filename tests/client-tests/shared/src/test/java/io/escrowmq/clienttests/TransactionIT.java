@@ -112,7 +112,7 @@ final class TransactionIT {
             visible.contains(Inbox.body(message))
                 ? LocalTransactionState.COMMIT_MESSAGE
                 : LocalTransactionState.ROLLBACK_MESSAGE);
-    // The client makes itself known to a broker with its first send, not before.
+    // The client registers with a broker only at its first send.
     String hello =
         clients
             .transactionProducer(group, other)
@@ -123,7 +123,7 @@ final class TransactionIT {
     await()
         .atMost(Inbox.AWAIT_TIMEOUT)
         .untilAsserted(() -> assertThat(other.checked.keySet()).containsAll(ids));
-    // On a busy machine the server asks about that one too, before it hears of its commit.
+    // On a busy machine, the server may check back this transaction too, before its commit arrives.
     ids.add(hello);
     assertThat(other.checked.keySet()).isSubsetOf(ids);
     assertThat(other.checked.values())
@@ -149,7 +149,7 @@ final class TransactionIT {
     producer.sendMessageInTransaction(message(topic, "slow"), LocalTransactionState.UNKNOW);
 
     assertThat(Inbox.body(clients.inbox(topic).awaitOne())).isEqualTo("slow");
-    // More if the answer took longer than the server waits before it asks again.
+    // There are more check-backs if an answer took longer than the check-back interval.
     assertThat(questions).hasValueGreaterThanOrEqualTo(2);
   }
 

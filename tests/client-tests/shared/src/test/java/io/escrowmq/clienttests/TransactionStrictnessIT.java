@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * A transaction has one decision, which is never reversed and is told to whoever asks. Apache
- * RocketMQ does not promise this; EscrowMQ does.
+ * A transaction has one decision, which is never reversed, and which every later END request gets
+ * as its response. EscrowMQ guarantees this; Apache RocketMQ does not.
  */
 @Tag("escrowmq-only")
 final class TransactionStrictnessIT {

@@ -41,7 +41,10 @@ import org.springframework.messaging.handler.annotation.Payload;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.util.ClassUtils;
 
-/** What is promised for Spring Boot 4, here for one of 3.5 and tested as its developer does it. */
+/**
+ * Tests on Spring Boot 3.5 the guarantees of the starter for Spring Boot 4, written like an
+ * application's own test.
+ */
 @EscrowTest
 @SpringBootTest(
     classes = BakeryIT.Bakery.class,
@@ -76,7 +79,7 @@ final class BakeryIT {
       }
     }
 
-    /** Fails at first, after it has had effects. */
+    /** Fails in the first attempt, after it has written to the database. */
     @EscrowListener(topic = "cakes", group = "guests")
     public void eat(@Payload Cake cake, @Header("KEYS") String key, IncomingMessage message) {
       heard.add("attempt " + message.attempt());
@@ -86,7 +89,10 @@ final class BakeryIT {
       }
     }
 
-    /** Both kinds work without the official client, as long as nobody looks at its messages. */
+    /**
+     * Both kinds of interceptor work without the official client, as long as they do not access its
+     * message type.
+     */
     @Bean
     ListenerInterceptor counting() {
       return new ListenerInterceptor() {

@@ -29,15 +29,19 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Our libraries are compiled against Spring Boot 4. Whatever they use of Spring, Jackson and JUnit
- * has to be in the versions of 3.5 too, also where no test comes by.
+ * EscrowMQ's libraries are compiled against Spring Boot 4. Every class and member of Spring,
+ * Jackson and JUnit that they reference must also exist in the versions of Spring Boot 3.5, even in
+ * code that no test runs.
  */
 final class LinksIT {
 
   private static final List<String> SHARED =
       List.of("org/springframework/", "org/junit/", "com/fasterxml/", "tools/jackson/");
 
-  /** Not loaded here: {@link Boot3AutoConfiguration} has what is in their place. */
+  /**
+   * These classes are not loaded on Spring Boot 3.5, where {@link Boot3AutoConfiguration} replaces
+   * them.
+   */
   private static final Set<String> ONLY_WITH_BOOT_4 =
       Set.of(
           "io/escrowmq/spring/boot/EscrowHealthIndicator",
@@ -113,7 +117,7 @@ final class LinksIT {
     return SHARED.stream().anyMatch(name::startsWith);
   }
 
-  /** Declared or inherited. */
+  /** Whether the class declares or inherits the member. */
   private boolean has(String owner, String name, String type) {
     return find(owner)
         .filter(model ->

@@ -16,7 +16,7 @@ import org.springframework.context.annotation.Import;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.messaging.Message;
 
-/** Writes down what its listeners get. */
+/** An application whose listeners record the messages that they receive. */
 @Configuration(proxyBeanMethods = false)
 @EnableAutoConfiguration
 @Import(Kitchen.Radio.class)
@@ -40,7 +40,7 @@ class Kitchen {
     seen("cook").add(what + " in " + GROUP.get());
   }
 
-  /** One bad egg is in the basket. */
+  /** Fails on one message of a batch. */
   @EscrowListener(
       topic = "eggs",
       group = "basket",
@@ -99,7 +99,7 @@ class Kitchen {
     };
   }
 
-  /** Plays in every kitchen. */
+  /** A broadcast listener, which receives messages in every instance. */
   static class Radio {
 
     private final List<String> heard = new CopyOnWriteArrayList<>();

@@ -25,7 +25,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 
-/** One application whose listeners use what they can be told. */
+/** Tests the options of listeners, in one application. */
 @ExtendWith(TestServer.class)
 class ListeningIT {
 

@@ -1,4 +1,4 @@
-/** What listeners of the starter can be told. */
+/** Tests the options of the starter's listeners. */
 @NullMarked
 package io.escrowmq.kitchen;
 

@@ -21,7 +21,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.core.annotation.Order;
 import org.springframework.messaging.converter.MessageConverter;
 
-/** An application that answers, and keeps what it is told. */
+/** An application that replies to requests, and records the messages that it receives. */
 @SpringBootApplication
 class Desk {
 
@@ -33,7 +33,7 @@ class Desk {
   private final Set<Sealed> letters = ConcurrentHashMap.newKeySet();
   private final CountDownLatch patienceEnded = new CountDownLatch(1);
 
-  /** Null as long as nobody has read it. */
+  /** Null until the listener has received the message. */
   @Nullable MessageExt note(String text) {
     return notes.get(text);
   }
@@ -46,12 +46,12 @@ class Desk {
     return letters;
   }
 
-  /** How often the question was put to the listener. */
+  /** Returns how often the request was delivered to the listener. */
   int deliveries(String question) {
     return doubts.getOrDefault(question, new AtomicInteger()).get();
   }
 
-  /** Whoever asked the question "late" waits no longer. */
+  /** Signals that the sender of the request "late" has timed out. */
   void endPatience() {
     patienceEnded.countDown();
   }
@@ -68,7 +68,7 @@ class Desk {
         .toList();
   }
 
-  /** Knows an answer when it is asked again. */
+  /** Replies only when the request is delivered again. */
   @EscrowListener(topic = "doubts", group = "doubts")
   String doubt(String question) throws InterruptedException {
     if (doubts.computeIfAbsent(question, key -> new AtomicInteger()).incrementAndGet() > 1) {
@@ -121,7 +121,7 @@ class Desk {
     return registry;
   }
 
-  /** What a metrics library would count. */
+  /** Records observations, as a metrics library would. */
   static final class Figures implements ObservationHandler<Observation.Context> {
 
     private static final Set<String> SEEN = ConcurrentHashMap.newKeySet();

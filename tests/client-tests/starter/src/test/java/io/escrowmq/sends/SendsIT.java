@@ -32,7 +32,7 @@ import org.springframework.core.ParameterizedTypeReference;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** One application for all that a sender can ask for. */
+/** Tests the options of sends, in one application. */
 @ExtendWith(TestServer.class)
 class SendsIT {
 
@@ -95,7 +95,7 @@ class SendsIT {
     assertThat(prices).containsExactly(new Price("tea", 100), new Price("milk", 101));
   }
 
-  /** Only whoever knows that a question came to nothing can do without a second attempt. */
+  /** A failed request needs no retry, because the caller is told of the failure. */
   @Test
   void aFailingListenerTellsWhoAskedAndIsNotAskedAgain(TestServer.Running running)
       throws Exception {
@@ -184,7 +184,7 @@ class SendsIT {
     return await().atMost(LONG).until(() -> desk.note(text), Objects::nonNull);
   }
 
-  /** As it would be if the reader had sent the message. */
+  /** Builds the receipt that the sender of a received message should have got. */
   private static SendReceipt receipt(MessageExt message) {
     return new SendReceipt(
         message.getMsgId(),

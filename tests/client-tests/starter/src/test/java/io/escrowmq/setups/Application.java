@@ -24,7 +24,7 @@ import org.springframework.transaction.reactive.TransactionalOperator;
 import org.springframework.transaction.support.TransactionTemplate;
 import reactor.core.publisher.Mono;
 
-/** An application that is set up in one of the ways. */
+/** An application that is configured according to one {@link Setup}. */
 record Application(Setup setup, SharedDatabases databases) {
 
   /** Something that writes a row of the table {@code item}. */
@@ -33,7 +33,7 @@ record Application(Setup setup, SharedDatabases databases) {
     void add(String id, String text);
   }
 
-  /** Its beans. */
+  /** Returns a context runner with the application's beans. */
   ApplicationContextRunner beans(String server) {
     boolean two = setup.databases() != Databases.ONE;
     ApplicationContextRunner beans =
@@ -50,7 +50,8 @@ record Application(Setup setup, SharedDatabases databases) {
                 () -> databases.first(setup),
                 bean -> {
                   bean.setPrimary(setup.databases() == Databases.TWO_FIRST_PRIMARY);
-                  bean.setDestroyMethodName(""); // others go on to use it
+                  bean.setDestroyMethodName(
+                      ""); // Do not close the shared object, because other setups use it.
                 });
     if (two) {
       beans =
@@ -93,7 +94,7 @@ record Application(Setup setup, SharedDatabases databases) {
     return setup.databases() == Databases.ONE ? databases.first(setup) : databases.second(setup);
   }
 
-  /** Does something in a transaction of the manager, and commits. */
+  /** Runs an action in a transaction of the manager, and then commits or rolls back. */
   void inTransaction(ApplicationContext beans, Manager manager, boolean commit, Runnable work) {
     if (beans.getBean(manager.name()) instanceof ReactiveTransactionManager reactive) {
       TransactionalOperator.create(reactive).transactional(Mono.fromRunnable(work)).block();
@@ -108,14 +109,14 @@ record Application(Setup setup, SharedDatabases databases) {
     }
   }
 
-  /** How the manager's transactions are used to write. */
+  /** Returns the writer that takes part in the manager's transactions. */
   Items items(Manager manager) {
     return manager == Manager.FIRST
         ? items(setup.access())
         : (id, text) -> add(new JdbcTemplate(last()), id, text);
   }
 
-  /** How the first database is written. */
+  /** Returns a writer for the first database. */
   Items items(Access access) {
     if (access == Access.JPA) {
       EntityManager entities =
@@ -129,7 +130,7 @@ record Application(Setup setup, SharedDatabases databases) {
     sql.update("insert into item (id, text) values (?, ?)", id, text);
   }
 
-  /** How many rows with the text were committed, in whichever database. */
+  /** Returns the number of committed rows with the text, in all databases. */
   int committed(String text) {
     return count(databases.first(setup), text) + count(databases.second(setup), text);
   }

@@ -7,14 +7,15 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * A way to set an application up, and what it is promised.
+ * One way to configure an application's databases and transaction managers, with the expected
+ * behaviour.
  *
  * <p>The rule: messages and listeners belong to one database, which is the only one or the primary
- * one. A message that is sent in a transaction of that database arrives exactly if the transaction
- * commits; in any other transaction the send fails. A listener's effects in that database happen
- * once. An application with listeners of which this cannot be said does not start.
+ * one. A message that is sent in a transaction of that database arrives if and only if the
+ * transaction commits; in any other transaction, the send fails. A listener's effects in that
+ * database happen once. An application whose listeners cannot have this guarantee does not start.
  *
- * @param autoCommit of connections as the pool gives them
+ * @param autoCommit the auto-commit mode of the pool's connections
  */
 record Setup(
     Databases databases,
@@ -40,20 +41,25 @@ record Setup(
   /** How many transaction managers there are. */
   enum Managers {
     ONE,
-    /** The one that is less likely to be right. */
+    /** Two managers, of which the less suitable one is primary. */
     TWO_LAST_PRIMARY,
     TWO_NONE_PRIMARY
   }
 
   /** A transaction manager. */
   enum Manager {
-    /** Of the first database, for the application's way to write it. */
+    /**
+     * The manager of the first database, of the type that matches the application's {@link Access}.
+     */
     FIRST,
-    /** Of the last database, for JDBC. With one database that is the first one. */
+    /** The JDBC manager of the last database, which is also the first if there is only one. */
     LAST
   }
 
-  /** All that can differ: where no database is the right one, none is asked for anything. */
+  /**
+   * Returns all setups that can behave differently. Setups without an unambiguous database are not
+   * varied further.
+   */
   static List<Setup> all() {
     List<Setup> all = new ArrayList<>();
     for (Databases databases : Databases.values()) {
@@ -77,17 +83,20 @@ record Setup(
     return managers == Managers.ONE ? List.of(Manager.FIRST) : List.of(Manager.values());
   }
 
-  /** Whether it can be said which database messages and listeners belong to. */
+  /** Whether exactly one database is the database of messages and listeners. */
   private boolean isClear() {
     return databases != Databases.TWO_NONE_PRIMARY;
   }
 
-  /** Whether a transaction is one of the first database, and of a thread. */
+  /** Whether the manager's transactions are bound to a thread, and belong to the first database. */
   private boolean commitsInFirst(Manager manager) {
     return manager == Manager.FIRST ? access != Access.R2DBC : databases == Databases.ONE;
   }
 
-  /** What the failure says if a message is sent in a transaction; empty if it belongs to it. */
+  /**
+   * Returns the error text for a send in the manager's transaction; empty if the send joins the
+   * transaction.
+   */
   Optional<String> refusal(Manager manager) {
     if (manager == Manager.FIRST && access == Access.R2DBC) {
       return Optional.of("reactive transaction");
@@ -99,15 +108,17 @@ record Setup(
   }
 
   /**
-   * Whether it starts with listeners: their transactions are those of one manager, the only one of
-   * the database or the primary one.
+   * Whether an application with listeners starts. It needs one manager for them: the database's
+   * only manager, or the primary one.
    */
   boolean startsWithListeners() {
     boolean onlyOne = each().stream().filter(this::commitsInFirst).count() < 2;
     return isClear() && (onlyOne || managers != Managers.TWO_NONE_PRIMARY);
   }
 
-  /** How listeners write: JPA does not join transactions of JDBC's manager. */
+  /**
+   * Returns the API with which listeners write. JPA cannot join the transactions of a JDBC manager.
+   */
   Access listenersAccess() {
     boolean jdbc = databases == Databases.ONE && managers == Managers.TWO_LAST_PRIMARY;
     return jdbc || access == Access.R2DBC ? Access.JDBC : access;

@@ -40,7 +40,7 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.r2dbc.connection.R2dbcTransactionManager;
 import org.springframework.transaction.ReactiveTransactionManager;
 
-/** Tries the rule of {@link Setup} on every application that can be set up by it. */
+/** Checks the rule of {@link Setup} on every possible setup. */
 @ExtendWith(TestServer.class)
 final class SetupsIT {
 
@@ -66,7 +66,7 @@ final class SetupsIT {
     producer = new DefaultMQProducer("setups-others");
     producer.setNamesrvAddr(server.address());
     producer.start();
-    // The same message object: three deliveries of one message.
+    // Sending the same message object three times simulates three deliveries of one message.
     Message payment = new Message("received", "payment".getBytes(UTF_8));
     for (int i = 0; i < 3; i++) {
       producer.send(payment);
@@ -92,7 +92,7 @@ final class SetupsIT {
     databases.close();
   }
 
-  /** The last one looks at what all of them sent. */
+  /** The last dynamic test checks the messages that all setups have sent. */
   @TestFactory
   Stream<DynamicTest> eachKeepsItsPromiseOrRefuses() {
     return Stream.concat(
@@ -110,7 +110,8 @@ final class SetupsIT {
                               .get("/api/v1/transactions?state=held")
                               .contains("\"transactions\":[]"));
                   await().atMost(LONG).until(() -> ARRIVED.containsAll(EXPECTED));
-                  // The topic has one queue: what else there is comes before this.
+                  // A marker: the topic has one queue, so all other messages arrive before this
+                  // one.
                   producer.send(new Message("sent", "end".getBytes(UTF_8)));
                   EXPECTED.add("end");
                   await().atMost(LONG).until(() -> ARRIVED.contains("end"));
@@ -118,7 +119,7 @@ final class SetupsIT {
                 })));
   }
 
-  /** What it writes is in no transaction that could have a row of the inbox. */
+  /** An R2DBC listener's writes cannot share a transaction with a row of the inbox. */
   @Test
   @ExtendWith(OutputCaptureExtension.class)
   void anApplicationThatHasOnlyR2dbcIsToldWhatItsListenersCannotHave(CapturedOutput output) {
@@ -199,7 +200,7 @@ final class SetupsIT {
               items.add(UUID.randomUUID().toString(), name + "rolled back");
               messages.send("sent", name + "rolled back");
             });
-        // The database refuses the row, with JPA when the transaction commits.
+        // The database rejects the row. With JPA, that happens only at the commit.
         assertThatThrownBy(() ->
                 application.inTransaction(
                     beans,
@@ -218,7 +219,7 @@ final class SetupsIT {
     }
   }
 
-  /** Fails after its first effect. */
+  /** A listener that fails after its first write. */
   static final class Booking {
 
     private final String text;
@@ -244,7 +245,7 @@ final class SetupsIT {
       }
     }
 
-    /** What came before the end is committed. */
+    /** Whether the end marker has arrived, which means that all earlier messages are committed. */
     boolean isOver() {
       return over;
     }

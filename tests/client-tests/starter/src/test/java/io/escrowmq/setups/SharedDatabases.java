@@ -19,8 +19,8 @@ import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
 import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
 
 /**
- * Databases of all setups: to make one takes longer than to try a setup. Each has a table {@code
- * item}. Used by one thread.
+ * The databases that all setups share, because creating one takes longer than testing a setup. Each
+ * has a table {@code item}. Not thread-safe.
  */
 final class SharedDatabases implements AutoCloseable {
 
@@ -68,12 +68,15 @@ final class SharedDatabases implements AutoCloseable {
     return pool(new Pool(setup.mode(), setup.autoCommit(), false));
   }
 
-  /** For R2DBC. Which database it is makes no difference: no message can belong to it. */
+  /**
+   * Returns an R2DBC connection factory. Its database is irrelevant, because no message can join a
+   * reactive transaction.
+   */
   static ConnectionFactory reactive() {
     return ConnectionFactories.get("r2dbc:h2:mem:///setups-reactive");
   }
 
-  /** For JPA, of the first database. */
+  /** Returns the JPA entity manager factory of the first database. */
   EntityManagerFactory entities(Setup setup) {
     LocalContainerEntityManagerFactoryBean factory =
         entities.computeIfAbsent(
@@ -84,7 +87,8 @@ final class SharedDatabases implements AutoCloseable {
               made.setDataSource(pool(pool));
               made.setManagedTypes(PersistenceManagedTypes.of(Item.class.getName()));
               made.setJpaVendorAdapter(new HibernateJpaVendorAdapter());
-              // As is usual: then Hibernate asks for a connection when it has something to write.
+              // A common setting, with which Hibernate acquires a connection only when it has
+              // something to write.
               made.setJpaPropertyMap(
                   Map.of("hibernate.connection.provider_disables_autocommit", !pool.autoCommit()));
               made.afterPropertiesSet();

@@ -1,6 +1,7 @@
 /**
- * Every ordinary way to set an application up: each keeps its promise or refuses. Start at {@link
- * io.escrowmq.setups.Setup}, which has the rule.
+ * Tests every common configuration of databases and transaction managers. Each must either give the
+ * transactional guarantees or be refused. Start at {@link io.escrowmq.setups.Setup}, which has the
+ * rule.
  */
 @NullMarked
 package io.escrowmq.setups;

@@ -24,7 +24,7 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 
-/** What an application says of certificates that somebody forgot to renew. */
+/** Tests how an application reports expired certificates. */
 @ExtendWith(OutputCaptureExtension.class)
 final class CertificatesIT {
 
@@ -36,7 +36,7 @@ final class CertificatesIT {
   void aWrongCertificateIsToldUntilItIsRenewed(CapturedOutput output) throws Exception {
     TestCertificates certificates = new TestCertificates(directory);
     certificates.install("old", "-startdate", "-9d", "-validity", "2");
-    // Trusted by itself, and by now as old.
+    // The certificate is its own trust anchor, so the trusted copy has expired too.
     Path trusted = Files.copy(certificates.certificate(), directory.resolve("trusted.pem"));
     Files.write(trusted, Files.readAllBytes(certificates.authority()), StandardOpenOption.APPEND);
     certificates.install("forgotten", "-startdate", "-9d", "-validity", "2");

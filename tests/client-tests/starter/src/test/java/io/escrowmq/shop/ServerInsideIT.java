@@ -9,8 +9,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * The library as tests of other projects have it. The server is inside only where it is built for
- * applications ({@code -Papplications}), as {@code ./mq install} and {@code ./mq test --long} do.
+ * Tests {@code escrowmq-test} as other projects use it. The library bundles the server only if it
+ * is built with {@code -Papplications}, as {@code ./mq install} and {@code ./mq test --long} do.
  */
 @Tag("campaign")
 final class ServerInsideIT {

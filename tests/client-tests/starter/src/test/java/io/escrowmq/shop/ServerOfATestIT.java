@@ -75,7 +75,7 @@ final class ServerOfATestIT {
     }
   }
 
-  /** Not a part of the other application, which has whatever it finds in this package. */
+  /** Excluded from the other application, which scans this package for components. */
   @EnableAutoConfiguration
   static class Early {
 

@@ -70,7 +70,7 @@ class StarterIT {
       }
     }
 
-    /** Fails at first, after it has had effects. */
+    /** Fails in the first attempt, after it has written to the database. */
     @EscrowListener(topic = "orders", group = "${billing.group:billing}")
     public void bill(@Payload Order order, @Header("KEYS") String key) {
       sql.update("insert into invoices values (?, ?)", key, order.amount());
@@ -79,7 +79,7 @@ class StarterIT {
       }
     }
 
-    /** Not the field: transactions are begun by a proxy, which has none. */
+    /** A method, because tests hold a transactional proxy, whose fields are not initialized. */
     int deliveries() {
       return deliveries.get();
     }
@@ -102,7 +102,10 @@ class StarterIT {
     }
   }
 
-  /** What a tracing library does: tells the message who sent it, and reads that from it. */
+  /**
+   * Acts like a tracing library: adds a header when a message is sent, and reads the header when it
+   * is received.
+   */
   static final class Traces implements ObservationHandler<Observation.Context> {
 
     private static final List<String> SEEN = new CopyOnWriteArrayList<>();
@@ -177,7 +180,7 @@ class StarterIT {
         .isEqualTo("my shop");
     shop.place(new Order("o-2", 7));
 
-    // The server may hear of the commit after the application went on.
+    // The commit may reach the server after the application's method has returned.
     await()
         .atMost(Duration.ofSeconds(60))
         .until(() -> server.get("/api/v1/transactions?state=committed").contains("\"my-shop\""));

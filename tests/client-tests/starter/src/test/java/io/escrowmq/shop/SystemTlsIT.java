@@ -32,7 +32,10 @@ import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.pem.PemSslStoreBundle;
 import org.springframework.boot.ssl.pem.PemSslStoreDetails;
 
-/** A process that sets up encryption as for the official client, with a certificate of its own. */
+/**
+ * Tests a process that configures TLS with the official client's system properties and a private
+ * certificate.
+ */
 final class SystemTlsIT {
 
   @TempDir private Path directory;

@@ -1,4 +1,7 @@
-/** Applications that have the starter, in a package of their own as theirs are. */
+/**
+ * Test applications that use the starter. Like real applications, they are outside the starter's
+ * packages.
+ */
 @NullMarked
 package io.escrowmq.shop;
 

@@ -28,8 +28,8 @@ import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /**
- * A message and what an application writes by jOOQ or MyBatis are committed together or not at all.
- * JDBC and JPA: {@code io.escrowmq.setups}.
+ * A message and an application's writes through jOOQ or MyBatis commit together or not at all. The
+ * package {@code io.escrowmq.setups} covers JDBC and JPA.
  */
 @ExtendWith(TestServer.class)
 final class DataAccessIT {
@@ -48,7 +48,7 @@ final class DataAccessIT {
     void item(String id);
   }
 
-  /** The same for MyBatis. */
+  /** Writes a row of the table {@code item} with MyBatis. */
   interface ItemMapper {
     @Insert("insert into item (id) values (#{id})")
     void add(String id);
@@ -110,7 +110,7 @@ final class DataAccessIT {
       send(name + "-given-up");
       status.setRollbackOnly();
     });
-    // The key is taken: the database refuses the row, at the latest when the transaction commits.
+    // The key exists already, so the database rejects the row, at the latest at the commit.
     assertThatThrownBy(() ->
             transaction.executeWithoutResult(status -> {
               send(name + "-refused");

@@ -17,7 +17,10 @@ import org.springframework.messaging.converter.ByteArrayMessageConverter;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** Where the business database has {@code escrowmq_send}, messages are rows of the commit. */
+/**
+ * If the application's database has {@code escrowmq_send}, messages are enqueued as rows in the
+ * application's transaction.
+ */
 @ExtendWith(TestServer.class)
 class EnqueueIT {
 
@@ -55,7 +58,10 @@ class EnqueueIT {
     assertThat(messages(running, "rolled-back")).doesNotContain("\"properties\"");
   }
 
-  /** The database gives ids, so rows are written earlier than without a receipt. */
+  /**
+   * The database generates the id, so a send with a receipt inserts its row earlier than a send
+   * without.
+   */
   @Test
   void aReceiptHasTheIdThatTheDatabaseGave(TestServer.Running running) {
     PGSimpleDataSource source = new PGSimpleDataSource();

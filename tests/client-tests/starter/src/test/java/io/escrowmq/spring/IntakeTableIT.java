@@ -23,7 +23,10 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** Rows that are written without {@code escrowmq_send}, into tables that no server looks into. */
+/**
+ * Tests rows that are inserted without {@code escrowmq_send}, into intake tables that no server
+ * reads.
+ */
 @ExtendWith(TestServer.class)
 class IntakeTableIT {
 
@@ -76,7 +79,7 @@ class IntakeTableIT {
     }
   }
 
-  /** A row whose id nobody asks for and one whose id is told, which are then gone again. */
+  /** Inserts one row without and one with a returned id, reads both, and removes them again. */
   private static List<Map<String, Object>> written(
       TransactionTemplate transaction, JdbcTemplate sql, EnqueuePath path, MessageDraft message) {
     List<Map<String, Object>> rows = new ArrayList<>();
@@ -110,7 +113,7 @@ class IntakeTableIT {
     return new MessageDraft(topic, body, text, keys, text, null, headers, null);
   }
 
-  /** Mostly the first ones, so that many messages have nothing wrong. */
+  /** Prefers the first texts of the list, so that many messages are valid. */
   private static String any(Random random, List<String> texts) {
     return texts.get(random.nextInt(3) == 0 ? random.nextInt(texts.size()) : 0);
   }

@@ -22,18 +22,18 @@ import org.junit.jupiter.api.extension.ParameterResolver;
  */
 public final class TestServer implements ParameterResolver {
 
-  /** The official client's own 3 s are too short for a machine that builds at the same time. */
+  /** The official client's default of 3 s is too short on a busy machine. */
   static final int CALL_TIMEOUT_MS = 20_000;
 
-  /** What tests get. */
+  /** The running server and database, which are injected into tests. */
   public record Running(ServerProcess server, DevPostgres postgres) implements AutoCloseable {
 
-    /** Of the name server role. */
+    /** Returns the name server address. */
     public String address() {
       return server.nameServer();
     }
 
-    /** Of the database with {@code escrowmq_send}. */
+    /** Returns the JDBC URL of the database that has {@code escrowmq_send}. */
     public String bank() {
       return postgres.url("bank");
     }
@@ -49,7 +49,7 @@ public final class TestServer implements ParameterResolver {
       try {
         await()
             .atMost(Duration.ofSeconds(60))
-            .ignoreExceptions() // "the group has no producer"
+            .ignoreExceptions() // The client throws while the group has no producer.
             .until(() ->
                 !requests
                     .getProducerConnectionList(server.remoting(), group, CALL_TIMEOUT_MS)

@@ -32,7 +32,7 @@ import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** The rules of messages within transactions, over a real server; H2 is the business database. */
+/** Tests sends within transactions against a real server, with H2 as the application's database. */
 @ExtendWith(TestServer.class)
 class TransactionsIT {
 
@@ -95,7 +95,7 @@ class TransactionsIT {
         ServerAddress.of(server.nameServer()), "shop", mode, Optional.of(database));
   }
 
-  /** Texts as they are. */
+  /** Converts strings to bytes without JSON. */
   private static final class BytesOfText extends SimpleMessageConverter {
     @Override
     public org.springframework.messaging.Message<?> toMessage(
@@ -261,7 +261,10 @@ class TransactionsIT {
         .untilAsserted(() -> assertThat(RECEIVED).containsOnlyOnce(text));
   }
 
-  /** The topic has one queue: what was sent later comes later. */
+  /**
+   * Checks with a marker: the topic has one queue, so a later message arrives after all earlier
+   * ones.
+   */
   private void assertNotReceived(String part) {
     String last = "last " + MARKS.incrementAndGet();
     messages.send("events", last);

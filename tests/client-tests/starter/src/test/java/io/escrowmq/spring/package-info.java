@@ -1,4 +1,4 @@
-/** Over a real server. */
+/** Tests {@code escrowmq-spring} against a real server. */
 @NullMarked
 package io.escrowmq.spring;
 

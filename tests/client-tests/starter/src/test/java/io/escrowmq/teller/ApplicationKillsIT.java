@@ -28,16 +28,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Two banks pay each other, and their applications are killed: between every two steps of their
- * transactions, and whatever they are doing while the other one dies. Afterwards each payment that
- * is in the books of one is a message, each message is in the books of the other, all of them once,
- * and nothing else is.
+ * Two banks pay each other, and their applications are killed: between any two steps of their
+ * transactions, and at arbitrary moments while the other one dies. Afterwards, each payment that
+ * one bank has recorded must be exactly one message, and each message must be recorded exactly once
+ * by the other bank.
  */
 @EscrowTest(
     settings = {
       "escrowmq.transactions.check-first=1s",
       "escrowmq.transactions.check-interval=1s",
-      // A namesake that does not know says so each second until the right one is back.
+      // An application with the same name but another database answers "unknown" every second,
+      // until the right one is back.
       "escrowmq.transactions.check-max=0"
     })
 final class ApplicationKillsIT {
@@ -46,12 +47,12 @@ final class ApplicationKillsIT {
   private static final List<Step> STEPS =
       List.of(Step.PAID, Step.HELD, Step.JOURNALED, Step.COMMITTING, Step.COMMITTED, Step.BOOKED);
 
-  /** Each third time both die. */
+  /** Every third kill hits both applications. */
   private static final int BOTH = 3;
 
   @TempDir private Path directory;
 
-  /** How the two applications are set up. Both values of both are ordinary. */
+  /** The configuration of the two applications. All four combinations are common. */
   private record Setup(boolean sameName, boolean sameDatabase) {
 
     private static final List<Setup> ALL =
@@ -62,7 +63,7 @@ final class ApplicationKillsIT {
             new Setup(false, true));
   }
 
-  /** Of applications with the same name, each is asked about transactions of the other one. */
+  /** If the applications have the same name, each gets check-backs for the other's transactions. */
   @Test
   void killsAtEachStepOnPostgres(EscrowServer server) throws Exception {
     try (DevPostgres database = DevPostgres.start()) {
@@ -86,7 +87,7 @@ final class ApplicationKillsIT {
     }
   }
 
-  /** Needs a MariaDB, and long: nobody but people runs it. */
+  /** Needs MariaDB and takes long, so no build runs it; CONTRIBUTING.md has the command. */
   @Test
   @Tag("campaign")
   @Tag("mariadb")
@@ -99,9 +100,10 @@ final class ApplicationKillsIT {
   /**
    * Kills the applications of each setup.
    *
-   * @param kind of database; a part of all names, because the server is the same
-   * @param databases URLs by their names
-   * @param steps at how many of them; there are more kills, see {@link #BOTH}
+   * @param kind the kind of database; part of all names, because the setups share one server
+   * @param databases the JDBC URLs by name
+   * @param steps the number of steps at which an application halts; there are more kills, see
+   *     {@link #BOTH}
    */
   private void kill(
       EscrowServer server,
@@ -167,9 +169,9 @@ final class ApplicationKillsIT {
   }
 
   /**
-   * Has them pay, and die at so many steps.
+   * Lets the banks pay, and halts them at the given number of steps.
    *
-   * @return how many kills that were; both banks work, and pay no more
+   * @return the number of kills; afterwards both banks are running, and make no further payments
    */
   private static int kill(List<Bank> banks, int steps, Random random) throws Exception {
     Queue<Step> fates = new ArrayDeque<>();
@@ -188,7 +190,7 @@ final class ApplicationKillsIT {
       if (died % BOTH == 0 && other.isOpen()) {
         other.kill();
         kills++;
-        // Its step is still to come.
+        // This bank was killed before it reached its step, so restart it with the same step.
         other.open(other.step(), 1 + random.nextInt(20));
       }
       dead.open(fates.isEmpty() ? Step.NEVER : fates.remove(), 1 + random.nextInt(20));

@@ -15,7 +15,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** A bank that pays another one: its books, and the application that writes them. */
+/** A bank that pays another bank: its tables, and the application process that writes them. */
 final class Bank {
 
   private final String name;
@@ -27,12 +27,12 @@ final class Bank {
   private @Nullable Process teller;
 
   /**
-   * Nobody works there yet.
+   * Creates a bank without starting its application.
    *
-   * @param names its own one, and that of the bank that it pays
+   * @param names this bank's name, and the name of the bank that it pays
    * @param application {@code spring.application.name}
-   * @param database JDBC URL; several banks may have the same one
-   * @param server its address
+   * @param database the JDBC URL, which several banks may share
+   * @param server the name server address
    */
   Bank(
       List<String> names, String application, String database, String server, TellerProcess tellers)
@@ -70,44 +70,46 @@ final class Bank {
     }
   }
 
-  /** One that shows the JVM, when it is ended in good order, which classes a teller takes. */
+  /** Starts a training run, which writes the AOT class cache when it is stopped cleanly. */
   void rehearse() throws IOException {
     teller = tellers.rehearse(settings);
   }
 
-  /** Pays until it comes to the step for the nth time. */
+  /**
+   * Starts the application, which pays until it reaches the step for the n-th time, and then halts.
+   */
   void open(Step fate, int times) throws IOException {
     step = fate;
     teller = tellers.start(settings, fate, times);
   }
 
-  /** At which it is to end. */
+  /** Returns the step at which the application halts. */
   Step step() {
     return step;
   }
 
-  /** Pays no longer, and goes on to receive. */
+  /** Tells the application to stop paying. It keeps receiving. */
   void payNoMore() throws IOException {
     running().getOutputStream().write('.');
     running().getOutputStream().flush();
   }
 
-  /** Whether somebody works there. */
+  /** Whether the application is running. */
   boolean isOpen() {
     return running().isAlive();
   }
 
-  /** Done when the application has ended. */
+  /** Returns a future that completes when the application has exited. */
   CompletableFuture<Process> end() {
     return running().onExit();
   }
 
-  /** SIGKILL, at whatever it is doing. */
+  /** Kills the application with SIGKILL. */
   void kill() {
     running().destroyForcibly().onExit().join();
   }
 
-  /** SIGTERM. */
+  /** Stops the application with SIGTERM. */
   void close() {
     running().destroy();
     end().join();
@@ -117,17 +119,17 @@ final class Bank {
     return Objects.requireNonNull(teller, "nobody works at " + name);
   }
 
-  /** To which the bank sends. */
+  /** Returns the topic to which the bank sends. */
   String topic() {
     return "payments-to-" + partner;
   }
 
-  /** Payments that left it, in order. */
+  /** Returns the outgoing payments, sorted. */
   List<String> paid() throws SQLException {
     return payments("paid");
   }
 
-  /** Payments that came, in order. */
+  /** Returns the incoming payments, sorted. */
   List<String> booked() throws SQLException {
     return payments("booked");
   }
@@ -144,7 +146,7 @@ final class Bank {
         }
       }
     }
-    payments.sort(null); // as Java does: databases compare texts in ways of their own
+    payments.sort(null); // Sorted in Java, because the collations of databases differ.
     return payments;
   }
 }

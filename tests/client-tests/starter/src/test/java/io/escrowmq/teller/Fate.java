@@ -8,13 +8,10 @@ import java.util.Locale;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
 
-/**
- * Ends the process without any farewell when the database is asked for something for the nth time:
- * just before, or just after it. Thread-safe.
- */
+/** Halts the JVM just before or just after the n-th occurrence of a database call. Thread-safe. */
 final class Fate {
 
-  /** When it comes. */
+  /** The point at which the JVM halts. */
   enum Step {
     PAID("after insert into paid"),
     HELD("before insert into escrow_tx"),
@@ -49,9 +46,9 @@ final class Fate {
   }
 
   /**
-   * The same thing, but whatever it gives is watched too.
+   * Wraps a JDBC object in a proxy that also wraps the objects that it returns.
    *
-   * @param sql of a statement
+   * @param sql the SQL text, if the object is a statement
    */
   private <T> T watched(Class<T> type, Object target, String sql) {
     return type.cast(

@@ -15,8 +15,8 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.annotation.Transactional;
 
 /**
- * A bank's application as its developer writes it, and {@link Fate}, which ends its process at a
- * step of a transaction.
+ * A bank's ordinary Spring application, plus a {@link Fate} that halts the process at a step of a
+ * transaction.
  */
 @SpringBootApplication
 public class Teller {
@@ -39,20 +39,20 @@ public class Teller {
     this.partner = partner;
   }
 
-  /** Writes down that money leaves, and tells the other bank. */
+  /** Records an outgoing payment, and sends it to the other bank. */
   @Transactional
   public void pay(String payment) {
     sql.update("insert into paid values (?, ?)", payment, bank);
     messages.to("payments-to-" + partner).keys(payment).send(payment);
   }
 
-  /** Writes down what comes from the other bank. */
+  /** Records a payment from the other bank. */
   @EscrowListener(topic = "payments-to-${bank}", group = "booking-in-${bank}")
   public void book(String payment) {
     sql.update("insert into booked values (?, ?)", payment, bank);
   }
 
-  /** The way to the database, with the application's fate in it. */
+  /** Wraps the data source, so that the process halts at the configured step. */
   @Bean
   static BeanPostProcessor fate() {
     Fate fate = Fate.ofThisProcess();
@@ -64,7 +64,10 @@ public class Teller {
     };
   }
 
-  /** Pays, once at least, until its fate comes or somebody says on its input that it is enough. */
+  /**
+   * Makes at least one payment, and continues until the process halts or gets input on standard
+   * input.
+   */
   public static void main(String[] arguments) throws Exception {
     ConfigurableApplicationContext application = SpringApplication.run(Teller.class, arguments);
     Teller teller = application.getBean(Teller.class);

@@ -10,7 +10,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.spi.ToolProvider;
 
-/** Starts tellers. After a rehearsal they start in a third of the time. */
+/**
+ * Starts the processes of {@link Teller}. After a training run, they start in a third of the time.
+ */
 final class TellerProcess {
 
   private final Path log;
@@ -19,9 +21,9 @@ final class TellerProcess {
   private final Path home;
 
   /**
-   * Nothing is started yet.
+   * Creates a launcher without starting a process.
    *
-   * @param directory for the log and what starts need
+   * @param directory the folder for the log and the class cache
    */
   TellerProcess(Path directory) throws IOException {
     this.log = directory.resolve("teller.log");
@@ -30,29 +32,29 @@ final class TellerProcess {
     this.home = directory.resolve("home");
   }
 
-  /** What all tellers printed. */
+  /** Returns the file with the output of all processes. */
   Path log() {
     return log;
   }
 
-  /** What tellers take for the home of the user. */
+  /** Returns the home directory of the processes. */
   Path home() {
     return home;
   }
 
-  /** One that shows the JVM, when it is ended in good order, which classes a teller takes. */
+  /** Starts a training run, which writes the AOT class cache when it is stopped cleanly. */
   Process rehearse(Map<String, String> settings) throws IOException {
     return start("-XX:AOTCacheOutput=" + startCache, settings, Step.NEVER, 1);
   }
 
   /**
-   * Starts one.
+   * Starts a process.
    *
-   * @param settings of the application
-   * @param times how often it comes to the step until it ends there
+   * @param settings the application's properties
+   * @param times how often the process reaches the step before it halts there
    */
   Process start(Map<String, String> settings, Step step, int times) throws IOException {
-    // Without the file, or with one that does not fit, it starts as well.
+    // The JVM also starts if the cache is missing or stale.
     return start("-XX:AOTCache=" + startCache, settings, step, times);
   }
 
@@ -73,7 +75,10 @@ final class TellerProcess {
         .start();
   }
 
-  /** The class path of this process; a start cache knows classes in jars only. */
+  /**
+   * Returns this JVM's class path with directories packed into jars, because the AOT cache supports
+   * only jars.
+   */
   private static String packed(Path directory) throws IOException {
     // Surefire has the whole class path there, and only a jar that names it in the usual place.
     String classes = System.getProperty("java.class.path");

@@ -1,6 +1,6 @@
 /**
- * Two applications that die at every step of their transactions, and nothing is lost or done twice.
- * Start at {@link io.escrowmq.teller.ApplicationKillsIT}.
+ * Halts two applications at every step of their transactions, and checks that no payment is lost or
+ * duplicated. Start at {@link io.escrowmq.teller.ApplicationKillsIT}.
  */
 @NullMarked
 package io.escrowmq.teller;

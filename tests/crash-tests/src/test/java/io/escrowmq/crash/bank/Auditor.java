@@ -15,9 +15,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
- * Looks at databases and topics all the time: balances and money in flight make the same sum in
- * every snapshot; what is in flight is held, or visible; what is visible is committed in a journal.
- * Its own thread looks until {@link #join()}.
+ * Continuously checks the databases and topics. In every snapshot, balances plus money in flight
+ * must have the same sum, each transfer in flight must be held or visible, and each visible message
+ * must be committed in a journal. Runs on its own thread until {@link #join()}.
  */
 final class Auditor {
 
@@ -47,7 +47,7 @@ final class Auditor {
     thread.start();
   }
 
-  /** Ends the looking; only then the other methods may be called. */
+  /** Stops the checks. Call the other methods only afterwards. */
   void join() throws InterruptedException {
     done.countDown();
     thread.join();
@@ -57,12 +57,12 @@ final class Auditor {
     return new ArrayList<>(violations.values());
   }
 
-  /** Complete looks. */
+  /** Returns the number of completed checks. */
   int looks() {
     return looks;
   }
 
-  /** Looks that a fault made impossible. */
+  /** Returns the number of checks that a fault interrupted. */
   int interrupted() {
     return interrupted;
   }
@@ -80,7 +80,7 @@ final class Auditor {
         } catch (InterruptedException e) {
           throw e;
         } catch (Exception e) {
-          // Server or database are down: there is nothing to be seen now.
+          // The server or the database is down, so nothing can be checked.
           interrupted++;
         }
       }
@@ -89,7 +89,7 @@ final class Auditor {
     }
   }
 
-  /** One look; throws when a fault made it impossible. */
+  /** Runs one check, and throws if a fault interrupts it. */
   void look() throws Exception {
     Books.Look look = books.look();
     mostInFlight = Math.max(mostInFlight, look.inFlight().size());
@@ -109,7 +109,7 @@ final class Auditor {
     }
   }
 
-  /** What is visible has been committed by then. */
+  /** Checks that the local transaction of each visible message has committed. */
   private void judgeVisible(List<Visible> fresh) throws Exception {
     fresh.stream()
         .filter(it -> !it.topic().equals(BranchSettings.LIES))
@@ -135,7 +135,7 @@ final class Auditor {
     if (held.get()) {
       return;
     }
-    // Decided after the topic was read; then it is visible by now.
+    // The transaction may have committed after the topic was read, so read the topic again.
     judgeVisible(reader.readMore());
     if (reader.visible().stream().noneMatch(it -> it.txId().equals(debit.txId()))) {
       add(

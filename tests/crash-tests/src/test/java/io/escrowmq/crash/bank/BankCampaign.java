@@ -33,10 +33,10 @@ import org.awaitility.core.ConditionTimeoutException;
 import org.postgresql.ds.PGSimpleDataSource;
 
 /**
- * Transfers in both directions between two databases while everything that takes part is killed or
- * stands still for a while. Meanwhile and afterwards the money is counted, and databases, visible
- * messages and the audit trail must tell the same story of each transfer. Everything random comes
- * from the seed, only the timing does not.
+ * Runs transfers in both directions between two databases while all processes are killed or paused.
+ * The money is counted during and after the faults, and the databases, the visible messages and the
+ * audit trail must agree on each transfer. All random choices come from the seed; only the timing
+ * varies.
  */
 final class BankCampaign {
 
@@ -51,7 +51,7 @@ final class BankCampaign {
   private final BankPlan plan;
   private final Random random;
 
-  /** Of its own, because it depends on timing how many of these are needed. */
+  /** A separate generator, because the number of values drawn from it depends on timing. */
   private final Random haltPoints;
 
   private final CountDownLatch never = new CountDownLatch(1);
@@ -90,7 +90,7 @@ final class BankCampaign {
       quiet();
       awaitRest(books);
       if (!server.hasRegister()) {
-        // Nobody tells whether something is undecided: a few rounds of checks for what is.
+        // This server cannot list undecided transactions, so wait for a few rounds of check-backs.
         never.await(SETTLING_MS, TimeUnit.MILLISECONDS);
       }
       auditor.join();
@@ -113,13 +113,13 @@ final class BankCampaign {
       PGSimpleDataSource source = new PGSimpleDataSource();
       source.setUrl(database.url(side.schema()));
       new DebitDatabase(source).create(BranchMain.ACCOUNTS, BranchMain.OPENING_CENTS);
-      // The other half of the tables; the accounts are there.
+      // Creates the tables for credits. The accounts exist already.
       new CreditDatabase(source).create(0, 0);
     }
     return (long) Side.values().length * BranchMain.ACCOUNTS * BranchMain.OPENING_CENTS;
   }
 
-  @SuppressWarnings("deprecation") // The client's own tools have no other way.
+  @SuppressWarnings("deprecation") // The client can create topics only through a deprecated API.
   private void createTopics() throws Exception {
     DefaultMQProducer producer = new DefaultMQProducer("bank-topics");
     producer.setNamesrvAddr(server.nameServer());
@@ -127,7 +127,7 @@ final class BankCampaign {
     CallTimeouts.lengthen(producer);
     producer.start();
     try {
-      // RocketMQ accepts connections before its name server knows it.
+      // RocketMQ's broker accepts connections before it has registered with its name server.
       Awaitility.await("topics")
           .atMost(Duration.ofMinutes(1))
           .ignoreExceptions()
@@ -190,7 +190,7 @@ final class BankCampaign {
         deck.addAll(plan.kinds());
         Collections.shuffle(deck, random);
       }
-      // The random time before a fault is the experiment itself, not a wait for something.
+      // Not a wait for a condition: the pause makes the fault happen at a random time.
       goOn(200);
       Fault next = deck.removeLast();
       fault(next);
@@ -204,7 +204,7 @@ final class BankCampaign {
     goOn(500);
   }
 
-  /** Lets everybody work for a random while; who halted is started again at once. */
+  /** Lets the services run for a random time, and restarts any that halt at a fault point. */
   private void goOn(int leastMs) throws InterruptedException {
     int slices = (leastMs + random.nextInt(MAX_BETWEEN_FAULTS_MS)) / SLICE_MS;
     for (int slice = 0; slice <= slices; slice++) {
@@ -247,7 +247,8 @@ final class BankCampaign {
 
   private void spoil(Trouble trouble) throws InterruptedException {
     RoughNetwork network = server.network().orElseThrow();
-    // Which connections there are depends on timing, how often the seed is asked must not.
+    // The number of connections depends on timing, but the number of draws from the campaign's
+    // generator must not.
     spoilt += network.spoil(trouble, new Random(random.nextLong()));
     standStill();
     network.calm();
@@ -259,12 +260,12 @@ final class BankCampaign {
     branch.resume();
   }
 
-  /** Longer than a check-back takes, sometimes. */
+  /** Waits for the length of a pause, which sometimes exceeds the delay of a check-back. */
   private void standStill() throws InterruptedException {
     never.await(300 + random.nextInt(3000), TimeUnit.MILLISECONDS);
   }
 
-  /** One that lives: to kill another one would be no fault. */
+  /** Returns a running service, because killing a stopped one would inject no fault. */
   private Branch any(Role role) {
     restartEnded();
     List<Branch> candidates = branches.stream().filter(it -> it.settings().role() == role).toList();
@@ -281,7 +282,7 @@ final class BankCampaign {
         branch.quiet();
       }
     }
-    // Those that halted meanwhile come again and go on to answer.
+    // Restart the services that have halted, so that they answer check-backs.
     branches.stream()
         .filter(Branch::hasEnded)
         .forEach(it -> {

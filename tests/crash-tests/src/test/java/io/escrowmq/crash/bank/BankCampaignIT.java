@@ -15,8 +15,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * {@code escrowmq.seed} repeats a campaign's faults, {@code escrowmq.bank.faults} sets their number
- * and {@code escrowmq.bank.storage} the engine, of a test that has several, too.
+ * {@code escrowmq.seed} repeats a campaign's faults, {@code escrowmq.bank.faults} sets their
+ * number, and {@code escrowmq.bank.storage} selects the engine, also in a test that runs on several
+ * engines.
  */
 final class BankCampaignIT {
 
@@ -48,7 +49,10 @@ final class BankCampaignIT {
     assertThat(report.halts()).isNotEmpty();
   }
 
-  /** The same while connections with the server break, lose, dawdle and end halfway. */
+  /**
+   * Also injects network faults: connections to the server are reset, drop data, are delayed and
+   * are half-closed.
+   */
   @ParameterizedTest
   @Tag("campaign")
   @MethodSource("engines")
@@ -65,7 +69,7 @@ final class BankCampaignIT {
     return report;
   }
 
-  /** A campaign in which little happened says nothing. */
+  /** Checks that enough happened in the campaign for its result to be meaningful. */
   private static void assertTested(BankPlan plan, BankReport report) {
     assertThat(report.kills()).isGreaterThanOrEqualTo(plan.faults());
     assertThat(report.evidence().debits()).hasSizeGreaterThan(10);
@@ -73,7 +77,7 @@ final class BankCampaignIT {
     assertThat(report.auditor().looks()).isPositive();
   }
 
-  /** The campaign itself is tested: each way to break a service must be noticed. */
+  /** Tests the campaign itself: it must detect each deliberate defect of a service. */
   @ParameterizedTest
   @Tag("campaign")
   @CsvSource({
@@ -88,7 +92,7 @@ final class BankCampaignIT {
     assertNotices(run("commitlog", plan), invariant);
   }
 
-  /** And a server that takes silence for a roll-back. */
+  /** The campaign must also detect a server that rolls back when check-backs are not answered. */
   @Test
   @Tag("campaign")
   void aServerThatGuessesIsNoticed() throws Exception {
@@ -107,7 +111,7 @@ final class BankCampaignIT {
         .contains(invariant);
   }
 
-  /** For comparison: nobody promised that this finds nothing, or something. */
+  /** For comparison only: the test passes whether or not it finds violations. */
   @Test
   @Tag("campaign")
   void rocketMqUnderTheSameFaults() throws Exception {

@@ -6,17 +6,17 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What a campaign does.
+ * The parameters of a campaign.
  *
- * @param faults kills and pauses from outside, besides the halts of services at their fault points;
- *     and more, until there were as many kills and halts together
- * @param sorts of the faults
- * @param instances services of each kind on each side
- * @param haltEvery fault points that a service passes on average before it halts at one; 0 for no
- *     halts
- * @param liesPercent share of transactions that send both decisions
+ * @param faults the minimum number of injected kills and pauses, not counting the halts of services
+ *     at their fault points; more are injected until kills and halts together reach this number
+ * @param sorts the categories of faults
+ * @param instances the number of services of each kind on each side
+ * @param haltEvery the average number of fault points that a service passes before it halts; 0 for
+ *     no halts
+ * @param liesPercent the percentage of transactions that send both decisions
  * @param slownessMs how long half of the local transactions wait before their first statement
- * @param patience how long everything may take to come to rest
+ * @param patience the timeout for all transfers to finish after the last fault
  */
 record BankPlan(
     long seed,
@@ -33,25 +33,31 @@ record BankPlan(
   private static final int LIES_PERCENT = 15;
   private static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(4);
 
-  /** Dense enough for a test that everybody runs: only kills, and services halt often. */
+  /** Returns a short plan for every build, with kills only and frequent halts. */
   static BankPlan quick(long seed, int faults) {
     return new BankPlan(
         seed, faults, Set.of(Sort.KILL), 1, 400, LIES_PERCENT, 0, Sabotage.NONE, AWAIT_TIMEOUT);
   }
 
-  /** Several instances of each service: who is asked is not who sent. */
+  /**
+   * Returns a plan with several instances of each service, so that a check-back can reach another
+   * instance than the sender.
+   */
   static BankPlan wide(long seed, int faults) {
     return new BankPlan(
         seed, faults, KILLS_AND_PAUSES, 2, 150, LIES_PERCENT, 0, Sabotage.NONE, AWAIT_TIMEOUT);
   }
 
-  /** The same while the network between them and the server is spoilt. */
+  /** Returns a plan that also has network faults between the services and the server. */
   static BankPlan rough(long seed, int faults) {
     return new BankPlan(
         seed, faults, Set.of(Sort.values()), 2, 150, LIES_PERCENT, 0, Sabotage.NONE, AWAIT_TIMEOUT);
   }
 
-  /** One that must find something, so that it need not wait long for rest. */
+  /**
+   * Returns a plan with a deliberate defect. Violations are expected, so the final timeout is
+   * short.
+   */
   static BankPlan sabotaged(long seed, int faults, Sabotage sabotage, int slownessMs) {
     return new BankPlan(
         seed,
@@ -65,7 +71,10 @@ record BankPlan(
         Duration.ofSeconds(20));
   }
 
-  /** In the order of {@link Fault}, so that the seed alone decides what comes when. */
+  /**
+   * Returns the faults in the order of {@link Fault}, so that only the seed determines their
+   * sequence.
+   */
   List<Fault> kinds() {
     return sorts.stream().flatMap(it -> Fault.kinds(it).stream()).sorted().toList();
   }

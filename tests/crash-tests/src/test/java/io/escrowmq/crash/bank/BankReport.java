@@ -9,11 +9,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What came of a campaign.
+ * The result of a campaign.
  *
- * @param faults how often each kind of fault was done
- * @param spoilt how many connections were spoilt
- * @param halts services that ended at a fault point, by point
+ * @param faults how often each kind of fault was injected
+ * @param spoilt the number of connections that a network fault hit
+ * @param halts the number of halts at each fault point
  */
 record BankReport(
     String title,
@@ -27,7 +27,10 @@ record BankReport(
 
   private static final int MAX_SHOWN = 10;
 
-  /** Number of violations by invariant: those about lies, or all others. */
+  /**
+   * Counts violations by invariant, either for the transactions that sent both decisions or for all
+   * others.
+   */
   private Map<String, Integer> table(boolean ofLies) {
     Set<String> lies =
         Stream.concat(
@@ -43,7 +46,7 @@ record BankReport(
     return table;
   }
 
-  /** SIGKILLs from outside and halts at fault points together; pauses are none. */
+  /** Returns the number of SIGKILLs plus halts at fault points. Pauses do not count. */
   int kills() {
     return kills(faults, halts);
   }

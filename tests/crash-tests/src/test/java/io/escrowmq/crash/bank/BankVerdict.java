@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Compares all that is known at rest with what was promised. */
+/** Checks the invariants against the final state of a campaign. */
 final class BankVerdict {
 
   private final Evidence evidence;
@@ -32,7 +32,7 @@ final class BankVerdict {
   }
 
   /**
-   * Something that must not be.
+   * A broken invariant.
    *
    * @param invariant its name in the documentation, or {@code money}
    * @param about the transfer or transaction
@@ -64,7 +64,9 @@ final class BankVerdict {
     }
   }
 
-  /** One debit and one credit of the same amount, or none and none; the journal says the same. */
+  /**
+   * Each transfer has a debit and a credit of the same amount, or neither, and the journal agrees.
+   */
   private void judgeTransfers() {
     Map<String, Integer> rows = new HashMap<>();
     evidence.journal().stream()
@@ -108,7 +110,7 @@ final class BankVerdict {
     });
   }
 
-  /** One record for each transaction, and it says what consumers see. */
+  /** Each transaction has one audit record, which matches the messages that consumers see. */
   private void judgeTrail() {
     if (evidence.decided().isEmpty()) {
       return;

@@ -18,12 +18,18 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Histories as a broken server or service would leave them; each must be noticed. */
+/**
+ * Feeds the checker the histories that a broken server or service would leave. It must detect each
+ * one.
+ */
 final class BankVerdictIT {
 
   private static final long OPENING = 1000;
 
-  /** A transfer that was made, one that was refused, a lie that was committed first. */
+  /**
+   * A valid history: a completed transfer, a refused transfer, and a transaction that sent a commit
+   * and then a rollback.
+   */
   static final class Story {
     long balance = OPENING;
     final Map<String, Long> debits = new TreeMap<>(Map.of("made", 7L));

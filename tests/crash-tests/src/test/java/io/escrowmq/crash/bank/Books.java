@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** What the two databases say; each method reads one snapshot of both. One thread. */
+/** Reads the two bank databases. Each method reads one snapshot of both. Not thread-safe. */
 final class Books {
 
   private final String url;
@@ -26,7 +26,7 @@ final class Books {
   /** A debit without a credit. */
   record InFlight(String transferId, String txId, long cents) {}
 
-  /** Balances and what is between them. */
+  /** A snapshot of the total balance and the transfers in flight. */
   record Look(long balanceCents, List<InFlight> inFlight) {
 
     long totalCents() {
@@ -66,7 +66,7 @@ final class Books {
     });
   }
 
-  /** Those of the transactions that the journals call committed. */
+  /** Returns those of the given transactions that the journals record as committed. */
   Set<String> committed(Set<String> txIds) throws SQLException {
     return inSnapshot(snapshot -> {
       Set<String> found = new HashSet<>();

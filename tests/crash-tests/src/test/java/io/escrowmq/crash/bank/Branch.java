@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** A service of the bank as a child process, seen from the campaign. One thread. */
+/** Controls one service of the bank, which runs as a child process. Not thread-safe. */
 final class Branch implements AutoCloseable {
 
   private BranchSettings settings;
@@ -45,7 +45,7 @@ final class Branch implements AutoCloseable {
     }
   }
 
-  /** The next process of this instance, after the last one has ended. */
+  /** Starts a new process for this instance, after the previous one has ended. */
   void restart(long haltAfter) {
     settings = settings.again(haltAfter);
     process = launch(settings);
@@ -59,18 +59,19 @@ final class Branch implements AutoCloseable {
     ProcessSignals.resume(process.pid());
   }
 
-  /** No new transfers and no faults from now on. */
+  /** Tells the service to start no new transfers, and to stop halting at fault points. */
   void quiet() {
     try {
       process.getOutputStream().write("quiet\n".getBytes(UTF_8));
       process.getOutputStream().flush();
     } catch (IOException e) {
-      // It has just ended at a fault point; whoever finds that starts it again and tells the next.
+      // The service has just halted at a fault point. The campaign restarts it, and calls this
+      // method again.
       System.out.println(settings.name() + " ended before it could be told to be quiet");
     }
   }
 
-  /** True once it has obeyed and sent its last transfer. */
+  /** Whether the service has sent its last transfer after {@link #quiet}. */
   boolean isQuiet() {
     return Files.exists(settings.quietNote());
   }

@@ -24,9 +24,9 @@ import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
 
 /**
- * A service of the bank as a process. It sends or receives until its standard input says {@code
- * quiet}; then it only answers check-backs or receives, without faults, and leaves a note that it
- * sends nothing any more. It ends with its standard input.
+ * The main class of a service of the bank. The service sends or receives until it reads {@code
+ * quiet} on standard input. It then only answers check-backs or receives, without faults, and
+ * creates a file to signal that it has stopped sending. It exits when standard input is closed.
  */
 final class BranchMain {
 
@@ -35,7 +35,7 @@ final class BranchMain {
 
   private static final int LANES = 2;
 
-  /** Between transfers: the machine is to have time for kills. */
+  /** The longest pause between transfers, which leaves CPU time for kills and restarts. */
   private static final int MAX_PAUSE_MS = 150;
 
   private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(5);
@@ -63,10 +63,10 @@ final class BranchMain {
       new BranchMain(BranchSettings.of(arguments)).work();
       status = 0;
     } catch (Exception e) {
-      // The client's start fails while the server is away: somebody starts this service again.
+      // The client cannot start while the server is down. The campaign restarts this service.
       System.out.println("not working, to be started again: " + e);
     }
-    // Threads of the client outlive its shutdown, and its failure; nobody waits for them.
+    // The client's threads outlive its shutdown and its failure, and would keep the JVM running.
     Runtime.getRuntime().halt(status);
   }
 
@@ -77,7 +77,8 @@ final class BranchMain {
     pool.setConnectionTimeout(3000);
     pool.setInitializationFailTimeout(-1);
     pool.addDataSourceProperty("socketTimeout", "20");
-    // Or the pool never works again if the database dies while it asks for it (HikariCP #1944).
+    // Without this setting, the pool breaks permanently if the database dies while the pool queries
+    // the default isolation level (HikariCP #1944).
     pool.setTransactionIsolation("TRANSACTION_READ_COMMITTED");
     try (HikariDataSource database = new HikariDataSource(pool)) {
       DataSource watched = WatchedDataSource.of(database, points, settings.sabotage());
@@ -118,7 +119,7 @@ final class BranchMain {
 
   private void sendLane(DebitService service, Liar liar, int lane) {
     String prefix = settings.name() + "." + settings.incarnation() + "." + lane + "-";
-    // The same name gives the same transfers, so that the campaign's seed decides about them.
+    // The same name gives the same transfers, so that the campaign's seed determines them.
     Random random = new Random(prefix.hashCode());
     try {
       for (int number = 1;
@@ -152,7 +153,7 @@ final class BranchMain {
       points.reached("after END");
       sending.countDown();
     } catch (TransferFailedException e) {
-      // Expected while the server is down: nothing was taken, the customer is told to come again.
+      // Expected while the server is down. Nothing was debited, and the transfer is rejected.
       System.out.println(e.getMessage());
     }
   }
@@ -172,7 +173,7 @@ final class BranchMain {
     }
   }
 
-  /** Returns when the standard input ends. */
+  /** Executes the commands on standard input, and returns when it is closed. */
   private void obey() throws IOException {
     BufferedReader orders =
         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
@@ -187,7 +188,10 @@ final class BranchMain {
     }
   }
 
-  /** A client that has sent nothing yet has no connection on which the server could ask it. */
+  /**
+   * Waits for the first send, because the server can send check-backs only to a client that has
+   * connected.
+   */
   private void awaitAskable() {
     try {
       if (settings.role() == BranchSettings.Role.SENDER
@@ -213,7 +217,8 @@ final class BranchMain {
     public void beforeDebit(Transfer transfer, String txId) {
       points.reached("after half");
       try {
-        // A slow local transaction; only quiet ends it early, which changes nothing.
+        // Simulates a slow local transaction. The command "quiet" ends the wait early, which is
+        // harmless.
         boolean slow = Math.floorMod(transfer.id().hashCode(), 2) == 0;
         quiet.await(slow ? settings.slownessMs() : 0, TimeUnit.MILLISECONDS);
       } catch (InterruptedException e) {

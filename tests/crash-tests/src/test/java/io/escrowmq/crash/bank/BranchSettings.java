@@ -4,16 +4,16 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * What a service of the bank is told when it starts.
+ * The start parameters of a service of the bank.
  *
- * @param name of the instance, one word
- * @param side the database its transfers come from or go to
+ * @param name the instance's name, one word
+ * @param side the database that its transfers come from or go to
  * @param incarnation how often this instance has been started, from 1; part of its transfers' names
- * @param url JDBC URL of the database of that side
- * @param haltAfter which fault point ends the process, 0 for none
+ * @param url the JDBC URL of that side's database
+ * @param haltAfter the number of the fault point at which the process halts; 0 for none
  * @param slownessMs how long half of the local transactions wait before their first statement
- * @param liesPercent share of transactions that send both decisions, 0 to 100
- * @param files folder for what the process has to tell
+ * @param liesPercent the percentage of transactions that send both decisions
+ * @param files the folder for the files in which the process reports to the campaign
  */
 record BranchSettings(
     Role role,
@@ -36,7 +36,7 @@ record BranchSettings(
     RECEIVER
   }
 
-  /** A database; transfers from here to the other one have their own topic. */
+  /** One of the two databases. The transfers from each side have their own topic. */
   enum Side {
     A,
     B;
@@ -46,7 +46,7 @@ record BranchSettings(
       return this == A ? "bank-a-to-b" : "bank-b-to-a";
     }
 
-    /** Producer group of those who send from here. */
+    /** Returns the producer group of this side's senders. */
     String senders() {
       return "bank-senders-" + this;
     }

@@ -22,10 +22,10 @@ final class EscrowServer implements TestedServer {
   private final Optional<RoughNetwork> network;
 
   /**
-   * Starts one.
+   * Starts a server.
    *
    * @param storage the settings that choose its storage engine, the engine's name first
-   * @param rough whether its clients reach it through a {@link RoughNetwork}
+   * @param rough whether clients connect through a {@link RoughNetwork}
    */
   EscrowServer(Path directory, List<String> storage, boolean rough) {
     title = "EscrowMQ on " + storage.getFirst().replaceFirst(".*=", "");
@@ -57,8 +57,8 @@ final class EscrowServer implements TestedServer {
   }
 
   /**
-   * Breaks it, with a rule that its manual calls unsafe: whoever does not answer two questions is
-   * rolled back.
+   * Makes the server unsafe, with a rule that rolls a transaction back after two unanswered
+   * check-backs.
    */
   void guess() {
     for (Side side : Side.values()) {
@@ -144,7 +144,7 @@ final class EscrowServer implements TestedServer {
     if (handle < 0) {
       throw new IllegalStateException("the export of decisions says " + csv);
     }
-    // The columns wanted come before those that may hold commas.
+    // Splitting at commas is safe: the needed columns precede those that may contain commas.
     return Optional.of(
         lines.stream()
             .skip(1)

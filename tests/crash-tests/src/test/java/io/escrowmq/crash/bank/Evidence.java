@@ -6,14 +6,14 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * All that is known when everything has come to rest.
+ * The final state of a campaign, after all transfers have finished.
  *
- * @param openingCents all the money before the first transfer
- * @param balanceCents all the money on the accounts now
+ * @param openingCents the total balance before the first transfer
+ * @param balanceCents the final total balance
  * @param debits cents by transfer
  * @param credits cents by transfer
- * @param decided what the audit trail says; empty if the server has none
- * @param undecided keys of transactions that are still open
+ * @param decided the decisions in the audit trail; empty if the server has no audit trail
+ * @param undecided the keys of transactions that are still open
  */
 record Evidence(
     long openingCents,
@@ -29,13 +29,19 @@ record Evidence(
   /** A row of the journal: {@code C} or {@code R}. */
   record JournalRow(String txId, String state, String transferId) {}
 
-  /** A message that a consumer can see; the key is the transfer's or the lie's name. */
+  /**
+   * A message that consumers can see. The key is the name of a transfer, or of a transaction that
+   * sent both decisions.
+   */
   record Visible(String txId, String key, String topic, String queue, long offset, long storedMs) {}
 
   /** A record of the audit trail. */
   record Decided(String handle, String txId, boolean commit, String by, String at) {}
 
-  /** An answer to a decision of a liar, in the order of the questions. */
+  /**
+   * The server's response to one decision of a {@link Liar}. Responses are recorded in request
+   * order.
+   */
   record LieReply(String txId, String key, boolean commit, int code) {
 
     boolean acknowledged() {
@@ -43,7 +49,7 @@ record Evidence(
     }
   }
 
-  /** Everything about a transfer, a lie or a transaction, by its name or any of its ids. */
+  /** Returns all records about a transfer or transaction, given its name or any of its ids. */
   List<String> history(String id) {
     List<String> ids = new ArrayList<>(List.of(id));
     journal.stream().filter(it -> it.transferId().equals(id)).forEach(it -> ids.add(it.txId()));

@@ -3,7 +3,7 @@ package io.escrowmq.crash.bank;
 import java.util.Arrays;
 import java.util.List;
 
-/** What a campaign does to those who take part, from outside. */
+/** The faults that a campaign injects from outside the processes. */
 enum Fault {
   KILL_SERVER(Sort.KILL),
   STOP_SERVER(Sort.PAUSE),
@@ -20,13 +20,13 @@ enum Fault {
 
   private final Sort sort;
 
-  /** What a plan may have or not. */
+  /** A category of faults, which a plan includes or omits. */
   enum Sort {
-    /** Somebody gets SIGKILL. */
+    /** A process gets SIGKILL. */
     KILL,
-    /** Somebody stands still for a while. */
+    /** A process is paused for a while. */
     PAUSE,
-    /** Connections of clients with the server are spoilt. */
+    /** The connections between clients and the server are disrupted. */
     NETWORK
   }
 

@@ -8,12 +8,12 @@ import java.nio.file.StandardOpenOption;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The places of a child JVM where it may end as if it had been killed there: the n-th place that
- * any of its threads reaches is its last. Safe for use by many threads.
+ * The points in a child JVM's code at which the JVM can halt as if it were killed. The JVM halts at
+ * the n-th point that any of its threads reaches. Thread-safe.
  */
 final class FaultPoints {
 
-  /** Exit status of a process that ended here, as SIGKILL would give it. */
+  /** The exit status of a halted process, the same as after SIGKILL. */
   static final int STATUS = 137;
 
   private final Path halts;
@@ -23,8 +23,8 @@ final class FaultPoints {
   /**
    * Arms the points.
    *
-   * @param halts a file that gets a line with the name of the last point
-   * @param after which point is the last one, from 1; 0 for none
+   * @param halts the file to which the name of the halting point is appended
+   * @param after the number of the point that halts the JVM, from 1; 0 for none
    */
   FaultPoints(Path halts, String process, long after) {
     this.halts = halts;

@@ -23,9 +23,8 @@ import org.apache.rocketmq.remoting.protocol.RequestCode;
 import org.apache.rocketmq.remoting.protocol.header.EndTransactionRequestHeader;
 
 /**
- * A producer that sends both decisions of its transactions, one after the other, and asks for an
- * answer each time: whatever was acknowledged first must be what stays. Safe for use by many
- * threads.
+ * A producer that sends both decisions for each transaction, one after the other, and waits for
+ * each response. The decision that is acknowledged first must stand. Thread-safe.
  */
 final class Liar implements AutoCloseable {
 
@@ -40,7 +39,8 @@ final class Liar implements AutoCloseable {
     producer.setInstanceName("liar-" + settings.name() + "-" + settings.incarnation());
     producer.setHeartbeatBrokerInterval(2000);
     producer.setPollNameServerInterval(2000);
-    // One half message for each key: a repeated one would have a life of its own.
+    // No retries, because a second half message with the same key could become a separate
+    // transaction.
     producer.setRetryTimesWhenSendFailed(0);
     producer.setTopics(List.of(BranchSettings.LIES));
     producer.setTransactionListener(new Undecided());
@@ -50,11 +50,14 @@ final class Liar implements AutoCloseable {
     producer.start();
   }
 
-  /** One transaction: a decision, the other one, the first one again. */
+  /**
+   * Runs one transaction: sends a decision, the opposite decision, and the first decision again.
+   */
   void lie(String key, boolean commitFirst) throws InterruptedException {
     try {
       Message message = new Message(BranchSettings.LIES, "lie", key, key.getBytes(UTF_8));
-      // What the client does for a half message; its own call hides the handle.
+      // Builds the half message as the client does, because the client's own method hides the
+      // handle.
       MessageAccessor.putProperty(message, MessageConst.PROPERTY_TRANSACTION_PREPARED, "true");
       MessageAccessor.putProperty(
           message, MessageConst.PROPERTY_PRODUCER_GROUP, producer.getProducerGroup());
@@ -66,12 +69,13 @@ final class Liar implements AutoCloseable {
     } catch (InterruptedException e) {
       throw e;
     } catch (Exception e) {
-      // Expected while the server is down: what was not acknowledged is not noted.
+      // Expected while the server is down. Only acknowledged decisions are recorded.
       System.out.println(key + ": " + e);
     }
   }
 
-  @SuppressWarnings("deprecation") // The client has no other way to a decision with an answer.
+  @SuppressWarnings(
+      "deprecation") // Only a deprecated API can send a decision and wait for the response.
   private RemotingCommand end(SendResult result, boolean commit) throws Exception {
     EndTransactionRequestHeader header = new EndTransactionRequestHeader();
     header.setTopic(BranchSettings.LIES);
@@ -107,7 +111,10 @@ final class Liar implements AutoCloseable {
     producer.shutdown();
   }
 
-  /** Says nothing at first; when asked, whatever its key tells. */
+  /**
+   * Answers each check-back with the outcome that the message's key encodes, and gives no decision
+   * before.
+   */
   private static final class Undecided implements TransactionListener {
 
     @Override

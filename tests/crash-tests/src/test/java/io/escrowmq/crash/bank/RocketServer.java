@@ -10,18 +10,18 @@ import java.util.Optional;
 import org.apache.rocketmq.common.MQVersion;
 
 /**
- * Apache RocketMQ of the client's version as child processes, for comparison. The broker is what is
- * killed and stands still; its name server lives on, and keeps nothing that matters here.
+ * Runs Apache RocketMQ, in the client's version, as child processes for comparison. Only the broker
+ * is killed and paused. The name server keeps running, and has no state that matters here.
  */
 final class RocketServer implements TestedServer {
 
   private static final String BROKER = "broker-a";
 
   /**
-   * As durable as one broker can be, and it asks as often and as long as {@link EscrowServer} is
-   * told to. Its first question comes after 6 s, as it does by default: it notes every 3 s what was
-   * decided, and a question that comes before the note makes a second copy. All else is as it
-   * comes, except for small files.
+   * Makes a single broker as durable as possible, with the same check-back interval and limit as
+   * {@link EscrowServer}. The first check-back keeps its default of 6 s: RocketMQ records decisions
+   * every 3 s, and an earlier check-back would duplicate the message. All other settings are
+   * defaults, except for small files.
    */
   private static final Map<String, String> SETTINGS =
       Map.of(
@@ -32,7 +32,7 @@ final class RocketServer implements TestedServer {
 
   private final DevRocketMq cluster;
 
-  /** Starts one in a new folder below this one. */
+  /** Starts RocketMQ in a new subfolder of the directory. */
   RocketServer(Path directory) {
     cluster = DevRocketMq.start(directory.resolve("rocketmq"), List.of(BROKER), SETTINGS);
   }

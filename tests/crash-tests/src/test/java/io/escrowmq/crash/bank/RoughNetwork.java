@@ -18,19 +18,18 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * The connections between clients and a server, which a campaign may spoil. Clients connect to
- * {@link #HOST}, where each port leads to the same port of {@link #SERVER}; so whatever addresses
- * the server tells them work as long as it tells them this host. Faults are asked for by one
- * thread.
+ * A TCP proxy that injects faults into the connections between clients and a server. Each port of
+ * {@link #HOST} forwards to the same port of {@link #SERVER}, so all addresses work if the server
+ * advertises {@link #HOST}. Only one thread may inject faults.
  */
 final class RoughNetwork implements AutoCloseable {
 
-  /** Where clients connect to: another address of the loopback interface than the server's. */
+  /** The address to which clients connect: a loopback address that differs from the server's. */
   static final String HOST = "127.0.0.2";
 
   static final String SERVER = "127.0.0.1";
 
-  /** A heartbeat is longer than this, most of the time. */
+  /** Usually shorter than a heartbeat, so that a reset cuts a request in the middle. */
   private static final int MAX_BYTES_BEFORE_RESET = 400;
 
   private static final int MAX_DELAY_MS = 1500;
@@ -40,19 +39,19 @@ final class RoughNetwork implements AutoCloseable {
   private final List<ServerSocket> doors = new ArrayList<>();
   private final Set<Connection> connections = ConcurrentHashMap.newKeySet();
 
-  /** What happens to a connection. */
+  /** A fault of a connection. */
   enum Trouble {
     /** Reset in the middle of whatever is being sent. */
     RESET,
-    /** One direction ends while the other one goes on. */
+    /** One direction is closed, and the other stays open. */
     HALF_CLOSE,
-    /** What either side sends goes nowhere; nobody is told until {@link #calm()}. */
+    /** Data in both directions is dropped silently until {@link #calm()}. */
     DROP,
     /** Everything arrives late until {@link #calm()}. */
     DELAY
   }
 
-  /** Leads one more port of {@link #HOST} to the server. */
+  /** Forwards one more port of {@link #HOST} to the server. */
   void lead(int port) {
     try {
       ServerSocket door = new ServerSocket();
@@ -66,10 +65,10 @@ final class RoughNetwork implements AutoCloseable {
   }
 
   /**
-   * Spoils about half of the connections there are, at least one.
+   * Injects a fault into about half of the open connections, and at least one.
    *
-   * @param random decides which, and how
-   * @return how many
+   * @param random selects the connections and the details of the fault
+   * @return the number of affected connections
    */
   int spoil(Trouble trouble, Random random) {
     List<Connection> chosen = new ArrayList<>(connections);
@@ -81,7 +80,7 @@ final class RoughNetwork implements AutoCloseable {
     return chosen.size();
   }
 
-  /** Ends what lasts: the late arrive, and connections that lost something are reset. */
+  /** Ends all faults. Delayed data is delivered, and connections that dropped data are reset. */
   void calm() {
     connections.forEach(Connection::calm);
   }
@@ -99,7 +98,7 @@ final class RoughNetwork implements AutoCloseable {
       try {
         open(door.accept(), door.getLocalPort());
       } catch (IOException e) {
-        // The door was closed, or whoever knocked has gone.
+        // The listening socket was closed, or the client has disconnected.
         LockSupport.parkNanos(Duration.ofMillis(1).toNanos());
       }
     }
@@ -110,13 +109,13 @@ final class RoughNetwork implements AutoCloseable {
     try {
       client.setTcpNoDelay(true);
       server.setTcpNoDelay(true);
-      // From the clients' address: from its own, a port without a server could be connected to
-      // itself.
+      // Bind to the proxy's address. From the server's address, a socket could connect to itself
+      // while the server is down.
       server.bind(new InetSocketAddress(InetAddress.ofLiteral(HOST), 0));
       server.connect(
           new InetSocketAddress(InetAddress.ofLiteral(SERVER), port), CONNECT_TIMEOUT_MS);
     } catch (IOException e) {
-      // As if the client had found nobody there.
+      // To the client, this looks like a server that is down.
       resetQuietly(client);
       resetQuietly(server);
       return;
@@ -137,11 +136,11 @@ final class RoughNetwork implements AutoCloseable {
     try {
       open.close();
     } catch (Exception e) {
-      // It is gone, which is what was wanted.
+      // The socket is closed already.
     }
   }
 
-  /** Two sockets and two threads. */
+  /** One proxied connection, with two sockets and a thread for each direction. */
   private final class Connection {
 
     private final Socket client;
@@ -219,7 +218,7 @@ final class RoughNetwork implements AutoCloseable {
       bytesBeforeReset = bytes;
     }
 
-    /** The receiver is told that nothing more comes; the sender is not. */
+    /** Signals the end of the stream to the receiver, without informing the sender. */
     void end() {
       drops = true;
       try {
@@ -244,12 +243,12 @@ final class RoughNetwork implements AutoCloseable {
         ended = true;
         connection.ended();
       } catch (IOException e) {
-        // One side has gone, by a kill or by a fault of this network; the other one learns of it.
+        // One side has disconnected, after a kill or an injected fault. Reset the other side too.
         connection.reset();
       }
     }
 
-    /** Passes these bytes on, as far as they come; false after a reset. */
+    /** Forwards the bytes unless a fault drops them, and returns false after a reset. */
     private boolean pass(byte[] buffer, int count, OutputStream out) throws IOException {
       LockSupport.parkNanos(Duration.ofMillis(delayMs).toNanos());
       if (drops) {

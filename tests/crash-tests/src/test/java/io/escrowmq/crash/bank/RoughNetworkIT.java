@@ -16,7 +16,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Against a server that sends back whatever it gets. */
+/** Tests the fault-injecting proxy against an echo server. */
 final class RoughNetworkIT {
 
   private static final int SOON_MS = 20_000;
@@ -42,7 +42,7 @@ final class RoughNetworkIT {
       try (Socket connection = echo.accept()) {
         connection.getInputStream().transferTo(connection.getOutputStream());
       } catch (IOException e) {
-        // What a test did to it.
+        // Expected after an injected fault.
       }
     }
   }

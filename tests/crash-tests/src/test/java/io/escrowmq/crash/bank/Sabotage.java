@@ -3,11 +3,11 @@ package io.escrowmq.crash.bank;
 import java.sql.SQLException;
 
 /**
- * Ways to break the services, each of which the campaign has to notice. They change the SQL of the
- * sample's services on its way to the database, so that the services themselves need no switch.
+ * Deliberate defects of the services, each of which the campaign must detect. They rewrite the SQL
+ * of the sample's services on its way to the database, so that the services need no test switches.
  */
 enum Sabotage {
-  /** The services as they are. */
+  /** No defect. */
   NONE {
     @Override
     String rewrite(String sql) {
@@ -15,7 +15,10 @@ enum Sabotage {
     }
   },
 
-  /** A check-back leaves no tombstone: it looks for a row and says "rollback" if there is none. */
+  /**
+   * A check-back answers "rollback" if it finds no journal row, without inserting a row that blocks
+   * a late commit.
+   */
   NO_TOMBSTONE {
     @Override
     String rewrite(String sql) {
@@ -30,7 +33,7 @@ enum Sabotage {
     }
   },
 
-  /** A check-back finds that everything was committed. */
+  /** A check-back reports every transaction as committed. */
   CREDULOUS_CHECK {
     @Override
     String rewrite(String sql) {
@@ -39,7 +42,7 @@ enum Sabotage {
           : sql;
     }
 
-    // As if there had been a row: the check-back reads what it says.
+    // Simulates a duplicate key, so that the check-back reads the state of the supposed row.
     @Override
     void executed(String sql) throws SQLException {
       if (sql.equals(NOTE)) {
@@ -48,7 +51,7 @@ enum Sabotage {
     }
   },
 
-  /** The local transaction leaves no word of its commit in the journal. */
+  /** The local transaction does not record its commit in the journal. */
   NO_JOURNAL {
     @Override
     String rewrite(String sql) {
@@ -58,7 +61,7 @@ enum Sabotage {
     }
   },
 
-  /** The receiver credits whatever is delivered. */
+  /** The receiver credits every delivery, including duplicates. */
   NO_INBOX {
     @Override
     String rewrite(String sql) {
@@ -71,7 +74,7 @@ enum Sabotage {
     }
   },
 
-  /** The debit is not taken, the journal says it was. */
+  /** The journal records a debit that is not made. */
   NO_DEBIT {
     @Override
     String rewrite(String sql) {
@@ -84,9 +87,12 @@ enum Sabotage {
   /** The statement that the database gets instead. */
   abstract String rewrite(String sql);
 
-  /** Called after a statement, which then fails if this does. */
+  /** Called after each statement. If this method throws, the statement fails. */
   void executed(String sql) throws SQLException {}
 
-  /** What a check-back says to the journal; the local transaction says more. */
+  /**
+   * The statement with which a check-back writes to the journal. The local transaction's insert
+   * begins with the same text.
+   */
   private static final String NOTE = "insert into escrow_tx (tx_id, state) values (?, ?)";
 }

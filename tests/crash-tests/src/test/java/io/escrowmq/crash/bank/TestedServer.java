@@ -4,15 +4,15 @@ import io.escrowmq.crash.bank.Evidence.Decided;
 import java.util.List;
 import java.util.Optional;
 
-/** The message server that the campaign is about. Questions may come from another thread. */
+/** The message server under test. Another thread may call the query methods. */
 interface TestedServer extends AutoCloseable {
 
-  /** What the report calls it. */
+  /** Returns the server's name for the report. */
   String title();
 
   String nameServer();
 
-  /** What is between clients and this server, if it can be spoilt. */
+  /** Returns the fault-injecting proxy between clients and this server, if there is one. */
   default Optional<RoughNetwork> network() {
     return Optional.empty();
   }
@@ -24,20 +24,20 @@ interface TestedServer extends AutoCloseable {
 
   void resume();
 
-  /** Whether {@link #isHeld}, {@link #undecided} and {@link #decided} can be asked. */
+  /** Whether the server supports {@link #isHeld}, {@link #undecided} and {@link #decided}. */
   boolean hasRegister();
 
   /**
-   * Whether the register says that this transaction is undecided.
+   * Whether the server lists the transaction as undecided.
    *
-   * @return empty if the server cannot be asked now
+   * @return empty if the server is unavailable
    */
   Optional<Boolean> isHeld(String txId);
 
   /**
-   * Keys of undecided transactions, up to 100.
+   * Returns the keys of up to 100 undecided transactions.
    *
-   * @return empty if the server cannot be asked now
+   * @return empty if the server is unavailable
    */
   Optional<List<String>> undecided();
 

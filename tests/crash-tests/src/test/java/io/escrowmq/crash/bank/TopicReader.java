@@ -16,9 +16,8 @@ import org.apache.rocketmq.common.message.MessageConst;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.common.message.MessageQueue;
 
-/** Reads every queue of the bank's topics from its beginning. One thread. */
-@SuppressWarnings(
-    "deprecation") // The classic pull consumer is the one that leaves offsets to the caller.
+/** Reads all queues of the bank's topics from the start. Not thread-safe. */
+@SuppressWarnings("deprecation") // Only the deprecated pull consumer leaves offsets to the caller.
 final class TopicReader implements AutoCloseable {
 
   static final Set<String> TOPICS = Set.of(Side.A.topic(), Side.B.topic(), BranchSettings.LIES);
@@ -31,7 +30,7 @@ final class TopicReader implements AutoCloseable {
     consumer.setNamesrvAddr(nameServer);
     consumer.setInstanceName("auditor-" + System.nanoTime());
     consumer.setPollNameServerInterval(1000);
-    // Only topics that it knows of get their routes refreshed.
+    // The consumer refreshes the routes of registered topics only.
     consumer.setRegisterTopics(TOPICS);
     CallTimeouts.lengthen(consumer);
     consumer.start();
@@ -42,7 +41,7 @@ final class TopicReader implements AutoCloseable {
     return visible;
   }
 
-  /** Reads what is new in all topics, to the end of each queue. */
+  /** Reads the new messages of all topics, to the end of each queue. */
   List<Visible> readMore() throws Exception {
     int before = visible.size();
     for (String topic : TOPICS) {

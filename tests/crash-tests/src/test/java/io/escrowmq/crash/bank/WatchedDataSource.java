@@ -21,7 +21,7 @@ final class WatchedDataSource {
 
   private WatchedDataSource() {}
 
-  /** The same data source, watched. */
+  /** Wraps a data source. */
   static DataSource of(DataSource source, FaultPoints points, Sabotage sabotage) {
     return proxy(
         DataSource.class,

@@ -1,10 +1,10 @@
 /**
- * The bank campaign: transfers between two databases in a real PostgreSQL by sender and receiver
- * services in child JVMs, with kills and pauses of everything that takes part, and an auditor who
- * looks at the money all the time.
+ * The bank campaign: sender and receiver services in child JVMs transfer money between two
+ * databases in a real PostgreSQL. All processes are killed and paused, and an auditor continuously
+ * checks the total.
  *
  * <p>Start at {@link io.escrowmq.crash.bank.BankCampaign}. The services are those of the sample
- * {@code bank-transfer}; faults come between every two of their statements.
+ * {@code bank-transfer}, with a fault point between any two of their statements.
  */
 @NullMarked
 package io.escrowmq.crash.bank;

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The light client with a server of ours, and what only that one does. */
+/** Tests the light client against EscrowMQ, including the features that Apache RocketMQ lacks. */
 final class LightClientIT extends LightContract {
 
   private ServerProcess server;
@@ -212,7 +212,8 @@ final class LightClientIT extends LightContract {
     Awaitility.await()
         .atMost(AWAIT_TIMEOUT)
         .until(() -> server.get("/api/v1/groups/g-" + topic).contains("\"lag\":13"));
-    Thread.currentThread().interrupt(); // it does not wait for the listener then
+    Thread.currentThread()
+        .interrupt(); // With the interrupt flag set, close() does not wait for the listener.
     first.close();
     assertThat(Thread.interrupted()).isTrue();
 

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 
-/** What the light client does with any server of the remoting protocol. */
+/** The behaviour of the light client with any server that speaks the remoting protocol. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 abstract class LightContract {
@@ -108,7 +108,7 @@ abstract class LightContract {
     assertThat(next(600)).containsExactlyInAnyOrderElementsOf(numbers(600));
     first.close();
 
-    // In order nothing comes while an earlier message of its queue is out.
+    // An ordered listener receives nothing while an earlier message of its queue is unacknowledged.
     client.listen(listening.ordered(), inbox::add);
     sendAll(numbers(8).stream().map(key -> Outgoing.to(topic, "new").orderedBy(key)));
     assertThat(next(8)).containsOnly("new");

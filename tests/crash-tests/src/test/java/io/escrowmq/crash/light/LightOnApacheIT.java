@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The same against Apache RocketMQ, as it comes. */
+/** Runs the light client's contract against Apache RocketMQ. */
 @Tag("campaign")
 final class LightOnApacheIT extends LightContract {
 
@@ -28,7 +28,8 @@ final class LightOnApacheIT extends LightContract {
   void start(@TempDir Path directory) {
     apache =
         DevRocketMq.start(directory, List.of("broker-a"), Map.of("autoCreateTopicEnable", "true"));
-    // Its name server hears of the template for new topics a moment after the broker's start.
+    // RocketMQ's name server learns of the template topic for auto-creation shortly after the
+    // broker starts.
     try (EscrowClient first = EscrowClient.at(nameServer()).start()) {
       await()
           .atMost(Duration.ofMinutes(1))

@@ -1,2 +1,2 @@
-/** The light client against real servers: ours, and in campaigns Apache RocketMQ. */
+/** Tests the light client against real servers: EscrowMQ, and in campaigns Apache RocketMQ. */
 package io.escrowmq.crash.light;

@@ -3,7 +3,7 @@ package io.escrowmq.clienttests.grpc;
 import java.util.EnumSet;
 import java.util.Set;
 
-/** The storage engines, and the databases of the one that needs one. */
+/** The storage engines to test. The engine {@code jdbc} has one constant for each database. */
 enum Engine {
   COMMITLOG,
   ROCKSDB,
@@ -11,8 +11,8 @@ enum Engine {
   POSTGRESQL;
 
   /**
-   * H2 has the engine's code in common with PostgreSQL, and RocksDB passes the same contract as the
-   * commitlog: their own turn is in campaigns.
+   * H2 and RocksDB run only in campaigns: H2 shares the engine's code with PostgreSQL, and RocksDB
+   * passes the same contract as the commitlog.
    */
   static Set<Engine> ofThisRun() {
     return Boolean.getBoolean("escrowmq.campaign")

@@ -29,8 +29,8 @@ import org.apache.rocketmq.remoting.exception.RemotingException;
 import org.apache.rocketmq.remoting.protocol.subscription.SubscriptionGroupConfig;
 
 /**
- * Clients of a server. They are left to the end of the JVM: a push consumer takes as long to close
- * as it waits for messages, 20 s.
+ * Creates gRPC clients for a server. The clients are never closed, because closing a push consumer
+ * waits 20 s for its long poll.
  */
 record GrpcClients(ServerProcess server) {
 
@@ -39,12 +39,12 @@ record GrpcClients(ServerProcess server) {
   private static final long AWAIT_TIMEOUT_SECONDS = 90;
 
   /**
-   * The client's own 3 s are too short for a machine that builds at the same time: it would send
-   * once more what has arrived.
+   * The default of 3 s is too short on a busy machine, where the client would resend a stored
+   * message.
    */
   private static final Duration CALL_TIMEOUT = Duration.ofSeconds(20);
 
-  /** As the client is out of the box: it encrypts, and trusts any certificate. */
+  /** Returns the default configuration, which uses TLS and trusts any certificate. */
   ClientConfiguration configuration() {
     return ClientConfiguration.newBuilder()
         .setEndpoints(server.grpc())
@@ -90,7 +90,7 @@ record GrpcClients(ServerProcess server) {
             .build());
   }
 
-  /** A push consumer and what it was given. */
+  /** A push consumer and the messages that it has received. */
   static final class Inbox {
     private final BlockingQueue<MessageView> got = new LinkedBlockingQueue<>();
     private PushConsumer consumer;
@@ -107,7 +107,7 @@ record GrpcClients(ServerProcess server) {
       return message;
     }
 
-    /** Bodies of so many messages, in order. */
+    /** Waits for the given number of messages, and returns their bodies in order. */
     List<String> next(int count) throws InterruptedException {
       List<String> bodies = new java.util.ArrayList<>();
       for (int i = 0; i < count; i++) {
@@ -142,10 +142,10 @@ record GrpcClients(ServerProcess server) {
     return UTF_8.decode(message.getBody()).toString();
   }
 
-  /** Makes a group as administrators do, with mqadmin updateSubGroup. */
+  /** Creates a group with the same request as {@code mqadmin updateSubGroup}. */
   void group(String name, boolean ordered, int maxRetries)
       throws MQClientException, MQBrokerException, RemotingException, InterruptedException {
-    // Of its own for each server: clients of one name would share a connection.
+    // The name differs for each server, because clients with the same name share a connection.
     DefaultMQProducer admin = new DefaultMQProducer("admin-of-" + name + "-" + server.pid());
     admin.setNamesrvAddr(server.nameServer());
     admin.setInstanceName(admin.getProducerGroup());

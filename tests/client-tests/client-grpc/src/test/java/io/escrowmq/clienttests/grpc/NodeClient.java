@@ -14,15 +14,15 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
 
 /**
- * The official Node.js client as a child process. Its program, {@code client.js}, does what one
- * word asks for and prints a line for each thing that it sees.
+ * Runs the official Node.js client as a child process. The program {@code client.js} runs a named
+ * scenario, and prints one line for each event.
  */
 final class NodeClient implements AutoCloseable {
 
   private static final Path PROGRAM = Path.of("src", "test", "node", "client.js").toAbsolutePath();
   private static final long AWAIT_TIMEOUT_SECONDS = 90;
 
-  /** Comes after the last line; no line is like it. */
+  /** Marks the end of the output. No real line can equal it. */
   private static final String END = "\n";
 
   private final Process process;
@@ -41,7 +41,7 @@ final class NodeClient implements AutoCloseable {
         });
   }
 
-  /** Starts it; the test is left out on a machine that lacks what it needs. */
+  /** Starts the client, or skips the test if Node.js or the client's packages are missing. */
   static NodeClient start(GrpcClients clients, String scenario, String topic, String group) {
     if (!isInstalled("node")) {
       leaveOut("Node.js and npm");
@@ -56,7 +56,7 @@ final class NodeClient implements AutoCloseable {
           new ProcessBuilder(
                   "node", PROGRAM.toString(), scenario, clients.server().grpc(), topic, group)
               .redirectError(log.toFile());
-      // Where the client keeps a log of its own.
+      // The client writes its log below the home directory.
       builder.environment().put("HOME", logs.toString());
       return new NodeClient(builder.start(), log);
     } catch (IOException e) {
@@ -69,18 +69,18 @@ final class NodeClient implements AutoCloseable {
         .anyMatch(folder -> Files.isExecutable(Path.of(folder, program)));
   }
 
-  /** {@code ./mq test} shows these lines at its end. */
+  /** Skips the test, and prints a line that {@code ./mq test} repeats in its summary. */
   private static void leaveOut(String missing) {
     System.out.println("left out: NodeClientIT (the official Node.js client) needs " + missing);
     Assumptions.abort("needs " + missing);
   }
 
-  /** A line for it to read. */
+  /** Writes a line to the client's standard input. */
   void tell(String line) throws IOException {
     process.outputWriter().append(line).append('\n').flush();
   }
 
-  /** So many lines. */
+  /** Waits for the given number of output lines, and returns them. */
   List<String> next(int count) throws InterruptedException {
     List<String> next = new ArrayList<>();
     while (next.size() < count) {
@@ -93,7 +93,7 @@ final class NodeClient implements AutoCloseable {
     return next;
   }
 
-  /** All lines until it ends by itself. */
+  /** Returns the remaining output lines, once the client has exited. */
   List<String> rest() throws InterruptedException {
     List<String> rest = new ArrayList<>();
     for (String line = line(); !line.equals(END); line = line()) {

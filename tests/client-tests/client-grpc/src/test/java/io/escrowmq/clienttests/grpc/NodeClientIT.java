@@ -18,8 +18,8 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Every kind of producer and consumer of the official Node.js client: what it sends the Java client
- * receives, and the other way round.
+ * Exchanges messages between the official Java client and every kind of producer and consumer of
+ * the official Node.js client.
  */
 @ParameterizedClass
 @MethodSource("io.escrowmq.clienttests.grpc.Engine#ofThisRun")

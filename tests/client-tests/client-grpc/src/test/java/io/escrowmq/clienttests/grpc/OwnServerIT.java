@@ -24,7 +24,7 @@ import org.apache.rocketmq.client.apis.message.MessageView;
 import org.apache.rocketmq.client.apis.producer.Producer;
 import org.junit.jupiter.api.Test;
 
-/** A server that asks who its clients are and takes none without TLS, and that is killed. */
+/** Tests a server that requires authentication and TLS, and that is killed. */
 final class OwnServerIT {
 
   private static final String SECRET = "a long secret";

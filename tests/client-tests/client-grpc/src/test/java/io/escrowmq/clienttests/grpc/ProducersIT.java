@@ -86,7 +86,8 @@ final class ProducersIT {
   @Test
   void aTransactionIsSeenWhenItIsCommitted() throws Exception {
     Set<String> asked = ConcurrentHashMap.newKeySet();
-    // On a busy machine the server may ask about the others too, before they are decided.
+    // On a busy machine, the server may also check back the other transactions before they are
+    // decided.
     Set<String> committed = Set.of("committed", "forgotten");
     Producer producer =
         clients.producer(

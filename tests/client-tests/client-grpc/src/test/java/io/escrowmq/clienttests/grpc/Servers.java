@@ -9,7 +9,10 @@ import java.util.List;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/** One server on each engine for all classes of the module, started by the first that asks. */
+/**
+ * Shares one server for each engine among all test classes of the module. A server starts on first
+ * use.
+ */
 final class Servers implements BeforeAllCallback {
 
   private static final String JDBC = "--escrowmq.storage.type=jdbc";
@@ -17,7 +20,10 @@ final class Servers implements BeforeAllCallback {
 
   private ExtensionContext.Store store;
 
-  /** Killed when the last class is done: it would wait for clients that nobody closed. */
+  /**
+   * The server is killed after the last class, because a clean stop would wait for the unclosed
+   * clients.
+   */
   private record Running(ServerProcess process, AutoCloseable database) implements AutoCloseable {
     @Override
     public void close() throws Exception {

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** A server that stands still: calls end in time, and clients go on when it does. */
+/** While the server is paused, calls time out. Clients recover when the server resumes. */
 @Execution(ExecutionMode.SAME_THREAD)
 final class TimeoutIT {
 

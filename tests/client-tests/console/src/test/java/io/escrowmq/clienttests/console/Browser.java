@@ -26,9 +26,7 @@ import org.openqa.selenium.chrome.ChromeDriver;
 import org.openqa.selenium.chrome.ChromeDriverService;
 import org.openqa.selenium.chrome.ChromeOptions;
 
-/**
- * Chromium without a window. What it is asked to do waits until the page lets it, with a deadline.
- */
+/** Drives a headless Chromium. Each action waits, with a timeout, until the page allows it. */
 final class Browser implements AutoCloseable {
 
   private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(60);
@@ -38,7 +36,10 @@ final class Browser implements AutoCloseable {
 
   private static final String UNREADABLE = script("/unreadable.js");
 
-  /** Misses a part of newer browsers that nobody uses here. Held, so that its level stays. */
+  /**
+   * Selenium warns that it lacks an unused module for newer browsers. The field keeps the logger's
+   * level from being garbage-collected.
+   */
   private static final Logger SELENIUM = Logger.getLogger("org.openqa.selenium");
 
   private final ChromeDriver driver;
@@ -48,13 +49,13 @@ final class Browser implements AutoCloseable {
     this.driver = driver;
   }
 
-  /** Starts it; the tests are left out on a machine that lacks what it needs. */
+  /** Starts the browser, or skips the tests if Chromium or its driver is missing. */
   static Browser start() {
     Optional<Path> browser =
         CHROMIUM.stream().flatMap(name -> installed(name).stream()).findFirst();
     Optional<Path> service = installed("chromedriver");
     if (browser.isEmpty() || service.isEmpty()) {
-      // ./mq test shows these lines at its end.
+      // ./mq test repeats this line in its summary.
       System.out.println("left out: ConsoleIT (the console) needs chromium and chromedriver");
       Assumptions.abort("needs chromium and chromedriver");
     }
@@ -72,7 +73,7 @@ final class Browser implements AutoCloseable {
         "--lang=en-GB",
         "--window-size=1280,900");
     if ("root".equals(System.getProperty("user.name"))) {
-      options.addArguments("--no-sandbox"); // it does not start without
+      options.addArguments("--no-sandbox"); // Chromium does not start without this option.
     }
     ChromeDriverService driver =
         new ChromeDriverService.Builder()
@@ -97,12 +98,12 @@ final class Browser implements AutoCloseable {
     }
   }
 
-  /** Says where the console is. */
+  /** Sets the console's base URL. */
   void at(String address) {
     console = address;
   }
 
-  /** Opens a page by what stands in the address after {@code #/}. */
+  /** Opens the page whose URL has this path after {@code #/}. */
   void open(String page) {
     driver.get(console + "#/" + page);
   }
@@ -112,12 +113,12 @@ final class Browser implements AutoCloseable {
     driver.navigate().back();
   }
 
-  /** What stands in the address after {@code #/}. */
+  /** Returns the part of the current URL after {@code #/}. */
   String page() {
     return Objects.requireNonNull(driver.getCurrentUrl()).replaceFirst(".*#/", "");
   }
 
-  /** Meanwhile pages believe that it is so much later, and are as wide as on a phone. */
+  /** Runs an action with the browser's clock advanced, and with the viewport of a phone. */
   void onAPhone(Duration later, Runnable look) {
     Object clock =
         driver
@@ -154,7 +155,9 @@ final class Browser implements AutoCloseable {
         .formatted(time.toMillis());
   }
 
-  /** Texts that people could not read on this page, in light and in dark, each with its fault. */
+  /**
+   * Returns the unreadable texts of the page, in the light and the dark theme, each with the cause.
+   */
   List<?> unreadable() {
     return Stream.of("light", "dark")
         .map(theme ->
@@ -164,12 +167,12 @@ final class Browser implements AutoCloseable {
         .toList();
   }
 
-  /** Opens an empty page instead. */
+  /** Leaves the console by opening a blank page. */
   void leave() {
     driver.get("about:blank");
   }
 
-  /** Clicks a button or link that says this, in the dialog if one is open. */
+  /** Clicks the button or link with this text. If a dialog is open, looks only in the dialog. */
   void click(String text) {
     click(By.xpath("//*[self::a or self::button or self::summary][contains(., '" + text + "')]"));
   }
@@ -179,7 +182,7 @@ final class Browser implements AutoCloseable {
     click(By.cssSelector("[name='" + name + "']"));
   }
 
-  /** Chooses from a list that is known by its label. */
+  /** Selects an option in the list that has this label. */
   void choose(String label, String option) {
     click(By.cssSelector("select[aria-label='" + label + "'] option[value='" + option + "']"));
   }
@@ -193,7 +196,7 @@ final class Browser implements AutoCloseable {
         });
   }
 
-  /** Writes into a field in place of what is in it. */
+  /** Replaces the contents of a field. */
   void write(String field, String text) {
     write(By.name(field), text);
   }
@@ -219,9 +222,9 @@ final class Browser implements AutoCloseable {
     press(Keys.ENTER);
   }
 
-  /** Waits until the page says all of this. */
+  /** Waits until the page shows all these texts. */
   void sees(String... texts) {
-    // One call, because the browser may be on its way to another document.
+    // Uses a single call, because the browser may be navigating to another document.
     Object before = driver.executeScript("return document.body?.innerText");
     patiently(
         "see " + List.of(texts) + " in: " + before,
@@ -231,7 +234,7 @@ final class Browser implements AutoCloseable {
         });
   }
 
-  /** Waits until the page does not say this any more. */
+  /** Waits until the page no longer shows the text. */
   void seesNoMore(String text) {
     patiently("see no more " + text, () -> !text().contains(text));
   }
@@ -244,7 +247,7 @@ final class Browser implements AutoCloseable {
     return driver.findElement(By.tagName("body")).getText();
   }
 
-  /** What came over the network since the page was loaded, headers included. */
+  /** Returns the bytes transferred since the page was loaded, including headers. */
   long loadedBytes() {
     Object bytes =
         driver.executeScript(
@@ -252,12 +255,12 @@ final class Browser implements AutoCloseable {
     return ((Number) Objects.requireNonNull(bytes)).longValue();
   }
 
-  /** What a style of the page computes to, for example its background. */
+  /** Returns the computed value of a CSS property of the page, for example its background. */
   String style(String property) {
     return driver.findElement(By.tagName("body")).getCssValue(property);
   }
 
-  /** An open dialog is all that can be used. */
+  /** Finds a visible element. If a dialog is open, looks only in the dialog. */
   private WebElement visible(By what) {
     List<WebElement> dialogs = driver.findElements(By.cssSelector("dialog[open]"));
     List<WebElement> found =

@@ -17,12 +17,12 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.openqa.selenium.By;
 import org.openqa.selenium.Keys;
 
-/** What an operator does in an evening, with one browser on one server. */
+/** Tests an operator's typical tasks, with one browser and one server. */
 @ParameterizedClass
 @MethodSource("io.escrowmq.clienttests.console.Engine#ofThisRun")
 final class ConsoleIT {
 
-  /** What is looked at, and what is there when it is. */
+  /** The pages to open, each with a text that it must show. */
   private static final Map<String, String> PAGES =
       Map.ofEntries(
           Map.entry("overview", "to acknowledge"),
@@ -55,7 +55,7 @@ final class ConsoleIT {
 
   @BeforeParameterizedClassInvocation
   static void begin(Engine engine) throws Exception {
-    // First the browser: on a machine without one, nothing else is started.
+    // Start the browser first, so that nothing else starts on a machine without one.
     browser = Browser.start();
     evening = Evening.begin(engine.settings());
     browser.at(evening.console());
@@ -63,7 +63,7 @@ final class ConsoleIT {
 
   @AfterParameterizedClassInvocation
   static void end() throws Exception {
-    // Either is missing if it did not start.
+    // Either field is null if its start failed.
     if (browser != null) {
       browser.close();
     }
@@ -318,7 +318,7 @@ final class ConsoleIT {
     browser.sees("Log in");
   }
 
-  /** Also yesterday's times, which are longer, and on a phone. */
+  /** Also checks a phone's width, and yesterday's timestamps, which are longer. */
   @Test
   void everythingCanBeRead() {
     browser.onAPhone(

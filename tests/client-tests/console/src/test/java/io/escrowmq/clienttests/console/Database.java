@@ -10,7 +10,7 @@ final class Database {
 
   private Database() {}
 
-  /** How a server gets a store there. */
+  /** Returns the server settings for a store in the given schema. */
   static List<String> settings(String schema) {
     return List.of(
         "--escrowmq.storage.type=jdbc", "--escrowmq.storage.jdbc.url=" + SERVER.url(schema));

@@ -4,14 +4,14 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 
-/** The storage engines, and the databases of the one that needs one. */
+/** The storage engines to test. The engine {@code jdbc} has one constant for each database. */
 enum Engine {
   COMMITLOG,
   ROCKSDB,
   H2,
   POSTGRESQL;
 
-  /** How a server gets it. */
+  /** Returns the server settings that select this engine. */
   List<String> settings() {
     return switch (this) {
       case COMMITLOG -> List.of("--escrowmq.storage.type=commitlog");
@@ -24,7 +24,7 @@ enum Engine {
     };
   }
 
-  /** The default one; in campaigns all. */
+  /** Returns the default engine, or all engines in campaigns. */
   static Set<Engine> ofThisRun() {
     return Boolean.getBoolean("escrowmq.campaign")
         ? EnumSet.allOf(Engine.class)

@@ -35,20 +35,20 @@ import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.remoting.RPCHook;
 
 /**
- * A server that somebody has to look after: a transfer that nobody decides, an order that a group
- * gave up, a group that read everything and went away.
+ * A server with problems for an operator to resolve: an undecided transfer, an order that became a
+ * dead letter, and a group that has consumed everything and has no members.
  */
 final class Evening implements AutoCloseable {
 
   static final String ADMIN = "admin";
   static final String SECRET = "evening-secret";
 
-  /** Looks like markup; pages have to show it as it is. */
+  /** Contains markup, which pages must show as plain text. */
   static final String BODY = "{\"note\":\"<b>gift</b>\"}";
 
   static final int LETTERS = 3;
 
-  /** The client's own 3 s are too short for a machine that builds at the same time. */
+  /** The client's default of 3 s is too short on a busy machine. */
   private static final int CALL_TIMEOUT_MS = 30_000;
 
   /** How often clients look for new topics; by default they wait 30 s after a failure. */
@@ -57,7 +57,10 @@ final class Evening implements AutoCloseable {
   private final ServerProcess server;
   private final List<AutoCloseable> clients = new ArrayList<>();
 
-  /** What the group {@code stock} failed at: it does so once at each message. */
+  /**
+   * The keys of the messages on which the group {@code stock} has failed. It fails once on each
+   * message.
+   */
   private final Set<String> failed = ConcurrentHashMap.newKeySet();
 
   private final BlockingQueue<String> stocked = new LinkedBlockingQueue<>();
@@ -102,7 +105,7 @@ final class Evening implements AutoCloseable {
     return server.http() + "/console/";
   }
 
-  /** A device subscribes and goes away, and a message comes for it. */
+  /** Subscribes a device, disconnects it, and then sends a message for it. */
   void deviceLeaves(String clientId) {
     String[] at = server.endpoint("mqtt").split(":", -1);
     InetSocketAddress address = new InetSocketAddress(at[0], Integer.parseInt(at[1]));
@@ -124,7 +127,7 @@ final class Evening implements AutoCloseable {
     return server.cpuTime();
   }
 
-  /** Keys of messages that the group {@code stock} got after it had given them up. */
+  /** Returns the keys of the dead letters that the group {@code stock} has received again. */
   BlockingQueue<String> stocked() {
     return stocked;
   }
@@ -155,7 +158,7 @@ final class Evening implements AutoCloseable {
         "stock",
         "orders",
         (messages, _) -> {
-          String key = messages.getFirst().getKeys(); // they come one by one
+          String key = messages.getFirst().getKeys(); // Messages arrive one at a time.
           boolean first = failed.add(key);
           (first ? read : stocked).add(key);
           return first
@@ -169,7 +172,7 @@ final class Evening implements AutoCloseable {
     parkStream("receipts");
   }
 
-  /** Runs a stream application until it has stopped at its only event. */
+  /** Runs a stream application until a task is parked at its only event. */
   void parkStream(String name) {
     Topology topology = Topology.of(name);
     topology.stream(name + "-in", Format.text())
@@ -194,7 +197,7 @@ final class Evening implements AutoCloseable {
     DefaultMQPushConsumer consumer = new DefaultMQPushConsumer(group, login());
     configure(consumer);
     consumer.setInstanceName(group);
-    // Else its end does not wait for the last message, whose offset it would not commit.
+    // Otherwise the shutdown does not wait for the last message, and does not commit its offset.
     consumer.setAwaitTerminationMillisWhenShutdown(CALL_TIMEOUT_MS);
     consumer.setMaxReconsumeTimes(0);
     consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
@@ -219,7 +222,7 @@ final class Evening implements AutoCloseable {
     return new AclClientRPCHook(new SessionCredentials(ADMIN, SECRET));
   }
 
-  /** A producer that does not know what became of its local transaction. */
+  /** Reports the outcome of every local transaction as unknown. */
   private static final class Undecided implements TransactionListener {
     @Override
     public LocalTransactionState executeLocalTransaction(Message message, Object argument) {

@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * UnboundID's LDAP server with the habits of Active Directory: {@code sAMAccountName}, {@code
+ * UnboundID's LDAP server, set up to behave like Active Directory: {@code sAMAccountName}, {@code
  * memberOf}, commas in names, no anonymous searches, and a referral in searches at the root.
  */
 final class LdapServer implements AutoCloseable {

@@ -12,7 +12,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.openqa.selenium.Keys;
 
-/** What a page that somebody left open costs the server, and what the first one loads. */
+/**
+ * Measures the server's CPU time for a page that is left open, and the download size of the first
+ * page.
+ */
 @Tag("campaign")
 final class PageLoadIT {
 
@@ -36,7 +39,7 @@ final class PageLoadIT {
 
   @Test
   void anOpenPageIsHardlyNoticed() throws Exception {
-    // First the browser: on a machine without one, nothing else is started.
+    // Start the browser first, so that nothing else starts on a machine without one.
     try (Browser browser = Browser.start();
         Evening evening = Evening.begin(Engine.COMMITLOG.settings())) {
       browser.at(evening.console());
@@ -49,10 +52,13 @@ final class PageLoadIT {
       Map<String, Double> whole = new TreeMap<>();
       for (String page : PAGES) {
         browser.open(page);
-        browser.press(Keys.SHIFT); // without a key for five minutes a page takes nobody to be there
+        browser.press(
+            Keys
+                .SHIFT); // Without a key press for five minutes, a page assumes that the user has
+                         // left.
         whole.put(page, percentOfACore(evening));
       }
-      // Last: a server that has just started is busier.
+      // Measure the idle server last, because a server that has just started is busier.
       browser.leave();
       double idle = percentOfACore(evening);
       whole.forEach((page, percent) ->
@@ -70,7 +76,7 @@ final class PageLoadIT {
   }
 
   private static double percentOfACore(Evening evening) {
-    // What the page's first look costs, and the compiler, is not what it costs for hours.
+    // Skip the first load and the JIT compilation, which do not represent the steady state.
     pass(LOOK.dividedBy(6));
     Duration before = evening.cpuTime();
     pass(LOOK);

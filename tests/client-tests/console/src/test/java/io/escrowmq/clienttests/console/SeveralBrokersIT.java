@@ -10,7 +10,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Brokers that share a store answer for themselves: the console shows the one that is chosen. */
+/** Brokers that share a store report separately, and the console shows the selected broker. */
 final class SeveralBrokersIT {
 
   private static final String FIRST = "escrowmq-0";
@@ -18,7 +18,7 @@ final class SeveralBrokersIT {
 
   @Test
   void aMessageIsSentToTheChosenBrokerAndFoundThere(@TempDir Path directory) {
-    // First the browser: on a machine without one, nothing else is started.
+    // Start the browser first, so that nothing else starts on a machine without one.
     try (Browser browser = Browser.start();
         ServerProcess server = start(directory)) {
       browser.at(server.http() + "/console/");
@@ -41,7 +41,7 @@ final class SeveralBrokersIT {
     List<String> settings = new ArrayList<>(Database.settings("shared"));
     settings.add("--escrowmq.cluster.shards=2");
     settings.add("--escrowmq.cluster.server-name=alone");
-    // Shorter, a server that stands still for a moment loses its shards.
+    // With a shorter lease, a server that stalls on a busy machine loses its shards.
     settings.add("--escrowmq.cluster.lease=30s");
     ServerProcess server =
         ServerProcess.start(directory.resolve("data"), settings.toArray(String[]::new));

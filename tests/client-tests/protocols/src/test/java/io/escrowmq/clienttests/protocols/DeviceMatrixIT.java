@@ -6,7 +6,10 @@ import io.escrowmq.spi.protocol.testkit.WholeContract;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 
-/** Devices with both official clients of RocketMQ. MQTT alone passes the kit in its own module. */
+/**
+ * Pairs the device protocols with both official RocketMQ clients. MQTT's own module runs the kit on
+ * MQTT alone.
+ */
 @Tag("campaign")
 final class DeviceMatrixIT extends WholeContract {
 

@@ -62,7 +62,7 @@ record GrpcProtocol() implements ProtocolUnderTest {
               return ConsumeResult.SUCCESS;
             })
             .build();
-    // In the background: it takes as long to close as it waits for messages, 20 s.
+    // Close in the background, because closing waits 20 s for the consumer's long poll.
     return () -> Thread.ofVirtual().start(() -> close(consumer));
   }
 
@@ -85,7 +85,7 @@ record GrpcProtocol() implements ProtocolUnderTest {
         message.getProperties());
   }
 
-  /** As the client is out of the box: it encrypts, and trusts any certificate. */
+  /** Returns the default configuration, which uses TLS and trusts any certificate. */
   private static ClientConfiguration configuration(ServerUnderTest server, Login login) {
     return ClientConfiguration.newBuilder()
         .setEndpoints(RemotingAdmin.text(server.address(ID)))

@@ -18,7 +18,7 @@ import java.util.function.Consumer;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** HTTP for applications, as any program speaks it. */
+/** The HTTP protocol for applications, used with a plain HTTP client. */
 record HttpProtocol() implements ProtocolUnderTest {
 
   static final String ROLE = "httpMessages";
@@ -47,7 +47,7 @@ record HttpProtocol() implements ProtocolUnderTest {
     return thread::interrupt;
   }
 
-  /** Asks for messages, and acknowledges those of a response together. */
+  /** Polls for messages, and acknowledges the messages of each response together. */
   private record Receiver(RestClient client, Wish wish, Consumer<PlainMessage> inbox) {
 
     private static final JsonMapper JSON = new JsonMapper();
@@ -73,7 +73,7 @@ record HttpProtocol() implements ProtocolUnderTest {
           }
         }
       } catch (IllegalStateException | UncheckedIOException e) {
-        // The client or the server ends.
+        // The client or the server is shutting down.
         return;
       }
     }

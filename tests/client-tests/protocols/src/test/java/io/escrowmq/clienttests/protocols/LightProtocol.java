@@ -23,7 +23,10 @@ import java.util.function.Consumer;
 /** The light client, which speaks the remoting protocol. */
 record LightProtocol() implements ProtocolUnderTest {
 
-  /** Senders of the kit have to hear of a kill, and this client would wait for the restart. */
+  /**
+   * Short enough for a send to fail after a kill, as the kit expects. Otherwise the client would
+   * wait for the restart.
+   */
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   @Override

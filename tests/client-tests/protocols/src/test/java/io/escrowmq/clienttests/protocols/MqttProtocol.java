@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
-/** MQTT 5 with QoS 1; a receiver shares a subscription. */
+/** MQTT 5 with QoS 1. Receivers use a shared subscription. */
 record MqttProtocol() implements ProtocolUnderTest {
 
   static final String ID = "mqtt";

@@ -12,7 +12,7 @@ import org.apache.rocketmq.client.producer.DefaultMQProducer;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.apache.rocketmq.remoting.protocol.subscription.SubscriptionGroupConfig;
 
-/** What administrators do with mqadmin, by the same requests. */
+/** Sends the same admin requests as mqadmin. */
 final class RemotingAdmin implements AutoCloseable {
 
   private static final int CREATE_USER = 3001;
@@ -44,7 +44,7 @@ final class RemotingAdmin implements AutoCloseable {
   /**
    * Adds a user.
    *
-   * @param rights resource to action
+   * @param rights the allowed action for each resource
    */
   void createUser(Login login, Map<String, String> rights) {
     call(CREATE_USER, "username", login.user(), "{\"password\":\"" + login.secret() + "\"}");

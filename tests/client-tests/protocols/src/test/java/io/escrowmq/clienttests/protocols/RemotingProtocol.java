@@ -100,7 +100,10 @@ record RemotingProtocol() implements ProtocolUnderTest {
     return client;
   }
 
-  /** In the background: a client waits for seconds until a thread of its own notices. */
+  /**
+   * Runs in the background, because a client's shutdown waits several seconds for one of its
+   * threads.
+   */
   static void shutdown(Runnable shutdown) {
     Thread.ofVirtual().name("client-shutdown").start(shutdown);
   }

@@ -21,7 +21,7 @@ import org.apache.rocketmq.common.message.MessageType;
 /** A producer of the official client. */
 final class RemotingSender implements Sender {
 
-  /** More than the server takes, so that it is the server that refuses. */
+  /** Above the server's limit, so that the server rejects a large message, and not the client. */
   private static final int MAX_BYTES = 10_000_000;
 
   private final TransactionMQProducer producer;
@@ -43,7 +43,7 @@ final class RemotingSender implements Sender {
     broker = RemotingAdmin.text(server.address(RemotingProtocol.ID));
   }
 
-  /** Notes the answers to half messages. */
+  /** Records the responses to half messages. */
   private record HalfMessages(Map<String, SendResult> answers) implements SendMessageHook {
 
     @Override

@@ -14,8 +14,9 @@ import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 
 /**
- * A transaction of the official client. Its first decision goes the client's own way: as the result
- * of the local transaction, and nobody waits for an answer. Later ones ask for the answer.
+ * A transaction of the official client. The first decision is sent as the client normally sends it:
+ * as the result of the local transaction, without waiting for a response. Later decisions wait for
+ * the response.
  */
 final class RemotingTransaction implements HeldMessage {
 
@@ -38,7 +39,7 @@ final class RemotingTransaction implements HeldMessage {
     this.halves = halves;
   }
 
-  /** The local transaction: it lasts until somebody decides. */
+  /** Runs a local transaction that blocks until the test decides it. */
   static final TransactionListener LISTENER =
       new TransactionListener() {
         @Override
@@ -55,9 +56,10 @@ final class RemotingTransaction implements HeldMessage {
       };
 
   /**
-   * Returns when the server holds the message.
+   * Returns once the server has stored the half message.
    *
-   * @param halves answers to half messages by message id, which the client keeps to itself
+   * @param halves the responses to half messages by message id, which the client's API does not
+   *     expose
    */
   static RemotingTransaction begin(
       TransactionMQProducer producer,

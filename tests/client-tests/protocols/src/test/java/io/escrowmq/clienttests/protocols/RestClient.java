@@ -14,7 +14,10 @@ import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.Base64;
 
-/** Requests of one user to the REST API, or to the port for applications, which has some alike. */
+/**
+ * Sends one user's requests to the REST API, or to the HTTP port for applications, which shares
+ * some routes.
+ */
 final class RestClient {
 
   private static final HttpClient HTTP = HttpClient.newHttpClient();
@@ -23,7 +26,7 @@ final class RestClient {
   private final String authorization;
 
   /**
-   * For one listener.
+   * Creates a client for one listener.
    *
    * @param role see {@link ServerUnderTest#address}
    */
@@ -34,7 +37,7 @@ final class RestClient {
     this.authorization = "Basic " + Base64.getEncoder().encodeToString(user.getBytes(UTF_8));
   }
 
-  /** What the server said. */
+  /** An HTTP response. */
   record Answer(int status, String body) {}
 
   Answer call(String method, String path, String json) {
@@ -56,7 +59,7 @@ final class RestClient {
     }
   }
 
-  /** Makes a change; a refusal is an exception with what the server said. */
+  /** Sends a POST, and throws an exception with the response if the server rejects it. */
   String post(String path, String json) {
     Answer answer = call("POST", path, json);
     if (answer.status() >= 300) {

@@ -39,7 +39,7 @@ record RestProtocol() implements ProtocolUnderTest {
     return new RestSender(new RestClient(server, ID, login));
   }
 
-  /** Asks for messages without saying which ones, which the server refuses. */
+  /** Sends a request without a topic, which the server rejects. */
   @Override
   public AutoCloseable receiver(
       ServerUnderTest server, Login login, Wish wish, Consumer<PlainMessage> inbox) {

@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A server process as the kit sees it. */
+/** Adapts a server process to the protocol contract kit. */
 final class WholeServer implements ServerUnderTest.Shared, ServerUnderTest.Mortal {
 
   static final Login ADMINISTRATOR = new Login("administrator", "secret-of-the-administrator");

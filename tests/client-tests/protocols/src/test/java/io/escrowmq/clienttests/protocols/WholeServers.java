@@ -6,7 +6,10 @@ import io.escrowmq.spi.protocol.testkit.ServerUnderTest;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Servers as operators run them, with their data and logs under {@code target/servers}. */
+/**
+ * Starts packaged servers for the protocol contract kit, with their data and logs under {@code
+ * target/servers}.
+ */
 final class WholeServers implements ServerUnderTest.Source {
 
   private final List<String> more;

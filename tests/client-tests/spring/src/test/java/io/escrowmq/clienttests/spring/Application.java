@@ -24,10 +24,10 @@ import org.springframework.messaging.Message;
 @SpringBootApplication
 class Application {
 
-  /** What is on the wire. */
+  /** The payload of the messages. */
   record Order(String id, int amount) {}
 
-  /** What the listeners heard, by the property that names their topic. */
+  /** The messages that the listeners have received, by the property that names their topic. */
   static final class Heard {
     private final Map<String, List<Object>> byListener = new ConcurrentHashMap<>();
 
@@ -85,7 +85,7 @@ class Application {
     return new Answers();
   }
 
-  /** Objects as JSON. */
+  /** Receives objects as JSON. */
   @RocketMQMessageListener(topic = "${test.orders}", consumerGroup = "${test.orders}-group")
   record Orders(Heard heard) implements RocketMQListener<Order> {
     @Override
@@ -94,7 +94,7 @@ class Application {
     }
   }
 
-  /** Only some tags. */
+  /** Filters by tag. */
   @RocketMQMessageListener(
       topic = "${test.tagged}",
       consumerGroup = "${test.tagged}-group",
@@ -107,7 +107,7 @@ class Application {
     }
   }
 
-  /** Only some values of a property. */
+  /** Filters by a property. */
   @RocketMQMessageListener(
       topic = "${test.filtered}",
       consumerGroup = "${test.filtered}-group",
@@ -120,7 +120,7 @@ class Application {
     }
   }
 
-  /** One of two that get everything. */
+  /** The first of two broadcast listeners. */
   @RocketMQMessageListener(
       topic = "${test.told}",
       consumerGroup = "${test.told}-group",
@@ -133,7 +133,7 @@ class Application {
     }
   }
 
-  /** The other one. */
+  /** The second of two broadcast listeners. */
   @RocketMQMessageListener(
       topic = "${test.told}",
       consumerGroup = "${test.told}-group",
@@ -182,9 +182,12 @@ class Application {
     }
   }
 
-  /** The argument says what becomes of the transaction. Its annotation makes it a bean. */
+  /**
+   * The send's argument determines the outcome of the transaction. The annotation also registers
+   * the bean.
+   */
   @RocketMQTransactionListener
-  @SuppressWarnings("rawtypes") // the interface says so
+  @SuppressWarnings("rawtypes") // The interface has the raw type.
   record Transfers(Heard heard) implements RocketMQLocalTransactionListener {
     @Override
     public RocketMQLocalTransactionState executeLocalTransaction(Message message, Object argument) {

@@ -63,7 +63,7 @@ record RunningApplication(ServerProcess server, ConfigurableApplicationContext c
 
   @Override
   public void close() {
-    // In the background: each of its clients waits three seconds for a thread of its own.
+    // Close in the background, because each client waits three seconds for one of its threads.
     Thread.ofVirtual().start(context::close);
     server.stop();
   }

@@ -24,7 +24,10 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.springframework.messaging.support.MessageBuilder;
 
-/** rocketmq-spring-boot-starter 2.3.5 on Spring Boot 4: only the address is ours. */
+/**
+ * Tests rocketmq-spring-boot-starter 2.3.5 on Spring Boot 4, unchanged except for the name server
+ * address.
+ */
 final class SpringStarterIT {
   private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(60);
 
@@ -98,7 +101,10 @@ final class SpringStarterIT {
     awaitHeard("tagged", "batch 1", "batch 2", "asynchronous");
   }
 
-  /** Several times: who broadcasts begins at the end of a queue, when it first looks at it. */
+  /**
+   * Sends repeatedly, because a broadcast consumer starts at the end of a queue when it first reads
+   * the queue.
+   */
   @Test
   void everyoneHearsABroadcast() {
     await()
@@ -126,10 +132,9 @@ final class SpringStarterIT {
   }
 
   /**
-   * Through the callback: the client 5.3.2 that the starter brings lets its synchronous request
-   * return, as timed out, once the question is sent (apache/rocketmq issue 9319), and calls a
-   * callback without a message then. {@link SpringRequestIT} has the template's own methods, with a
-   * client that has this repaired.
+   * Uses the callback. In the starter's client 5.3.2, a synchronous request times out as soon as it
+   * is sent (apache/rocketmq issue 9319), and a callback is called with null at that moment. {@link
+   * SpringRequestIT} tests the template's own methods with a corrected client.
    */
   @Test
   void questionsAreAnswered() throws Exception {
@@ -182,7 +187,8 @@ final class SpringStarterIT {
     }
     awaitHeard("orders", new Order("tx-COMMIT", 0), new Order("tx-UNKNOWN", 0));
     assertThat(heard("orders")).doesNotContain(new Order("tx-ROLLBACK", 0));
-    // On a busy machine the server asks about the others too, before it hears of their end.
+    // On a busy machine, the server may check back the other transactions too, before their
+    // decisions arrive.
     assertThat(heard("checked")).anyMatch(order -> order.toString().contains("tx-UNKNOWN"));
   }
 

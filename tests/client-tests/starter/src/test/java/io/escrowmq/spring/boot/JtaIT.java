@@ -54,8 +54,8 @@ class JtaIT {
   }
 
   /**
-   * What a pool for XA does: a connection joins the global transaction, and stays open until that
-   * ends.
+   * Acts like an XA connection pool: a connection joins the global transaction, and stays open
+   * until that transaction ends.
    */
   private static DataSource joining(String name) {
     JdbcDataSource source = new JdbcDataSource();

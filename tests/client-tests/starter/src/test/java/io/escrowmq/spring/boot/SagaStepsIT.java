@@ -57,7 +57,10 @@ class SagaStepsIT {
             names -> new Charge(new BigDecimal(names.contains("gold") ? "9999.10" : "1.10")));
   }
 
-  /** Reserves first and sells in the end; its payments are with a provider. */
+  /**
+   * A service that reserves in its step and sells in its confirmation, and that charges through an
+   * external provider.
+   */
   static class Shop {
     private final JdbcTemplate sql;
     private final Sagas sagas;
@@ -95,7 +98,7 @@ class SagaStepsIT {
           sql.update("update item set state = ? where name = ?", "sold " + count, item.name()));
     }
 
-    /** The provider takes the money even when it says no. */
+    /** The provider takes the money even when it reports a refusal. */
     @SagaStep(value = "charge", outside = true)
     void charge(StepCall call, Charge charge) {
       provider.put(call.id(), charge.amount());
@@ -175,7 +178,7 @@ class SagaStepsIT {
 
   @Test
   void healthSaysThatAStepGetsNoCommands() throws IOException {
-    // Each look at the health leaves a connection in its backlog.
+    // Each health check leaves a connection in the socket's backlog.
     try (ServerSocket silent = new ServerSocket(0, 1_000, InetAddress.getLoopbackAddress())) {
       application("127.0.0.1:" + silent.getLocalPort())
           .withUserConfiguration(Visas.class)

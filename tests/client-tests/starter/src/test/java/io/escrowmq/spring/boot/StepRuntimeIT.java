@@ -168,7 +168,7 @@ class StepRuntimeIT {
     private final Queue<String> calls = new ConcurrentLinkedQueue<>();
     private final CompletableFuture<String> provider = new CompletableFuture<>();
 
-    /** No library can read this answer, and the undo does not ask for it. */
+    /** No JSON library can read this reply, and the undo does not take it as a parameter. */
     @SagaStep("seat")
     Ticket seat(String fate) {
       return new Seat(1);

@@ -40,14 +40,14 @@ import org.springframework.context.annotation.Lazy;
 import org.springframework.core.io.ClassPathResource;
 import org.springframework.mock.env.MockEnvironment;
 
-/** Topologies as beans of an application. Nobody listens at port 1. */
+/** Tests topologies that are beans of an application. Port 1 stands for a server that is down. */
 @ExtendWith(TestServer.class)
 class TopologiesIT {
   private static final String NOWHERE = "127.0.0.1:1";
 
   record Click(String page) {}
 
-  /** Nobody asks for its beans. */
+  /** No other bean depends on the beans of this class. */
   @Lazy
   static class Counting {
     @Bean
@@ -111,7 +111,8 @@ class TopologiesIT {
           Table<String, Long> counts = context.getBean(Table.class);
           List.of("/home", "/cart", "/home").forEach(it -> messages.send("clicks", new Click(it)));
           await().until(() -> streams.scan(counts, 9).equals(Map.of("/home", 2L, "/cart", 1L)));
-          // Each is taken from its queue, and by its partition.
+          // Each event is counted twice: by the task of its queue, and by the task of its
+          // partition.
           await().until(() -> sum(meters, "events", "page-counts") == 6);
           await().until(() -> sum(meters, "lag", "page-counts") == 0);
           assertThat(meters.find("escrowmq.streams.task.watermark.age").gauges())

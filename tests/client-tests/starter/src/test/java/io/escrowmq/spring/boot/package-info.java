@@ -1,2 +1,2 @@
-/** The starter's own parts, without a server. */
+/** Tests the starter's own classes without a server. */
 package io.escrowmq.spring.boot;
