@@ -11,8 +11,6 @@ final class BigEndian {
       MethodHandles.byteArrayViewVarHandle(short[].class, ByteOrder.BIG_ENDIAN);
   private static final VarHandle INTS =
       MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
-  private static final VarHandle LONGS =
-      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
   private BigEndian() {}
 
@@ -30,9 +28,5 @@ final class BigEndian {
 
   static void putInt(byte[] bytes, int at, int value) {
     INTS.set(bytes, at, value);
-  }
-
-  static void putLong(byte[] bytes, int at, long value) {
-    LONGS.set(bytes, at, value);
   }
 }

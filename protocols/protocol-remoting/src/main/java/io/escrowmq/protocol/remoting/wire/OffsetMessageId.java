@@ -2,6 +2,7 @@ package io.escrowmq.protocol.remoting.wire;
 
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
 import java.util.List;
 
 /**
@@ -11,6 +12,8 @@ import java.util.List;
 public final class OffsetMessageId {
   /** The number of digits of a 32-bit number. */
   private static final int INT_DIGITS = 8;
+
+  private static final HexFormat HEX = HexFormat.of().withUpperCase();
 
   private OffsetMessageId() {}
 
@@ -44,14 +47,10 @@ public final class OffsetMessageId {
     return new String(text, StandardCharsets.ISO_8859_1);
   }
 
-  /** Writes the eight digits of a number at once, each computed in its own byte of a word. */
+  /** Writes the eight digits of a number into the array, without allocating a string for them. */
   private static void putDigits(byte[] text, int at, int number) {
-    long digits = Integer.toUnsignedLong(number);
-    digits = (digits | digits << 16) & 0x0000FFFF0000FFFFL;
-    digits = (digits | digits << 8) & 0x00FF00FF00FF00FFL;
-    digits = (digits | digits << 4) & 0x0F0F0F0F0F0F0F0FL;
-    // Adding 6 carries into bit 4 exactly for the digits from 10, which become letters.
-    long letters = ((digits + 0x0606060606060606L) >>> 4) & 0x0101010101010101L;
-    BigEndian.putLong(text, at, digits + 0x3030303030303030L + letters * ('A' - '9' - 1));
+    for (int i = 0; i < INT_DIGITS; i++) {
+      text[at + i] = (byte) HEX.toLowHexDigit(number >>> 4 * (INT_DIGITS - 1 - i));
+    }
   }
 }
