@@ -71,8 +71,9 @@ async function produce() {
 /** Sends each line that it reads, with little patience; it has more when it starts. */
 async function send() {
   const producer = await started(new Producer({ ...options, topics: [ topic ], maxAttempts: 1 }));
-  producer.requestTimeout = 1000;
   for await (const line of createInterface({ input: process.stdin })) {
+    // Only the send that is meant to time out gets a short timeout.
+    producer.requestTimeout = line === 'meanwhile' ? 1000 : options.requestTimeout;
     try {
       await producer.send({ topic, body: Buffer.from(line) });
       say('sent', line);

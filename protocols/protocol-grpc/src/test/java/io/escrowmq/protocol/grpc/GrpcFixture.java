@@ -4,6 +4,7 @@ import io.escrowmq.broker.MessageBroker;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.spi.protocol.BrokerIdentity;
 import io.escrowmq.spi.protocol.BrokerServices;
+import io.escrowmq.spi.protocol.PopRequest;
 import io.escrowmq.spi.protocol.ProtocolContext;
 import io.escrowmq.spi.protocol.ProtocolServer;
 import io.escrowmq.spi.protocol.ProtocolSettings;
@@ -18,6 +19,7 @@ import io.escrowmq.spi.storage.testkit.InMemoryStorage;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 
@@ -84,6 +86,52 @@ final class GrpcFixture implements AutoCloseable {
                 Routes.ofOne(broker),
                 TimeSource.system(),
                 address -> identity.updateAndGet(it -> it.with(GrpcProtocolProvider.ID, address))));
+  }
+
+  /**
+   * Starts a second listener for the same broker. The listener adds the wait time of each POP
+   * request to the list, and passes the request to the broker without any wait.
+   */
+  ProtocolServer listenerRecordingWaits(List<Long> waitsMs) {
+    BrokerServices services =
+        (BrokerServices) recordingWaits(BrokerServices.class, broker, waitsMs);
+    return new GrpcProtocolProvider()
+        .start(
+            new ProtocolSettings("127.0.0.1", "127.0.0.1", OPTIONS),
+            new ProtocolContext(services, Routes.ofOne(broker), TimeSource.system(), _ -> {}));
+  }
+
+  private static Object recordingWaits(Class<?> type, Object target, List<Long> waitsMs) {
+    return Proxy.newProxyInstance(
+        type.getClassLoader(),
+        new Class<?>[] {type},
+        (_, method, arguments) ->
+            switch (method.getName()) {
+              case "consuming", "popping" ->
+                  recordingWaits(method.getReturnType(), method.invoke(target), waitsMs);
+              case "pop" -> {
+                PopRequest request = (PopRequest) arguments[0];
+                waitsMs.add(request.waitMs());
+                yield method.invoke(target, withoutWait(request));
+              }
+              default -> method.invoke(target, arguments);
+            });
+  }
+
+  private static PopRequest withoutWait(PopRequest it) {
+    return new PopRequest(
+        it.connection(),
+        it.consumerGroup(),
+        it.topic(),
+        it.queue(),
+        it.stride(),
+        it.maxMessages(),
+        it.invisibleMs(),
+        0,
+        it.fromEnd(),
+        it.subscription(),
+        it.ordered(),
+        it.attemptId());
   }
 
   GrpcFixture topic(String name, int queues) {

@@ -17,7 +17,6 @@ import io.escrowmq.protocol.grpc.v2.HeartbeatRequest;
 import io.escrowmq.protocol.grpc.v2.Language;
 import io.escrowmq.protocol.grpc.v2.Message;
 import io.escrowmq.protocol.grpc.v2.MessageType;
-import io.escrowmq.protocol.grpc.v2.MessagingServiceGrpc;
 import io.escrowmq.protocol.grpc.v2.NotifyClientTerminationRequest;
 import io.escrowmq.protocol.grpc.v2.RecoverOrphanedTransactionCommand;
 import io.escrowmq.protocol.grpc.v2.RetryPolicy;
@@ -26,13 +25,13 @@ import io.escrowmq.protocol.grpc.v2.Settings;
 import io.escrowmq.protocol.grpc.v2.TelemetryCommand;
 import io.escrowmq.protocol.grpc.v2.TransactionResolution;
 import io.escrowmq.spi.protocol.GroupConfig;
+import io.escrowmq.spi.protocol.ProtocolServer;
 import io.escrowmq.tx.rules.CheckPolicy;
 import io.escrowmq.tx.rules.CheckRules;
-import io.grpc.stub.MetadataUtils;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -205,17 +204,20 @@ final class StreamIT {
     assertThat(fixture.broker.groups().members("g")).containsExactly("c");
   }
 
-  /** Client 5.0.3 says only by its deadline how long it waits. */
+  /**
+   * Client 5.0.3 sends no long-polling timeout, so the wait is derived from the call's deadline.
+   */
   @Test
   void whoeverWaitsIsAnsweredWellBeforeItGivesUp() {
-    long begin = System.nanoTime();
-    var answer =
-        MessagingServiceGrpc.newBlockingStub(client.channel)
-            .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(client.headers))
-            .withDeadlineAfter(4, TimeUnit.SECONDS)
-            .receiveMessage(client.receiving("g", "t").clearLongPollingTimeout().build());
-    assertThat(answer.next().getStatus().getCode()).isEqualTo(Code.MESSAGE_NOT_FOUND);
-    assertThat(Duration.ofNanos(System.nanoTime() - begin)).isGreaterThan(Duration.ofSeconds(1));
+    List<Long> waitsMs = new CopyOnWriteArrayList<>();
+    try (ProtocolServer server = fixture.listenerRecordingWaits(waitsMs);
+        WireClient old =
+            new WireClient(server.endpoints().get("grpc").getPort(), "old", Map.of())) {
+      assertThat(old.first(old.receiving("g", "t").clearLongPollingTimeout()).getStatus().getCode())
+          .isEqualTo(Code.MESSAGE_NOT_FOUND);
+    }
+    assertThat(waitsMs).hasSize(1);
+    assertThat(waitsMs.getFirst()).isBetween(1_000L, WireClient.AWAIT_TIMEOUT.toMillis() - 2_000);
   }
 
   @Test

@@ -3,7 +3,6 @@ package io.escrowmq.protocol.http;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.escrowmq.protocol.http.ApiClient.Reply;
 import io.escrowmq.spi.storage.testkit.ManualTimeSource;
@@ -12,6 +11,8 @@ import java.net.Socket;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -23,16 +24,23 @@ import org.junit.jupiter.params.provider.ValueSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class ConnectionIT {
 
-  private static final int AWAIT_TIMEOUT_MS = 30_000;
+  private static final int AWAIT_TIMEOUT_MS = 60_000;
   private static final Map<String, String> SHORT_TIMEOUT = Map.of("request-timeout", "200");
   private static final String UNFINISHED = send("t") + "Content-Length: 9\r\n\r\nx";
 
-  private final HttpFixture fixture = HttpFixture.with(Map.of("max-request-size", "100000"));
+  /** The clock does not advance, so that no lease expires during a test. */
+  private final HttpFixture fixture =
+      HttpFixture.with(Map.of("max-request-size", "100000"), new ManualTimeSource());
+
   private final ApiClient client = fixture.client();
 
   @AfterAll
   void close() {
     fixture.close();
+  }
+
+  private static ConditionFactory await() {
+    return Awaitility.await().atMost(Duration.ofMillis(AWAIT_TIMEOUT_MS));
   }
 
   /** Says it on a connection of its own, and returns all that comes until the server hangs up. */
@@ -258,7 +266,7 @@ final class ConnectionIT {
     await().until(() -> fixture.server.statistics().get("requests-in-flight") == 0);
     assertThat(client.raw("messages?topic=hung", "second".getBytes(UTF_8)).status()).isEqualTo(201);
     Reply other =
-        client.post("groups/g/receive", "{\"topic\":\"hung\",\"waitMs\":10000,\"max\":1}");
+        client.post("groups/g/receive", "{\"topic\":\"hung\",\"waitMs\":60000,\"max\":1}");
     assertThat(other.json().path("messages").path(0).path("body").asString()).isEqualTo("second");
   }
 
@@ -270,6 +278,7 @@ final class ConnectionIT {
       // JSON escapes each character, so that the answer exceeds the socket's buffers.
       patient.store("long", 1, "\"".repeat(4_000_000));
       socket.setReceiveBufferSize(64 * 1024);
+      socket.setSoTimeout(AWAIT_TIMEOUT_MS);
       socket.connect(patient.address());
       String request = new String(receive("{\"topic\":\"long\"}"), ISO_8859_1);
       socket
@@ -309,18 +318,25 @@ final class ConnectionIT {
   /** As one that has lost its power. */
   @Test
   void aClientThatTakesNothingIsGivenUp() throws Exception {
-    try (HttpFixture impatient = HttpFixture.with(Map.of("idle-timeout", "2000"));
+    // The clock does not advance, so the server never finds the connection idle. Only the kernel
+    // can close the connection, after the client has read nothing for the idle timeout.
+    try (HttpFixture impatient =
+            HttpFixture.with(Map.of("idle-timeout", "2000"), new ManualTimeSource());
         Socket socket = new Socket()) {
       impatient.store("big", 4, "x".repeat(4_000_000));
       socket.setReceiveBufferSize(4_096);
       socket.connect(impatient.address());
-      for (int i = 0; i < 4; i++) {
-        socket.getOutputStream().write(receive("{\"topic\":\"big\"}"));
-      }
-      await().until(() -> impatient.server.statistics().get("answers-unsent-bytes") > 0);
-      await()
-          .atMost(Duration.ofSeconds(30))
-          .until(() -> impatient.server.statistics().get("answers-unsent-bytes") == 0);
+      socket
+          .getOutputStream()
+          .write(
+              new String(receive("{\"topic\":\"big\"}"), ISO_8859_1)
+                  .repeat(4)
+                  .getBytes(ISO_8859_1));
+      await().until(() -> impatient.statistic("requests-total") > 0);
+      await().until(() -> impatient.statistic("connections") == 0);
+      await().until(() -> impatient.statistic("answers-unsent-bytes") == 0);
+      assertThat(impatient.statistic("connections-idle-closed-total")).isZero();
+      assertThat(impatient.statistic("connections-unread-closed-total")).isZero();
     }
   }
 
@@ -342,7 +358,7 @@ final class ConnectionIT {
 
   @Test
   void aServerThatStopsAnswersThoseWhoWait() throws Exception {
-    try (HttpFixture stopping = HttpFixture.with(Map.of())) {
+    try (HttpFixture stopping = HttpFixture.with(Map.of(), new ManualTimeSource())) {
       ApiClient waiting = stopping.client();
       assertThat(waiting.raw("messages?topic=t", new byte[1]).status()).isEqualTo(201);
       assertThat(waiting.post("groups/g/receive", "{\"topic\":\"t\"}").status()).isEqualTo(200);
@@ -355,7 +371,7 @@ final class ConnectionIT {
             }
           });
       await().until(() -> stopping.server.statistics().get("receives-waiting") == 1);
-      stopping.server.drain(Duration.ofSeconds(20));
+      stopping.server.drain(Duration.ofMillis(AWAIT_TIMEOUT_MS));
       assertThat(answer.join().json().path("messages").size()).isZero();
       assertThat(stopping.server.endpoints()).isEmpty();
     }

@@ -63,7 +63,11 @@ final class HttpFixture implements AutoCloseable {
   }
 
   static HttpFixture with(Map<String, String> options) {
-    return new HttpFixture(BrokerSettings.DEFAULT, options, TimeSource.system());
+    return with(options, TimeSource.system());
+  }
+
+  static HttpFixture with(Map<String, String> options, TimeSource time) {
+    return new HttpFixture(BrokerSettings.DEFAULT, options, time);
   }
 
   /** One that asks for users, and knows an administrator {@code ann} with {@code secret-of-ann}. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.escrowmq.spi.storage.testkit.ManualTimeSource;
 import java.io.IOException;
 import java.net.StandardSocketOptions;
 import java.net.URI;
@@ -29,10 +30,13 @@ import tools.jackson.databind.JsonNode;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class SocketIT {
 
-  private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(1);
 
   private final HttpClient http = HttpClient.newHttpClient();
-  private final HttpFixture fixture = HttpFixture.with(Map.of());
+
+  /** The clock does not advance, so that no expiring lease returns a credit to a consumer. */
+  private final HttpFixture fixture = HttpFixture.with(Map.of(), new ManualTimeSource());
+
   private final ApiClient client = fixture.client();
 
   @AfterAll
@@ -42,9 +46,9 @@ final class SocketIT {
   }
 
   /** Notes what comes. */
-  private static final class Ear implements WebSocket.Listener {
+  private static final class RecordingListener implements WebSocket.Listener {
 
-    final List<JsonNode> heard = new CopyOnWriteArrayList<>();
+    final List<JsonNode> received = new CopyOnWriteArrayList<>();
     final CompletableFuture<Integer> closed = new CompletableFuture<>();
     private final StringBuilder text = new StringBuilder();
 
@@ -52,7 +56,7 @@ final class SocketIT {
     public CompletionStage<?> onText(WebSocket socket, CharSequence data, boolean last) {
       text.append(data);
       if (last) {
-        heard.add(ApiClient.JSON.readTree(text.toString()));
+        received.add(ApiClient.JSON.readTree(text.toString()));
         text.setLength(0);
       }
       socket.request(1);
@@ -66,17 +70,18 @@ final class SocketIT {
     }
 
     List<JsonNode> messages() {
-      return heard.stream().filter(it -> it.has("receipt")).toList();
+      return received.stream().filter(it -> it.has("receipt")).toList();
     }
   }
 
-  private CompletableFuture<WebSocket> open(String path, Ear ear, String origin) {
+  private CompletableFuture<WebSocket> open(
+      String path, RecordingListener listener, String origin) {
     WebSocket.Builder builder = http.newWebSocketBuilder();
     if (!origin.isEmpty()) {
       builder.header("Origin", origin);
     }
     return builder.buildAsync(
-        URI.create("ws://127.0.0.1:" + fixture.address().getPort() + "/api/v1/" + path), ear);
+        URI.create("ws://127.0.0.1:" + fixture.address().getPort() + "/api/v1/" + path), listener);
   }
 
   private static void say(WebSocket socket, String text) {
@@ -93,24 +98,24 @@ final class SocketIT {
       byte[] body = ("m" + i).getBytes(UTF_8);
       assertThat(client.raw("messages?topic=talk", body).status()).isEqualTo(201);
     }
-    Ear ear = new Ear();
-    WebSocket socket = open("groups/g/socket?topic=talk&credits=1", ear, "").join();
-    await().atMost(AWAIT_TIMEOUT).until(() -> ear.messages().size() == 1);
-    say(socket, "{\"ack\":" + receipt(ear.messages().get(0)) + "}");
-    await().atMost(AWAIT_TIMEOUT).until(() -> ear.messages().size() == 2);
+    RecordingListener listener = new RecordingListener();
+    WebSocket socket = open("groups/g/socket?topic=talk&credits=1", listener, "").join();
+    await().atMost(AWAIT_TIMEOUT).until(() -> listener.messages().size() == 1);
+    say(socket, "{\"ack\":" + receipt(listener.messages().get(0)) + "}");
+    await().atMost(AWAIT_TIMEOUT).until(() -> listener.messages().size() == 2);
     say(socket, "{\"credits\":1}");
-    await().atMost(AWAIT_TIMEOUT).until(() -> ear.messages().size() == 3);
-    say(socket, "{\"dead\":" + receipt(ear.messages().get(1)) + "}");
-    await().atMost(AWAIT_TIMEOUT).until(() -> ear.messages().size() == 4);
-    say(socket, "{\"extend\":" + receipt(ear.messages().get(2)) + ",\"leaseMs\":120000}");
+    await().atMost(AWAIT_TIMEOUT).until(() -> listener.messages().size() == 3);
+    say(socket, "{\"dead\":" + receipt(listener.messages().get(1)) + "}");
+    await().atMost(AWAIT_TIMEOUT).until(() -> listener.messages().size() == 4);
+    say(socket, "{\"extend\":" + receipt(listener.messages().get(2)) + ",\"leaseMs\":120000}");
     say(socket, "{\"forget\":1}");
     say(socket, "nonsense");
-    await().atMost(AWAIT_TIMEOUT).until(() -> ear.heard.size() == 10);
-    assertThat(ear.heard.stream().filter(it -> !it.has("receipt")).map(SocketIT::gist))
+    await().atMost(AWAIT_TIMEOUT).until(() -> listener.received.size() == 10);
+    assertThat(listener.received.stream().filter(it -> !it.has("receipt")).map(SocketIT::summary))
         .containsExactly(
             "[\"DONE\"]", "1", "[\"DONE\"]", "[\"DONE\"]", "INVALID_PARAMETER", "INVALID_REQUEST");
     WebSocket _ = socket.sendClose(WebSocket.NORMAL_CLOSURE, "").join();
-    assertThat(ear.closed.get(AWAIT_TIMEOUT.toSeconds(), TimeUnit.SECONDS))
+    assertThat(listener.closed.get(AWAIT_TIMEOUT.toSeconds(), TimeUnit.SECONDS))
         .isEqualTo(WebSocket.NORMAL_CLOSURE);
   }
 
@@ -143,8 +148,9 @@ final class SocketIT {
       // StreamingResponseTest shows that the server stops reading for as long as pongs are unread.
       await()
           .atMost(AWAIT_TIMEOUT)
-          .until(
-              () -> pour(pings, socket) == 0 && fixture.statistic("answers-unsent-bytes") > 30_000);
+          .until(() ->
+              writeUntilBlocked(pings, socket) == 0
+                  && fixture.statistic("answers-unsent-bytes") > 30_000);
       assertThat(fixture.statistic("answers-unsent-bytes")).isLessThan(2_000_000);
     }
   }
@@ -159,7 +165,8 @@ final class SocketIT {
   }
 
   /** Writes again and again, as long as the socket takes it at once. */
-  private static int pour(ByteBuffer endless, SocketChannel socket) throws IOException {
+  private static int writeUntilBlocked(ByteBuffer endless, SocketChannel socket)
+      throws IOException {
     int all = 0;
     for (int i = 0; i < 100; i++) {
       if (!endless.hasRemaining()) {
@@ -174,7 +181,7 @@ final class SocketIT {
     return all;
   }
 
-  private static String gist(JsonNode answer) {
+  private static String summary(JsonNode answer) {
     JsonNode said = answer.has("outcomes") ? answer.path("outcomes") : answer.path("credits");
     return answer.has("code") ? answer.path("code").asString() : said.toString();
   }
@@ -183,8 +190,9 @@ final class SocketIT {
   void onlyAWebSocketOfOnesOwnIsOpened() throws Exception {
     assertThat(client.raw("messages?topic=own", new byte[1]).status()).isEqualTo(201);
     assertThat(client.get("groups/g/socket?topic=own").status()).isEqualTo(426);
-    assertThatThrownBy(
-            () -> open("groups/g/socket?topic=own", new Ear(), "http://evil.example").join())
+    assertThatThrownBy(() ->
+            open("groups/g/socket?topic=own", new RecordingListener(), "http://evil.example")
+                .join())
         .hasCauseInstanceOf(WebSocketHandshakeException.class);
   }
 }

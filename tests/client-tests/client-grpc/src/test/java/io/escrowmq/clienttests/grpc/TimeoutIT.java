@@ -3,7 +3,6 @@ package io.escrowmq.clienttests.grpc;
 import static io.escrowmq.clienttests.grpc.GrpcClients.message;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.escrowmq.server.process.ServerProcess;
 import java.time.Duration;
@@ -19,7 +18,11 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Execution(ExecutionMode.SAME_THREAD)
 final class TimeoutIT {
 
-  private static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(1);
+  /**
+   * The Java client has one timeout for all requests. The timeout must suffice for a running server
+   * on a busy machine, and the test waits this long for the paused server.
+   */
+  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(20);
 
   private static ServerProcess server;
 
@@ -35,51 +38,43 @@ final class TimeoutIT {
 
   @Test
   void theJavaClientGoesOn() throws Exception {
-    // Without topics the start makes no request, which the short timeout could fail.
+
     Producer producer =
         GrpcClients.PROVIDER
             .newProducerBuilder()
             .setClientConfiguration(
                 ClientConfiguration.newBuilder()
                     .setEndpoints(server.grpc())
-                    .setRequestTimeout(Duration.ofSeconds(1))
+                    .setRequestTimeout(REQUEST_TIMEOUT)
                     .build())
             .setMaxAttempts(1)
             .build();
-    awaitSent(producer);
+    assertSends(producer);
     server.pause();
     assertThatThrownBy(() -> producer.send(message("java", "meanwhile").build()))
         .hasStackTraceContaining("DEADLINE_EXCEEDED");
     server.resume();
-    awaitSent(producer);
+    assertSends(producer);
   }
 
-  private static void awaitSent(Producer producer) {
-    // A busy machine may take longer than the second that this client has.
-    await()
-        .atMost(AWAIT_TIMEOUT)
-        .ignoreExceptions()
-        .untilAsserted(() -> producer.send(message("java", "x").build()));
+  private static void assertSends(Producer producer) throws Exception {
+    assertThat(producer.send(message("java", "x").build()).getMessageId()).isNotNull();
   }
 
   @Test
   void theNodeClientGoesOn() throws Exception {
     try (NodeClient node = NodeClient.start(new GrpcClients(server), "send", "node", "")) {
-      awaitSent(node);
+      assertSends(node);
       server.pause();
       node.tell("meanwhile");
       assertThat(node.next(1)).containsExactly("refused meanwhile Error 4");
       server.resume();
-      awaitSent(node);
+      assertSends(node);
     }
   }
 
-  private static void awaitSent(NodeClient node) {
-    await()
-        .atMost(AWAIT_TIMEOUT)
-        .until(() -> {
-          node.tell("x");
-          return node.next(1).getFirst().equals("sent x");
-        });
+  private static void assertSends(NodeClient node) throws Exception {
+    node.tell("x");
+    assertThat(node.next(1)).containsExactly("sent x");
   }
 }
