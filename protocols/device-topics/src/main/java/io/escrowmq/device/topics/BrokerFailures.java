@@ -1,9 +1,8 @@
 package io.escrowmq.device.topics;
 
+import io.escrowmq.protocol.net.StageFailures;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.ExecutionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,11 +18,7 @@ public final class BrokerFailures {
    * as an internal error.
    */
   public static BrokerException of(Throwable failure) {
-    Throwable cause = failure;
-    while ((cause instanceof CompletionException || cause instanceof ExecutionException)
-        && cause.getCause() != null) {
-      cause = cause.getCause();
-    }
+    Throwable cause = StageFailures.causeOf(failure);
     if (cause instanceof BrokerException refusal) {
       return refusal;
     }

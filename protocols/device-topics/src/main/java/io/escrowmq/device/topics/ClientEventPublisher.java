@@ -142,7 +142,7 @@ final class ClientEventPublisher {
   }
 
   private void dropped(String reason) {
-    sessionContext.counters().count(SessionContext.Event.CLIENT_EVENTS_DROPPED);
+    sessionContext.counters().count(SessionContext.Event.CLIENT_EVENTS_DROPPED_TOTAL);
     if (!failing) {
       LOG.warn("Connect and disconnect events are being dropped: {}", reason);
     }

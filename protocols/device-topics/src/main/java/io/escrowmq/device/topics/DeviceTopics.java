@@ -215,7 +215,7 @@ public final class DeviceTopics implements AutoCloseable {
         "topics-elsewhere",
         sessionContext.deviceProblemTracker().count(DeviceTrouble.Kind.TOPIC_ELSEWHERE));
     statistics.put("filter-bytes", sessionContext.filterMemory().quota().used());
-    sessionContext.counters().addTo(statistics);
+    statistics.putAll(sessionContext.counters().statistics(SessionContext.Event.values()));
   }
 
   /**

@@ -4,8 +4,8 @@ import io.escrowmq.device.topics.messages.DeviceMessageCodec;
 import io.escrowmq.device.topics.messages.OutboundPublish;
 import io.escrowmq.device.topics.messages.PublishedMessage;
 import io.escrowmq.device.topics.messages.TopicFilter;
+import io.escrowmq.protocol.net.PollingConsumer;
 import io.escrowmq.spi.protocol.BrokerException;
-import io.escrowmq.spi.protocol.ClientConnection;
 import io.escrowmq.spi.protocol.Delivery;
 import io.escrowmq.spi.protocol.DevicePaths;
 import io.escrowmq.spi.protocol.ErrorCode;
@@ -14,19 +14,15 @@ import io.escrowmq.spi.protocol.PopLease;
 import io.escrowmq.spi.protocol.PopRequest;
 import io.escrowmq.spi.protocol.PopServices;
 import io.escrowmq.spi.protocol.QueueStride;
-import io.escrowmq.spi.protocol.ServerPush;
 import io.escrowmq.spi.protocol.Subscription;
-import io.escrowmq.spi.protocol.access.PathRights;
 import io.escrowmq.spi.protocol.security.Caller;
 import io.escrowmq.spi.storage.Message;
-import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,59 +50,13 @@ final class GroupConsumer {
   private final SessionContext sessionContext;
   private final SessionDispatcher sessionDispatcher;
   private final PopServices popServices;
-  private final Member member;
+  private final String paths;
+  private final PollingConsumer member;
   private final GroupLeases leases;
   private boolean fetching;
   private boolean refused;
   private boolean started;
-
-  /** Represents the session to the broker as a client connection. */
-  private record Member(
-      ClientIdentity clientIdentity,
-      String group,
-      String paths,
-      PathRights rights,
-      AtomicBoolean open)
-      implements ClientConnection {
-
-    @Override
-    public String id() {
-      return "device-" + clientIdentity.clientId();
-    }
-
-    @Override
-    public InetSocketAddress remoteAddress() {
-      return clientIdentity.address();
-    }
-
-    @Override
-    public String clientDescription() {
-      return "device";
-    }
-
-    /**
-     * Also returns false once the user has lost the permission, so that a pending long poll ends
-     * without messages.
-     */
-    @Override
-    public boolean isOpen() {
-      return open.get() && mayShare();
-    }
-
-    boolean mayShare() {
-      return rights.mayShare(clientIdentity.caller(), paths, group);
-    }
-
-    @Override
-    public boolean push(ServerPush push) {
-      return false;
-    }
-
-    @Override
-    public Optional<Caller> caller() {
-      return clientIdentity.caller().user().map(_ -> clientIdentity.caller());
-    }
-  }
+  private volatile boolean open = true;
 
   /**
    * Creates the consumer without fetching.
@@ -124,16 +74,28 @@ final class GroupConsumer {
     this.sessionDispatcher = sessionDispatcher;
     this.popServices =
         sessionContext.services().forGroupMember(clientIdentity.caller()).consuming().popping();
-    TopicFilter filter = subscription.filter;
+    this.paths = paths;
+    Caller caller = clientIdentity.caller();
+    // The member also counts as disconnected once the user has lost the permission, so that a
+    // pending long poll ends without messages.
     this.member =
-        new Member(
-            clientIdentity,
-            filter.group(),
-            paths,
-            sessionContext.rights(),
-            new AtomicBoolean(true));
+        new PollingConsumer(
+            "device-" + clientIdentity.clientId(),
+            clientIdentity.address(),
+            "device",
+            caller.user().map(_ -> caller),
+            () -> open && mayShare());
     this.leases =
-        new GroupLeases(subscription.session, sessionContext, popServices, filter.group());
+        new GroupLeases(
+            subscription.session, sessionContext, popServices, subscription.filter.group());
+  }
+
+  private Caller caller() {
+    return activeSubscription.session.identity.clientIdentity().caller();
+  }
+
+  private boolean mayShare() {
+    return sessionContext.rights().mayShare(caller(), paths, leases.group());
   }
 
   /**
@@ -149,10 +111,10 @@ final class GroupConsumer {
       deliver(leases.takeWaiting());
     }
     leases.settle(List.of());
-    if (member.open().get() && !fetching && !leases.hasWaiting() && session.hasRoom()) {
+    if (open && !fetching && !leases.hasWaiting() && session.hasRoom()) {
       leases.maxWaitMs(POLL_TIMEOUT_MS).ifPresent(this::fetch);
     }
-    return member.open().get() || leases.hasUnacknowledged();
+    return open || leases.hasUnacknowledged();
   }
 
   private void deliver(GroupLeases.Leased leased) {
@@ -161,7 +123,7 @@ final class GroupConsumer {
     Delivery delivery = leased.delivery();
     String path = leased.path();
     if (!sessionDispatcher.mayRead(session, path)
-        || !member.mayShare()
+        || !mayShare()
         || !sessionContext.services().isReadable(DevicePaths.topicOf(path))) {
       // The permission has just been revoked, so the message is returned to the group. Skipping the
       // message would lose it for the members that may read it.
@@ -195,11 +157,7 @@ final class GroupConsumer {
 
   /** Reads the message at a position. Blocks. */
   private Optional<Message> stored(long position) {
-    return sessionContext
-        .services()
-        .forGroupMember(member.clientIdentity().caller())
-        .offsets()
-        .at(position);
+    return sessionContext.services().forGroupMember(caller()).offsets().at(position);
   }
 
   private void fetch(long waitMs) {
@@ -210,15 +168,15 @@ final class GroupConsumer {
             MAX_POP_MESSAGES,
             session.identity.receiveMaximum() - session.inFlightMessages.sentCount());
     TopicFilter filter = activeSubscription.filter;
-    String topic = DevicePaths.topicOf(member.paths());
+    String topic = DevicePaths.topicOf(paths);
     Optional<Subscription> narrower =
         filter.isWholeTopic()
             ? Optional.empty()
-            : Optional.of(new Subscription(topic, DevicePaths.FILTER_TYPE, member.paths(), 0));
+            : Optional.of(new Subscription(topic, DevicePaths.FILTER_TYPE, paths, 0));
     PopRequest request =
         new PopRequest(
             member,
-            member.group(),
+            leases.group(),
             topic,
             PopRequest.ANY_QUEUE,
             QueueStride.ALL,
@@ -240,9 +198,7 @@ final class GroupConsumer {
    * attempts and become dead letters. Blocks.
    */
   private CompletionStage<PopAnswer> pop(PopRequest request) {
-    sessionContext
-        .rights()
-        .requireToShare(member.clientIdentity().caller(), member.paths(), member.group());
+    sessionContext.rights().requireToShare(caller(), paths, leases.group());
     return popServices.pop(request);
   }
 
@@ -289,7 +245,7 @@ final class GroupConsumer {
       LOG.info(
           "Client {} currently receives no messages of group {}: {}",
           activeSubscription.session.identity.key(),
-          member.group(),
+          leases.group(),
           refusal.describe());
     }
     if (needsOperator
@@ -298,7 +254,7 @@ final class GroupConsumer {
       CompletableFuture.delayedExecutor(
               RETRY_BACKOFF_MS, TimeUnit.MILLISECONDS, sessionContext.sessionTaskQueue())
           .execute(this::fetchAgain);
-    } else if (member.open().get()) {
+    } else if (open) {
       activeSubscription.session.disconnect(
           DeviceConnection.DisconnectReason.FAILED, refusal.describe());
     }
@@ -306,7 +262,7 @@ final class GroupConsumer {
 
   private void fetchAgain() {
     fetching = false;
-    if (member.open().get()) {
+    if (open) {
       activeSubscription.session.wake();
     } else {
       close(false);
@@ -319,7 +275,7 @@ final class GroupConsumer {
    * @param disconnected whether to return the delivered but unacknowledged messages too
    */
   void close(boolean disconnected) {
-    member.open().set(false);
+    open = false;
     leases.giveBack(disconnected);
   }
 }

@@ -72,7 +72,11 @@ final class GroupLeases {
     this.group = group;
   }
 
-  private static SessionRow.InQueue placeOf(Delivery delivery) {
+  String group() {
+    return group;
+  }
+
+  private static SessionRow.InQueue locationOf(Delivery delivery) {
     return new SessionRow.InQueue(delivery.queue(), delivery.offset());
   }
 
@@ -83,7 +87,7 @@ final class GroupLeases {
       progressWhenLeased = progress();
     }
     for (Leased leased : messages) {
-      if (unacknowledged.replace(placeOf(leased.delivery()), leased.delivery()) == null) {
+      if (unacknowledged.replace(locationOf(leased.delivery()), leased.delivery()) == null) {
         waiting.add(leased);
       }
     }
@@ -126,18 +130,18 @@ final class GroupLeases {
   }
 
   void sent(Delivery delivery) {
-    unacknowledged.put(placeOf(delivery), delivery);
+    unacknowledged.put(locationOf(delivery), delivery);
   }
 
   /** Marks a message as processed; {@link #settle} acknowledges it. */
   void finish(Delivery delivery) {
-    finished.add(Objects.requireNonNullElse(unacknowledged.remove(placeOf(delivery)), delivery));
+    finished.add(Objects.requireNonNullElse(unacknowledged.remove(locationOf(delivery)), delivery));
     finishedCount++;
   }
 
   /** Lets the lease of a message expire. */
   void abandon(Delivery delivery) {
-    unacknowledged.remove(placeOf(delivery));
+    unacknowledged.remove(locationOf(delivery));
   }
 
   /** Returns how long a fetch may wait for messages, or empty if the consumer may not fetch now. */

@@ -7,7 +7,7 @@ import io.escrowmq.device.topics.messages.PublishProperties;
 import io.escrowmq.device.topics.messages.SystemPaths;
 import io.escrowmq.device.topics.rows.SessionStore;
 import io.escrowmq.device.topics.rows.SessionWriter;
-import io.escrowmq.protocol.net.EventCounters;
+import io.escrowmq.protocol.net.MetricValues;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.DeviceSend;
 import io.escrowmq.spi.protocol.DeviceServices;
@@ -44,19 +44,19 @@ record SessionContext(
     SessionStore sessionStore,
     FilterMemory filterMemory,
     MessageClock messageClock,
-    EventCounters<Event> counters) {
+    MetricValues<Event> counters) {
 
   /** The events that are counted. */
   enum Event {
-    MESSAGES_STORED,
-    MESSAGES_DELIVERED,
-    MESSAGES_EXPIRED,
-    MESSAGES_TOO_LARGE,
-    SESSIONS_EXPIRED,
-    SESSIONS_TAKEN_OVER,
-    WILLS_SENT,
-    WILLS_REFUSED,
-    CLIENT_EVENTS_DROPPED
+    MESSAGES_STORED_TOTAL,
+    MESSAGES_DELIVERED_TOTAL,
+    MESSAGES_EXPIRED_TOTAL,
+    MESSAGES_TOO_LARGE_TOTAL,
+    SESSIONS_EXPIRED_TOTAL,
+    SESSIONS_TAKEN_OVER_TOTAL,
+    WILLS_SENT_TOTAL,
+    WILLS_REFUSED_TOTAL,
+    CLIENT_EVENTS_DROPPED_TOTAL
   }
 
   static SessionContext of(
@@ -79,7 +79,7 @@ record SessionContext(
         new SessionStore(sessionWriter, random::number),
         new FilterMemory(new DeviceQuota(settings.filterMemory(), settings.filterMemoryPerUser())),
         new MessageClock(time, services.rows()),
-        new EventCounters<>(Event.class));
+        new MetricValues<>(Event.class));
   }
 
   /**
@@ -127,7 +127,7 @@ record SessionContext(
             clientIdentity.caller(), new DeviceSend(request, message.retain(), rows, mayExpire))
         .thenApply(stored -> {
           if (stored) {
-            counters.count(Event.MESSAGES_STORED);
+            counters.count(Event.MESSAGES_STORED_TOTAL);
           }
           return stored;
         });
@@ -140,7 +140,7 @@ record SessionContext(
             services.publishOnce(clientIdentity.caller(), requestOf(clientIdentity, 0, it), key))
         .thenApply(sent -> {
           if (sent instanceof SendServices.SentOnce.Stored stored && !stored.repeated()) {
-            counters.count(Event.MESSAGES_STORED);
+            counters.count(Event.MESSAGES_STORED_TOTAL);
           }
           return sent;
         });

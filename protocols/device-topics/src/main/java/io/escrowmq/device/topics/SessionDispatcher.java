@@ -165,7 +165,7 @@ final class SessionDispatcher {
   boolean isExpired(PublishedMessage message) {
     boolean expired = sessionContext.messageClock().isExpired(message);
     if (expired) {
-      sessionContext.counters().count(SessionContext.Event.MESSAGES_EXPIRED);
+      sessionContext.counters().count(SessionContext.Event.MESSAGES_EXPIRED_TOTAL);
     }
     return expired;
   }
@@ -193,7 +193,7 @@ final class SessionDispatcher {
       SessionRow.@Nullable StoredDelivery stored,
       Runnable finished) {
     if (!session.deviceConnection.fits(message)) {
-      sessionContext.counters().count(SessionContext.Event.MESSAGES_TOO_LARGE);
+      sessionContext.counters().count(SessionContext.Event.MESSAGES_TOO_LARGE_TOTAL);
       return false;
     }
     if (message.qos() == 0) {
@@ -211,7 +211,7 @@ final class SessionDispatcher {
     } else {
       session.emit(estimatedBytes(message), () -> session.send(message));
     }
-    sessionContext.counters().count(SessionContext.Event.MESSAGES_DELIVERED);
+    sessionContext.counters().count(SessionContext.Event.MESSAGES_DELIVERED_TOTAL);
     return true;
   }
 

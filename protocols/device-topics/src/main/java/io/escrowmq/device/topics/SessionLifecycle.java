@@ -62,7 +62,7 @@ final class SessionLifecycle {
     SessionKey key = request.clientIdentity().key();
     boolean writes = admit(request, sessionRegistry.find(key));
     if (sessionRegistry.find(key) instanceof SessionRegistry.Connected old) {
-      sessionContext.counters().count(SessionContext.Event.SESSIONS_TAKEN_OVER);
+      sessionContext.counters().count(SessionContext.Event.SESSIONS_TAKEN_OVER_TOTAL);
       sessionContext.deviceProblemTracker().recordTakeover(key);
       old.session()
           .disconnect(
@@ -260,7 +260,7 @@ final class SessionLifecycle {
   /** Removes expired sessions and publishes the wills that are due. */
   void expire() {
     for (SessionKey key : sessionRegistry.expired(sessionContext.steadyMs())) {
-      sessionContext.counters().count(SessionContext.Event.SESSIONS_EXPIRED);
+      sessionContext.counters().count(SessionContext.Event.SESSIONS_EXPIRED_TOTAL);
       remove(key);
     }
     willPublisher.sendDue();

@@ -225,13 +225,13 @@ final class WillPublisher {
 
   private void published(Pending will, @Nullable Throwable failure) {
     if (failure == null) {
-      sessionContext.counters().count(SessionContext.Event.WILLS_SENT);
+      sessionContext.counters().count(SessionContext.Event.WILLS_SENT_TOTAL);
       return;
     }
     BrokerException refusal = BrokerFailures.of(failure);
     if (BrokerFailures.isPermanent(refusal)) {
       LOG.warn("The will of client {} was not published: {}", will.session, refusal.describe());
-      sessionContext.counters().count(SessionContext.Event.WILLS_REFUSED);
+      sessionContext.counters().count(SessionContext.Event.WILLS_REFUSED_TOTAL);
       sessionContext.sessionWriter().delete(DeviceTable.WILLS, will.row);
     } else {
       will.dueAtMs = sessionContext.steadyMs() + RETRY_BACKOFF_MS;

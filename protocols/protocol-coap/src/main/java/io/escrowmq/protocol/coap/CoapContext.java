@@ -3,8 +3,8 @@ package io.escrowmq.protocol.coap;
 import io.escrowmq.device.topics.BrokerFailures;
 import io.escrowmq.device.topics.ClientIdentity;
 import io.escrowmq.device.topics.DeviceTopics;
-import io.escrowmq.protocol.net.EventCounters;
 import io.escrowmq.protocol.net.InFlightRequestCounter;
+import io.escrowmq.protocol.net.MetricValues;
 import io.escrowmq.protocol.net.PeerFaultLog;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
@@ -27,13 +27,13 @@ record CoapContext(
     Executor blocking,
     PeerFaultLog faults,
     InFlightRequestCounter requests,
-    EventCounters<Event> counters) {
+    MetricValues<Event> counters) {
 
   /** The events that are counted. */
   enum Event {
-    REQUESTS,
-    REQUESTS_REFUSED,
-    TRANSFERS_DROPPED
+    REQUESTS_TOTAL,
+    REQUESTS_REFUSED_TOTAL,
+    TRANSFERS_DROPPED_TOTAL
   }
 
   /** Returns the identity of the client that sent a request. */
@@ -46,7 +46,7 @@ record CoapContext(
   /** Returns the response to a failed request. */
   Response errorResponse(ClientIdentity clientIdentity, Throwable failure) {
     BrokerException refusal = BrokerFailures.of(failure);
-    counters.count(Event.REQUESTS_REFUSED);
+    counters.count(Event.REQUESTS_REFUSED_TOTAL);
     if (!topics.rights().isKnown(clientIdentity.caller())) {
       return CoapResponses.text(
           CoAP.ResponseCode.UNAUTHORIZED,

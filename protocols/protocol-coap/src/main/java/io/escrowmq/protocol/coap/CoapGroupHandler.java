@@ -4,20 +4,20 @@ import io.escrowmq.device.topics.ClientIdentity;
 import io.escrowmq.device.topics.messages.DeviceMessage;
 import io.escrowmq.device.topics.messages.DeviceMessageCodec;
 import io.escrowmq.device.topics.messages.PublishedMessage;
-import io.escrowmq.spi.protocol.ClientConnection;
+import io.escrowmq.protocol.net.PollingConsumer;
 import io.escrowmq.spi.protocol.Delivery;
 import io.escrowmq.spi.protocol.DevicePaths;
 import io.escrowmq.spi.protocol.PopAnswer;
 import io.escrowmq.spi.protocol.PopRequest;
 import io.escrowmq.spi.protocol.PopServices;
 import io.escrowmq.spi.protocol.QueueStride;
-import io.escrowmq.spi.protocol.ServerPush;
 import io.escrowmq.spi.storage.Message;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import org.eclipse.californium.core.coap.CoAP;
 import org.eclipse.californium.core.coap.Response;
 import org.eclipse.californium.core.network.Exchange;
@@ -40,41 +40,6 @@ record CoapGroupHandler(CoapContext coapContext) {
    */
   private static final int MAX_SKIPPED = 100;
 
-  /**
-   * The polling client, which counts as connected while the server accepts requests and the client
-   * has the permission.
-   */
-  private record Member(
-      ClientIdentity clientIdentity, CoapContext coapContext, String filter, String group)
-      implements ClientConnection {
-
-    @Override
-    public String id() {
-      return "coap-" + clientIdentity.address();
-    }
-
-    @Override
-    public InetSocketAddress remoteAddress() {
-      return clientIdentity.address();
-    }
-
-    @Override
-    public String clientDescription() {
-      return "CoAP";
-    }
-
-    @Override
-    public boolean isOpen() {
-      return !coapContext.requests().isClosed()
-          && coapContext.topics().rights().mayShare(clientIdentity.caller(), filter, group);
-    }
-
-    @Override
-    public boolean push(ServerPush push) {
-      return false;
-    }
-  }
-
   CompletionStage<Response> receive(
       Exchange exchange, ClientIdentity clientIdentity, List<String> levels) {
     if (levels.size() != 2) {
@@ -91,9 +56,16 @@ record CoapGroupHandler(CoapContext coapContext) {
     // would use up an attempt.
     String filter = level + "/" + DevicePaths.ALL;
     coapContext.topics().rights().requireToShare(clientIdentity.caller(), filter, group);
+    // The client counts as connected while the server accepts requests and the client keeps its
+    // permission.
+    BooleanSupplier open =
+        () ->
+            !coapContext.requests().isClosed()
+                && coapContext.topics().rights().mayShare(clientIdentity.caller(), filter, group);
+    InetSocketAddress from = clientIdentity.address();
     PopRequest request =
         new PopRequest(
-            new Member(clientIdentity, coapContext, filter, group),
+            new PollingConsumer("coap-" + from, from, "CoAP", Optional.empty(), open),
             group,
             DevicePaths.topicOf(level),
             PopRequest.ANY_QUEUE,

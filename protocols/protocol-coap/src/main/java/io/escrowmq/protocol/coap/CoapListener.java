@@ -2,9 +2,10 @@ package io.escrowmq.protocol.coap;
 
 import io.escrowmq.device.topics.DeviceTopics;
 import io.escrowmq.device.topics.SessionSettings;
-import io.escrowmq.protocol.net.EventCounters;
 import io.escrowmq.protocol.net.InFlightRequestCounter;
+import io.escrowmq.protocol.net.MetricValues;
 import io.escrowmq.protocol.net.PeerFaultLog;
+import io.escrowmq.protocol.net.TcpListener;
 import io.escrowmq.spi.protocol.AdvertisedAddress;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.BrokerServices;
@@ -67,7 +68,7 @@ final class CoapListener implements ProtocolServer {
             task -> tasks.newThread(task).start(),
             new PeerFaultLog(LOG::info, this::atPeriodEnd),
             new InFlightRequestCounter(),
-            new EventCounters<>(CoapContext.Event.class));
+            new MetricValues<>(CoapContext.Event.class));
     Configuration configuration = CoapEndpointFactory.configuration(settings);
     DeviceQuota observations = settings.observationQuota();
     this.routes = new CoapRoutes(coapContext, configuration, observations);
@@ -77,7 +78,7 @@ final class CoapListener implements ProtocolServer {
     endpoint.addInterceptor(
         new BlockTransferLimiter(
             context.time(),
-            () -> coapContext.counters().count(CoapContext.Event.TRANSFERS_DROPPED)));
+            () -> coapContext.counters().count(CoapContext.Event.TRANSFERS_DROPPED_TOTAL)));
     this.reporting =
         context
             .devices()
@@ -92,14 +93,8 @@ final class CoapListener implements ProtocolServer {
   }
 
   static CoapListener start(CoapSettings settings, ProtocolContext context) {
-    CoapListener listener = new CoapListener(settings, context);
-    try {
-      listener.listen(settings, context);
-      return listener;
-    } catch (RuntimeException e) {
-      listener.close();
-      throw e;
-    }
+    return TcpListener.start(
+        new CoapListener(settings, context), it -> it.listen(settings, context));
   }
 
   private void listen(CoapSettings settings, ProtocolContext context) {
@@ -141,7 +136,7 @@ final class CoapListener implements ProtocolServer {
     Map<String, Long> statistics = new LinkedHashMap<>();
     statistics.put("observations", (long) routes.observations());
     statistics.put("messages-stored-total", ofTopics.getOrDefault("messages-stored-total", 0L));
-    coapContext.counters().addTo(statistics);
+    statistics.putAll(coapContext.counters().statistics(CoapContext.Event.values()));
     return statistics;
   }
 

@@ -3,31 +3,21 @@ package io.escrowmq.protocol.coap;
 import io.escrowmq.protocol.net.SecondaryProtocolProvider;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
-import io.escrowmq.spi.protocol.ListenerRules;
 import io.escrowmq.spi.protocol.ProtocolContext;
 import io.escrowmq.spi.protocol.ProtocolServer;
 import io.escrowmq.spi.protocol.ProtocolSettings;
-import io.escrowmq.spi.storage.StorageOption;
 import java.util.List;
 import java.util.Map;
 
 /** Provides the CoAP protocol. The settings are described in {@link CoapSettings}. Thread-safe. */
-public final class CoapProtocolProvider implements SecondaryProtocolProvider {
+public final class CoapProtocolProvider extends SecondaryProtocolProvider {
 
   /** The name of the protocol, and the role of its listener. */
   static final String ID = "coap";
 
   /** For {@link java.util.ServiceLoader}. */
-  public CoapProtocolProvider() {}
-
-  @Override
-  public String id() {
-    return ID;
-  }
-
-  @Override
-  public List<StorageOption> options() {
-    return CoapSettings.OPTIONS;
+  public CoapProtocolProvider() {
+    super(ID, CoapSettings.OPTIONS, CoapSettings::at);
   }
 
   /**
@@ -36,11 +26,6 @@ public final class CoapProtocolProvider implements SecondaryProtocolProvider {
   @Override
   public List<String> ports() {
     return List.of();
-  }
-
-  @Override
-  public ListenerRules listeners() {
-    return CoapSettings::at;
   }
 
   @Override

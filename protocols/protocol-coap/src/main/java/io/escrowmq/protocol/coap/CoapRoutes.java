@@ -60,12 +60,12 @@ final class CoapRoutes extends ServerMessageDeliverer {
 
   @Override
   protected org.eclipse.californium.core.server.resources.Resource findResource(Exchange exchange) {
-    coapContext.counters().count(CoapContext.Event.REQUESTS);
+    coapContext.counters().count(CoapContext.Event.REQUESTS_TOTAL);
     Request request = exchange.getRequest();
     List<String> levels = request.getOptions().getUriPath();
     Optional<Response> refusal = CoapOptions.refusalOf(request, levels.indexOf(GROUPS) == 0);
     if (refusal.isPresent()) {
-      coapContext.counters().count(CoapContext.Event.REQUESTS_REFUSED);
+      coapContext.counters().count(CoapContext.Event.REQUESTS_REFUSED_TOTAL);
       return resourceFor(refused -> refused.sendResponse(refusal.get()));
     }
     String user = UserPskStore.userOf(request).map(Principal::name).orElse("");

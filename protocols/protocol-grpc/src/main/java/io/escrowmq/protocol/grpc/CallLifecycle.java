@@ -1,11 +1,14 @@
 package io.escrowmq.protocol.grpc;
 
 import com.google.protobuf.Message;
+import io.escrowmq.protocol.net.StageFailures;
 import io.escrowmq.protocol.net.TrafficMetric;
 import io.escrowmq.protocol.net.TrafficMetrics;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
+import io.grpc.MethodDescriptor.PrototypeMarshaller;
 import io.grpc.ServerCall;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +28,9 @@ final class CallLifecycle<Q extends Message, A extends Message> {
     this.method = method;
     this.grpcAuthenticator = grpcAuthenticator;
     this.traffic = traffic;
-    this.prototype = GrpcStatuses.responsePrototype(method);
+    this.prototype =
+        Objects.requireNonNull(
+            ((PrototypeMarshaller<A>) method.getResponseMarshaller()).getMessagePrototype());
   }
 
   /** Returns the caller; empty if the call was rejected because the caller cannot be identified. */
@@ -43,17 +48,20 @@ final class CallLifecycle<Q extends Message, A extends Message> {
   /** Counts a rejection, and converts it to the method's response type. */
   A refusal(@Nullable Throwable reason) {
     traffic.count(TrafficMetric.CALLS_REFUSED_TOTAL);
-    Throwable known =
-        reason == null
-            ? new IllegalStateException("the call completed with neither a result nor an error")
-            : reason;
-    return GrpcStatuses.statusResponse(
-        prototype, GrpcStatuses.of(method.getFullMethodName(), known));
+    return statusResponse(
+        GrpcStatuses.of(method.getFullMethodName(), StageFailures.causeOf(reason)));
   }
 
-  /** Returns a response that contains only a status. */
+  /**
+   * Returns a response that contains only the field {@code status}, which every response type has.
+   */
+  @SuppressWarnings("unchecked") // a message's builder builds the same type
   A statusResponse(io.escrowmq.protocol.grpc.v2.Status status) {
-    return GrpcStatuses.statusResponse(prototype, status);
+    return (A)
+        prototype
+            .newBuilderForType()
+            .setField(prototype.getDescriptorForType().findFieldByName("status"), status)
+            .build();
   }
 
   /** Ends the call with its only response. */

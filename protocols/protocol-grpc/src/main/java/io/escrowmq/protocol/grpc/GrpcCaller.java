@@ -1,5 +1,6 @@
 package io.escrowmq.protocol.grpc;
 
+import io.escrowmq.protocol.net.PollingConsumer;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.Routes;
 import io.escrowmq.spi.protocol.security.Caller;
@@ -39,5 +40,19 @@ record GrpcCaller(
   String decider() {
     String name = userName();
     return name.isEmpty() ? clientId : name + ", " + clientId;
+  }
+
+  /**
+   * Returns the broker's view of one long poll. The consumer counts as disconnected when the client
+   * cancels this call, and also while clients have too many unread response bytes, so that the
+   * broker leases no messages that cannot be sent.
+   */
+  PollingConsumer asConsumer(StreamingCalls.Waiter<?> waiter) {
+    return new PollingConsumer(
+        "grpc-" + clientId,
+        address,
+        description,
+        user,
+        () -> waiter.isOpen() && memory.hasRoomToRespond(0));
   }
 }

@@ -25,6 +25,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 
 /** Runs gRPC's server and registers the supported calls. Thread-safe. */
 final class GrpcEngine {
@@ -181,21 +182,16 @@ final class GrpcEngine {
                 .thenCompose(answer -> answer));
   }
 
-  /** Handles a request, and blocks until it has the response. */
-  @FunctionalInterface
-  private interface Blocking<Q, A> {
-    A handle(Q request, GrpcCaller from);
-  }
-
+  /** Registers a call whose handler blocks until it has the response. */
   private <Q extends Message, A extends Message> void addBlocking(
       ServerServiceDefinition.Builder service,
       MethodDescriptor<Q, A> method,
-      Blocking<Q, A> answering) {
+      BiFunction<Q, GrpcCaller, A> handler) {
     addNonBlocking(
         service,
         method,
         (request, from) ->
-            CompletableFuture.supplyAsync(() -> answering.handle(request, from), node.blocking()));
+            CompletableFuture.supplyAsync(() -> handler.apply(request, from), node.blocking()));
   }
 
   /** Registers a call for a feature that this server does not implement. */

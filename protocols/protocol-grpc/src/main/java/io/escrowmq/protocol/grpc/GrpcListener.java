@@ -47,16 +47,7 @@ final class GrpcListener implements ProtocolServer {
   private GrpcListener(
       GrpcSettings settings, ProtocolContext context, FrameMemory requests, FrameMemory calls) {
     this.settings = settings;
-    this.listener =
-        new TcpListener(
-            new TcpListener.ListenerConfig(
-                GrpcProtocolProvider.ID,
-                settings.bindAddress(),
-                settings.advertisedAddress(),
-                settings.eventLoops(),
-                settings.limits().connections(),
-                settings.limits().connectionsPerAddress()),
-            LOG);
+    this.listener = new TcpListener(settings.listener(), LOG);
     this.node =
         new GrpcListenerContext(
             settings,
@@ -81,10 +72,7 @@ final class GrpcListener implements ProtocolServer {
     int port =
         listener.bindUnregistered(GrpcProtocolProvider.ID, "port", settings.port(), this::admit);
     listener.advertise(node.context(), port);
-    certificate
-        .files()
-        .ifPresent(files ->
-            listener.threads().everyBlocking(files.reloadInterval(), certificate::refresh));
+    certificate.scheduleRefresh(listener.threads());
     listener.startAccepting("RocketMQ gRPC", "");
   }
 

@@ -10,6 +10,7 @@ import io.escrowmq.protocol.grpc.v2.Encoding;
 import io.escrowmq.protocol.grpc.v2.Message;
 import io.escrowmq.protocol.grpc.v2.MessageType;
 import io.escrowmq.protocol.grpc.v2.SystemProperties;
+import io.escrowmq.protocol.net.Digests;
 import io.escrowmq.spi.protocol.Delivery;
 import io.escrowmq.spi.protocol.messages.PropertyNames;
 import io.escrowmq.spi.protocol.tracing.TraceContext;
@@ -18,10 +19,7 @@ import io.escrowmq.spi.storage.MessageProperties;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
-import java.util.HexFormat;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -150,7 +148,7 @@ final class GrpcMessageEncoder {
     system
         .setBodyEncoding(encoding)
         .setBodyDigest(
-            Digest.newBuilder().setType(DigestType.MD5).setChecksum(md5(body.duplicate())));
+            Digest.newBuilder().setType(DigestType.MD5).setChecksum(Digests.md5Hex(body)));
     return UnsafeByteOperations.unsafeWrap(body);
   }
 
@@ -170,17 +168,6 @@ final class GrpcMessageEncoder {
       return fits ? ByteBuffer.wrap(CompressionFormat.ZLIB.decompress(body, (int) length)) : null;
     } catch (IOException _) {
       return null;
-    }
-  }
-
-  private static String md5(ByteBuffer body) {
-    try {
-      MessageDigest digest = MessageDigest.getInstance("MD5");
-      digest.update(body);
-      return HexFormat.of().withUpperCase().formatHex(digest.digest());
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException(
-          "this Java runtime does not provide MD5, which gRPC clients expect", e);
     }
   }
 

@@ -6,16 +6,13 @@ import io.escrowmq.protocol.grpc.settings.GrpcSettings;
 import io.escrowmq.protocol.net.FrameMemory;
 import io.escrowmq.protocol.net.SecondaryProtocolProvider;
 import io.escrowmq.protocol.net.TlsMode;
-import io.escrowmq.spi.protocol.ListenerRules;
 import io.escrowmq.spi.protocol.ProtocolContext;
 import io.escrowmq.spi.protocol.ProtocolServer;
 import io.escrowmq.spi.protocol.ProtocolSettings;
-import io.escrowmq.spi.storage.StorageOption;
-import java.util.List;
 import java.util.Map;
 
 /** Provides RocketMQ's gRPC protocol, version 2. Thread-safe. */
-public final class GrpcProtocolProvider implements SecondaryProtocolProvider {
+public final class GrpcProtocolProvider extends SecondaryProtocolProvider {
 
   /** The name of the protocol. */
   static final String ID = GrpcOptions.ID;
@@ -26,26 +23,13 @@ public final class GrpcProtocolProvider implements SecondaryProtocolProvider {
   private final FrameMemory calls = new FrameMemory();
 
   /** For {@link java.util.ServiceLoader}. */
-  public GrpcProtocolProvider() {}
-
-  @Override
-  public String id() {
-    return ID;
-  }
-
-  @Override
-  public List<StorageOption> options() {
-    return GrpcOptions.ALL;
+  public GrpcProtocolProvider() {
+    super(ID, GrpcOptions.ALL, new GrpcListenerRules());
   }
 
   @Override
   public boolean isProtected(Map<String, String> options) {
     return TlsMode.isEnforced(options);
-  }
-
-  @Override
-  public ListenerRules listeners() {
-    return new GrpcListenerRules();
   }
 
   @Override

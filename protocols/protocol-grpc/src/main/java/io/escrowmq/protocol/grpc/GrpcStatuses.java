@@ -1,14 +1,10 @@
 package io.escrowmq.protocol.grpc;
 
-import com.google.protobuf.Message;
 import io.escrowmq.protocol.grpc.v2.Code;
 import io.escrowmq.protocol.grpc.v2.Status;
+import io.escrowmq.protocol.net.StageFailures;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
-import io.grpc.MethodDescriptor;
-import io.grpc.MethodDescriptor.PrototypeMarshaller;
-import java.util.Objects;
-import java.util.concurrent.CompletionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,9 +14,6 @@ import org.slf4j.LoggerFactory;
 final class GrpcStatuses {
 
   private static final Logger LOG = LoggerFactory.getLogger(GrpcStatuses.class);
-
-  /** The field that every response type has. */
-  private static final String STATUS = "status";
 
   static final Status OK = Status.newBuilder().setCode(Code.OK).setMessage("OK").build();
 
@@ -32,7 +25,7 @@ final class GrpcStatuses {
 
   /** Returns the status for a failed call. */
   static Status of(String call, Throwable failure) {
-    return switch (cause(failure)) {
+    return switch (StageFailures.causeOf(failure)) {
       case CallException refused -> status(refused.code(), "" + refused.getMessage());
       case BrokerException refused -> status(code(refused.code()), refused.describe());
       default -> {
@@ -44,30 +37,6 @@ final class GrpcStatuses {
                 + " report it");
       }
     };
-  }
-
-  static Throwable cause(Throwable failure) {
-    Throwable cause = failure;
-    while (cause instanceof CompletionException && cause.getCause() != null) {
-      cause = cause.getCause();
-    }
-    return cause;
-  }
-
-  /** Returns the prototype of a method's response type. */
-  static <A> A responsePrototype(MethodDescriptor<?, A> method) {
-    return Objects.requireNonNull(
-        ((PrototypeMarshaller<A>) method.getResponseMarshaller()).getMessagePrototype());
-  }
-
-  /** Returns a response that contains only a status. */
-  @SuppressWarnings("unchecked") // a message's builder builds the same type
-  static <A extends Message> A statusResponse(A prototype, Status status) {
-    return (A)
-        prototype
-            .newBuilderForType()
-            .setField(prototype.getDescriptorForType().findFieldByName(STATUS), status)
-            .build();
   }
 
   static Code code(ErrorCode code) {

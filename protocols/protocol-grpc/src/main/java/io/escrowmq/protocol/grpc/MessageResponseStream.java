@@ -9,7 +9,7 @@ import java.util.function.Function;
  * A streamed response: a first part, one part per message, and a last part, even if there are no
  * messages.
  */
-final class MessageResponseStream<A> implements StreamingCalls.ResponseParts<A> {
+final class MessageResponseStream<A> {
 
   private final A first;
   private final Iterator<Message> messages;
@@ -36,18 +36,16 @@ final class MessageResponseStream<A> implements StreamingCalls.ResponseParts<A> 
     this.bytes = messages.stream().mapToLong(Message::size).sum();
   }
 
-  @Override
-  public long bytes() {
+  /** Returns the memory that the response holds until it is closed. */
+  long bytes() {
     return bytes;
   }
 
-  @Override
-  public boolean hasNext() {
+  boolean hasNext() {
     return !ended;
   }
 
-  @Override
-  public A next() {
+  A next() {
     if (!begun) {
       begun = true;
       return first;
@@ -59,8 +57,8 @@ final class MessageResponseStream<A> implements StreamingCalls.ResponseParts<A> 
     return last;
   }
 
-  @Override
-  public void close() {
+  /** Releases the messages. Call when all parts are sent, or the client has cancelled the call. */
+  void close() {
     closing.run();
   }
 }

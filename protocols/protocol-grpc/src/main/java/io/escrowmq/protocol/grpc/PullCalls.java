@@ -40,7 +40,7 @@ final class PullCalls {
     long waitMs = Math.min(ProtobufTimes.ms(call.getLongPollingTimeout()), waiter.maxWaitMs());
     PullRequest request =
         new PullRequest(
-            WaitingConsumer.of(from, waiter),
+            from.asConsumer(waiter),
             from.clientId(),
             ResourceNames.group(call.getGroup()),
             queue,

@@ -4,6 +4,7 @@ import io.escrowmq.protocol.grpc.StreamingCalls.Waiter;
 import io.escrowmq.protocol.grpc.v2.Code;
 import io.escrowmq.protocol.grpc.v2.ReceiveMessageRequest;
 import io.escrowmq.protocol.grpc.v2.ReceiveMessageResponse;
+import io.escrowmq.protocol.net.PollingConsumer;
 import io.escrowmq.spi.protocol.Delivery;
 import io.escrowmq.spi.protocol.PopAnswer;
 import io.escrowmq.spi.protocol.PopLease;
@@ -12,13 +13,9 @@ import io.escrowmq.spi.protocol.QueueStride;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The calls with which consumers poll for messages. A waiting long poll holds no thread. */
 final class ReceiveCalls {
-
-  private static final Logger LOG = LoggerFactory.getLogger(ReceiveCalls.class);
 
   private static final long MAX_WAIT_MS = Duration.ofMinutes(1).toMillis();
   private static final long MAX_INVISIBLE_MS = Duration.ofHours(12).toMillis();
@@ -62,7 +59,7 @@ final class ReceiveCalls {
     long pollMs =
         call.hasLongPollingTimeout() ? ProtobufTimes.ms(call.getLongPollingTimeout()) : MAX_WAIT_MS;
     return new PopRequest(
-        WaitingConsumer.of(from, waiter),
+        from.asConsumer(waiter),
         group,
         topic,
         oneQueue ? queue : PopRequest.ANY_QUEUE,
@@ -131,25 +128,7 @@ final class ReceiveCalls {
         found.messages().stream().map(message -> Delivery.of(message, found.lease())).toList();
     found.close();
     deliveries.forEach(delivery -> leaseRenewer.released(request.consumerGroup(), delivery));
-    if (request.ordered() && !request.attemptId().isEmpty()) {
-      // The leases are kept. An ordered consumer retries with the same attempt id and gets the same
-      // messages; until then no other consumer may overtake it.
-      return;
-    }
-    var _ =
-        from.services()
-            .consuming()
-            .popping()
-            .leases()
-            .hold(request.consumerGroup(), deliveries, 0)
-            .whenComplete((_, failure) -> {
-              if (failure != null) {
-                LOG.debug(
-                    "failed to release undelivered messages; they will be redelivered when"
-                        + " their leases expire: {}",
-                    failure.toString());
-              }
-            });
+    PollingConsumer.releaseLeases(from.services().consuming().popping(), request, deliveries);
   }
 
   /**

@@ -14,6 +14,7 @@ import io.escrowmq.protocol.grpc.v2.SendMessageResponse;
 import io.escrowmq.protocol.grpc.v2.SendResultEntry;
 import io.escrowmq.protocol.grpc.v2.Status;
 import io.escrowmq.protocol.grpc.v2.TransactionSource;
+import io.escrowmq.protocol.net.StageFailures;
 import io.escrowmq.spi.protocol.BatchSendRequest;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
@@ -103,7 +104,7 @@ final class SendCalls {
    */
   private static RuntimeException refusal(
       Throwable failure, MessageType type, String topic, GrpcCaller from) {
-    Throwable cause = GrpcStatuses.cause(failure);
+    Throwable cause = StageFailures.causeOf(failure);
     if (cause instanceof BrokerException refused && refused.code() == ErrorCode.MESSAGE_ILLEGAL) {
       boolean conflict =
           from.services()

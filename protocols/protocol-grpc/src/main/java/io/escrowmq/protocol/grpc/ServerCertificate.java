@@ -1,8 +1,8 @@
 package io.escrowmq.protocol.grpc;
 
 import io.escrowmq.protocol.grpc.settings.GrpcSettings;
+import io.escrowmq.protocol.net.ListenerThreads;
 import io.escrowmq.protocol.net.ReloadingSslContext;
-import io.escrowmq.protocol.net.TlsFiles;
 import io.escrowmq.protocol.net.TlsMode;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
@@ -17,7 +17,6 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SupportedCipherSuiteFilter;
 import java.security.GeneralSecurityException;
-import java.util.Optional;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -53,15 +52,10 @@ final class ServerCertificate {
                 .orElse(null);
   }
 
-  /** Returns the operator's files, if they are in use. */
-  Optional<TlsFiles> files() {
-    return files == null ? Optional.empty() : settings.certificate();
-  }
-
-  /** Reloads the files if they have changed; blocks. */
-  void refresh() {
+  /** Periodically reloads the operator's files, if they are in use. */
+  void scheduleRefresh(ListenerThreads threads) {
     if (files != null) {
-      files.refresh();
+      files.scheduleRefresh(threads);
     }
   }
 
@@ -78,7 +72,7 @@ final class ServerCertificate {
     if (made == null) {
       try {
         SelfSignedCertificate certificate =
-            SelfSignedCertificate.create(settings.advertisedAddress(), time.nowMs());
+            SelfSignedCertificate.create(settings.listener().advertisedAddress(), time.nowMs());
         made =
             http2(
                     SslContextBuilder.forServer(certificate.key(), certificate.certificate())

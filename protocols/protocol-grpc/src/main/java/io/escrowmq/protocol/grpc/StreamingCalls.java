@@ -9,7 +9,6 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
-import java.util.Iterator;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -61,21 +60,10 @@ final class StreamingCalls<Q extends Message, A extends Message>
      *
      * @return false if the call has already ended; the parts are then not closed
      */
-    boolean respond(ResponseParts<A> responseParts);
+    boolean respond(MessageResponseStream<A> responseParts);
 
     /** Rejects the call with the given reason, if one is known. */
     void refuse(@Nullable Throwable reason);
-  }
-
-  /** The parts of a response. */
-  interface ResponseParts<A> extends Iterator<A>, AutoCloseable {
-
-    /** Returns the memory that the response holds until it is closed. */
-    long bytes();
-
-    /** Called when all parts are sent, or the client has cancelled the call. */
-    @Override
-    void close();
   }
 
   StreamingCalls(
@@ -125,7 +113,7 @@ final class StreamingCalls<Q extends Message, A extends Message>
     private final GrpcCaller caller;
     private final @Nullable Deadline deadline;
     private @Nullable RawGrpcRequest<Q> rawGrpcRequest;
-    private @Nullable ResponseParts<A> responseParts;
+    private @Nullable MessageResponseStream<A> responseParts;
     private boolean finished;
 
     PendingCall(
@@ -200,7 +188,7 @@ final class StreamingCalls<Q extends Message, A extends Message>
     }
 
     @Override
-    public synchronized boolean respond(ResponseParts<A> given) {
+    public synchronized boolean respond(MessageResponseStream<A> given) {
       if (finished || call.isCancelled()) {
         return false;
       }
@@ -238,7 +226,7 @@ final class StreamingCalls<Q extends Message, A extends Message>
     }
 
     private void send() {
-      ResponseParts<A> left = responseParts;
+      MessageResponseStream<A> left = responseParts;
       while (left != null && call.isReady()) {
         if (!left.hasNext()) {
           responseParts = null;
@@ -257,7 +245,7 @@ final class StreamingCalls<Q extends Message, A extends Message>
       noLongerWaiting();
       finished = true;
       rawGrpcRequest = null;
-      ResponseParts<A> left = responseParts;
+      MessageResponseStream<A> left = responseParts;
       if (left != null) {
         responseParts = null;
         left.close();

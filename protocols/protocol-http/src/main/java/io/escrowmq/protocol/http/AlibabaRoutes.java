@@ -7,6 +7,7 @@ import io.escrowmq.protocol.http.alibaba.HalfMessageDecider;
 import io.escrowmq.protocol.http.alibaba.HalfMessagePoller;
 import io.escrowmq.protocol.http.alibaba.ReceiptFault;
 import io.escrowmq.protocol.http.alibaba.SignedLogin;
+import io.escrowmq.protocol.net.StageFailures;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.PopRequest;
 import io.escrowmq.spi.protocol.QueueStride;
@@ -154,11 +155,7 @@ final class AlibabaRoutes {
               if (given != null) {
                 response.complete(given);
               } else {
-                response.completeExceptionally(
-                    failure == null
-                        ? new IllegalStateException(
-                            "the operation completed with neither a result nor an error")
-                        : failure);
+                response.completeExceptionally(StageFailures.causeOf(failure));
               }
             });
     return response;

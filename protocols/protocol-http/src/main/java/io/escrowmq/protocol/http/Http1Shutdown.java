@@ -7,7 +7,6 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.DuplexChannel;
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Handles half-closing and closing HTTP/1.1 connections. Stateless; call on the event loop only.
@@ -50,24 +49,12 @@ final class Http1Shutdown {
     var _ =
         context
             .writeAndFlush(Unpooled.EMPTY_BUFFER)
-            .addListener(_ -> closeAfter(context, time.toMillis()));
+            .addListener(_ -> LingeringClose.closeAfter(context.channel(), time));
     LingeringClose.begin(context.channel());
   }
 
   /** Closes a half-closed connection once all written data is sent. */
   static void closeWhenSent(ChannelHandlerContext context) {
     var _ = context.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
-  }
-
-  private static void closeAfter(ChannelHandlerContext context, long ms) {
-    var _ =
-        context
-            .executor()
-            .schedule(
-                () -> {
-                  var _ = context.channel().close();
-                },
-                ms,
-                TimeUnit.MILLISECONDS);
   }
 }

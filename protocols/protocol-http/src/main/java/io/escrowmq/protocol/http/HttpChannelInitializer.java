@@ -94,57 +94,48 @@ final class HttpChannelInitializer extends ChannelInitializer<Channel> {
                 !node.settings().port().plain(),
                 node.faults(),
                 HttpSettings.PREFIX))
-        .addLast("version", new HttpVersionDetector(new VersionPipelines(connection)))
+        .addLast(
+            "version",
+            new HttpVersionDetector(
+                () -> addHttp1Handlers(channel.pipeline(), connection),
+                () -> addHttp2Handlers(channel.pipeline(), connection)))
         .addLast(LAST, tailHandler);
   }
 
-  /** Adds the version-specific handlers of one connection. */
-  private final class VersionPipelines implements HttpVersionDetector.PipelineConfigurer {
+  private void addHttp1Handlers(ChannelPipeline pipeline, HttpConnection connection) {
+    HttpDecoderConfig limits =
+        new HttpDecoderConfig()
+            .setMaxInitialLineLength(MAX_HEADER_BYTES)
+            .setMaxHeaderSize(MAX_HEADER_BYTES)
+            .setMaxChunkSize(MAX_CHUNK_BYTES);
+    // Netty's combined codec mistakes "100 Continue" for the final response to a request, and
+    // drops the body of the next response if a HEAD request follows.
+    pipeline
+        .addBefore(LAST, "http-requests", new HttpRequestDecoder(limits))
+        .addBefore(LAST, "http-answers", new HttpResponseEncoder());
+    pipeline.addBefore(LAST, "exchanges", new HttpRequestHandler(node, requestRouter, connection));
+  }
 
-    private final HttpConnection connection;
-
-    VersionPipelines(HttpConnection connection) {
-      this.connection = connection;
-    }
-
-    @Override
-    public void http1(ChannelPipeline pipeline) {
-      HttpDecoderConfig limits =
-          new HttpDecoderConfig()
-              .setMaxInitialLineLength(MAX_HEADER_BYTES)
-              .setMaxHeaderSize(MAX_HEADER_BYTES)
-              .setMaxChunkSize(MAX_CHUNK_BYTES);
-      // Netty's combined codec mistakes "100 Continue" for the final response to a request, and
-      // drops the body of the next response if a HEAD request follows.
-      pipeline
-          .addBefore(LAST, "http-requests", new HttpRequestDecoder(limits))
-          .addBefore(LAST, "http-answers", new HttpResponseEncoder());
-      pipeline.addBefore(
-          LAST, "exchanges", new HttpRequestHandler(node, requestRouter, connection));
-    }
-
-    @Override
-    public void http2(ChannelPipeline pipeline) {
-      Http2FrameCodec codec =
-          Http2FrameCodecBuilder.forServer()
-              .initialSettings(
-                  new Http2Settings()
-                      .maxConcurrentStreams(MAX_STREAMS)
-                      .initialWindowSize(WINDOW_BYTES)
-                      // In HTTP/2 the request target counts as a header.
-                      .maxHeaderListSize(2 * MAX_HEADER_BYTES))
-              // Without this validation, some requests would be mistaken for the end of another
-              // request, and never answered.
-              .validateRequiredPseudoHeaders(true)
-              .frameLogger(new ClosedStreamHeaderCheck())
-              .decoderEnforceMaxRstFramesPerWindow(MAX_RESETS, RESETS_WINDOW_SECONDS)
-              .gracefulShutdownTimeoutMillis(GRACEFUL_SHUTDOWN_MS)
-              .build();
-      codec.connection().remote().maxActiveStreams(MAX_UNCONFIRMED_STREAMS);
-      pipeline.addBefore(LAST, "http2", codec);
-      pipeline.addBefore(
-          LAST, "streams", new Http2MultiplexHandler(new StreamInitializer(connection)));
-    }
+  private void addHttp2Handlers(ChannelPipeline pipeline, HttpConnection connection) {
+    Http2FrameCodec codec =
+        Http2FrameCodecBuilder.forServer()
+            .initialSettings(
+                new Http2Settings()
+                    .maxConcurrentStreams(MAX_STREAMS)
+                    .initialWindowSize(WINDOW_BYTES)
+                    // In HTTP/2 the request target counts as a header.
+                    .maxHeaderListSize(2 * MAX_HEADER_BYTES))
+            // Without this validation, some requests would be mistaken for the end of another
+            // request, and never answered.
+            .validateRequiredPseudoHeaders(true)
+            .frameLogger(new ClosedStreamHeaderCheck())
+            .decoderEnforceMaxRstFramesPerWindow(MAX_RESETS, RESETS_WINDOW_SECONDS)
+            .gracefulShutdownTimeoutMillis(GRACEFUL_SHUTDOWN_MS)
+            .build();
+    codec.connection().remote().maxActiveStreams(MAX_UNCONFIRMED_STREAMS);
+    pipeline.addBefore(LAST, "http2", codec);
+    pipeline.addBefore(
+        LAST, "streams", new Http2MultiplexHandler(new StreamInitializer(connection)));
   }
 
   /** Builds the pipeline of one HTTP/2 stream. */

@@ -26,10 +26,6 @@ final class HttpListenerRules implements ListenerRules {
 
   @Override
   public Optional<String> notice(ServerPlan plan) {
-    return SECONDARY.lacksPort(plan)
-        ? Optional.of(
-            "HTTP is off: this server appears to its clients as several brokers; set"
-                + " escrowmq.http.port to serve applications over HTTP too")
-        : Optional.empty();
+    return SECONDARY.notice(plan, "HTTP", "applications over HTTP");
   }
 }

@@ -4,19 +4,16 @@ import io.escrowmq.protocol.net.FrameMemory;
 import io.escrowmq.protocol.net.PortSettings;
 import io.escrowmq.protocol.net.ProtocolOptions;
 import io.escrowmq.protocol.net.SecondaryProtocolProvider;
-import io.escrowmq.spi.protocol.ListenerRules;
 import io.escrowmq.spi.protocol.ProtocolContext;
 import io.escrowmq.spi.protocol.ProtocolServer;
 import io.escrowmq.spi.protocol.ProtocolSettings;
-import io.escrowmq.spi.storage.StorageOption;
-import java.util.List;
 import java.util.Map;
 
 /**
  * Provides sending and consuming over HTTP/1.1 and HTTP/2. The settings are described in {@link
  * HttpSettings}. Thread-safe.
  */
-public final class HttpProtocolProvider implements SecondaryProtocolProvider {
+public final class HttpProtocolProvider extends SecondaryProtocolProvider {
 
   /** The name of the protocol. */
   static final String ID = "http";
@@ -25,21 +22,8 @@ public final class HttpProtocolProvider implements SecondaryProtocolProvider {
   private final FrameMemory requests = new FrameMemory();
 
   /** For {@link java.util.ServiceLoader}. */
-  public HttpProtocolProvider() {}
-
-  @Override
-  public String id() {
-    return ID;
-  }
-
-  @Override
-  public List<StorageOption> options() {
-    return HttpSettings.OPTIONS;
-  }
-
-  @Override
-  public ListenerRules listeners() {
-    return new HttpListenerRules();
+  public HttpProtocolProvider() {
+    super(ID, HttpSettings.OPTIONS, new HttpListenerRules());
   }
 
   @Override

@@ -27,6 +27,11 @@ final class HttpRequestException extends HttpProblemException {
     return headers;
   }
 
+  /** Returns the error for a request that the client should retry after a second. */
+  static HttpRequestException overloaded(String message, String hint) {
+    return new HttpRequestException(429, "OVERLOADED", message, hint).with("Retry-After", "1");
+  }
+
   /** Returns the error for a request that the HTTP decoder rejected. */
   static HttpRequestException malformed(Throwable cause, String reason) {
     return switch (cause) {

@@ -2,6 +2,7 @@ package io.escrowmq.protocol.http;
 
 import io.escrowmq.http.api.HttpProblemException;
 import io.escrowmq.protocol.http.StreamingResponse.Subscriber;
+import io.escrowmq.protocol.net.StageFailures;
 import io.escrowmq.protocol.net.TrafficMetric;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -251,12 +252,7 @@ final class HttpRequestHandler extends ChannelInboundHandlerAdapter {
 
   private RouteResponse problem(IncomingRequest incomingRequest, @Nullable Throwable failure) {
     return ProblemResponses.toResponse(
-        failure == null
-            ? new IllegalStateException(
-                "the operation completed with neither a result nor an error")
-            : failure,
-        incomingRequest.head(),
-        node.context().time().nowMs());
+        StageFailures.causeOf(failure), incomingRequest.head(), node.context().time().nowMs());
   }
 
   /** Starts a streaming response (SSE or WebSocket), which either side may close. */

@@ -28,8 +28,6 @@ final class HttpServer implements ProtocolServer {
 
   private static final Logger LOG = LoggerFactory.getLogger(HttpServer.class);
 
-  private static final int MAX_EVENT_LOOPS = 8;
-
   private final HttpListenerContext node;
   private final ReceiveRoutes receiveRoutes;
   private final PushRoutes pushRoutes;
@@ -43,16 +41,7 @@ final class HttpServer implements ProtocolServer {
             .certificate()
             .map(files -> new ReloadingSslContext(files, HttpChannelInitializer::tls))
             .orElse(null);
-    this.listener =
-        new TcpListener(
-            new TcpListener.ListenerConfig(
-                HttpProtocolProvider.ID,
-                settings.port().bindAddress(),
-                settings.port().advertisedAddress(),
-                Math.min(MAX_EVENT_LOOPS, Runtime.getRuntime().availableProcessors()),
-                settings.limits().connections(),
-                settings.limits().connectionsPerAddress()),
-            LOG);
+    this.listener = new TcpListener(settings.port().listener(), LOG);
     this.node =
         new HttpListenerContext(
             settings,

@@ -1,6 +1,6 @@
 package io.escrowmq.protocol.http;
 
-import io.escrowmq.protocol.net.ListenerOptions;
+import io.escrowmq.protocol.net.ListenerConfig;
 import io.escrowmq.protocol.net.PortSettings;
 import io.escrowmq.protocol.net.ProtocolOptions;
 import io.escrowmq.spi.protocol.ProtocolSettings;
@@ -85,13 +85,7 @@ record HttpSettings(PortSettings port, Limits limits) {
    * @param idle the idle timeout
    */
   record Limits(
-      int connections,
-      int connectionsPerAddress,
-      int requestBytes,
-      long unfinishedBytes,
-      long unsentBytes,
-      Duration request,
-      Duration idle) {}
+      int requestBytes, long unfinishedBytes, long unsentBytes, Duration request, Duration idle) {}
 
   static HttpSettings parse(ProtocolSettings settings) {
     ProtocolOptions options = new ProtocolOptions(PREFIX, settings.options());
@@ -99,13 +93,14 @@ record HttpSettings(PortSettings port, Limits limits) {
 
     long quarter = PlatformDependent.estimateMaxDirectMemory() / 4;
     return new HttpSettings(
-        PortSettings.parse(HttpProtocolProvider.ID, settings, options, PORT),
+        PortSettings.parse(
+            ListenerConfig.parse(HttpProtocolProvider.ID, settings, options, MAX_COUNT),
+            options,
+            PORT),
         new Limits(
-            options.number(ListenerOptions.MAX_CONNECTIONS, 1, MAX_COUNT),
-            options.number(ListenerOptions.MAX_CONNECTIONS_PER_ADDRESS, 1, MAX_COUNT),
             options.size(REQUEST),
-            options.size(UNFINISHED.key(), quarter, 1L << 40),
-            options.size(UNSENT.key(), quarter, 1L << 40),
+            options.memory(UNFINISHED, quarter),
+            options.memory(UNSENT, quarter),
             options.duration(REQUEST_TIMEOUT),
             options.duration(IDLE)));
   }

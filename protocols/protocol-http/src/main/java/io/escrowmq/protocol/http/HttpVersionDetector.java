@@ -2,7 +2,6 @@ package io.escrowmq.protocol.http;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelPipeline;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.http2.Http2CodecUtil;
 import java.util.List;
@@ -14,20 +13,12 @@ import java.util.List;
  */
 final class HttpVersionDetector extends ByteToMessageDecoder {
 
-  private final PipelineConfigurer pipelineConfigurer;
+  private final Runnable addHttp1Handlers;
+  private final Runnable addHttp2Handlers;
 
-  /** Adds the handlers for the detected version. */
-  interface PipelineConfigurer {
-
-    /** Adds the handlers for HTTP/1.1. */
-    void http1(ChannelPipeline pipeline);
-
-    /** Adds the handlers for HTTP/2. */
-    void http2(ChannelPipeline pipeline);
-  }
-
-  HttpVersionDetector(PipelineConfigurer pipelineConfigurer) {
-    this.pipelineConfigurer = pipelineConfigurer;
+  HttpVersionDetector(Runnable addHttp1Handlers, Runnable addHttp2Handlers) {
+    this.addHttp1Handlers = addHttp1Handlers;
+    this.addHttp2Handlers = addHttp2Handlers;
   }
 
   @Override
@@ -41,9 +32,9 @@ final class HttpVersionDetector extends ByteToMessageDecoder {
         return; // either version is still possible
       }
       if (isHttp2) {
-        pipelineConfigurer.http2(context.pipeline());
+        addHttp2Handlers.run();
       } else {
-        pipelineConfigurer.http1(context.pipeline());
+        addHttp1Handlers.run();
       }
       context.pipeline().remove(this);
     } finally {

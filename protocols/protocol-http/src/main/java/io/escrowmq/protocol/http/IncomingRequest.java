@@ -102,14 +102,11 @@ final class IncomingRequest {
   }
 
   private static HttpRequestException noMemory() {
-    return new HttpRequestException(
-            429,
-            "OVERLOADED",
-            "There is no memory for the request: too many other requests are in flight",
-            "Try again. If this persists, raise "
-                + HttpSettings.PREFIX
-                + ".max-unfinished-size and the server's memory.")
-        .with("Retry-After", "1");
+    return HttpRequestException.overloaded(
+        "There is no memory for the request: too many other requests are in flight",
+        "Try again. If this persists, raise "
+            + HttpSettings.PREFIX
+            + ".max-unfinished-size and the server's memory.");
   }
 
   /** Records that the whole request has arrived. */

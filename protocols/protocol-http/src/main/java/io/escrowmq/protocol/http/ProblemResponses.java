@@ -3,6 +3,7 @@ package io.escrowmq.protocol.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.escrowmq.http.api.HttpProblemException;
+import io.escrowmq.protocol.net.StageFailures;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.http.Statuses;
@@ -10,7 +11,6 @@ import io.escrowmq.spi.storage.StorageException;
 import io.netty.handler.codec.http.HttpRequest;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,7 +32,7 @@ final class ProblemResponses {
   record Problem(int status, String code, String detail, String hint) {}
 
   static RouteResponse toResponse(Throwable failure) {
-    Throwable cause = cause(failure);
+    Throwable cause = StageFailures.causeOf(failure);
     Problem problem = of(cause);
     return RouteResponse.json(problem.status(), TYPE, problem, headers(cause));
   }
@@ -50,7 +50,7 @@ final class ProblemResponses {
 
   /** Describes a failure, for embedding in a larger response. */
   static Problem of(Throwable failure) {
-    return switch (cause(failure)) {
+    return switch (StageFailures.causeOf(failure)) {
       case HttpProblemException it ->
           new Problem(it.statusCode(), it.code(), it.detail(), it.hint());
       case BrokerException it ->
@@ -87,14 +87,6 @@ final class ProblemResponses {
       case BrokerException it when it.code().kind() == ErrorCode.Kind.RETRIABLE -> RETRY_SOON;
       default -> Map.of();
     };
-  }
-
-  private static Throwable cause(Throwable failure) {
-    Throwable cause = failure;
-    while (cause instanceof CompletionException && cause.getCause() != null) {
-      cause = cause.getCause();
-    }
-    return cause;
   }
 
   /**

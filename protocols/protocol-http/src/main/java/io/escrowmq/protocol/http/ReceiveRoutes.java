@@ -2,6 +2,8 @@ package io.escrowmq.protocol.http;
 
 import io.escrowmq.http.api.HttpProblemException;
 import io.escrowmq.json.reader.JsonObject;
+import io.escrowmq.protocol.net.PollingConsumer;
+import io.escrowmq.protocol.net.StageFailures;
 import io.escrowmq.protocol.net.TrafficMetric;
 import io.escrowmq.spi.protocol.Delivery;
 import io.escrowmq.spi.protocol.PopAnswer;
@@ -19,16 +21,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The routes with which consumers poll for messages. A waiting long poll holds no thread.
  * Thread-safe.
  */
 final class ReceiveRoutes {
-
-  private static final Logger LOG = LoggerFactory.getLogger(ReceiveRoutes.class);
 
   private static final int OK = 200;
   private static final int DEFAULT_MESSAGES = 32;
@@ -61,7 +59,7 @@ final class ReceiveRoutes {
       };
 
   private final HttpListenerContext node;
-  private final Set<Waiter> waiting = ConcurrentHashMap.newKeySet();
+  private final Set<LongPoll> waiting = ConcurrentHashMap.newKeySet();
 
   ReceiveRoutes(HttpListenerContext node) {
     this.node = node;
@@ -123,21 +121,18 @@ final class ReceiveRoutes {
       CompletableFuture<RouteResponse> routeResponse, ResponseFormat responseFormat) {
     if (node.traffic().value(TrafficMetric.ANSWERS_UNSENT_BYTES)
         > node.settings().limits().unsentBytes()) {
-      throw new HttpRequestException(
-              429,
-              "OVERLOADED",
-              "Too many responses are waiting to be read by clients ("
-                  + HttpSettings.PREFIX
-                  + ".max-unsent-size)",
-              "Try again.")
-          .with("Retry-After", "1");
+      throw HttpRequestException.overloaded(
+          "Too many responses are waiting to be read by clients ("
+              + HttpSettings.PREFIX
+              + ".max-unsent-size)",
+          "Try again.");
     }
-    Waiter waiter = new Waiter(routeResponse, responseFormat);
-    waiting.add(waiter);
+    LongPoll poll = new LongPoll(routeResponse, responseFormat);
+    waiting.add(poll);
     node.traffic().add(TrafficMetric.RECEIVES_WAITING, 1);
     var _ =
         routeResponse.whenComplete((_, _) -> {
-          waiting.remove(waiter);
+          waiting.remove(poll);
           node.traffic().add(TrafficMetric.RECEIVES_WAITING, -1);
         });
     if (node.traffic().requests().isClosed()) {
@@ -185,23 +180,7 @@ final class ReceiveRoutes {
 
     /** Makes messages that the consumer did not receive available to others immediately. Blocks. */
     void releaseLeases(List<Delivery> deliveries) {
-      if (pop.ordered() && !pop.attemptId().isEmpty()) {
-        // The leases are kept. An ordered consumer retries with the same attempt id and gets the
-        // same messages; until then no other consumer may overtake it.
-        return;
-      }
-      var _ =
-          popping
-              .leases()
-              .hold(pop.consumerGroup(), deliveries, 0)
-              .whenComplete((_, failure) -> {
-                if (failure != null) {
-                  LOG.debug(
-                      "failed to release undelivered messages; they will be redelivered"
-                          + " when their leases expire: {}",
-                      failure.toString());
-                }
-              });
+      PollingConsumer.releaseLeases(popping, pop, deliveries);
     }
   }
 
@@ -211,11 +190,7 @@ final class ReceiveRoutes {
       @Nullable Throwable failure,
       CompletableFuture<RouteResponse> routeResponse) {
     if (found == null) {
-      routeResponse.completeExceptionally(
-          failure == null
-              ? new IllegalStateException(
-                  "the operation completed with neither a result nor an error")
-              : failure);
+      routeResponse.completeExceptionally(StageFailures.causeOf(failure));
       return;
     }
     try (found) {
@@ -223,12 +198,9 @@ final class ReceiveRoutes {
         case NOTHING_NEW -> routeResponse.complete(from.responseFormat().nothing());
         case TOO_MANY_WAITING ->
             routeResponse.completeExceptionally(
-                new HttpRequestException(
-                        429,
-                        "OVERLOADED",
-                        "No message is available, and too many consumers are waiting",
-                        "Retry later, or without 'waitMs'.")
-                    .with("Retry-After", "1"));
+                HttpRequestException.overloaded(
+                    "No message is available, and too many consumers are waiting",
+                    "Retry later, or without 'waitMs'."));
         case FOUND -> deliver(from, found, routeResponse);
       }
     } catch (RuntimeException e) {
@@ -252,17 +224,8 @@ final class ReceiveRoutes {
 
   /** Completes all long polls without messages. */
   void completeLongPolls() {
-    waiting.forEach(waiter -> waiter.routeResponse.complete(waiter.responseFormat.nothing()));
+    waiting.forEach(poll -> poll.response().complete(poll.format().nothing()));
   }
 
-  /** A long poll, compared by identity. */
-  private static final class Waiter {
-    private final CompletableFuture<RouteResponse> routeResponse;
-    private final ResponseFormat responseFormat;
-
-    private Waiter(CompletableFuture<RouteResponse> routeResponse, ResponseFormat responseFormat) {
-      this.routeResponse = routeResponse;
-      this.responseFormat = responseFormat;
-    }
-  }
+  private record LongPoll(CompletableFuture<RouteResponse> response, ResponseFormat format) {}
 }

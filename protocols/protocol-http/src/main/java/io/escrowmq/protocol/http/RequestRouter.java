@@ -3,11 +3,11 @@ package io.escrowmq.protocol.http;
 import io.escrowmq.http.api.HttpProblemException;
 import io.escrowmq.protocol.http.alibaba.SignedLogin;
 import io.escrowmq.protocol.http.content.ContentEncoding;
+import io.escrowmq.protocol.net.BrowserRequest;
 import io.escrowmq.protocol.net.PeerFaultLog;
 import io.escrowmq.protocol.net.TrafficMetric;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.ClientSoftware;
-import io.escrowmq.spi.protocol.SendServices.SendKey;
 import io.escrowmq.spi.protocol.access.ForeignText;
 import io.escrowmq.spi.protocol.http.BasicLogin;
 import io.escrowmq.spi.protocol.http.LoginPace;
@@ -26,7 +26,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Authenticates, routes and validates a request before its body is read. Never blocks. Thread-safe.
@@ -69,15 +68,14 @@ final class RequestRouter {
       checkBrowserRequest(head);
       caller = caller(head, connection, open);
     }
-    RoutedRequest request = routes.find(head.method().name(), head.uri(), caller);
-    Optional<SendKey> key = IdempotencyKeyHeader.of(head.headers(), request.route());
+    RoutedRequest request = routes.find(head.method().name(), head.uri(), head.headers(), caller);
     refuseUnsupportedBody(head);
     if (request.route().needsQuotaSlot()) {
       connection
           .quotaSlots()
           .require(caller.services(), caller.caller().map(Caller::userName).orElse(""));
     }
-    return request.with(head.headers(), key);
+    return request;
   }
 
   /** Rejects requests that HTTP forbids but the codec accepts (RFC 9112, sections 3.2 and 6.1). */
@@ -111,34 +109,11 @@ final class RequestRouter {
   }
 
   private void checkBrowserRequest(HttpRequest head) {
-    BrowserRequest browserRequest = new BrowserRequest(head);
     Optional<PageRules.Refusal> refusal =
-        pages.ofHost(browserRequest).or(() -> pages.ofPage(browserRequest));
+        new BrowserRequest(head.method().name(), head.headers()::get).refusal(pages);
     if (refusal.isPresent()) {
       PageRules.Refusal why = refusal.get();
       throw new HttpRequestException(403, why.code(), why.detail(), why.hint());
-    }
-  }
-
-  private record BrowserRequest(HttpRequest head) implements PageRules.Asked {
-
-    @Override
-    public String method() {
-      return head.method().name();
-    }
-
-    @Override
-    public String host() {
-      return head.headers().get(HttpHeaderNames.HOST, "");
-    }
-
-    /**
-     * Hides the header {@code Sec-Fetch-Mode}, so that navigations get no exemption. This port
-     * serves no page that a link could lead to, so a navigation must come from a foreign site.
-     */
-    @Override
-    public @Nullable String header(String name) {
-      return name.equals("Sec-Fetch-Mode") ? null : head.headers().get(name);
     }
   }
 

@@ -1,7 +1,7 @@
 package io.escrowmq.protocol.http;
 
 import io.escrowmq.http.api.HttpProblemException;
-import io.netty.handler.codec.http.EmptyHttpHeaders;
+import io.netty.handler.codec.http.HttpHeaders;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -32,9 +32,10 @@ final class RouteTable {
    *
    * @param address the request target: path and query string, optionally preceded by scheme and
    *     host
-   * @throws HttpProblemException if there is no such route
+   * @throws HttpProblemException if there is no such route, or the route does not accept the
+   *     request's idempotency key
    */
-  RoutedRequest find(String method, String address, HttpCaller caller) {
+  RoutedRequest find(String method, String address, HttpHeaders headers, HttpCaller caller) {
     String target = withoutServer(address);
     int end = target.indexOf('?');
     String path = end < 0 ? target : target.substring(0, end);
@@ -53,8 +54,8 @@ final class RouteTable {
             names.get(),
             queryParameters,
             caller,
-            EmptyHttpHeaders.INSTANCE,
-            Optional.empty());
+            headers,
+            IdempotencyKeyHeader.of(headers, route));
       }
     }
     throw methods.isEmpty() ? unknown(path) : otherMethod(method, methods);

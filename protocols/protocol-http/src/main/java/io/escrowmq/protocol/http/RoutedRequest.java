@@ -41,9 +41,4 @@ record RoutedRequest(
         && ContentEncoding.of(headers).isEmpty()
         && !StructuredEvent.isDeclaredBy(contentType());
   }
-
-  /** Returns a copy with the given headers and key. */
-  RoutedRequest with(HttpHeaders otherHeaders, Optional<SendKey> otherKey) {
-    return new RoutedRequest(route, pathVariables, queryParameters, caller, otherHeaders, otherKey);
-  }
 }

@@ -238,7 +238,8 @@ final class StreamTest {
       FullHttpResponse answer =
           CompletableFuture.completedFuture(ByteBuffer.wrap(parts[2].getBytes(ISO_8859_1)))
               .thenCompose(body -> {
-                RoutedRequest request = REAL_ROUTES.find(parts[0], parts[1], WITHOUT_RIGHTS);
+                RoutedRequest request =
+                    REAL_ROUTES.find(parts[0], parts[1], EmptyHttpHeaders.INSTANCE, WITHOUT_RIGHTS);
                 return request.route().handler().handle(request, body);
               })
               .exceptionally(ProblemResponses::toResponse)

@@ -7,7 +7,6 @@ import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.security.AddressRange;
 import io.escrowmq.spi.storage.StorageOption;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
@@ -63,9 +62,7 @@ record ClientAccessSettings(
             ? Optional.empty()
             : Optional.of(new ClientCertificates(authorities, required)),
         options.flag(CERTIFICATE_AS_USER),
-        Arrays.stream(options.text(PROXIES.key(), "").split(",", -1))
-            .map(String::strip)
-            .filter(text -> !text.isEmpty())
+        options.list(PROXIES.key()).stream()
             .map(text ->
                 AddressRange.parse(text)
                     .orElseThrow(() ->

@@ -11,6 +11,7 @@ import io.escrowmq.protocol.mqtt.wire.PacketWriter;
 import io.escrowmq.protocol.mqtt.wire.ReasonCode;
 import io.escrowmq.protocol.net.ClientCertificates;
 import io.escrowmq.protocol.net.PeerFaultLog;
+import io.escrowmq.protocol.net.StageFailures;
 import io.escrowmq.protocol.net.TrafficMetric;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
@@ -27,7 +28,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
@@ -93,18 +93,11 @@ final class MqttConnection extends ChannelInboundHandlerAdapter {
             ? failure.getCause()
             : failure;
     if (cause instanceof SSLException) {
-      mqttContext
-          .faults()
-          .report(
-              PeerFaultLog.Kind.TLS,
-              mqttClientState.address,
-              cause.getClass().getSimpleName() + " in TLS");
+      logFault(PeerFaultLog.Kind.TLS, cause.getClass().getSimpleName() + " in TLS");
     } else if (failure instanceof DecoderException
         || failure instanceof WebSocketHandshakeException) {
       mqttContext.traffic().count(TrafficMetric.CONNECTIONS_MALFORMED_CLOSED_TOTAL);
-      mqttContext
-          .faults()
-          .report(PeerFaultLog.Kind.MALFORMED, mqttClientState.address, failure.getMessage());
+      logFault(PeerFaultLog.Kind.MALFORMED, failure.getMessage());
     } else if (!(cause instanceof IOException)) {
       LOG.error("Unexpected failure on the connection of {}", mqttClientState.address, failure);
     }
@@ -284,24 +277,22 @@ final class MqttConnection extends ChannelInboundHandlerAdapter {
     }
   }
 
+  private void logFault(PeerFaultLog.Kind kind, @Nullable String reason) {
+    mqttContext.faults().report(kind, mqttClientState.address, reason);
+  }
+
   /** Logs a rejection; MQTT 3.1.1 cannot report the reason to the client. Thread-safe. */
   void report(BrokerException refusal) {
-    mqttContext
-        .faults()
-        .report(
-            refusal.code() == ErrorCode.NO_PERMISSION
-                ? PeerFaultLog.Kind.ACCESS
-                : PeerFaultLog.Kind.REQUEST,
-            mqttClientState.address,
-            refusal.describe());
+    logFault(
+        refusal.code() == ErrorCode.NO_PERMISSION
+            ? PeerFaultLog.Kind.ACCESS
+            : PeerFaultLog.Kind.REQUEST,
+        refusal.describe());
   }
 
   /** Closes the connection because a request of the client has failed. */
   void failed(Throwable failure) {
-    Throwable cause =
-        failure instanceof CompletionException && failure.getCause() != null
-            ? failure.getCause()
-            : failure;
+    Throwable cause = StageFailures.causeOf(failure);
     if (cause instanceof MqttException mqttException) {
       closeForViolation(mqttException);
     } else {
@@ -331,7 +322,7 @@ final class MqttConnection extends ChannelInboundHandlerAdapter {
     } else if (kind == PeerFaultLog.Kind.ACCESS && connected == null) {
       mqttContext.traffic().count(TrafficMetric.LOGINS_REFUSED_TOTAL);
     }
-    mqttContext.faults().report(kind, mqttClientState.address, mqttException.text());
+    logFault(kind, mqttException.text());
     end(mqttException.reasonCode(), mqttException.text());
   }
 
@@ -394,15 +385,12 @@ final class MqttConnection extends ChannelInboundHandlerAdapter {
           "the user was deleted or disabled, or its secret has changed");
     } else if (mqttWriteQueue.isStalled()) {
       mqttContext.traffic().count(TrafficMetric.CONNECTIONS_UNREAD_CLOSED_TOTAL);
-      mqttContext
-          .faults()
-          .report(
-              PeerFaultLog.Kind.LIMIT,
-              mqttClientState.address,
-              "the client is not reading its messages, and other connections are waiting"
-                  + " for memory ("
-                  + MqttSettings.PREFIX
-                  + ".max-unsent-size)");
+      logFault(
+          PeerFaultLog.Kind.LIMIT,
+          "the client is not reading its messages, and other connections are waiting"
+              + " for memory ("
+              + MqttSettings.PREFIX
+              + ".max-unsent-size)");
       var _ = channel.close();
     }
   }

@@ -29,10 +29,6 @@ final class MqttListenerRules implements ListenerRules {
 
   @Override
   public Optional<String> notice(ServerPlan plan) {
-    return SECONDARY_RULES.lacksPort(plan)
-        ? Optional.of(
-            "MQTT is off: this server appears to its clients as several brokers; set"
-                + " escrowmq.mqtt.port to serve devices too")
-        : Optional.empty();
+    return SECONDARY_RULES.notice(plan, "MQTT", "devices");
   }
 }

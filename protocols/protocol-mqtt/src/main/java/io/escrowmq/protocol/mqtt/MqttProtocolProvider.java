@@ -7,16 +7,13 @@ import io.escrowmq.protocol.net.SecondaryProtocolProvider;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.DevicePlace;
 import io.escrowmq.spi.protocol.ErrorCode;
-import io.escrowmq.spi.protocol.ListenerRules;
 import io.escrowmq.spi.protocol.ProtocolContext;
 import io.escrowmq.spi.protocol.ProtocolServer;
 import io.escrowmq.spi.protocol.ProtocolSettings;
-import io.escrowmq.spi.storage.StorageOption;
-import java.util.List;
 import java.util.Map;
 
 /** Provides the MQTT protocol. The settings are described in {@link MqttSettings}. Thread-safe. */
-public final class MqttProtocolProvider implements SecondaryProtocolProvider {
+public final class MqttProtocolProvider extends SecondaryProtocolProvider {
 
   /** The name of the protocol, and the role of its listener. */
   static final String ID = "mqtt";
@@ -25,21 +22,8 @@ public final class MqttProtocolProvider implements SecondaryProtocolProvider {
   private final FrameMemory packets = new FrameMemory();
 
   /** For {@link java.util.ServiceLoader}. */
-  public MqttProtocolProvider() {}
-
-  @Override
-  public String id() {
-    return ID;
-  }
-
-  @Override
-  public List<StorageOption> options() {
-    return MqttSettings.OPTIONS;
-  }
-
-  @Override
-  public ListenerRules listeners() {
-    return new MqttListenerRules();
+  public MqttProtocolProvider() {
+    super(ID, MqttSettings.OPTIONS, new MqttListenerRules());
   }
 
   @Override

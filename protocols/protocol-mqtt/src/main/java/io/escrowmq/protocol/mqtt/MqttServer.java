@@ -7,11 +7,13 @@ import io.escrowmq.protocol.mqtt.relay.RelayProof;
 import io.escrowmq.protocol.mqtt.wire.PacketDecoder;
 import io.escrowmq.protocol.mqtt.wire.ReasonCode;
 import io.escrowmq.protocol.net.FrameMemory;
+import io.escrowmq.protocol.net.ListenerConfig;
 import io.escrowmq.protocol.net.PortSettings;
 import io.escrowmq.protocol.net.ReloadingSslContext;
 import io.escrowmq.protocol.net.TcpListener;
 import io.escrowmq.protocol.net.TlsDetector;
 import io.escrowmq.protocol.net.TrafficMetric;
+import io.escrowmq.protocol.net.Transport;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.DevicePlace;
 import io.escrowmq.spi.protocol.ErrorCode;
@@ -65,14 +67,13 @@ final class MqttServer implements ProtocolServer {
     this.relayKey = place.cluster().map(MqttServer::keyOf);
     this.packets = memory.viewWithLimit(settings.limits().unfinishedBytes());
     this.pages = settings.port().pages(authority.enforced());
-    // In a cluster, this listener expects no PROXY headers from load balancers, because the servers
-    // that relay the connections read those headers.
+    ListenerConfig config = settings.port().listener();
+    // In a cluster, all connections come from the servers that relay them. Those servers read the
+    // PROXY headers of load balancers, and enforce the limit for each client address.
     this.listener =
-        new TcpListener(
-            relayKey.isPresent()
-                ? settings.listener(true)
-                : settings.listener(false).behind(access.proxies()),
-            LOG);
+        relayKey.isPresent()
+            ? new TcpListener(config.withoutAddressLimit(), LOG)
+            : new TcpListener(config, Transport.AUTO, access.proxies(), LOG);
     DeviceTopics topics =
         new DeviceTopics(MqttProtocolProvider.ID, place, context.time(), settings.sessions());
     this.mqttContext =

@@ -1,10 +1,9 @@
 package io.escrowmq.protocol.mqtt;
 
 import io.escrowmq.device.topics.SessionSettings;
-import io.escrowmq.protocol.net.ListenerOptions;
+import io.escrowmq.protocol.net.ListenerConfig;
 import io.escrowmq.protocol.net.PortSettings;
 import io.escrowmq.protocol.net.ProtocolOptions;
-import io.escrowmq.protocol.net.TcpListener;
 import io.escrowmq.spi.protocol.ProtocolSettings;
 import io.escrowmq.spi.protocol.devices.DeviceQuota;
 import io.escrowmq.spi.storage.StorageOption;
@@ -13,8 +12,7 @@ import java.time.Duration;
 import java.util.List;
 
 /** The operator's settings for MQTT. */
-record MqttSettings(
-    PortSettings port, int eventLoops, Limits limits, SessionSettings sessions, Duration linger) {
+record MqttSettings(PortSettings port, Limits limits, SessionSettings sessions, Duration linger) {
 
   /** The prefix of every key, without the trailing dot. */
   static final String PREFIX = "escrowmq.mqtt";
@@ -127,29 +125,7 @@ record MqttSettings(
    * @param unsentBytes the memory for outbound data of all connections
    * @param connect the timeout for a connection to establish its session
    */
-  record Limits(
-      int connections,
-      int connectionsPerAddress,
-      int packetBytes,
-      long unfinishedBytes,
-      long unsentBytes,
-      Duration connect) {}
-
-  /**
-   * Returns the settings of the TCP listener.
-   *
-   * @param relayed whether the connections are relayed by other servers, which enforce the
-   *     per-address limit themselves
-   */
-  TcpListener.ListenerConfig listener(boolean relayed) {
-    return new TcpListener.ListenerConfig(
-        MqttProtocolProvider.ID,
-        port.bindAddress(),
-        port.advertisedAddress(),
-        eventLoops,
-        limits.connections(),
-        relayed ? limits.connections() : limits.connectionsPerAddress());
-  }
+  record Limits(int packetBytes, long unfinishedBytes, long unsentBytes, Duration connect) {}
 
   static MqttSettings parse(ProtocolSettings settings) {
     ProtocolOptions options = new ProtocolOptions(PREFIX, settings.options());
@@ -157,14 +133,14 @@ record MqttSettings(
 
     long eighth = PlatformDependent.estimateMaxDirectMemory() / 8;
     return new MqttSettings(
-        PortSettings.parse(MqttProtocolProvider.ID, settings, options, PORT),
-        options.eventLoops(),
+        PortSettings.parse(
+            ListenerConfig.parse(MqttProtocolProvider.ID, settings, options, MAX_COUNT),
+            options,
+            PORT),
         new Limits(
-            options.number(ListenerOptions.MAX_CONNECTIONS, 1, MAX_COUNT),
-            options.number(ListenerOptions.MAX_CONNECTIONS_PER_ADDRESS, 1, MAX_COUNT),
             Math.min(MAX_PACKET_BYTES, options.size(PACKET)),
-            options.size(UNFINISHED.key(), eighth, 1L << 40),
-            options.size(UNSENT.key(), eighth, 1L << 40),
+            options.memory(UNFINISHED, eighth),
+            options.memory(UNSENT, eighth),
             options.duration(CONNECT_TIMEOUT)),
         parseSessions(options),
         parseLinger(options));
@@ -183,14 +159,14 @@ record MqttSettings(
   }
 
   private static SessionSettings parseSessions(ProtocolOptions options) {
-    long memory = options.size(FILTER_MEMORY.key(), Runtime.getRuntime().maxMemory() / 5, 1L << 40);
+    long memory = options.memory(FILTER_MEMORY, Runtime.getRuntime().maxMemory() / 5);
     return new SessionSettings(
         options.number(SESSIONS, 1, MAX_COUNT),
         limit(FILTERS, options.number(FILTERS, 1, 0xFFFF)),
         limit(FILTER_MEMORY, memory),
         limit(
             FILTER_MEMORY_PER_USER,
-            options.size(FILTER_MEMORY_PER_USER.key(), Math.ceilDiv(memory, 2), 1L << 40)),
+            options.memory(FILTER_MEMORY_PER_USER, Math.ceilDiv(memory, 2))),
         options.flag(SHARED_FROM_OLDEST),
         options.flag(CLIENT_EVENTS));
   }

@@ -14,7 +14,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -220,14 +219,7 @@ final class MqttWriteQueue implements DeviceConnection {
     if (channel.isActive()) {
       WebSocketStreamAdapter.sendClose(channel);
       LingeringClose.begin(channel);
-      Runnable close =
-          () -> {
-            var _ = channel.close();
-          };
-      var _ =
-          channel
-              .eventLoop()
-              .schedule(close, ListenerThreads.CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+      LingeringClose.closeAfter(channel, ListenerThreads.CLOSE_TIMEOUT);
     }
   }
 }

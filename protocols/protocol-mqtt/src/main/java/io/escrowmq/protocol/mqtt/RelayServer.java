@@ -2,6 +2,7 @@ package io.escrowmq.protocol.mqtt;
 
 import io.escrowmq.protocol.mqtt.relay.ConnectionRelay;
 import io.escrowmq.protocol.net.TcpListener;
+import io.escrowmq.protocol.net.Transport;
 import io.escrowmq.spi.protocol.ProtocolContext;
 import io.escrowmq.spi.protocol.ProtocolServer;
 import io.escrowmq.spi.protocol.devices.DeviceCluster;
@@ -27,7 +28,8 @@ record RelayServer(TcpListener listener, ConnectionRelay relay) implements Proto
       List<AddressRange> proxies,
       ProtocolContext context,
       DeviceCluster cluster) {
-    TcpListener listener = new TcpListener(settings.listener(false).behind(proxies), LOG);
+    TcpListener listener =
+        new TcpListener(settings.port().listener(), Transport.AUTO, proxies, LOG);
     try {
       ConnectionRelay relay =
           new ConnectionRelay(

@@ -2,6 +2,7 @@ package io.escrowmq.protocol.mqtt;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.escrowmq.protocol.net.BrowserRequest;
 import io.escrowmq.protocol.net.ClientCertificates;
 import io.escrowmq.protocol.net.PeerFaultLog;
 import io.escrowmq.protocol.net.TcpListener;
@@ -33,7 +34,6 @@ import io.netty.handler.codec.http.websocketx.WebSocketDecoderConfig;
 import io.netty.handler.codec.http.websocketx.WebSocketServerHandshaker13;
 import io.netty.util.ReferenceCountUtil;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Performs the WebSocket handshake and converts frames to and from a byte stream, because packets
@@ -88,14 +88,14 @@ final class WebSocketStreamAdapter extends ChannelDuplexHandler {
   }
 
   private void open(ChannelHandlerContext context, FullHttpRequest request) {
-    UpgradeRequest upgradeRequest = new UpgradeRequest(request);
+
     // The host and origin checks are skipped if the client must send a password, because a browser
     // never adds a password to a CONNECT by itself. A browser does present its client certificate
     // for any web page, so connections with a certificate are always checked.
     Optional<PageRules.Refusal> foreign =
         pages.asksUsers() && ClientCertificates.of(context.channel()).isEmpty()
             ? Optional.empty()
-            : pages.ofHost(upgradeRequest).or(() -> pages.ofPage(upgradeRequest));
+            : new BrowserRequest(request.method().name(), request.headers()::get).refusal(pages);
     if (foreign.isPresent()) {
       refuse(
           context,
@@ -138,28 +138,6 @@ final class WebSocketStreamAdapter extends ChannelDuplexHandler {
     HttpUtil.setContentLength(answer, answer.content().readableBytes());
     HttpUtil.setKeepAlive(answer, false);
     var _ = context.writeAndFlush(answer).addListener(ChannelFutureListener.CLOSE);
-  }
-
-  private record UpgradeRequest(FullHttpRequest request) implements PageRules.Asked {
-
-    @Override
-    public String method() {
-      return request.method().name();
-    }
-
-    @Override
-    public String host() {
-      return request.headers().get(HttpHeaderNames.HOST, "");
-    }
-
-    /**
-     * Hides {@code Sec-Fetch-Mode}, so that {@link PageRules} does not exempt the request as
-     * navigation by a link. This port serves no pages.
-     */
-    @Override
-    public @Nullable String header(String name) {
-      return name.equals("Sec-Fetch-Mode") ? null : request.headers().get(name);
-    }
   }
 
   @Override

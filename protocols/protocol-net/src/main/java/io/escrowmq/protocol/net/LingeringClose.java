@@ -7,6 +7,8 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.DuplexChannel;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.ReferenceCountUtil;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Gracefully closes a connection whose peer may still be sending. Closing a socket with unread
@@ -25,6 +27,15 @@ public final class LingeringClose extends ChannelInboundHandlerAdapter {
     channel.pipeline().addFirst("farewell", new LingeringClose());
     channel.config().setAutoRead(true);
     var _ = channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(sent -> endTls(channel));
+  }
+
+  /** Closes the channel after the delay, unless the peer has closed the connection by then. */
+  public static void closeAfter(Channel channel, Duration delay) {
+    Runnable close =
+        () -> {
+          var _ = channel.close();
+        };
+    var _ = channel.eventLoop().schedule(close, delay.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   private static void endTls(Channel channel) {

@@ -1,10 +1,8 @@
 package io.escrowmq.protocol.net;
 
-import io.escrowmq.spi.protocol.ProtocolSettings;
 import io.escrowmq.spi.protocol.http.KnownHosts;
 import io.escrowmq.spi.protocol.http.PageRules;
 import io.escrowmq.spi.storage.StorageOption;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -20,8 +18,7 @@ import java.util.stream.Stream;
  * @param allowedHosts the host names by which browsers may address the server
  */
 public record PortSettings(
-    String bindAddress,
-    String advertisedAddress,
+    ListenerConfig listener,
     int number,
     Optional<TlsFiles> certificate,
     boolean plain,
@@ -67,26 +64,19 @@ public record PortSettings(
         .toList();
   }
 
-  /**
-   * Parses the settings.
-   *
-   * @param protocol the id of the protocol
-   */
+  /** Parses the settings. */
   public static PortSettings parse(
-      String protocol, ProtocolSettings settings, ProtocolOptions options, StorageOption port) {
+      ListenerConfig listener, ProtocolOptions options, StorageOption port) {
     TlsMode tls = tls(options);
     return new PortSettings(
-        settings.bindAddress(),
-        settings.advertisedAddress(),
+        listener,
         options.number(port, 0, 65_535),
         tls == TlsMode.OFF
             ? Optional.empty()
-            : Optional.of(options.certificate("TLS for " + protocol.toUpperCase(Locale.ROOT))),
+            : Optional.of(
+                options.certificate("TLS for " + listener.protocol().toUpperCase(Locale.ROOT))),
         tls != TlsMode.ENFORCED,
-        Arrays.stream(options.text(ALLOWED_HOSTS, "").split(",", -1))
-            .map(String::strip)
-            .filter(name -> !name.isEmpty())
-            .toList());
+        options.list(ALLOWED_HOSTS));
   }
 
   /** TLS is enforced by default if a certificate is configured. */
@@ -113,7 +103,8 @@ public record PortSettings(
    */
   public PageRules pages(boolean authenticates) {
     return new PageRules(
-        KnownHosts.of(advertisedAddress, List.of(bindAddress), allowedHosts, Set::of),
+        KnownHosts.of(
+            listener.advertisedAddress(), List.of(listener.bindAddress()), allowedHosts, Set::of),
         authenticates);
   }
 }

@@ -44,18 +44,21 @@ public record ProtocolOptions(String prefix, Map<String, String> values) {
     return values.getOrDefault(key, defaultValue).strip();
   }
 
-  /** Returns a boolean value. */
-  public boolean flag(String key, boolean defaultValue) {
-    return switch (text(key, Boolean.toString(defaultValue))) {
-      case "true" -> true;
-      case "false" -> false;
-      default -> throw invalidValue(key, "true or false");
-    };
+  /** Returns the non-empty elements of a comma-separated value. */
+  public List<String> list(String key) {
+    return Stream.of(text(key, "").split(",", -1))
+        .map(String::strip)
+        .filter(it -> !it.isEmpty())
+        .toList();
   }
 
   /** Returns a boolean value, or the option's default. */
   public boolean flag(StorageOption option) {
-    return flag(option.key(), Boolean.parseBoolean(option.standard()));
+    return switch (text(option.key(), option.standard())) {
+      case "true" -> true;
+      case "false" -> false;
+      default -> throw invalidValue(option.key(), "true or false");
+    };
   }
 
   /** Returns an integer within bounds, or the option's default. */
@@ -77,18 +80,17 @@ public record ProtocolOptions(String prefix, Map<String, String> values) {
     throw invalidValue(key, "a whole number from " + min + " to " + max);
   }
 
-  /** Returns a size in bytes, or the option's default. */
+  /** Returns a size in bytes from 4 KiB to 1 GiB, or the option's default. */
   public int size(StorageOption option) {
-    return (int) size(option.key(), Integer.parseInt(option.standard()));
+    return (int) size(option.key(), Integer.parseInt(option.standard()), 1 << 30);
   }
 
-  /** Returns a size in bytes, from 4 KiB to 1 GiB. */
-  public long size(String key, int defaultValue) {
-    return size(key, defaultValue, 1 << 30);
+  /** Returns a memory limit in bytes, from 4 KiB to 1 TiB. */
+  public long memory(StorageOption option, long defaultBytes) {
+    return size(option.key(), defaultBytes, 1L << 40);
   }
 
-  /** Returns a size in bytes, from 4 KiB to the given maximum. */
-  public long size(String key, long defaultValue, long max) {
+  private long size(String key, long defaultValue, long max) {
     String text = text(key, Long.toString(defaultValue)).toUpperCase(Locale.ROOT);
     int shift = text.endsWith("KB") ? 10 : text.endsWith("MB") ? 20 : 0;
     String digits = shift == 0 ? text : text.substring(0, text.length() - 2).strip();
@@ -104,14 +106,13 @@ public record ProtocolOptions(String prefix, Map<String, String> values) {
     throw invalidValue(key, "a size from 4KB to " + (max >> 20) + "MB");
   }
 
-  /** Returns a positive duration, or the option's default. */
+  /**
+   * Returns a positive duration, or the option's default. A number without a unit means
+   * milliseconds.
+   */
   public Duration duration(StorageOption option) {
-    return duration(option.key(), Duration.ofMillis(Long.parseLong(option.standard())));
-  }
-
-  /** Returns a positive duration; a number without a unit means milliseconds. */
-  public Duration duration(String key, Duration defaultValue) {
-    String text = text(key, defaultValue.toString());
+    String key = option.key();
+    String text = text(key, option.standard());
     try {
       Duration value =
           text.startsWith("P")
@@ -170,7 +171,7 @@ public record ProtocolOptions(String prefix, Map<String, String> values) {
   }
 
   /** Returns the number of I/O threads. */
-  public int eventLoops() {
+  int eventLoops() {
     return number(EVENT_LOOPS, Math.min(8, Runtime.getRuntime().availableProcessors()), 1, 256);
   }
 

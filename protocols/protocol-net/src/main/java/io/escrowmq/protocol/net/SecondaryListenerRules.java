@@ -50,11 +50,26 @@ public record SecondaryListenerRules(String protocol) {
   }
 
   /**
+   * Returns the notice for operators if the protocol is off because it has no configured port.
+   *
+   * @param name the protocol's name in the notice
+   * @param clients describes the clients that the protocol would serve
+   */
+  public Optional<String> notice(ServerPlan plan, String name, String clients) {
+    return lacksPort(plan)
+        ? Optional.of(
+            ("%s is off: this server appears to its clients as several brokers; set"
+                    + " escrowmq.%s.port to serve %s too")
+                .formatted(name, protocol, clients))
+        : Optional.empty();
+  }
+
+  /**
    * Returns whether the server appears as several brokers and this protocol has no configured port.
    * The protocol is then off: if one broker's default port were in use, clients would miss that
    * broker's part of each topic.
    */
-  public boolean lacksPort(ServerPlan plan) {
+  private boolean lacksPort(ServerPlan plan) {
     return plan.isOn(protocol) && plan.severalBrokers() && port(plan).isEmpty();
   }
 }

@@ -1,20 +1,50 @@
 package io.escrowmq.protocol.net;
 
+import io.escrowmq.spi.protocol.ListenerRules;
 import io.escrowmq.spi.protocol.ProtocolProvider;
+import io.escrowmq.spi.storage.StorageOption;
+import java.util.List;
 
 /**
  * A protocol that is served in addition to RocketMQ's remoting protocol. Such a protocol identifies
  * the caller of each broker call, and its advertised address applies only to its own clients.
  */
-public interface SecondaryProtocolProvider extends ProtocolProvider {
+public abstract class SecondaryProtocolProvider implements ProtocolProvider {
+
+  private final String id;
+  private final List<StorageOption> options;
+  private final ListenerRules listeners;
+
+  /** Creates a provider that returns these values from the methods of the same names. */
+  protected SecondaryProtocolProvider(
+      String id, List<StorageOption> options, ListenerRules listeners) {
+    this.id = id;
+    this.options = options;
+    this.listeners = listeners;
+  }
 
   @Override
-  default boolean namesCallers() {
+  public final String id() {
+    return id;
+  }
+
+  @Override
+  public final List<StorageOption> options() {
+    return options;
+  }
+
+  @Override
+  public final ListenerRules listeners() {
+    return listeners;
+  }
+
+  @Override
+  public final boolean namesCallers() {
     return true;
   }
 
   @Override
-  default boolean namesBrokersByAddress() {
+  public final boolean namesBrokersByAddress() {
     return false;
   }
 }

@@ -37,6 +37,8 @@ public final class TcpListener implements AutoCloseable {
   private static final int BACKLOG = 4096;
 
   private final ListenerConfig config;
+  private final Transport transport;
+  private final List<AddressRange> proxies;
   private final Logger log;
   private final ListenerThreads threads;
   private final PeerFaultLog faults;
@@ -45,73 +47,23 @@ public final class TcpListener implements AutoCloseable {
   private final ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
   private final Map<String, Channel> portsByRole = new ConcurrentHashMap<>();
 
-  /**
-   * The settings that all protocols have.
-   *
-   * @param protocol the protocol's id, which names its threads and settings
-   * @param proxies the load balancers whose connections begin with a header of the PROXY protocol
-   */
-  public record ListenerConfig(
-      String protocol,
-      String bindAddress,
-      String advertisedAddress,
-      int eventLoops,
-      int maxConnections,
-      int maxConnectionsPerAddress,
-      List<AddressRange> proxies,
-      Transport transport) {
-
-    /** Creates the settings of a listener that clients reach directly. */
-    public ListenerConfig(
-        String protocol,
-        String bindAddress,
-        String advertisedAddress,
-        int eventLoops,
-        int maxConnections,
-        int maxConnectionsPerAddress) {
-      this(
-          protocol,
-          bindAddress,
-          advertisedAddress,
-          eventLoops,
-          maxConnections,
-          maxConnectionsPerAddress,
-          List.of(),
-          Transport.AUTO);
-    }
-
-    /** Returns a copy for a listener behind these load balancers. */
-    public ListenerConfig behind(List<AddressRange> loadBalancers) {
-      return new ListenerConfig(
-          protocol,
-          bindAddress,
-          advertisedAddress,
-          eventLoops,
-          maxConnections,
-          maxConnectionsPerAddress,
-          loadBalancers,
-          transport);
-    }
-
-    /** Returns a copy for a listener that uses this transport. */
-    public ListenerConfig using(Transport other) {
-      return new ListenerConfig(
-          protocol,
-          bindAddress,
-          advertisedAddress,
-          eventLoops,
-          maxConnections,
-          maxConnectionsPerAddress,
-          proxies,
-          other);
-    }
-  }
-
   /** Creates a listener without ports, which writes to the protocol's logger. */
   public TcpListener(ListenerConfig config, Logger log) {
+    this(config, Transport.AUTO, List.of(), log);
+  }
+
+  /**
+   * Creates a listener with a specific transport, or behind load balancers.
+   *
+   * @param proxies the load balancers whose connections begin with a header of the PROXY protocol
+   */
+  public TcpListener(
+      ListenerConfig config, Transport transport, List<AddressRange> proxies, Logger log) {
     this.config = config;
+    this.transport = transport;
+    this.proxies = proxies;
     this.log = log;
-    this.threads = new ListenerThreads(config.eventLoops(), config.protocol(), config.transport());
+    this.threads = new ListenerThreads(config.eventLoops(), config.protocol(), transport);
     this.faults = threads.faults(log::info);
     this.limits =
         new ConnectionLimits(
@@ -203,7 +155,7 @@ public final class TcpListener implements AutoCloseable {
   private ServerBootstrap bootstrap(Consumer<Channel> initializer) {
     return new ServerBootstrap()
         .group(threads.loops())
-        .channelFactory(config.transport()::newListener)
+        .channelFactory(transport::newListener)
         .option(ChannelOption.SO_BACKLOG, BACKLOG)
         .option(ChannelOption.SO_REUSEADDR, true)
         .option(ChannelOption.AUTO_READ, false)
@@ -219,7 +171,7 @@ public final class TcpListener implements AutoCloseable {
                   return;
                 }
                 InetAddress peer = clientAddress(connection).getAddress();
-                if (config.proxies().stream().anyMatch(proxy -> proxy.contains(peer))) {
+                if (proxies.stream().anyMatch(proxy -> proxy.contains(peer))) {
                   ProxyHeaderHandler.install(connection, it -> serve(it, initializer), faults);
                 } else {
                   serve(connection, initializer);
@@ -230,7 +182,7 @@ public final class TcpListener implements AutoCloseable {
 
   private void serve(Channel connection, Consumer<Channel> initializer) {
     connection.pipeline().addLast("limits", limits);
-    if (config.transport() == Transport.IO_URING) {
+    if (transport == Transport.IO_URING) {
       connection.pipeline().addLast("deferred-reads", new DeferredReadHandler());
     }
     initializer.accept(connection);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.storage.StorageOption;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,6 +29,7 @@ final class ProtocolOptionsTest {
   }
 
   private static long size(String text) {
-    return new ProtocolOptions("escrowmq.test", Map.of("size", text)).size("size", 8192);
+    return new ProtocolOptions("escrowmq.test", Map.of("size", text))
+        .size(StorageOption.size("size", 8192, "A size."));
   }
 }

@@ -19,8 +19,7 @@ final class TcpListenerTest {
 
   private static TcpListener listener() {
     return new TcpListener(
-        new TcpListener.ListenerConfig("sample", "127.0.0.1", "127.0.0.1", 1, 1, 1),
-        NOPLogger.NOP_LOGGER);
+        new ListenerConfig("sample", "127.0.0.1", "127.0.0.1", 1, 1, 1), NOPLogger.NOP_LOGGER);
   }
 
   @AfterEach

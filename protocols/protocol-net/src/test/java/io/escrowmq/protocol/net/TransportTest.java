@@ -12,6 +12,7 @@ import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -26,18 +27,17 @@ final class TransportTest {
   @EnumSource
   void aTransportSendsFileRegionsOrIsRefused(Transport transport, @TempDir Path directory)
       throws IOException {
-    TcpListener.ListenerConfig config =
-        new TcpListener.ListenerConfig("sample", "127.0.0.1", "127.0.0.1", 1, 1, 1)
-            .using(transport);
+    ListenerConfig config = new ListenerConfig("sample", "127.0.0.1", "127.0.0.1", 1, 1, 1);
     if (transport == Transport.IO_URING && !IoUring.isAvailable()) {
-      assertThatThrownBy(() -> new TcpListener(config, NOPLogger.NOP_LOGGER))
+      assertThatThrownBy(() -> new TcpListener(config, transport, List.of(), NOPLogger.NOP_LOGGER))
           .hasMessageContaining("escrowmq.sample.transport is io_uring");
       return;
     }
     byte[] content = new byte[3_000_000];
     new Random(1).nextBytes(content);
     Path file = Files.write(directory.resolve("segment"), content);
-    try (TcpListener listener = new TcpListener(config, NOPLogger.NOP_LOGGER)) {
+    try (TcpListener listener =
+        new TcpListener(config, transport, List.of(), NOPLogger.NOP_LOGGER)) {
       int port =
           listener.bind(
               "main",

@@ -370,12 +370,7 @@ final class RemotingConnection extends SimpleChannelInboundHandler<RemotingFrame
     RemotingResponse response = result;
     if (failure != null || response == null) {
       node.traffic().count(TrafficMetric.REQUESTS_FAILED_TOTAL);
-      response =
-          RemotingErrorMapper.of(
-              command,
-              failure == null
-                  ? new IllegalStateException("the handler returned no response")
-                  : failure);
+      response = RemotingErrorMapper.of(command, failure);
     }
     send(command, response);
   }

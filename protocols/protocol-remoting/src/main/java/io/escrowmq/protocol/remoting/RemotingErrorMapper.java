@@ -1,5 +1,6 @@
 package io.escrowmq.protocol.remoting;
 
+import io.escrowmq.protocol.net.StageFailures;
 import io.escrowmq.protocol.remoting.wire.ProtocolException;
 import io.escrowmq.protocol.remoting.wire.RemotingCommand;
 import io.escrowmq.protocol.remoting.wire.RemotingFrame.Refusal;
@@ -9,8 +10,8 @@ import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,8 +30,8 @@ final class RemotingErrorMapper {
 
   private RemotingErrorMapper() {}
 
-  static RemotingResponse of(RemotingCommand command, Throwable failure) {
-    Throwable cause = unwrap(failure);
+  static RemotingResponse of(RemotingCommand command, @Nullable Throwable failure) {
+    Throwable cause = StageFailures.causeOf(failure);
     return switch (cause) {
       case BrokerException refused -> of(refused, command);
       case ProtocolException malformed ->
@@ -53,20 +54,12 @@ final class RemotingErrorMapper {
    * another broker. Any other failure is propagated.
    */
   static CompletionStage<RemotingResponse> notStoredOrFail(Throwable failure) {
-    return unwrap(failure) instanceof BrokerException refused
+    return StageFailures.causeOf(failure) instanceof BrokerException refused
             && (refused.code() == ErrorCode.STORE_FULL || refused.code() == ErrorCode.NOT_SERVING)
         ? CompletableFuture.completedStage(
             new RemotingResponse(
                 code(refused.code()), refused.describe(), Map.of("stored", "false")))
         : CompletableFuture.failedStage(failure);
-  }
-
-  private static Throwable unwrap(Throwable failure) {
-    Throwable cause = failure;
-    while (cause instanceof CompletionException && cause.getCause() != null) {
-      cause = cause.getCause();
-    }
-    return cause;
   }
 
   /** Returns the response to a request whose frame was dropped without being read. */

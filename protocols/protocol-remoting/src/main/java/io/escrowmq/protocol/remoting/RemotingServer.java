@@ -23,6 +23,7 @@ import io.netty.handler.timeout.IdleStateHandler;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -53,17 +54,7 @@ final class RemotingServer implements ProtocolServer {
             .map(it -> new ReloadingSslContext(it.files(), UnaryOperator.identity()))
             .orElse(null);
     this.frames = memory.viewWithLimit(settings.limits().unfinishedBytes());
-    this.listener =
-        new TcpListener(
-            new TcpListener.ListenerConfig(
-                    RemotingProtocolProvider.ID,
-                    settings.bindAddress(),
-                    settings.advertisedAddress(),
-                    settings.eventLoops(),
-                    settings.limits().connections(),
-                    settings.limits().connectionsPerAddress())
-                .using(settings.transport()),
-            LOG);
+    this.listener = new TcpListener(settings.listener(), settings.transport(), List.of(), LOG);
     this.unsent =
         listener.limitUnsentBytes(
             listener.connections(),

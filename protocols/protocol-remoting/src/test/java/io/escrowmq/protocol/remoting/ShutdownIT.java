@@ -4,8 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.escrowmq.protocol.remoting.wire.FrameDecoder;
-import io.escrowmq.protocol.remoting.wire.FrameLimits;
+import io.escrowmq.protocol.remoting.wire.FrameDecoders;
 import io.escrowmq.protocol.remoting.wire.HeaderEncoding;
 import io.escrowmq.protocol.remoting.wire.RemotingFrame;
 import io.escrowmq.spi.protocol.SendRequest;
@@ -104,7 +103,7 @@ final class ShutdownIT {
   }
 
   private static Set<Integer> answersUntilTheEnd(WireClient client) throws IOException {
-    EmbeddedChannel decoder = new EmbeddedChannel(new FrameDecoder(FrameLimits.DEFAULT));
+    EmbeddedChannel decoder = new EmbeddedChannel(FrameDecoders.withDefaults());
     decoder.writeInbound(Unpooled.wrappedBuffer(client.rest()));
     Set<Integer> numbers = new TreeSet<>();
     for (RemotingFrame frame = decoder.readInbound();

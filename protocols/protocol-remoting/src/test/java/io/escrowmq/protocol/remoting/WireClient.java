@@ -1,8 +1,7 @@
 package io.escrowmq.protocol.remoting;
 
-import io.escrowmq.protocol.remoting.wire.FrameDecoder;
+import io.escrowmq.protocol.remoting.wire.FrameDecoders;
 import io.escrowmq.protocol.remoting.wire.FrameEncoder;
-import io.escrowmq.protocol.remoting.wire.FrameLimits;
 import io.escrowmq.protocol.remoting.wire.HeaderEncoding;
 import io.escrowmq.protocol.remoting.wire.RemotingCommand;
 import io.escrowmq.protocol.remoting.wire.RemotingFrame;
@@ -100,7 +99,7 @@ final class WireClient implements AutoCloseable {
     byte[] frame = new byte[4 + length];
     ByteBuffer.wrap(frame).putInt(length);
     in.readFully(frame, 4, length);
-    EmbeddedChannel decoder = new EmbeddedChannel(new FrameDecoder(FrameLimits.DEFAULT));
+    EmbeddedChannel decoder = new EmbeddedChannel(FrameDecoders.withDefaults());
     decoder.writeInbound(Unpooled.wrappedBuffer(frame));
     RemotingFrame decoded = decoder.readInbound();
     byte[] body = ByteBufUtil.getBytes(decoded.body());

@@ -44,10 +44,6 @@ public final class GrpcListenerRules implements ListenerRules {
 
   @Override
   public Optional<String> notice(ServerPlan plan) {
-    return SECONDARY.lacksPort(plan)
-        ? Optional.of(
-            "gRPC is off: this server appears to its clients as several brokers; set"
-                + " escrowmq.grpc.port to serve gRPC clients too")
-        : Optional.empty();
+    return SECONDARY.notice(plan, "gRPC", "gRPC clients");
   }
 }

@@ -1,5 +1,6 @@
 package io.escrowmq.protocol.grpc.settings;
 
+import io.escrowmq.protocol.net.ListenerConfig;
 import io.escrowmq.protocol.net.ListenerOptions;
 import io.escrowmq.protocol.net.PeerTrustManager;
 import io.escrowmq.protocol.net.ProtocolOptions;
@@ -21,14 +22,12 @@ import java.util.Optional;
  * @param authority the file of the authority that signs the other servers' certificates
  */
 public record GrpcSettings(
-    String bindAddress,
-    String advertisedAddress,
+    ListenerConfig listener,
     int port,
     TlsMode tls,
     Optional<TlsFiles> certificate,
     Optional<Path> authority,
-    Limits limits,
-    int eventLoops) {
+    Limits limits) {
 
   /** The prefix of every key, without the trailing dot. */
   public static final String PREFIX = "escrowmq.grpc";
@@ -37,13 +36,7 @@ public record GrpcSettings(
 
   /** The limits per server and per connection. */
   public record Limits(
-      int connections,
-      int connectionsPerAddress,
-      int calls,
-      int subscriptions,
-      int frameBytes,
-      long unfinishedBytes,
-      Duration idle) {}
+      int calls, int subscriptions, int frameBytes, long unfinishedBytes, Duration idle) {}
 
   /**
    * Parses the options of a listener.
@@ -54,8 +47,7 @@ public record GrpcSettings(
     ProtocolOptions options = new ProtocolOptions(PREFIX, settings.options());
     options.refuseUnpublished(GrpcOptions.ALL);
     return new GrpcSettings(
-        settings.bindAddress(),
-        settings.advertisedAddress(),
+        ListenerConfig.parse(GrpcOptions.ID, settings, options, MAX_COUNT),
         options.number(GrpcOptions.PORT, 0, 65_535),
         options.tls(TlsMode.PERMISSIVE),
         options.hasCertificate()
@@ -63,17 +55,12 @@ public record GrpcSettings(
             : Optional.empty(),
         authority(options),
         new Limits(
-            options.number(ListenerOptions.MAX_CONNECTIONS, 1, MAX_COUNT),
-            options.number(ListenerOptions.MAX_CONNECTIONS_PER_ADDRESS, 1, MAX_COUNT),
             options.number(GrpcOptions.MAX_CALLS, 1, MAX_COUNT),
             options.number(GrpcOptions.MAX_SUBSCRIPTIONS, 1, MAX_COUNT),
             options.size(ListenerOptions.MAX_FRAME_SIZE),
-            options.size(
-                GrpcOptions.MAX_UNFINISHED_SIZE.key(),
-                PlatformDependent.estimateMaxDirectMemory() / 4,
-                1L << 40),
-            options.duration(GrpcOptions.IDLE_TIMEOUT)),
-        options.eventLoops());
+            options.memory(
+                GrpcOptions.MAX_UNFINISHED_SIZE, PlatformDependent.estimateMaxDirectMemory() / 4),
+            options.duration(GrpcOptions.IDLE_TIMEOUT)));
   }
 
   private static Optional<Path> authority(ProtocolOptions options) {

@@ -2,11 +2,9 @@ package io.escrowmq.protocol.http.alibaba;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.escrowmq.protocol.net.Digests;
 import java.nio.ByteBuffer;
-import java.security.GeneralSecurityException;
-import java.security.MessageDigest;
 import java.util.Base64;
-import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,11 +45,6 @@ public record XmlMessageBody(String text, boolean base64) {
 
   /** Returns the body MD5 as the SDKs define it: the digest of the body's text. */
   static String md5(String text) {
-    try {
-      byte[] digest = MessageDigest.getInstance("MD5").digest(text.getBytes(UTF_8));
-      return HexFormat.of().withUpperCase().formatHex(digest);
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("this Java runtime does not provide MD5", e);
-    }
+    return Digests.md5Hex(ByteBuffer.wrap(text.getBytes(UTF_8)));
   }
 }

@@ -8,7 +8,6 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.util.ReferenceCountUtil;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -88,14 +87,7 @@ final class RelayPipe extends ChannelInboundHandlerAdapter {
   private static void end(Channel other) {
     if (other.isActive()) {
       LingeringClose.begin(other);
-      Runnable close =
-          () -> {
-            var _ = other.close();
-          };
-      var _ =
-          other
-              .eventLoop()
-              .schedule(close, ListenerThreads.CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+      LingeringClose.closeAfter(other, ListenerThreads.CLOSE_TIMEOUT);
     }
   }
 

@@ -18,11 +18,11 @@ import java.util.Map;
 /** Parses a header and a body into a typed request. Stateless and thread-safe. */
 public final class RequestParser {
 
-  private final JsonBodyParser bodies;
+  private final FrameLimits limits;
 
   /** Creates a parser that rejects JSON bodies above the size limit. */
   public RequestParser(FrameLimits limits) {
-    this.bodies = new JsonBodyParser(limits);
+    this.limits = limits;
   }
 
   /**
@@ -45,8 +45,7 @@ public final class RequestParser {
       case RequestCodes.UPDATE_AND_CREATE_TOPIC -> createTopic(fields);
       case RequestCodes.GET_ROUTEINFO_BY_TOPIC ->
           new RemotingRequest.Route(fields.text("topic"), fields.wantsQuotedKeys());
-      case RequestCodes.HEART_BEAT ->
-          HeartbeatBodyParser.parse(bodies.object(body, "the heartbeat"));
+      case RequestCodes.HEART_BEAT -> HeartbeatBodyParser.parse(jsonObject(body, "the heartbeat"));
       case RequestCodes.UNREGISTER_CLIENT ->
           new RemotingRequest.Unregister(
               fields.text("clientID"),
@@ -124,9 +123,22 @@ public final class RequestParser {
           RequestCodes.AUTH_UPDATE_USER,
           RequestCodes.AUTH_CREATE_ACL,
           RequestCodes.AUTH_UPDATE_ACL ->
-          bodies.object(body, code);
+          jsonObject(body, "the body of request " + code);
       default -> LenientJsonParser.NONE;
     };
+  }
+
+  /** Parses a body as a JSON object; {@code what} names the body in error messages. */
+  private JsonObject jsonObject(ByteBuffer body, String what) {
+    if (body.remaining() > limits.maxJsonBodyBytes()) {
+      throw new ProtocolException(
+          Fault.BAD_BODY,
+          "%s has %s bytes, more than the %s allowed"
+              .formatted(what, body.remaining(), limits.maxJsonBodyBytes()));
+    }
+    byte[] utf8 = new byte[body.remaining()];
+    body.duplicate().get(utf8);
+    return LenientJsonParser.object(utf8, what);
   }
 
   /** Parses a send request, using the field names of the given request code. */
@@ -213,7 +225,7 @@ public final class RequestParser {
 
   private RemotingRequest checkSubscription(ByteBuffer body) {
     String what = "the body of request 46";
-    JsonObject root = bodies.object(body, what);
+    JsonObject root = jsonObject(body, what);
     JsonObject subscription = root.objectOrNull("subscriptionData");
     if (subscription == null) {
       throw new ProtocolException(
@@ -227,7 +239,7 @@ public final class RequestParser {
 
   private QueueLocks locks(ByteBuffer body) {
     String what = "the body of the queue lock request";
-    JsonObject root = bodies.object(body, what);
+    JsonObject root = jsonObject(body, what);
     List<QueueRef> queues =
         root.objects("mqSet").stream()
             .map(queue ->

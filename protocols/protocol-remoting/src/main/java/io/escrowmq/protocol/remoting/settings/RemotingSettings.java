@@ -1,5 +1,6 @@
 package io.escrowmq.protocol.remoting.settings;
 
+import io.escrowmq.protocol.net.ListenerConfig;
 import io.escrowmq.protocol.net.ListenerOptions;
 import io.escrowmq.protocol.net.ProtocolOptions;
 import io.escrowmq.protocol.net.TlsFiles;
@@ -21,15 +22,13 @@ import java.util.Optional;
  * @param tls empty if TLS is off
  */
 public record RemotingSettings(
-    String bindAddress,
-    String advertisedAddress,
+    ListenerConfig listener,
     int nameServerPort,
     int port,
     boolean vipPort,
     Optional<Tls> tls,
     Limits limits,
     FrameLimits frames,
-    int eventLoops,
     Transport transport) {
 
   /** The prefix of all keys, without the trailing dot. */
@@ -49,8 +48,6 @@ public record RemotingSettings(
 
   /** The limits per server and per connection. */
   public record Limits(
-      int connections,
-      int connectionsPerAddress,
       int inFlight,
       int inFlightBytes,
       int sharedInFlightBytes,
@@ -76,8 +73,7 @@ public record RemotingSettings(
     ProtocolOptions options = new ProtocolOptions(PREFIX, settings.options());
     options.refuseUnpublished(RemotingOptions.ALL);
     return new RemotingSettings(
-        settings.bindAddress(),
-        settings.advertisedAddress(),
+        ListenerConfig.parse(RemotingOptions.ID, settings, options, MAX_COUNT),
         options.number(RemotingOptions.NAME_SERVER_PORT, NO_LISTENER, 65_535),
         options.number(RemotingOptions.PORT, NO_LISTENER, 65_535),
         options.flag(RemotingOptions.VIP_PORT),
@@ -89,23 +85,20 @@ public record RemotingSettings(
             FrameLimits.DEFAULT.maxExtFields(),
             FrameLimits.DEFAULT.maxJsonBodyBytes(),
             options.duration(RemotingOptions.FRAME_TIMEOUT)),
-        options.eventLoops(),
         options.transport());
   }
 
   private static Limits limits(ProtocolOptions options) {
     long memory = PlatformDependent.estimateMaxDirectMemory();
     return new Limits(
-        options.number(ListenerOptions.MAX_CONNECTIONS, 1, MAX_COUNT),
-        options.number(ListenerOptions.MAX_CONNECTIONS_PER_ADDRESS, 1, MAX_COUNT),
         options.number(RemotingOptions.MAX_IN_FLIGHT, 1, MAX_COUNT),
         options.size(RemotingOptions.MAX_IN_FLIGHT_SIZE),
         options.size(RemotingOptions.MAX_IN_FLIGHT_SIZE_WHEN_SHARED),
         options.number(RemotingOptions.MAX_SUBSCRIPTIONS, 1, MAX_COUNT),
         options.number(RemotingOptions.MAX_WAITING_PULLS, 1, MAX_COUNT),
         options.size(RemotingOptions.MAX_OUTBOUND_SIZE),
-        options.size(RemotingOptions.MAX_UNFINISHED_SIZE.key(), memory / 2, 1L << 40),
-        options.size(RemotingOptions.MAX_UNSENT_SIZE.key(), memory / 4, 1L << 40),
+        options.memory(RemotingOptions.MAX_UNFINISHED_SIZE, memory / 2),
+        options.memory(RemotingOptions.MAX_UNSENT_SIZE, memory / 4),
         options.duration(RemotingOptions.IDLE_TIMEOUT));
   }
 

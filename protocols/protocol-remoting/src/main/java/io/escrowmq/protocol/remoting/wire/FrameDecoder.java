@@ -7,7 +7,6 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
-import java.net.InetAddress;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -48,15 +47,6 @@ public final class FrameDecoder extends ByteToMessageDecoder {
   public FrameDecoder(FrameLimits limits, FrameMemory.Reservation memory) {
     this.limits = limits;
     this.memory = memory;
-  }
-
-  /** Creates a decoder for a connection that shares no memory budget with others. */
-  public FrameDecoder(FrameLimits limits) {
-    this(
-        limits,
-        new FrameMemory()
-            .viewWithLimit(Long.MAX_VALUE)
-            .newReservation(InetAddress.getLoopbackAddress(), () -> true));
   }
 
   /**

@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
@@ -29,20 +30,17 @@ final class JsonHeaderCodec {
 
   /** Decodes any header. The fallback for headers that the fast decoder does not support. */
   static RemotingCommand decodeAny(ByteBuf header, FrameLimits limits) {
-    try (JsonParser parser = LenientJsonParser.parser(ByteBufUtil.getBytes(header))) {
-      return new Reader(parser, limits).read();
-    } catch (JacksonException e) {
-      throw new ProtocolException(
-          Fault.BAD_HEADER,
-          "the JSON header cannot be read" + LenientJsonParser.errorLocation(e),
-          e);
-    }
+    return read(() -> LenientJsonParser.parser(ByteBufUtil.getBytes(header)), limits);
   }
 
   /** Decodes a header of any length without copying it, skipping the fields and the remark. */
   static RemotingCommand decodeFixedFields(ByteBuf header) {
-    try (JsonParser parser = LenientJsonParser.parser(new ByteBufInputStream(header))) {
-      return new Reader(parser, null).read();
+    return read(() -> LenientJsonParser.parser(new ByteBufInputStream(header)), null);
+  }
+
+  private static RemotingCommand read(Supplier<JsonParser> open, @Nullable FrameLimits limits) {
+    try (JsonParser parser = open.get()) {
+      return new Reader(parser, limits).read();
     } catch (JacksonException e) {
       throw new ProtocolException(
           Fault.BAD_HEADER,

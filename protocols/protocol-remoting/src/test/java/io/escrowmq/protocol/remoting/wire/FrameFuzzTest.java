@@ -13,7 +13,7 @@ final class FrameFuzzTest {
   @FuzzTest(maxDuration = "60s")
   void stream(byte[] bytes) {
     ByteBuf in = Unpooled.buffer(bytes.length + 1).writeBytes(bytes);
-    FrameDecoder decoder = new FrameDecoder(FrameLimits.DEFAULT);
+    FrameDecoder decoder = FrameDecoders.withDefaults();
     try {
       for (RemotingFrame frame = decoder.next(in); frame != null; frame = decoder.next(in)) {
         frame.release();

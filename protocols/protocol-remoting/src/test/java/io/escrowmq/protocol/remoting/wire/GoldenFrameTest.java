@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Frames against bytes written by hand and by the official classes. */
 final class GoldenFrameTest {
   private static RemotingFrame decode(byte[] bytes) {
-    RemotingFrame frame = new FrameDecoder(FrameLimits.DEFAULT).next(Unpooled.wrappedBuffer(bytes));
+    RemotingFrame frame = FrameDecoders.withDefaults().next(Unpooled.wrappedBuffer(bytes));
     assertThat(frame).isNotNull();
     return frame;
   }

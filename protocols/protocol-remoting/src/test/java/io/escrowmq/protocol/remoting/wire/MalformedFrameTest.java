@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** What is not the protocol is refused with a reason, before memory is reserved for it. */
 final class MalformedFrameTest {
   private static RemotingFrame next(ByteBuf in) {
-    return new FrameDecoder(FrameLimits.DEFAULT).next(in);
+    return FrameDecoders.withDefaults().next(in);
   }
 
   private static ByteBuf frame(int encoding, byte[] header) {
@@ -146,7 +146,7 @@ final class MalformedFrameTest {
 
   @Test
   void decoderWaitsForBytesThenStopsAtTheFirstFault() {
-    EmbeddedChannel channel = new EmbeddedChannel(new FrameDecoder(FrameLimits.DEFAULT));
+    EmbeddedChannel channel = new EmbeddedChannel(FrameDecoders.withDefaults());
     byte[] good = Golden.bytes("send.json");
     for (byte b : good) {
       channel.writeInbound(Unpooled.wrappedBuffer(new byte[] {b}));
