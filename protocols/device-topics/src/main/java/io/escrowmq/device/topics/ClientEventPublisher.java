@@ -47,12 +47,12 @@ final class ClientEventPublisher {
    */
   void disconnected(ConnectedSession session, boolean abnormal) {
     String reason =
-        switch (session.dismissal) {
+        switch (session.disconnectReason) {
           case null -> abnormal ? "abnormal" : "normal";
           case TAKEN_OVER -> "taken-over";
           case BY_OPERATOR -> "ended-by-operator";
           case NOT_AUTHORIZED -> "not-authorized";
-          case BEYOND_A_LIMIT, FAILED -> "abnormal";
+          case LIMIT_EXCEEDED, FAILED -> "abnormal";
         };
     publish(session.identity.clientIdentity(), "disconnected", "\"reason\":\"" + reason + "\"");
   }

@@ -28,7 +28,7 @@ final class ConnectedSession {
   final Map<String, CatchUpCursor> catchUpCursors = new LinkedHashMap<>();
 
   /** The shared subscriptions, including ended ones that still have unacknowledged messages. */
-  final List<SharedSubscription> shares = new ArrayList<>();
+  final List<SharedSubscription> sharedSubscriptions = new ArrayList<>();
 
   final SessionChanges changes = new SessionChanges();
 
@@ -38,7 +38,7 @@ final class ConnectedSession {
   private long waitingBytes;
 
   /** Why the server closed the connection; null if the server did not. */
-  DeviceConnection.@Nullable DisconnectReason dismissal;
+  DeviceConnection.@Nullable DisconnectReason disconnectReason;
 
   private enum State {
     /**
@@ -47,7 +47,7 @@ final class ConnectedSession {
      */
     PAUSED,
     ATTACHED,
-    DISMISSED,
+    DISCONNECTING,
     DETACHED
   }
 
@@ -107,8 +107,8 @@ final class ConnectedSession {
   /** Closes the connection, which then detaches from the session in the usual way. */
   void disconnect(DeviceConnection.DisconnectReason reason, String text) {
     if (state == State.ATTACHED || state == State.PAUSED) {
-      state = State.DISMISSED;
-      dismissal = reason;
+      state = State.DISCONNECTING;
+      disconnectReason = reason;
       deviceConnection.disconnect(reason, text);
     }
   }
@@ -134,7 +134,7 @@ final class ConnectedSession {
 
   boolean hasRoomToResend() {
     boolean full = inFlightMessages.sentCount() >= identity.receiveMaximum();
-    inFlightMessages.setAwaited(full || !shares.isEmpty());
+    inFlightMessages.setAwaited(full || !sharedSubscriptions.isEmpty());
     return state == State.ATTACHED
         && !full
         && waitingBytes < MAX_WAITING_BYTES

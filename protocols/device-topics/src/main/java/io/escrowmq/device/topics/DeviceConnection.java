@@ -38,7 +38,7 @@ public interface DeviceConnection {
     /** The user is no longer authorized. */
     NOT_AUTHORIZED,
     /** The session has exceeded a limit. */
-    BEYOND_A_LIMIT,
+    LIMIT_EXCEEDED,
     /** The broker rejected a request that the session depends on. */
     FAILED
   }

@@ -83,7 +83,7 @@ final class DeviceSubscriptions {
       SharedSubscription shared =
           new SharedSubscription(subscription, sessionContext, sessionDispatcher);
       subscription.shared = shared;
-      session.shares.add(shared);
+      session.sharedSubscriptions.add(shared);
     } else {
       topicFeedRegistry.tree.add(subscription);
     }
@@ -256,7 +256,7 @@ final class DeviceSubscriptions {
 
   /** Ends all subscriptions of a session whose connection has closed. */
   void endAll(ConnectedSession session) {
-    session.shares.forEach(shared -> shared.close(true));
+    session.sharedSubscriptions.forEach(shared -> shared.close(true));
     List.copyOf(session.catchUpCursors.values()).forEach(CatchUpCursor::end);
     session.filters.all().forEach(this::end);
   }

@@ -66,7 +66,7 @@ public final class DeviceTopics implements AutoCloseable {
             sessionContext, place.cluster().filter(DeviceCluster::hasOtherBrokers));
     this.adminRegistration =
         settings.maxStoredPerUser() > 0
-            ? services.show(new SessionAdminView(sessionEventLoop))
+            ? services.show(new SessionAdminView(sessionContext, sessionEventLoop))
             : () -> {};
     this.thread =
         Thread.ofPlatform().name(protocol + "-sessions").daemon().unstarted(sessionEventLoop::run);

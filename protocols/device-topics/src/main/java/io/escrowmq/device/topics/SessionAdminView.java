@@ -26,16 +26,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Exposes the sessions to operators. Thread-safe; most calls wait for the session event loop. */
-record SessionAdminView(SessionEventLoop sessionEventLoop) implements DeviceSessions {
+record SessionAdminView(SessionContext sessionContext, SessionEventLoop sessionEventLoop)
+    implements DeviceSessions {
 
   @Override
   public DeviceDesk.Page list(DeviceDesk.Query query) {
     Optional<SessionKey> after = query.cursor().map(SessionAdminView::keyOf);
     return callOnEventLoop(() -> {
       List<SessionKey> keys =
-          sessionEventLoop
-              .sessionLifecycle
-              .sessionRegistry
+          sessionRegistry()
               .after(after)
               .filter(it -> it.getKey().clientId().startsWith(query.clientId()))
               .filter(it ->
@@ -53,6 +52,10 @@ record SessionAdminView(SessionEventLoop sessionEventLoop) implements DeviceSess
               ? Optional.of(shown.getLast().bytes().toString())
               : Optional.empty());
     });
+  }
+
+  private SessionRegistry sessionRegistry() {
+    return sessionEventLoop.sessionLifecycle.sessionRegistry;
   }
 
   private static SessionKey keyOf(String cursor) {
@@ -73,8 +76,7 @@ record SessionAdminView(SessionEventLoop sessionEventLoop) implements DeviceSess
   }
 
   private <T> T callOnEventLoop(Supplier<T> query) {
-    return sessionEventLoop
-        .sessionContext
+    return sessionContext
         .sessionTaskQueue()
         .await(future -> {
           sessionEventLoop.requireReady();
@@ -83,8 +85,7 @@ record SessionAdminView(SessionEventLoop sessionEventLoop) implements DeviceSess
   }
 
   private Optional<DeviceSession> describe(SessionKey key, Map<QueueId, QueueBounds> bounds) {
-    if (sessionEventLoop.sessionLifecycle.sessionRegistry.find(key)
-        instanceof SessionRegistry.Connected connected) {
+    if (sessionRegistry().find(key) instanceof SessionRegistry.Connected connected) {
       ConnectedSession session = connected.session();
       ConnectedSession.Identity identity = session.identity;
       SessionRow row =
@@ -104,7 +105,7 @@ record SessionAdminView(SessionEventLoop sessionEventLoop) implements DeviceSess
       boolean connected,
       int unfinished,
       Map<QueueId, QueueBounds> bounds) {
-    DeviceLog log = sessionEventLoop.sessionContext.services().log();
+    DeviceLog log = sessionContext.services().log();
     SubscribedTopics subscribedTopics = SubscribedTopics.of(row);
     long behind = 0;
     for (String topic :
@@ -133,29 +134,27 @@ record SessionAdminView(SessionEventLoop sessionEventLoop) implements DeviceSess
 
   @Override
   public boolean end(String user, String clientId, Mutation.Put record) {
-    return sessionEventLoop
-        .sessionContext
+    return sessionContext
         .sessionTaskQueue()
         .<Boolean>await(future -> {
           sessionEventLoop.requireReady();
           SessionKey key = new SessionKey(user, clientId);
-          boolean found = sessionEventLoop.sessionLifecycle.sessionRegistry.find(key) != null;
+          boolean found = sessionRegistry().find(key) != null;
           if (found) {
             // The audit record is written first, so that no session is removed without one.
-            sessionEventLoop.sessionContext.sessionWriter().put(record);
+            sessionContext.sessionWriter().put(record);
             boolean _ =
                 sessionEventLoop.sessionLifecycle.end(
                     key,
                     DeviceConnection.DisconnectReason.BY_OPERATOR,
                     "an operator ended the session");
           }
-          sessionEventLoop.sessionContext.sessionWriter().whenDurable(() -> future.complete(found));
+          sessionContext.sessionWriter().whenDurable(() -> future.complete(found));
         });
   }
 
   @Override
   public List<DeviceTrouble> troubles() {
-    SessionContext sessionContext = sessionEventLoop.sessionContext;
     return Stream.concat(
             sessionContext.deviceProblemTracker().current().stream(),
             sessionContext.filterMemory().quota().troubles(sessionContext.time().nowMs()).stream())
@@ -164,7 +163,7 @@ record SessionAdminView(SessionEventLoop sessionEventLoop) implements DeviceSess
 
   @Override
   public Map<QueueId, Long> readUntil(Set<QueueId> queues) {
-    DeviceLog log = sessionEventLoop.sessionContext.services().log();
+    DeviceLog log = sessionContext.services().log();
     // A wildcard does not match system topics.
     Set<QueueId> readable =
         queues.stream()
@@ -175,9 +174,7 @@ record SessionAdminView(SessionEventLoop sessionEventLoop) implements DeviceSess
     }
     Map<QueueId, Long> read =
         new HashMap<>(
-            new StoredCursorScanner(
-                    sessionEventLoop.sessionContext.sessionWriter(),
-                    sessionEventLoop.sessionContext.sessionStore())
+            new StoredCursorScanner(sessionContext.sessionWriter(), sessionContext.sessionStore())
                 .lowest(readable));
     readable.stream()
         .filter(it -> sessionEventLoop.topicFeedRegistry.isSubscribed(it.topic()))

@@ -86,7 +86,7 @@ record SessionContext(
    * Returns the wall-clock time, but never less than the store's time, which determines the age of
    * rows.
    */
-  long storeMs() {
+  long storeTimeMs() {
     return Math.max(time.nowMs(), services.rows().reachedMs());
   }
 

@@ -365,18 +365,18 @@ final class SessionDispatcher {
   }
 
   private Optional<PublishedMessage> readStored(
-      ConnectedSession session, SessionRow.InQueue place) {
+      ConnectedSession session, SessionRow.InQueue location) {
     List<Message> found =
         sessionContext
             .services()
             .log()
-            .read(place.queue(), place.offset(), SINGLE_MESSAGE)
+            .read(location.queue(), location.offset(), SINGLE_MESSAGE)
             .messages();
     if (found.isEmpty()) {
       sessionContext.deviceProblemTracker().recordMissed(session.identity.key(), 1);
     }
     return found.stream()
-        .filter(it -> it.queueOffset() == place.offset()) // otherwise removed by compaction
+        .filter(it -> it.queueOffset() == location.offset()) // otherwise removed by compaction
         .findFirst()
         .flatMap(it -> DevicePaths.pathOf(it).map(path -> DeviceMessageCodec.of(it, path)));
   }

@@ -137,7 +137,7 @@ final class SessionEventLoop {
     try {
       sessionDispatcher.resend(session);
       retainedSender.send(session);
-      session.shares.removeIf(shared -> !shared.pump());
+      session.sharedSubscriptions.removeIf(shared -> !shared.pump());
       readers.wake(session);
     } catch (RuntimeException e) {
       session.disconnect(DeviceConnection.DisconnectReason.FAILED, BrokerFailures.of(e).describe());
@@ -153,7 +153,7 @@ final class SessionEventLoop {
         .after(Optional.empty())
         .forEach(entry -> {
           if (entry.getValue() instanceof SessionRegistry.Connected connected) {
-            connected.session().shares.forEach(shared -> shared.close(true));
+            connected.session().sharedSubscriptions.forEach(shared -> shared.close(true));
           }
         });
     sessionContext.sessionWriter().whenDurable(() -> saved.complete(true));

@@ -34,6 +34,7 @@ public final class SessionHandle {
   private static final Bytes RECEIVED = Bytes.of((byte) 1);
 
   private final SessionEventLoop sessionEventLoop;
+  private final SessionContext context;
   private final ConnectedSession session;
   private final SubscriptionValidator subscriptionValidator;
   private final boolean resumed;
@@ -59,6 +60,7 @@ public final class SessionHandle {
       SubscriptionValidator subscriptionValidator,
       boolean resumed) {
     this.sessionEventLoop = sessionEventLoop;
+    this.context = sessionEventLoop.sessionContext;
     this.session = session;
     this.subscriptionValidator = subscriptionValidator;
     this.resumed = resumed;
@@ -79,10 +81,7 @@ public final class SessionHandle {
 
   /** Counts a message against the quotas; call before the message is published. */
   public QuotaLimiter.SendPermit reserveSend(String topic, long bytes) {
-    return sessionEventLoop
-        .sessionContext
-        .quotas()
-        .reserveSend(session.identity.key().user(), topic, bytes);
+    return context.quotas().reserveSend(session.identity.key().user(), topic, bytes);
   }
 
   /**
@@ -109,7 +108,6 @@ public final class SessionHandle {
       }
       received.set(packetId);
     }
-    SessionContext context = sessionEventLoop.sessionContext;
     DeviceServices.WriteBuffer buffer = writeBuffer;
     return context.publish(
         session.identity.clientIdentity(),
@@ -127,7 +125,6 @@ public final class SessionHandle {
    * {@link DeviceTopics#flush}.
    */
   public synchronized CompletionStage<Boolean> publishBuffered(DeviceMessage message) {
-    SessionContext context = sessionEventLoop.sessionContext;
     if (writeBuffer == null) {
       writeBuffer = context.services().writeBuffer().forConnection();
     }
@@ -151,8 +148,7 @@ public final class SessionHandle {
     }
     received.clear(packetId);
     return session.identity.stored()
-        ? sessionEventLoop
-            .sessionContext
+        ? context
             .services()
             .rows()
             .write(List.of(new Mutation.Delete(DeviceTable.RECEIVED.table(), keyOf(packetId))))
@@ -164,7 +160,7 @@ public final class SessionHandle {
    * has been created.
    */
   public boolean exists(String topic) {
-    return sessionEventLoop.sessionContext.services().log().queues(topic) > 0;
+    return context.services().log().queues(topic) > 0;
   }
 
   private Bytes keyOf(int packetId) {
@@ -197,8 +193,7 @@ public final class SessionHandle {
             session.identity.clientIdentity(),
             requests,
             refusals ->
-                sessionEventLoop
-                    .sessionContext
+                context
                     .sessionTaskQueue()
                     .submit(future -> {
                       requireAttached();
@@ -235,8 +230,7 @@ public final class SessionHandle {
   }
 
   private <T> CompletionStage<T> change(Supplier<T> change) {
-    return sessionEventLoop
-        .sessionContext
+    return context
         .sessionTaskQueue()
         .submit(future -> {
           requireAttached();
@@ -251,7 +245,7 @@ public final class SessionHandle {
     // The flag is read after the task is queued, so no wake-up is lost: if the event loop sets the
     // flag later, the task is already in its queue.
     if (session.inFlightMessages.isAwaited()) {
-      sessionEventLoop.sessionContext.sessionTaskQueue().wakeUp();
+      context.sessionTaskQueue().wakeUp();
     }
   }
 
@@ -284,18 +278,17 @@ public final class SessionHandle {
 
   private void submit(Runnable task) {
     enqueue(task);
-    sessionEventLoop.sessionContext.sessionTaskQueue().wakeUp();
+    context.sessionTaskQueue().wakeUp();
   }
 
   private void enqueue(Runnable task) {
     if (pendingTasks.incrementAndGet() > MAX_PENDING_TASKS) {
       session.deviceConnection.disconnect(
-          DeviceConnection.DisconnectReason.BEYOND_A_LIMIT,
+          DeviceConnection.DisconnectReason.LIMIT_EXCEEDED,
           "the client sent more acknowledgements than it was sent messages");
       return;
     }
-    sessionEventLoop
-        .sessionContext
+    context
         .sessionTaskQueue()
         .executeLater(() -> {
           pendingTasks.decrementAndGet();
@@ -312,8 +305,7 @@ public final class SessionHandle {
    * @param publishWill whether the will is to be published
    */
   public void detach(long expirySeconds, boolean publishWill) {
-    sessionEventLoop
-        .sessionContext
+    context
         .sessionTaskQueue()
         .execute(
             () -> sessionEventLoop.sessionLifecycle.detach(session, expirySeconds, publishWill));

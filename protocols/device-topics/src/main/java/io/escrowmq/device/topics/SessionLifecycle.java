@@ -183,7 +183,7 @@ final class SessionLifecycle {
     boolean stays =
         session.identity.stored()
             && expirySeconds > 0
-            && write(session, expirySeconds, sessionContext.storeMs());
+            && write(session, expirySeconds, sessionContext.storeTimeMs());
     session.detached();
     subscriptions.endAll(session);
     events.disconnected(session, publishWill);
@@ -303,7 +303,7 @@ final class SessionLifecycle {
       boolean _ =
           end(
               session.identity.key(),
-              DeviceConnection.DisconnectReason.BEYOND_A_LIMIT,
+              DeviceConnection.DisconnectReason.LIMIT_EXCEEDED,
               "the session has more filters and queues than can be stored; use narrower filters");
     }
   }

@@ -82,7 +82,7 @@ record SessionRecovery(
     SubscribedTopics.of(row)
         .among(readers.keySet())
         .forEach(topic -> reached.putAll(readers.getOrDefault(topic, Map.of())));
-    SessionRow left = row.afterCrash(sessionContext.storeMs(), reached);
+    SessionRow left = row.afterCrash(sessionContext.storeTimeMs(), reached);
     return () -> {
       SessionStore store = sessionContext.sessionStore();
       if (store.put(key, left) == SessionStore.Layout.TOO_LARGE) {

@@ -95,7 +95,7 @@ final class SharedSubscription {
         .ifPresentOrElse(
             refusal ->
                 session.disconnect(
-                    DeviceConnection.DisconnectReason.BEYOND_A_LIMIT, refusal.describe()),
+                    DeviceConnection.DisconnectReason.LIMIT_EXCEEDED, refusal.describe()),
             () ->
                 consumers.put(
                     topic,

@@ -46,9 +46,9 @@ record StoredCursorScanner(SessionWriter sessionWriter, SessionStore sessionStor
   private static long needed(SessionRow session, QueueId queue, Map<QueueId, Long> readers) {
     long offset = session.cursorAfterCrash(queue, readers.getOrDefault(queue, 0L));
     for (SessionRow.StoredDelivery storedDelivery : session.inFlight()) {
-      if (storedDelivery.source() instanceof SessionRow.InQueue place
-          && place.queue().equals(queue)) {
-        offset = Math.min(offset, place.offset());
+      if (storedDelivery.source() instanceof SessionRow.InQueue location
+          && location.queue().equals(queue)) {
+        offset = Math.min(offset, location.offset());
       }
     }
     return offset;

@@ -38,8 +38,8 @@ final class TopicFeed {
   /** Whether the last read of the topic failed. */
   boolean failing;
 
-  private long sweep;
-  private boolean nearestNext;
+  private long sweepPosition;
+  private boolean leastLagIsNext;
 
   TopicFeed(String topic, String level, QueueOffsets head) {
     this.topic = topic;
@@ -66,11 +66,11 @@ final class TopicFeed {
     long nearest = -1;
     for (long cursor : cursors.toArray()) {
       lowest = Math.min(lowest, cursor);
-      ahead = cursor >= sweep ? Math.min(ahead, cursor) : ahead;
+      ahead = cursor >= sweepPosition ? Math.min(ahead, cursor) : ahead;
       nearest = Math.max(nearest, cursor);
     }
-    nearestNext &= head.sum() - nearest <= NEAR_HEAD_MESSAGES;
-    if (nearest < 0 || nearestNext) {
+    leastLagIsNext &= head.sum() - nearest <= NEAR_HEAD_MESSAGES;
+    if (nearest < 0 || leastLagIsNext) {
       return nearest;
     }
     return ahead == Long.MAX_VALUE ? lowest : ahead;
@@ -78,7 +78,7 @@ final class TopicFeed {
 
   /** Records the end position of the page that was read after the last {@link #nextStart}. */
   void onPageRead(long end) {
-    sweep = nearestNext ? sweep : end;
-    nearestNext = !nearestNext;
+    sweepPosition = leastLagIsNext ? sweepPosition : end;
+    leastLagIsNext = !leastLagIsNext;
   }
 }

@@ -41,12 +41,12 @@ final class WillPublisher {
   private static final long RETRY_BACKOFF_MS = 1_000;
 
   private final SessionContext sessionContext;
-  private final Map<SessionKey, List<Pending>> bySession = new HashMap<>();
+  private final Map<SessionKey, List<PendingWill>> bySession = new HashMap<>();
 
   /** The wills whose clients are disconnected. */
-  private final Set<Pending> waiting = new LinkedHashSet<>();
+  private final Set<PendingWill> waiting = new LinkedHashSet<>();
 
-  private static final class Pending {
+  private static final class PendingWill {
     private final SessionKey session;
     private final Bytes row;
     private final long delaySeconds;
@@ -58,9 +58,9 @@ final class WillPublisher {
     private long dueAtMs = Long.MAX_VALUE;
 
     /** Whether the connection ended because the server stopped, rather than the client. */
-    private boolean orphan;
+    private boolean lostByServerStop;
 
-    Pending(SessionKey session, Bytes row, long delaySeconds) {
+    PendingWill(SessionKey session, Bytes row, long delaySeconds) {
       this.session = session;
       this.row = row;
       this.delaySeconds = delaySeconds;
@@ -91,13 +91,13 @@ final class WillPublisher {
     sessionContext.sessionWriter().put(DeviceTable.WILLS, row, value.value());
     bySession
         .computeIfAbsent(key, _ -> new ArrayList<>(1))
-        .add(new Pending(key, row, will.delaySeconds()));
+        .add(new PendingWill(key, row, will.delaySeconds()));
   }
 
   /** Schedules a will that was recovered from the store at startup. */
   void recovered(Bytes row, long delaySeconds) {
-    Pending will = new Pending(SessionKey.of(row), row, delaySeconds);
-    will.orphan = true;
+    PendingWill will = new PendingWill(SessionKey.of(row), row, delaySeconds);
+    will.lostByServerStop = true;
     will.dueAtMs = sessionContext.steadyMs() + Math.max(GRACE.toMillis(), delaySeconds * 1000);
     bySession.computeIfAbsent(will.session, _ -> new ArrayList<>(1)).add(will);
     waiting.add(will);
@@ -109,7 +109,7 @@ final class WillPublisher {
    */
   void onConnectionLost(SessionKey session, long expirySeconds) {
     long nowMs = sessionContext.steadyMs();
-    for (Pending will : List.copyOf(bySession.getOrDefault(session, List.of()))) {
+    for (PendingWill will : List.copyOf(bySession.getOrDefault(session, List.of()))) {
       will.dueAtMs = nowMs + Math.min(will.delaySeconds, expirySeconds) * 1000;
       waiting.add(will);
       if (will.dueAtMs <= nowMs) {
@@ -125,19 +125,19 @@ final class WillPublisher {
    */
   void onReconnect(SessionKey session, boolean resumed) {
     long nowMs = sessionContext.steadyMs();
-    settle(session, will -> !will.orphan && (!resumed || will.dueAtMs <= nowMs));
+    publishOrCancel(session, will -> !will.lostByServerStop && (!resumed || will.dueAtMs <= nowMs));
   }
 
   void cancel(SessionKey session) {
-    settle(session, _ -> false);
+    publishOrCancel(session, _ -> false);
   }
 
   void sendNow(SessionKey session) {
-    settle(session, _ -> true);
+    publishOrCancel(session, _ -> true);
   }
 
-  private void settle(SessionKey session, Predicate<Pending> isSent) {
-    for (Pending will : List.copyOf(bySession.getOrDefault(session, List.of()))) {
+  private void publishOrCancel(SessionKey session, Predicate<PendingWill> isSent) {
+    for (PendingWill will : List.copyOf(bySession.getOrDefault(session, List.of()))) {
       if (isSent.test(will)) {
         send(will);
       } else {
@@ -156,7 +156,7 @@ final class WillPublisher {
     waiting.stream().filter(will -> will.dueAtMs <= nowMs).toList().forEach(this::send);
   }
 
-  private void remove(Pending will) {
+  private void remove(PendingWill will) {
     waiting.remove(will);
     bySession.computeIfPresent(
         will.session,
@@ -166,13 +166,13 @@ final class WillPublisher {
         });
   }
 
-  private void send(Pending will) {
+  private void send(PendingWill will) {
     remove(will);
     sessionContext.sessionWriter().whenDurable(() -> publish(will));
   }
 
   /** Publishes a will at most once despite retries: its row is the precondition of the write. */
-  private void publish(Pending will) {
+  private void publish(PendingWill will) {
     String table = DeviceTable.WILLS.table();
     try {
       sessionContext
@@ -207,7 +207,7 @@ final class WillPublisher {
    *
    * @throws BrokerException if the client's credentials are no longer valid
    */
-  private Optional<Principal> user(Pending will, WillRow stored) {
+  private Optional<Principal> user(PendingWill will, WillRow stored) {
     Authority authority = sessionContext.services().broker().authority();
     Optional<Principal> user =
         Stream.of(will.session.user(), Principal.certificateLogin(will.session.user()))
@@ -223,7 +223,7 @@ final class WillPublisher {
     return user;
   }
 
-  private void published(Pending will, @Nullable Throwable failure) {
+  private void published(PendingWill will, @Nullable Throwable failure) {
     if (failure == null) {
       sessionContext.counters().count(SessionContext.Event.WILLS_SENT_TOTAL);
       return;

@@ -185,7 +185,7 @@ final class CoapObservation extends CoapResource implements DeviceConnection {
       ended.complete(true);
     } else if (coapContext.time().nanos() - beganNanos > MAX_LIFETIME.toNanos()) {
       disconnect(
-          DisconnectReason.BEYOND_A_LIMIT,
+          DisconnectReason.LIMIT_EXCEEDED,
           "the observation has reached its maximum lifetime of one day");
     } else {
       refreshIfDue();

@@ -66,32 +66,32 @@ final class GrpcClientRegistry {
   }
 
   /** Registers a client that has opened a stream, replacing its previous one. Blocks. */
-  void opened(GrpcClientSession grpcClientSession) {
+  void opened(GrpcClientSession session) {
     node.traffic().add(TrafficMetric.CLIENTS, 1);
-    GrpcClientSession before = open.put(Key.of(grpcClientSession.grpcCaller()), grpcClientSession);
-    if (!grpcClientSession.isOpen()) {
+    GrpcClientSession before = open.put(Key.of(session.grpcCaller()), session);
+    if (!session.isOpen()) {
       // The client had already been closed.
-      open.remove(Key.of(grpcClientSession.grpcCaller()), grpcClientSession);
+      open.remove(Key.of(session.grpcCaller()), session);
     }
     if (before != null) {
       closed(before, Status.ABORTED.withDescription("the client opened another stream"));
     }
     if (stopping) {
-      closed(grpcClientSession, STOPPING);
+      closed(session, STOPPING);
     }
   }
 
   /** Removes a client and ends its stream. Blocks. */
-  void closed(GrpcClientSession grpcClientSession, Status status) {
-    boolean leaves = grpcClientSession.markGone();
-    if (grpcClientSession.end(status)) {
+  void closed(GrpcClientSession session, Status status) {
+    boolean leaves = session.markGone();
+    if (session.end(status)) {
       node.traffic().add(TrafficMetric.CLIENTS, -1);
     } else if (leaves) {
       withoutStream.decrementAndGet();
     }
-    open.remove(Key.of(grpcClientSession.grpcCaller()), grpcClientSession);
+    open.remove(Key.of(session.grpcCaller()), session);
     if (leaves) {
-      leaveGroups(grpcClientSession);
+      leaveGroups(session);
     }
   }
 
@@ -99,27 +99,25 @@ final class GrpcClientRegistry {
    * Handles the end of a client's stream. The client leaves its groups until its next heartbeat,
    * and keeps its leases as long as heartbeats arrive. Blocks.
    */
-  void onStreamLost(GrpcClientSession grpcClientSession, Status status) {
-    grpcClientSession.markSeen(node.context().time().nanos());
+  void onStreamLost(GrpcClientSession session, Status status) {
+    session.markSeen(node.context().time().nanos());
     boolean room =
-        grpcClientSession.heartbeat().isPresent()
-            && grpcClientSession.settingsBytes() <= FrameMemory.SMALL_BYTES
+        session.heartbeat().isPresent()
+            && session.settingsBytes() <= FrameMemory.SMALL_BYTES
             && withoutStream.get() < MAX_WITHOUT_STREAM;
-    if (!room
-        || stopping
-        || find(grpcClientSession.grpcCaller()).filter(grpcClientSession::equals).isEmpty()) {
-      closed(grpcClientSession, status);
-    } else if (grpcClientSession.end(status)) {
+    if (!room || stopping || find(session.grpcCaller()).filter(session::equals).isEmpty()) {
+      closed(session, status);
+    } else if (session.end(status)) {
       withoutStream.incrementAndGet();
       node.traffic().add(TrafficMetric.CLIENTS, -1);
-      leaveGroups(grpcClientSession);
+      leaveGroups(session);
     }
   }
 
-  private void leaveGroups(GrpcClientSession grpcClientSession) {
+  private void leaveGroups(GrpcClientSession session) {
     BrokerServices services = node.context().services();
     if (!services.isNameServer()) {
-      services.groups().connectionClosed(grpcClientSession);
+      services.groups().connectionClosed(session);
     }
   }
 
@@ -127,42 +125,38 @@ final class GrpcClientRegistry {
   void expireIdle() {
     long now = node.context().time().nanos();
     open.values().stream()
-        .filter(grpcClientSession -> !grpcClientSession.hasStream())
-        .filter(grpcClientSession ->
-            now - grpcClientSession.lastSeenNanos() > HEARTBEAT_TIMEOUT.toNanos())
-        .forEach(grpcClientSession -> closed(grpcClientSession, Status.CANCELLED));
+        .filter(session -> !session.hasStream())
+        .filter(session -> now - session.lastSeenNanos() > HEARTBEAT_TIMEOUT.toNanos())
+        .forEach(session -> closed(session, Status.CANCELLED));
   }
 
   /** Returns the time since the client was last seen; empty if the client is gone. */
   OptionalLong idleNanos(Key key) {
-    GrpcClientSession grpcClientSession = open.get(key);
-    if (grpcClientSession == null) {
+    GrpcClientSession session = open.get(key);
+    if (session == null) {
       return OptionalLong.empty();
     }
     return OptionalLong.of(
-        grpcClientSession.hasStream()
-            ? 0
-            : node.context().time().nanos() - grpcClientSession.lastSeenNanos());
+        session.hasStream() ? 0 : node.context().time().nanos() - session.lastSeenNanos());
   }
 
   /** Ends every stream, including those that are opened later. Blocks. */
   void closeAll() {
     stopping = true;
-    open.values().forEach(grpcClientSession -> closed(grpcClientSession, STOPPING));
+    open.values().forEach(session -> closed(session, STOPPING));
   }
 
   /** Registers the client's groups and subscriptions with the broker. Blocks. */
-  void register(GrpcClientSession grpcClientSession) {
-    if (grpcClientSession.grpcCaller().services().isNameServer()) {
+  void register(GrpcClientSession session) {
+    if (session.grpcCaller().services().isNameServer()) {
       // A name server registers nothing. Some clients keep a stream to the name server in addition
       // to their streams to the brokers.
       return;
     }
-    grpcClientSession
+    session
         .heartbeat()
         .ifPresent(beat -> {
-          boolean _ =
-              grpcClientSession.grpcCaller().services().groups().heartbeat(grpcClientSession, beat);
+          boolean _ = session.grpcCaller().services().groups().heartbeat(session, beat);
         });
   }
 
@@ -172,16 +166,16 @@ final class GrpcClientRegistry {
    */
   CompletionStage<Void> producing(GrpcCaller caller, String topic) {
     int maxTopics = node.settings().limits().subscriptions();
-    Optional<GrpcClientSession> grpcClientSession =
-        find(caller).filter(it -> it.produces(topic, maxTopics));
-    return grpcClientSession.isEmpty()
+    Optional<GrpcClientSession> session =
+        find(caller).filter(it -> it.addProducerTopic(topic, maxTopics));
+    return session.isEmpty()
         ? CompletableFuture.completedFuture(null)
-        : CompletableFuture.runAsync(() -> register(grpcClientSession.get()), node.blocking());
+        : CompletableFuture.runAsync(() -> register(session.get()), node.blocking());
   }
 
   /** Handles a heartbeat. Blocks. */
   HeartbeatResponse heartbeat(HeartbeatRequest call, GrpcCaller from) {
-    GrpcClientSession grpcClientSession =
+    GrpcClientSession session =
         find(from)
             .filter(it -> it.heartbeat().isPresent())
             .orElseThrow(() ->
@@ -191,14 +185,14 @@ final class GrpcClientRegistry {
                         + from.clientId()
                         + " has not sent its settings: it must send them first, through"
                         + " Telemetry"));
-    grpcClientSession.markSeen(node.context().time().nanos());
-    register(grpcClientSession);
-    grpcClientSession.onStarted();
+    session.markSeen(node.context().time().nanos());
+    register(session);
+    session.onStarted();
     return HeartbeatResponse.newBuilder().setStatus(GrpcStatuses.OK).build();
   }
 
   /** Handles a client's termination notice. Blocks. */
   void onTermination(GrpcCaller from) {
-    find(from).ifPresent(grpcClientSession -> closed(grpcClientSession, Status.OK));
+    find(from).ifPresent(session -> closed(session, Status.OK));
   }
 }

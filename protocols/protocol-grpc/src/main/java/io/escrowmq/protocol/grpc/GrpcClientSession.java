@@ -37,10 +37,10 @@ final class GrpcClientSession implements ClientConnection {
   private final GrpcCaller caller;
   private final ServerCall<?, TelemetryCommand> stream;
   private final TrafficMetrics traffic;
-  private Set<String> producesFor = Set.of();
+  private Set<String> producerTopics = Set.of();
   private List<Heartbeat.Consumer> consumes = List.of();
   private boolean hasSettings;
-  private @Nullable TelemetryCommand toRepeat;
+  private @Nullable TelemetryCommand settingsToResend;
   private volatile boolean open = true;
   private volatile long requestTimeoutMs = Long.MAX_VALUE;
   private volatile boolean gone;
@@ -124,14 +124,14 @@ final class GrpcClientSession implements ClientConnection {
    * @return the consumer groups that the client has left
    * @throws CallException if a limit is exceeded; nothing is changed then
    */
-  synchronized Set<String> describe(
+  synchronized Set<String> applySettings(
       Set<String> topics, List<Heartbeat.Consumer> consumers, int maxTopics) {
-    Set<String> produced = new HashSet<>(producesFor);
+    Set<String> produced = new HashSet<>(producerTopics);
     produced.addAll(topics);
     require(produced, consumers, maxTopics);
     Set<String> left = groups(consumes);
     left.removeAll(groups(consumers));
-    producesFor = produced;
+    producerTopics = produced;
     consumes = consumers;
     hasSettings = true;
     return left;
@@ -146,14 +146,14 @@ final class GrpcClientSession implements ClientConnection {
    *
    * @throws CallException if there are too many topics
    */
-  synchronized boolean produces(String topic, int maxTopics) {
-    if (producesFor.contains(topic)) {
+  synchronized boolean addProducerTopic(String topic, int maxTopics) {
+    if (producerTopics.contains(topic)) {
       return false;
     }
-    Set<String> produced = new HashSet<>(producesFor);
+    Set<String> produced = new HashSet<>(producerTopics);
     produced.add(topic);
     require(produced, consumes, maxTopics);
-    producesFor = produced;
+    producerTopics = produced;
     return true;
   }
 
@@ -180,8 +180,8 @@ final class GrpcClientSession implements ClientConnection {
 
   /** Returns the memory retained for the client's settings. */
   synchronized long settingsBytes() {
-    int repeated = toRepeat == null ? 0 : toRepeat.getSerializedSize();
-    return characters(producesFor, consumes) + repeated;
+    int repeated = settingsToResend == null ? 0 : settingsToResend.getSerializedSize();
+    return characters(producerTopics, consumes) + repeated;
   }
 
   /**
@@ -191,7 +191,7 @@ final class GrpcClientSession implements ClientConnection {
    */
   synchronized Optional<Heartbeat> heartbeat() {
     return hasSettings
-        ? Optional.of(new Heartbeat(caller.clientId(), open ? producesFor : Set.of(), consumes))
+        ? Optional.of(new Heartbeat(caller.clientId(), open ? producerTopics : Set.of(), consumes))
         : Optional.empty();
   }
 
@@ -220,13 +220,13 @@ final class GrpcClientSession implements ClientConnection {
   /** Sends the settings to a client that may not be ready for them, and repeats them once it is. */
   synchronized void sendAndRepeat(TelemetryCommand settings) {
     boolean _ = send(settings);
-    toRepeat = settings;
+    settingsToResend = settings;
   }
 
   /** Repeats the settings that the client may have missed before it had started. */
   synchronized void onStarted() {
-    if (toRepeat != null && send(toRepeat)) {
-      toRepeat = null;
+    if (settingsToResend != null && send(settingsToResend)) {
+      settingsToResend = null;
     }
   }
 

@@ -58,28 +58,28 @@ final class TelemetryCalls
       return new ServerCall.Listener<>() {};
     }
     call.sendHeaders(new Metadata());
-    GrpcClientSession grpcClientSession = new GrpcClientSession(caller, call, node.traffic());
-    caller.memory().ifRefused(reason -> end(grpcClientSession, status(reason)));
+    GrpcClientSession session = new GrpcClientSession(caller, call, node.traffic());
+    caller.memory().ifRefused(reason -> end(session, status(reason)));
     node.blocking()
         .execute(() -> {
-          grpcClientRegistry.opened(grpcClientSession);
+          grpcClientRegistry.opened(session);
           call.request(1);
         });
-    return new Listener(grpcClientSession, call);
+    return new Listener(session, call);
   }
 
   /** Closes the client asynchronously, so that event loops can call this method. */
-  private void end(GrpcClientSession grpcClientSession, Status status) {
-    node.blocking().execute(() -> grpcClientRegistry.closed(grpcClientSession, status));
+  private void end(GrpcClientSession session, Status status) {
+    node.blocking().execute(() -> grpcClientRegistry.closed(session, status));
   }
 
   private final class Listener extends ServerCall.Listener<RawGrpcRequest<TelemetryCommand>> {
-    private final GrpcClientSession grpcClientSession;
+    private final GrpcClientSession session;
     private final ServerCall<?, TelemetryCommand> call;
     private CompletableFuture<Void> working = CompletableFuture.completedFuture(null);
 
-    Listener(GrpcClientSession grpcClientSession, ServerCall<?, TelemetryCommand> call) {
-      this.grpcClientSession = grpcClientSession;
+    Listener(GrpcClientSession session, ServerCall<?, TelemetryCommand> call) {
+      this.session = session;
       this.call = call;
     }
 
@@ -90,25 +90,25 @@ final class TelemetryCalls
 
     private void respond(RawGrpcRequest<TelemetryCommand> request) {
       try {
-        CallMemoryTracker memory = grpcClientSession.grpcCaller().memory();
+        CallMemoryTracker memory = session.grpcCaller().memory();
         TelemetryCommand command = request.read(memory);
         // Any other command is a reply to a request that this server never sends.
         if (command.hasSettings()) {
-          Settings answer = settings(grpcClientSession, command.getSettings());
+          Settings answer = settings(session, command.getSettings());
           TelemetryCalls.respond(
-              grpcClientSession, TelemetryCommand.newBuilder().setSettings(answer).build());
+              session, TelemetryCommand.newBuilder().setSettings(answer).build());
         }
-        memory.keep(grpcClientSession.settingsBytes());
+        memory.keep(session.settingsBytes());
         call.request(1);
       } catch (Throwable e) {
         // Top-level handler: without a response, the client would keep waiting.
-        grpcClientRegistry.closed(grpcClientSession, status(e));
+        grpcClientRegistry.closed(session, status(e));
       }
     }
 
     @Override
     public void onReady() {
-      grpcClientSession.grpcCaller().memory().unsent(0);
+      session.grpcCaller().memory().unsent(0);
     }
 
     @Override
@@ -116,13 +116,12 @@ final class TelemetryCalls
       // The stream ends only after the client has been sent the response to its last command.
       var _ =
           working.thenRunAsync(
-              () -> grpcClientRegistry.onStreamLost(grpcClientSession, Status.OK), node.blocking());
+              () -> grpcClientRegistry.onStreamLost(session, Status.OK), node.blocking());
     }
 
     @Override
     public void onCancel() {
-      node.blocking()
-          .execute(() -> grpcClientRegistry.onStreamLost(grpcClientSession, Status.CANCELLED));
+      node.blocking().execute(() -> grpcClientRegistry.onStreamLost(session, Status.CANCELLED));
     }
   }
 
@@ -131,11 +130,11 @@ final class TelemetryCalls
    * settings that arrive while it is still fetching its topic routes, and then waits for further
    * settings before it starts.
    */
-  private static void respond(GrpcClientSession grpcClientSession, TelemetryCommand settings) {
+  private static void respond(GrpcClientSession session, TelemetryCommand settings) {
     if (settings.getSettings().getUserAgent().getLanguage() == Language.NODE_JS) {
-      grpcClientSession.sendAndRepeat(settings);
+      session.sendAndRepeat(settings);
     } else {
-      boolean _ = grpcClientSession.send(settings);
+      boolean _ = session.send(settings);
     }
   }
 
@@ -156,10 +155,9 @@ final class TelemetryCalls
     return status.withDescription(protocolStatus.getCode() + ": " + protocolStatus.getMessage());
   }
 
-  private Settings settings(GrpcClientSession grpcClientSession, Settings requested) {
+  private Settings settings(GrpcClientSession session, Settings requested) {
     if (requested.hasRequestTimeout()) {
-      grpcClientSession.setRequestTimeout(
-          Math.max(0, ProtobufTimes.ms(requested.getRequestTimeout())));
+      session.setRequestTimeout(Math.max(0, ProtobufTimes.ms(requested.getRequestTimeout())));
     }
     return switch (requested.getPubSubCase()) {
       case PUBLISHING -> {
@@ -168,14 +166,14 @@ final class TelemetryCalls
             .getPublishing()
             .getTopicsList()
             .forEach(topic -> topics.add(ResourceNames.topic(topic)));
-        describe(grpcClientSession, topics, List.of());
+        applySettings(session, topics, List.of());
         yield ClientSettingsFactory.ofProducer(requested);
       }
       case SUBSCRIPTION -> {
         String group = ResourceNames.group(requested.getSubscription().getGroup());
-        describe(grpcClientSession, Set.of(), List.of(consumer(group, requested)));
+        applySettings(session, Set.of(), List.of(consumer(group, requested)));
         GroupConfig config =
-            grpcClientSession
+            session
                 .grpcCaller()
                 .services()
                 .operations()
@@ -191,19 +189,18 @@ final class TelemetryCalls
     };
   }
 
-  private void describe(
-      GrpcClientSession grpcClientSession, Set<String> topics, List<Heartbeat.Consumer> consumers) {
+  private void applySettings(
+      GrpcClientSession session, Set<String> topics, List<Heartbeat.Consumer> consumers) {
     Set<String> left =
-        grpcClientSession.describe(topics, consumers, node.settings().limits().subscriptions());
-    GrpcCaller from = grpcClientSession.grpcCaller();
+        session.applySettings(topics, consumers, node.settings().limits().subscriptions());
+    GrpcCaller from = session.grpcCaller();
     // On a broker, leave the groups that the client no longer names; otherwise the client would
     // stay in every group that it ever named.
     if (from.services().isNameServer()) {
       return;
     }
-    left.forEach(group ->
-        from.services().groups().unregister(grpcClientSession, from.clientId(), "", group));
-    grpcClientRegistry.register(grpcClientSession);
+    left.forEach(group -> from.services().groups().unregister(session, from.clientId(), "", group));
+    grpcClientRegistry.register(session);
   }
 
   private Heartbeat.Consumer consumer(String group, Settings requested) {

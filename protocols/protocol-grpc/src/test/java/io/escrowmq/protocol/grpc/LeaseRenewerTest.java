@@ -55,8 +55,8 @@ final class LeaseRenewerTest {
       new GrpcListenerContext(
           GrpcSettings.parse(new ProtocolSettings("127.0.0.1", "127.0.0.1", Map.of())),
           new ProtocolContext(
-              (BrokerServices) door(BrokerServices.class),
-              (Routes) door(Routes.class),
+              (BrokerServices) proxyOf(BrokerServices.class),
+              (Routes) proxyOf(Routes.class),
               time,
               _ -> {}),
           new TrafficMetrics(),
@@ -80,7 +80,7 @@ final class LeaseRenewerTest {
           new CallMemoryTracker(node));
 
   /** Services behind which there are only leases. */
-  private Object door(Class<?> type) {
+  private Object proxyOf(Class<?> type) {
     return Proxy.newProxyInstance(
         type.getClassLoader(),
         new Class<?>[] {type},
@@ -89,7 +89,8 @@ final class LeaseRenewerTest {
               case "leases" -> new Leases();
               case "equals" -> true;
               case "heartbeat", "isNameServer" -> false;
-              default -> method.getReturnType().isInterface() ? door(method.getReturnType()) : null;
+              default ->
+                  method.getReturnType().isInterface() ? proxyOf(method.getReturnType()) : null;
             });
   }
 
@@ -170,7 +171,7 @@ final class LeaseRenewerTest {
   @Test
   void whatALostConsumerHadIsItsOwnWhileItsHeartbeatsCome() {
     GrpcClientSession grpcClientSession = connected();
-    Set<String> _ = grpcClientSession.describe(Set.of(), List.of(), 1);
+    Set<String> _ = grpcClientSession.applySettings(Set.of(), List.of(), 1);
     handOver(1);
     look(Duration.ofSeconds(9));
     grpcClientRegistry.onStreamLost(grpcClientSession, Status.CANCELLED);

@@ -204,7 +204,7 @@ final class HttpRequestHandler extends ChannelInboundHandlerAdapter {
   private CompletionStage<RouteResponse> handle(
       RoutedRequest request, IncomingRequest incomingRequest) {
     ByteBuf body = incomingRequest.takeBody();
-    if (request.isQuick()) {
+    if (request.runsOnEventLoop()) {
       return handle(request, incomingRequest, body);
     }
     try {

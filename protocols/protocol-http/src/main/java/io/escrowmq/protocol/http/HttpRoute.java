@@ -28,16 +28,16 @@ record HttpRoute(
   /** Where and how a request is handled. */
   enum Kind {
     /** On the event loop, without blocking. */
-    QUICK,
+    NON_BLOCKING,
     /** On a virtual thread, for any client: without a login, and under any host name. */
     PUBLIC,
     /** On a virtual thread, for requests that read the store or parse much JSON. */
-    BESIDE,
+    BLOCKING,
     /**
      * Started on a virtual thread, and without a response timeout, for requests that wait for
      * messages.
      */
-    WAITING
+    LONG_POLL
   }
 
   /** Handles requests. A thrown exception is sent to the client as an error. */

@@ -29,18 +29,11 @@ final class HttpRoutes {
             HttpRoute.of(GET, API + "health", Kind.PUBLIC, serviceRoutes::health),
             HttpRoute.of("HEAD", API + "health", Kind.PUBLIC, serviceRoutes::health),
             HttpRoute.of(GET, API + "openapi.json", Kind.PUBLIC, serviceRoutes::openApi),
-            HttpRoute.of(POST, API + "messages?topic", Kind.QUICK, sendRoutes::sendRaw)
+            HttpRoute.of(POST, API + "messages?topic", Kind.NON_BLOCKING, sendRoutes::sendRaw)
                 .withQuotaSlot()
                 .withKey(),
-            HttpRoute.of(POST, API + "messages", Kind.BESIDE, json(sendRoutes::sendJson))
-                .withQuotaSlot()
-                .withKey(),
-            HttpRoute.of(
-                    POST,
-                    API + "groups/{group}/receive",
-                    Kind.WAITING,
-                    json(receiveRoutes::receive))
-                .withQuotaSlot(),
+            blockingRoute(POST, "messages", json(sendRoutes::sendJson)).withQuotaSlot().withKey(),
+            readRoute(POST, "receive", json(receiveRoutes::receive)),
             readRoute(POST, "next", json(receiveRoutes::next)),
             readRoute(GET, "events", pushRoutes::events),
             readRoute(GET, "socket", pushRoutes::socket),
@@ -48,46 +41,32 @@ final class HttpRoutes {
             receiptRoute(receiptRoutes::retry, "retry"),
             receiptRoute(receiptRoutes::extend, "extend"),
             receiptRoute(receiptRoutes::deadLetter, "dead"),
-            HttpRoute.of(POST, AlibabaRoutes.PATH, Kind.BESIDE, alibaba::send).withQuotaSlot(),
-            HttpRoute.of(GET, AlibabaRoutes.PATH, Kind.WAITING, alibaba::receive).withQuotaSlot(),
-            HttpRoute.of("DELETE", AlibabaRoutes.PATH, Kind.BESIDE, alibaba::settle),
-            HttpRoute.of(POST, API + "transactions", Kind.BESIDE, json(transactionRoutes::open))
+            HttpRoute.of(POST, AlibabaRoutes.PATH, Kind.BLOCKING, alibaba::send).withQuotaSlot(),
+            HttpRoute.of(GET, AlibabaRoutes.PATH, Kind.LONG_POLL, alibaba::receive).withQuotaSlot(),
+            HttpRoute.of("DELETE", AlibabaRoutes.PATH, Kind.BLOCKING, alibaba::settle),
+            blockingRoute(POST, "transactions", json(transactionRoutes::open)).withQuotaSlot(),
+            blockingRoute(POST, "transactions/{id}/messages", json(transactionRoutes::add))
                 .withQuotaSlot(),
-            HttpRoute.of(
-                    POST,
-                    API + "transactions/{id}/messages",
-                    Kind.BESIDE,
-                    json(transactionRoutes::add))
-                .withQuotaSlot(),
-            HttpRoute.of(
-                GET, API + "transactions/{id}/messages", Kind.BESIDE, transactionRoutes::messages),
-            HttpRoute.of(
-                POST,
-                API + "transactions/{id}/commit",
-                Kind.BESIDE,
-                json(transactionRoutes::commit)),
-            HttpRoute.of(
-                POST,
-                API + "transactions/{id}/rollback",
-                Kind.BESIDE,
-                json(transactionRoutes::rollback)),
-            HttpRoute.of(GET, API + "checks/{group}", Kind.BESIDE, transactionRoutes::openChecks),
-            HttpRoute.of(
-                POST,
-                API + "checks/{group}/{handle}",
-                Kind.BESIDE,
-                json(transactionRoutes::answerCheck))));
+            blockingRoute(GET, "transactions/{id}/messages", transactionRoutes::messages),
+            blockingRoute(POST, "transactions/{id}/commit", json(transactionRoutes::commit)),
+            blockingRoute(POST, "transactions/{id}/rollback", json(transactionRoutes::rollback)),
+            blockingRoute(GET, "checks/{group}", transactionRoutes::openChecks),
+            blockingRoute(POST, "checks/{group}/{handle}", json(transactionRoutes::answerCheck))));
+  }
+
+  private static HttpRoute blockingRoute(String method, String path, Handler handler) {
+    return HttpRoute.of(method, API + path, Kind.BLOCKING, handler);
   }
 
   /** Returns a route that delivers the messages of a group. */
   private static HttpRoute readRoute(String method, String action, Handler handler) {
-    return HttpRoute.of(method, API + "groups/{group}/" + action, Kind.WAITING, handler)
+    return HttpRoute.of(method, API + "groups/{group}/" + action, Kind.LONG_POLL, handler)
         .withQuotaSlot();
   }
 
   /** Returns the route for an action on leased messages. */
   private static HttpRoute receiptRoute(Handler handler, String action) {
-    return HttpRoute.of(POST, API + "groups/{group}/" + action, Kind.BESIDE, json(handler));
+    return blockingRoute(POST, "groups/{group}/" + action, json(handler));
   }
 
   /** Adapts a handler that reads JSON in UTF-8 to bodies in any charset. */

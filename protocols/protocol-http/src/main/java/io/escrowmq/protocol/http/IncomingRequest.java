@@ -150,7 +150,7 @@ final class IncomingRequest {
    * Returns whether the request waits for messages, so that the response timeout does not apply.
    */
   boolean isLongPoll() {
-    return request != null && request.route().kind() == HttpRoute.Kind.WAITING;
+    return request != null && request.route().kind() == HttpRoute.Kind.LONG_POLL;
   }
 
   /** Returns the body; the caller must release it. */

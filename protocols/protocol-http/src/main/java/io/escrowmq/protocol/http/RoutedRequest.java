@@ -36,8 +36,8 @@ record RoutedRequest(
   }
 
   /** Returns whether the request can be handled on the event loop, without processing its body. */
-  boolean isQuick() {
-    return route.kind() == HttpRoute.Kind.QUICK
+  boolean runsOnEventLoop() {
+    return route.kind() == HttpRoute.Kind.NON_BLOCKING
         && ContentEncoding.of(headers).isEmpty()
         && !StructuredEvent.isDeclaredBy(contentType());
   }

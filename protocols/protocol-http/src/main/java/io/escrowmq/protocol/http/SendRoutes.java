@@ -120,7 +120,7 @@ final class SendRoutes {
     JsonObject fields = HttpJson.object(value);
     SendRequestBody message = SendRequestBody.parse(fields, node.context().time().nowMs());
     fields.rejectUnknownMembers();
-    return message.map(metadata::applyToDescribed);
+    return message.map(metadata::applyToJsonMessage);
   }
 
   /** Returns the result for one message of an array: {@link Sent}, or the error. */

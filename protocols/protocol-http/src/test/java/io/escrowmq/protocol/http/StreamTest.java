@@ -66,9 +66,9 @@ final class StreamTest {
     RouteTable routes =
         new RouteTable(
             List.of(
-                HttpRoute.of("POST", "/quick/{name}", HttpRoute.Kind.QUICK, StreamTest::echo)
+                HttpRoute.of("POST", "/quick/{name}", HttpRoute.Kind.NON_BLOCKING, StreamTest::echo)
                     .withKey(),
-                HttpRoute.of("POST", "/beside/{name}", HttpRoute.Kind.BESIDE, StreamTest::echo)));
+                HttpRoute.of("POST", "/beside/{name}", HttpRoute.Kind.BLOCKING, StreamTest::echo)));
     return new HttpChannelInitializer(node, null, routes);
   }
 
@@ -256,7 +256,7 @@ final class StreamTest {
   void words(byte[] bytes) {
     HttpCaller caller =
         new HttpCaller(FIXTURE.address(), "", Optional.empty(), FIXTURE.broker, () -> true);
-    HttpRoute socket = HttpRoute.of("GET", "/socket", HttpRoute.Kind.WAITING, StreamTest::echo);
+    HttpRoute socket = HttpRoute.of("GET", "/socket", HttpRoute.Kind.LONG_POLL, StreamTest::echo);
     RoutedRequest opened =
         new RoutedRequest(
             socket,

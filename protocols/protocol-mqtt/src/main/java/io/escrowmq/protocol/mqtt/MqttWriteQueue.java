@@ -46,7 +46,7 @@ final class MqttWriteQueue implements DeviceConnection {
   private final AtomicInteger unsentResponses = new AtomicInteger();
   private final AtomicInteger checksWithoutProgress = new AtomicInteger();
   private volatile PacketWriter writer = PacketWriter.of(MqttVersion.V3_1_1);
-  private volatile boolean starved;
+  private volatile boolean waitsForRoom;
   private volatile boolean closed;
 
   /** A message, or the encoded bytes of any other packet. */
@@ -69,7 +69,7 @@ final class MqttWriteQueue implements DeviceConnection {
   @Override
   public boolean hasRoom() {
     if (isFull()) {
-      starved = true;
+      waitsForRoom = true;
       // Checks again: another thread may have drained the queue before the flag was set.
       return !isFull();
     }
@@ -77,10 +77,10 @@ final class MqttWriteQueue implements DeviceConnection {
   }
 
   private boolean isFull() {
-    return closed || unsentBytes.get() >= MAX_UNSENT_BYTES || isNodeFull();
+    return closed || unsentBytes.get() >= MAX_UNSENT_BYTES || isListenerMemoryFull();
   }
 
-  private boolean isNodeFull() {
+  private boolean isListenerMemoryFull() {
     return mqttContext.traffic().value(TrafficMetric.UNSENT_BYTES)
         >= mqttContext.settings().limits().unsentBytes();
   }
@@ -190,8 +190,8 @@ final class MqttWriteQueue implements DeviceConnection {
   }
 
   private void notifyIfWritable() {
-    if (starved && !isFull() && unsentBytes.get() < MAX_UNSENT_BYTES / 2) {
-      starved = false;
+    if (waitsForRoom && !isFull() && unsentBytes.get() < MAX_UNSENT_BYTES / 2) {
+      waitsForRoom = false;
       connection.runOnEventLoop(connection::onWritable);
     }
   }
@@ -204,7 +204,7 @@ final class MqttWriteQueue implements DeviceConnection {
     notifyIfWritable();
     return unsentBytes.get() > 0
         && checksWithoutProgress.incrementAndGet() > CHECKS_UNTIL_STALLED
-        && isNodeFull();
+        && isListenerMemoryFull();
   }
 
   /**

@@ -65,7 +65,7 @@ final class ReasonCodeMapper {
       case TAKEN_OVER -> ReasonCode.TAKEN_OVER;
       case BY_OPERATOR -> ReasonCode.ADMINISTRATIVE_ACTION;
       case NOT_AUTHORIZED -> ReasonCode.NOT_AUTHORIZED;
-      case BEYOND_A_LIMIT -> ReasonCode.QUOTA_EXCEEDED;
+      case LIMIT_EXCEEDED -> ReasonCode.QUOTA_EXCEEDED;
       case FAILED -> ReasonCode.IMPLEMENTATION_SPECIFIC;
     };
   }

@@ -33,7 +33,7 @@ public final class ConnectionSendPipeline {
   @SuppressWarnings("ReferenceEquality") // each signer has its own instance
   public CompletionStage<SendReceipt> send(BrokerServices services, SendRequest request) {
     if (!flushScheduled) {
-      eventLoop.execute(this::flushAfterTurn);
+      eventLoop.execute(this::runScheduledFlush);
       flushScheduled = true;
     }
     SendPipeline pipeline = open;
@@ -55,7 +55,7 @@ public final class ConnectionSendPipeline {
     }
   }
 
-  private void flushAfterTurn() {
+  private void runScheduledFlush() {
     flushScheduled = false;
     flush();
   }

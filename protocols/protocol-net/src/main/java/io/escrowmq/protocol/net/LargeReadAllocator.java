@@ -27,16 +27,16 @@ public final class LargeReadAllocator extends DefaultMaxMessagesRecvByteBufAlloc
   /**
    * After reading this many bytes from one connection, the event loop serves its other connections.
    */
-  private static final int MAX_TURN_BYTES = 1024 * 1024;
+  private static final int MAX_BYTES_PER_READ_LOOP = 1024 * 1024;
 
-  private static final int MAX_TURN_READS = 16;
+  private static final int MAX_READS_PER_READ_LOOP = 16;
 
   private final Semaphore permits;
   private final BooleanSupplier authenticated;
   private int sizeBytes = INITIAL_BYTES;
 
   LargeReadAllocator(Semaphore permits, BooleanSupplier authenticated) {
-    super(MAX_TURN_READS);
+    super(MAX_READS_PER_READ_LOOP);
     this.permits = permits;
     this.authenticated = authenticated;
   }
@@ -90,7 +90,7 @@ public final class LargeReadAllocator extends DefaultMaxMessagesRecvByteBufAlloc
 
     @Override
     public boolean continueReading(UncheckedBooleanSupplier maybeMoreData) {
-      return totalBytesRead() < MAX_TURN_BYTES && super.continueReading(maybeMoreData);
+      return totalBytesRead() < MAX_BYTES_PER_READ_LOOP && super.continueReading(maybeMoreData);
     }
 
     @Override

@@ -39,7 +39,7 @@ final class SendRequestHandler {
   /** Returns whether the send may share a write with the sends around it. */
   private static boolean isPipelined(Send send) {
     return send.kind() == Send.Kind.SINGLE
-        && send.attempt() == Send.Attempt.UNTOLD
+        && send.attempt() == Send.Attempt.UNSPECIFIED
         && !send.properties().contains(PropertyNames.IDEMPOTENCY_KEY);
   }
 
@@ -49,7 +49,7 @@ final class SendRequestHandler {
       return from.sendPipeline().send(services, request).thenApply(this::receipt);
     }
     from.sendPipeline().flush();
-    if (send.attempt() != Send.Attempt.UNTOLD
+    if (send.attempt() != Send.Attempt.UNSPECIFIED
         && (send.kind() == Send.Kind.BATCH || send.kind() == Send.Kind.REPLY)) {
       throw new ProtocolException(
           Fault.BAD_FIELD,
@@ -66,7 +66,7 @@ final class SendRequestHandler {
                   .repeatable()
                   .sendRecordBatches(
                       request(send, send.properties(), send.body(), from),
-                      send.attempt() == Send.Attempt.LATER),
+                      send.attempt() == Send.Attempt.RETRY),
               send.attempt());
       case REPLY ->
           services
@@ -93,9 +93,9 @@ final class SendRequestHandler {
     CompletionStage<SendReceipt> stored =
         IdempotencyKey.sendOnce(sending, request)
             .orElseGet(() ->
-                attempt == Send.Attempt.UNTOLD
+                attempt == Send.Attempt.UNSPECIFIED
                     ? sending.send(request)
-                    : sending.repeatable().send(request, attempt == Send.Attempt.LATER));
+                    : sending.repeatable().send(request, attempt == Send.Attempt.RETRY));
     return respond(stored, attempt);
   }
 

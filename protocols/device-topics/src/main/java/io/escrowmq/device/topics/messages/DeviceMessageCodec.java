@@ -121,14 +121,14 @@ public final class DeviceMessageCodec {
     // A message that was copied over a link loses its stamp and its publisher, because both are
     // valid only at the site where the device is connected.
     boolean linked = stored.containsKey(PropertyNames.LINK_VIA);
-    Optional<Stamped> stamped =
+    Optional<StampedEnvelope> stamped =
         Optional.ofNullable(stored.get(PropertyNames.DEVICE))
             .flatMap(DeviceMessageCodec::decode)
             .map(it ->
                 stored.containsKey(PropertyNames.SENDER_CLIENT_ID) && !linked
                     ? it
                     : it.withoutOrigin());
-    DeviceEnvelope envelope = stamped.map(Stamped::envelope).orElse(DeviceEnvelope.FOREIGN);
+    DeviceEnvelope envelope = stamped.map(StampedEnvelope::envelope).orElse(DeviceEnvelope.FOREIGN);
     PublishProperties fields =
         MqttPropertyMapper.take(stored, envelope.publishProperties(), stamped.isEmpty());
     List<PublishProperties.Property> properties =
@@ -148,7 +148,7 @@ public final class DeviceMessageCodec {
         deviceMessage,
         envelope.publisher(),
         linked ? sinceMs - PropertyNames.waitedMs(message.propertiesText()) : sinceMs,
-        stamped.map(Stamped::stamp).orElse(MessageStamp.NONE));
+        stamped.map(StampedEnvelope::stamp).orElse(MessageStamp.NONE));
   }
 
   /**
@@ -166,27 +166,27 @@ public final class DeviceMessageCodec {
         .orElse(0L);
   }
 
-  private record Stamped(DeviceEnvelope envelope, MessageStamp stamp) {
+  private record StampedEnvelope(DeviceEnvelope envelope, MessageStamp stamp) {
     /**
      * Returns the envelope without its stamp and publisher. Used if the message came over a link,
      * or lacks the client id that only the server sets: a producer has then forwarded or forged the
      * envelope, or the sender has no session. Envelopes of earlier releases have neither a client
      * id nor a stamp, and keep their publisher.
      */
-    Stamped withoutOrigin() {
+    StampedEnvelope withoutOrigin() {
       return stamp.equals(MessageStamp.NONE)
           ? this
-          : new Stamped(
+          : new StampedEnvelope(
               new DeviceEnvelope(
                   envelope.qos(), envelope.retain(), 0, envelope.publishProperties()),
               MessageStamp.NONE);
     }
   }
 
-  private static Optional<Stamped> decode(String text) {
+  private static Optional<StampedEnvelope> decode(String text) {
     try {
       ByteReader in = new ByteReader(Base64.getDecoder().decode(text));
-      return Optional.of(new Stamped(DeviceEnvelope.read(in), MessageStamp.read(in)));
+      return Optional.of(new StampedEnvelope(DeviceEnvelope.read(in), MessageStamp.read(in)));
     } catch (IllegalArgumentException _) {
       // No device wrote this envelope: the message is from another protocol, regardless of its
       // property names.

@@ -13,7 +13,7 @@ public record AlibabaError(int status, String code, String message) {
   private static final int UNAUTHORIZED = 401;
   private static final int FORBIDDEN = 403;
   private static final int NOT_FOUND = 404;
-  private static final int FAULT_OF_SERVER = 500;
+  private static final int INTERNAL_SERVER_ERROR = 500;
 
   private static final String THROTTLED = "QpsLimitExceeded";
   private static final String NO_CONSUMERS = "SubscriptionNotExist";
@@ -48,7 +48,7 @@ public record AlibabaError(int status, String code, String message) {
           "The request is not signed by a user of this server. Give the SDK a user's name"
               + " as access key and that user's secret as secret key.");
     }
-    String fallbackCode = status < FAULT_OF_SERVER ? "InvalidArgument" : "InternalError";
+    String fallbackCode = status < INTERNAL_SERVER_ERROR ? "InvalidArgument" : "InternalError";
     return new AlibabaError(status, CODES.getOrDefault(code, fallbackCode), message);
   }
 

@@ -62,7 +62,7 @@ public final class MetadataHeaders {
    * Adds the metadata to a message that the request's JSON describes. The message's own properties
    * take precedence.
    */
-  public PlainMessage applyToDescribed(PlainMessage message) {
+  public PlainMessage applyToJsonMessage(PlainMessage message) {
     return trace.applyTo(withDefaults(message, attributes));
   }
 

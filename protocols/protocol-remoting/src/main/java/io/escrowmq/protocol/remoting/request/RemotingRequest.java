@@ -69,11 +69,11 @@ public sealed interface RemotingRequest {
     /** Whether a send is a retry, according to the header field {@code repeated}. */
     public enum Attempt {
       /** The field is absent, as with official clients. */
-      UNTOLD,
+      UNSPECIFIED,
       /** The first attempt of a producer that marks its retries. */
       FIRST,
       /** A retry; an earlier attempt may have arrived. */
-      LATER
+      RETRY
     }
 
     /** The content of the body. */

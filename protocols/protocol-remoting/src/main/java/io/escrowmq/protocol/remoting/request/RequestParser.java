@@ -177,9 +177,9 @@ public final class RequestParser {
 
   private static Send.Attempt parseAttempt(RequestFields fields) {
     return switch (fields.textOr("repeated", "")) {
-      case "" -> Send.Attempt.UNTOLD;
+      case "" -> Send.Attempt.UNSPECIFIED;
       case "false" -> Send.Attempt.FIRST;
-      case "true" -> Send.Attempt.LATER;
+      case "true" -> Send.Attempt.RETRY;
       default ->
           throw new ProtocolException(
               Fault.BAD_FIELD,

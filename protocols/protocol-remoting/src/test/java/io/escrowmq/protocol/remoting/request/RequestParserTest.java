@@ -126,7 +126,7 @@ final class RequestParserTest {
             "A\u0001b",
             2,
             16,
-            Send.Attempt.UNTOLD,
+            Send.Attempt.UNSPECIFIED,
             NOTHING);
     assertThat(parse(10, longNames)).isEqualTo(expected);
     assertThat(parse(310, shortNames)).isEqualTo(expected);
