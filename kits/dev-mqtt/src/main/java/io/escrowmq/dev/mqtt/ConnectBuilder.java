@@ -47,7 +47,7 @@ public final class ConnectBuilder {
     return resuming().with(0x11, 3_600L);
   }
 
-  /** Adds properties, given as parts for {@link PacketBytes}. */
+  /** Adds MQTT 5.0 properties, as identifiers and values in the notation of {@link PacketBytes}. */
   public ConnectBuilder with(Object... parts) {
     properties.add(parts);
     return this;

@@ -75,7 +75,7 @@ public final class MqttTestClient implements AutoCloseable {
     }
   }
 
-  /** Sends the parts, encoded by {@link PacketBytes}. */
+  /** Sends arbitrary bytes, given in the notation of {@link PacketBytes}. */
   public MqttTestClient send(Object... parts) {
     try {
       socket.getOutputStream().write(PacketBytes.bytes(parts));
@@ -218,7 +218,10 @@ public final class MqttTestClient implements AutoCloseable {
     ServerPacket _ = send(0xC0, 0).expect(ServerPacket.PINGRESP);
   }
 
-  /** Sends DISCONNECT with these parts, and returns when the server has closed the connection. */
+  /**
+   * Sends DISCONNECT with the given content, in the notation of {@link PacketBytes}, and returns
+   * when the server has closed the connection.
+   */
   public void disconnect(Object... parts) {
     send(PacketBytes.packet(0xE0, parts));
     closeWithoutDisconnect();

@@ -60,7 +60,7 @@ public abstract class ReconnectingClient implements AutoCloseable {
     faults.add(description);
   }
 
-  /** Returns the server's violations of the standard. */
+  /** Returns a description of each violation of the MQTT standard that this client has observed. */
   public final List<String> faults() {
     return List.copyOf(faults);
   }

@@ -100,7 +100,7 @@ public final class SequencePublisher extends ReconnectingClient {
 
   /** Stops after a few more messages, and returns the total that will have been sent. */
   public int finish() {
-    // The limit must include the messages that the publishing thread may be sending right now.
+    // The limit leaves room for the messages that the publishing thread is sending concurrently.
     maxMessages = sent.get() + MAX_IN_FLIGHT + 1;
     return maxMessages;
   }

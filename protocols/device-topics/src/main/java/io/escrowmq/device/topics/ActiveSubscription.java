@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 /** A subscription of a connected session: one topic filter and its delivery state. */
 final class ActiveSubscription {
 
-  // The heap that a subscription takes in its session and in the filter tree.
+  // Estimates of the heap that a subscription takes in its session and in the filter tree: a fixed
+  // part, and a part for each filter level, character and start offset.
   private static final int SUBSCRIPTION_BYTES = 450;
   private static final int LEVEL_BYTES = 160;
   private static final int CHARACTER_BYTES = 4;
@@ -18,12 +19,18 @@ final class ActiveSubscription {
 
   final ConnectedSession session;
 
-  /** The heap that is counted for this subscription. */
+  /**
+   * The estimated heap of this subscription, which counts against the limits of {@link
+   * FilterMemory}.
+   */
   final long heapBytes;
 
   TopicFilter filter;
 
-  /** The start offsets, as in {@link SessionRow.StoredSubscription}. */
+  /**
+   * For each queue, the offset of the first message that this subscription receives. Empty once the
+   * session has reached these offsets.
+   */
   Map<QueueId, Long> from;
 
   @Nullable String retainedAfter;
@@ -50,7 +57,7 @@ final class ActiveSubscription {
     this.heapBytes = heapBytesOf(filter) + (long) OFFSET_BYTES * from.size();
   }
 
-  /** Returns the heap that is counted for a subscription without start offsets. */
+  /** Returns the estimated heap of a subscription, without its start offsets. */
   static long heapBytesOf(TopicFilter filter) {
     return SUBSCRIPTION_BYTES
         + (long) LEVEL_BYTES * DevicePaths.levels(filter.text()).size()
@@ -63,7 +70,8 @@ final class ActiveSubscription {
   }
 
   /**
-   * Returns whether a message must wait because this subscription's retained messages are older.
+   * Returns whether the message at this offset must wait until the subscription's retained messages
+   * have been sent. Only messages that are older than the subscription are delivered before them.
    */
   boolean sendsRetainedBefore(QueueId queue, long offset) {
     return retainedAfter != null && (backlog == null || !backlog.contains(queue, offset));

@@ -5,8 +5,9 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * The position of a session in a topic while the session lags behind the head reader, which
- * delivers the topic's new messages. See {@link SessionQueueReaders}.
+ * The read position of a session that lags behind the newest messages of a topic, because the
+ * client was disconnected or slow. The cursor ends when the session has caught up. See {@link
+ * SessionQueueReaders}.
  */
 final class CatchUpCursor {
   final ConnectedSession session;
@@ -15,7 +16,7 @@ final class CatchUpCursor {
   /** Messages below these offsets arrived while the session was disconnected. */
   final QueueOffsets liveFrom;
 
-  /** The first offsets that the session has not been offered. */
+  /** For each queue, the offset of the next message to deliver to the session. */
   final QueueOffsets cursor;
 
   /**
@@ -24,7 +25,9 @@ final class CatchUpCursor {
    */
   final Set<String> keptPaths = new HashSet<>(0);
 
-  /** Whether the session is served from the page that is being read. */
+  /**
+   * Whether the session still takes messages from the page that the catch-up reader is delivering.
+   */
   boolean inCurrentPage;
 
   private CatchUpCursor(ConnectedSession session, TopicFeed feed, QueueOffsets cursor) {
@@ -47,8 +50,9 @@ final class CatchUpCursor {
   }
 
   /**
-   * Advances the cursor, and ends the catch-up when the cursor reaches the head. Before that, the
-   * session row need not be marked as stale: any message that was delivered has already marked it.
+   * Advances the cursor, and ends the catch-up if the cursor has reached the newest messages. A
+   * cursor that only advances does not mark the stored session as changed, because each delivery of
+   * QoS 1 or 2 has done so.
    */
   void moveTo(QueueOffsets offsets) {
     cursor.advanceTo(offsets);
@@ -59,8 +63,8 @@ final class CatchUpCursor {
   }
 
   /**
-   * Stops before a message for which the session has no room. If the cursor has advanced, the
-   * session's other topics are served first.
+   * Stops the cursor before a message that the session cannot accept yet. If the cursor has
+   * advanced, this topic moves to the end of the session's lagging topics.
    */
   void stopAt(QueueOffsets offsets) {
     inCurrentPage = false;

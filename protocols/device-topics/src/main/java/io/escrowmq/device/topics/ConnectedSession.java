@@ -13,10 +13,13 @@ import org.jspecify.annotations.Nullable;
 /** The state of a session during one connection. Confined to the session event loop. */
 final class ConnectedSession {
 
-  /** The maximum size of this session's output that waits for row writes. */
+  /**
+   * Delivery pauses while this many bytes of the session's packets wait for session state to become
+   * durable.
+   */
   private static final int MAX_WAITING_BYTES = 256 * 1024;
 
-  /** The minimum size that is accounted for each waiting packet. */
+  /** The minimum size with which a packet counts against {@link #MAX_WAITING_BYTES}. */
   static final int MIN_PACKET_BYTES = 64;
 
   final Identity identity;
@@ -104,7 +107,10 @@ final class ConnectedSession {
     sessionContext.readySessions().remove(this);
   }
 
-  /** Closes the connection, which then detaches from the session in the usual way. */
+  /**
+   * Closes the connection. The session stays attached until the protocol reports the close through
+   * {@link SessionHandle#detach}.
+   */
   void disconnect(DeviceConnection.DisconnectReason reason, String text) {
     if (state == State.ATTACHED || state == State.PAUSED) {
       state = State.DISCONNECTING;
@@ -113,17 +119,26 @@ final class ConnectedSession {
     }
   }
 
-  /** Returns whether the session can be sent a new message. */
+  /**
+   * Returns whether flow control allows a new message to be sent to the client. False while
+   * unacknowledged messages of the previous connection remain to be resent.
+   */
   boolean hasRoom() {
     return !inFlightMessages.isResending() && hasRoomToResend();
   }
 
-  /** Like {@link #hasRoom}, but also false while the topic waits for a quota. */
+  /**
+   * Like {@link #hasRoom}, but also false while a quota throttles the session's deliveries from the
+   * topic.
+   */
   boolean hasRoomFor(String topic) {
     return hasRoom() && !sessionContext.readySessions().isThrottled(this, topic);
   }
 
-  /** Returns whether the quotas allow a message of the topic. If not, the next tick tries again. */
+  /**
+   * Returns whether the quotas allow a message of the topic to be delivered. If not, the session is
+   * woken at the event loop's next periodic tick.
+   */
   boolean isWithinQuota(String topic) {
     boolean allowed = sessionContext.quotas().mayDeliver(identity.key().user(), topic);
     if (!allowed) {
@@ -144,7 +159,8 @@ final class ConnectedSession {
 
   /**
    * Returns whether the session has no lag, no in-flight messages and no retained messages left to
-   * send, so that the reader offsets fully describe its position.
+   * send. The position of such a session equals that of the topics' head readers, so the session
+   * needs no offsets of its own in the store.
    */
   boolean isCaughtUp() {
     return catchUpCursors.isEmpty()
@@ -156,7 +172,7 @@ final class ConnectedSession {
     sessionContext.readySessions().woken.add(this);
   }
 
-  /** Marks the session row as stale. */
+  /** Records that the stored session is out of date, so that the next checkpoint considers it. */
   void markChanged() {
     if (identity.stored() && !changed) {
       changed = true;
@@ -191,7 +207,7 @@ final class ConnectedSession {
     }
   }
 
-  /** Like {@link #emit}, but waits until all changed rows are written. */
+  /** Like {@link #emit}, but waits until the pending changes of all sessions are durable. */
   void emitAfterPendingWrites(int bytes, Runnable action) {
     waitingBytes += bytes;
     sessionContext.readySessions().countWaiting(bytes);

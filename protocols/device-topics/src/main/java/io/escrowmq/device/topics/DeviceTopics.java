@@ -32,8 +32,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives one device protocol access to the topics of a broker. Thread-safe. Stages fail with a
- * {@link BrokerException}.
+ * The entry point through which a device protocol (MQTT or CoAP) uses the broker: attaches
+ * connections to sessions, and publishes messages. Thread-safe. Stages fail with a {@link
+ * BrokerException}.
  */
 public final class DeviceTopics implements AutoCloseable {
 
@@ -90,7 +91,10 @@ public final class DeviceTopics implements AutoCloseable {
     return sessionContext.rights();
   }
 
-  /** Returns the services for a member that has passed {@link PathRights#requireToShare}. */
+  /**
+   * Returns the broker's services for a member of a consumer group. The caller must first check the
+   * member's permissions with {@link PathRights#requireToShare}.
+   */
   public BrokerServices forGroupMember(Caller member) {
     return sessionContext.services().forGroupMember(member);
   }
@@ -219,8 +223,10 @@ public final class DeviceTopics implements AutoCloseable {
   }
 
   /**
-   * Persists the session offsets and stops the event loop. Sessions that are still connected are
-   * left as after a crash, so their wills are delayed to let the clients reconnect. Idempotent.
+   * Persists the session offsets and stops the event loop. Idempotent.
+   *
+   * <p>Sessions that are still connected stay stored as connected, as after a crash. The next
+   * server therefore delays their will messages, so that the clients can reconnect first.
    */
   @Override
   public void close() {

@@ -19,7 +19,8 @@ final class FilterTree {
   private final Node root = new Node();
 
   /**
-   * A level. Most nodes have only children or only subscriptions, so both are created on demand.
+   * The node for one level of a filter. Most nodes have only children or only subscriptions, so
+   * both collections are created on demand.
    */
   private static final class Node {
     private Map<String, Node> children = Map.of();

@@ -38,8 +38,8 @@ final class GroupConsumer {
   private static final int MAX_POP_MESSAGES = 32;
 
   /**
-   * The maximum size of the messages buffered from one POP response; for further messages only the
-   * position is kept.
+   * The maximum size of the messages from one POP response that are kept in memory. Of further
+   * messages only the store position is kept, and they are read again at delivery.
    */
   private static final int MAX_BUFFERED_BYTES = 16 << 10;
 
@@ -194,8 +194,8 @@ final class GroupConsumer {
   }
 
   /**
-   * Checks the permission before the POP: messages that a member leases but may not read use up
-   * attempts and become dead letters. Blocks.
+   * Leases messages. The permission is checked first, because a message that is leased to a member
+   * without permission would use up its delivery attempts and become a dead letter. Blocks.
    */
   private CompletionStage<PopAnswer> pop(PopRequest request) {
     sessionContext.rights().requireToShare(caller(), paths, leases.group());

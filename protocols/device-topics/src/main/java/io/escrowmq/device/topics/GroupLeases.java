@@ -23,8 +23,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The messages that a {@link GroupConsumer} has leased. The leases are renewed as long as the
- * client acknowledges messages, and expire if the client stops doing so. Even then, a connection
- * never receives a message twice (MQTT 5.0, 4.4). Confined to the session event loop.
+ * client acknowledges messages, and expire if the client stops doing so. If the consumer leases an
+ * unacknowledged message again, the message is not resent, because MQTT forbids a resend on the
+ * same connection (MQTT 5.0, 4.4). Confined to the session event loop.
  */
 final class GroupLeases {
   static final long LEASE_MS = 60_000;
@@ -114,8 +115,8 @@ final class GroupLeases {
   }
 
   /**
-   * Returns whether a waiting message still has a valid lease, so that no other member can have
-   * received the message.
+   * Returns whether an undelivered message has a valid lease. After its lease has expired, another
+   * member may have received the message.
    */
   boolean hasDeliverable() {
     return hasWaiting() && remainingMs() > 0;
@@ -139,7 +140,10 @@ final class GroupLeases {
     finishedCount++;
   }
 
-  /** Lets the lease of a message expire. */
+  /**
+   * Stops renewing the lease of a message, so that the group gets the message again when the lease
+   * expires.
+   */
   void abandon(Delivery delivery) {
     unacknowledged.remove(locationOf(delivery));
   }

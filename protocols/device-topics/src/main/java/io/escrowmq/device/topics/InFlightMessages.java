@@ -79,8 +79,9 @@ final class InFlightMessages {
   }
 
   /**
-   * Returns whether acknowledgements must be processed at once, because the in-flight window is
-   * full or the session has a shared subscription. Thread-safe.
+   * Returns whether the event loop must be woken for each acknowledgement of the client. That is
+   * the case while the in-flight window is full, or the session has a shared subscription.
+   * Thread-safe.
    */
   boolean isAwaited() {
     return awaited;

@@ -16,9 +16,9 @@ import java.util.PriorityQueue;
 import java.util.stream.IntStream;
 
 /**
- * Reads one page of a topic, with the messages of its queues in the order in which they were
- * stored. That order is the store time, and within a millisecond the sequence number that MQTT
- * messages carry. Not thread-safe.
+ * Reads a bounded number of messages (a page) from all queues of a topic, and merges them in the
+ * order in which they were stored. Messages are ordered by store time, and within a millisecond by
+ * the sequence number that MQTT messages carry. Not thread-safe.
  */
 final class QueueMerger {
   private static final int MIN_READ_MESSAGES = 16;
@@ -38,8 +38,9 @@ final class QueueMerger {
   /**
    * Prepares a read.
    *
-   * @param until the offsets below which the queues are read. If a message is below these offsets,
-   *     all earlier messages of the page must be too
+   * @param until for each queue, the offset before which the read stops. The offsets must be a
+   *     consistent cut: if they include a message, they must include every message that was stored
+   *     earlier in any queue
    */
   QueueMerger(DeviceLog log, TopicFeed feed, QueueOffsets until, ReadLimits limits) {
     this.log = log;

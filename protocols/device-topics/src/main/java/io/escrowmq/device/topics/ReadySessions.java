@@ -15,8 +15,9 @@ import java.util.Set;
 final class ReadySessions {
 
   /**
-   * The maximum total size, across all sessions, of the messages that wait for row writes. These
-   * messages are decompressed, and do not yet count against any connection's memory limit.
+   * The maximum total size, across all sessions, of the messages that cannot be sent until session
+   * state is durable. A separate limit is needed because these messages are already decompressed,
+   * but do not yet count against any connection's memory limit.
    */
   private static final int MAX_WAITING_BYTES = 16 << 20;
 
@@ -24,8 +25,8 @@ final class ReadySessions {
   final Set<ConnectedSession> woken = new LinkedHashSet<>();
 
   /**
-   * Sessions that wait for a condition whose change triggers no notification. They are woken at the
-   * next tick.
+   * Sessions that wait for something that sends no notification, such as a quota or an unreadable
+   * topic. They are woken at the event loop's next periodic tick.
    */
   final Set<ConnectedSession> polling = new LinkedHashSet<>();
 
@@ -35,13 +36,19 @@ final class ReadySessions {
    */
   private final Set<ConnectedSession> waitingForMemory = new LinkedHashSet<>();
 
-  /** Sessions that are woken when the readers have advanced. */
+  /**
+   * Sessions whose retained messages wait for older messages. They are woken after the next read of
+   * the queues.
+   */
   final Set<ConnectedSession> awaitingReaders = new LinkedHashSet<>();
 
   /** Sessions with a response or message that waits for the session row to be written. */
   final Set<ConnectedSession> due = new LinkedHashSet<>();
 
-  /** Sessions whose rows may be stale. These rows are written before the reader offsets. */
+  /**
+   * Sessions whose stored state may be out of date. A checkpoint writes these sessions before it
+   * writes the offsets of the topics' head readers.
+   */
   final List<ConnectedSession> changed = new ArrayList<>();
 
   /** Sessions that were sent messages since the last {@link #flush}. */
@@ -68,8 +75,8 @@ final class ReadySessions {
   }
 
   /**
-   * Returns whether more messages may wait for row writes. If not, the session is woken when memory
-   * is available again.
+   * Returns whether the messages that wait for session state to become durable are below their
+   * memory limit. If not, the session is woken when memory is available again.
    */
   boolean hasRoomFor(ConnectedSession session) {
     if (waitingBytes >= MAX_WAITING_BYTES) {
@@ -85,7 +92,10 @@ final class ReadySessions {
     awaitingReaders.remove(session);
   }
 
-  /** Adjusts the number of bytes that wait for row writes; the argument may be negative. */
+  /**
+   * Adjusts the size of the messages that wait for session state to become durable; the argument
+   * may be negative.
+   */
   void countWaiting(int bytes) {
     waitingBytes += bytes;
     if (waitingBytes < MAX_WAITING_BYTES && !waitingForMemory.isEmpty()) {

@@ -20,7 +20,9 @@ record RetainedMessageSender(
     SessionDispatcher sessionDispatcher) {
   private static final int PAGE_SIZE = 100;
 
-  /** Continues while the session has room. Blocks. */
+  /**
+   * Sends the session's pending retained messages until flow control stops the delivery. Blocks.
+   */
   void send(ConnectedSession session) {
     Iterator<ActiveSubscription> pending = session.filters.sendingRetained.iterator();
     while (pending.hasNext() && session.hasRoom() && sessionDispatcher.checkCredentials(session)) {
@@ -40,8 +42,9 @@ record RetainedMessageSender(
   }
 
   /**
-   * Returns true once all retained messages have been sent. Each message is read only when the
-   * session has room, so it is never older than a message that the session received live.
+   * Sends the next page of a subscription's retained messages, and returns true once all have been
+   * sent. Each message is read just before it is sent, so it is never older than a message of the
+   * same path that the client already has.
    */
   private boolean sendPage(ActiveSubscription subscription) {
     ConnectedSession session = subscription.session;
@@ -82,8 +85,9 @@ record RetainedMessageSender(
   }
 
   /**
-   * Returns whether the message was published after the subscription began, and so is delivered
-   * from its queue. A timestamp in the future is attributed to a wrong clock.
+   * Returns whether a retained message can be skipped, because it was published after the
+   * subscription began and so reaches the client from its queue. A message with a timestamp in the
+   * future is not skipped, because the clock was wrong.
    */
   private boolean isDeliveredFromQueue(PublishedMessage message, ActiveSubscription subscription) {
     return Math.min(message.deviceMessage().qos(), subscription.filter.qos()) > 0

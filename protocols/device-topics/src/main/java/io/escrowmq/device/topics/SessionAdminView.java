@@ -164,7 +164,8 @@ record SessionAdminView(SessionContext sessionContext, SessionEventLoop sessionE
   @Override
   public Map<QueueId, Long> readUntil(Set<QueueId> queues) {
     DeviceLog log = sessionContext.services().log();
-    // A wildcard does not match system topics.
+    // Leaves out the topics that devices cannot read, such as system topics. A filter with a
+    // leading wildcard would otherwise count as a reader of them.
     Set<QueueId> readable =
         queues.stream()
             .filter(it -> log.queues(it.topic()) > 0 && DevicePaths.levelOf(it.topic()).isPresent())

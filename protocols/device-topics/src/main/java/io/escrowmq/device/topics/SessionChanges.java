@@ -6,8 +6,9 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /**
- * The filters and topics of a large session that have changed since its snapshot was written; see
- * {@link SessionStore}. Nothing is tracked while the next write is a complete one anyway.
+ * The filters and topics of a large session that have changed since its snapshot was written, so
+ * that the next write can store only these changes; see {@link SessionStore}. Nothing is tracked if
+ * the next write will store the whole session.
  */
 final class SessionChanges {
   private static final int MIN_CHANGES = 32;
@@ -16,8 +17,8 @@ final class SessionChanges {
   final Set<String> topics = new HashSet<>(0);
 
   /**
-   * Whether the session was caught up when its row was last written, so that the reader offsets
-   * describe its position.
+   * Whether the session was {@linkplain ConnectedSession#isCaughtUp caught up} when it was last
+   * written. If the session is still caught up, a checkpoint need not write it again.
    */
   boolean storedCaughtUp;
 

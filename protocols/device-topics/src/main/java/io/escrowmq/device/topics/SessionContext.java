@@ -83,8 +83,8 @@ record SessionContext(
   }
 
   /**
-   * Returns the wall-clock time, but never less than the store's time, which determines the age of
-   * rows.
+   * Returns the time to store in a session row: the wall-clock time, or the store's latest time if
+   * the wall clock was set back. The store measures the age of rows by its own time.
    */
   long storeTimeMs() {
     return Math.max(time.nowMs(), services.rows().reachedMs());

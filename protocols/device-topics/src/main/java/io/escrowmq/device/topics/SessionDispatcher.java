@@ -124,7 +124,10 @@ final class SessionDispatcher {
     return sessionContext.rights().mayRead(session.identity.clientIdentity().caller(), path);
   }
 
-  /** Returns whether the message was sent, and not skipped. */
+  /**
+   * Sends a message with the highest QoS of the matching filters. Returns false if the message is
+   * skipped, for example because it has expired, is too large, or the user may not read it.
+   */
   boolean deliver(
       ConnectedSession session,
       PublishedMessage message,
@@ -239,8 +242,9 @@ final class SessionDispatcher {
   }
 
   /**
-   * Persists the release before sending it: once the client has released the packet id, a resent
-   * message would be treated as new.
+   * Sends the release (PUBREL in MQTT) of a QoS 2 message, after the release has become durable.
+   * Otherwise the server could resend the message after a crash, and a client that has already
+   * released the packet id would treat the message as new.
    */
   private void release(ConnectedSession session, InFlightMessages.InFlightMessage inFlightMessage) {
     inFlightMessage.release();
@@ -299,9 +303,10 @@ final class SessionDispatcher {
   }
 
   /**
-   * Sends the retained message that has replaced an unacknowledged one, if its QoS is 0. Such a
-   * message is not delivered from its queue, so the client would otherwise get no retained message
-   * for the path.
+   * Handles an unacknowledged retained message that cannot be resent because a newer one has
+   * replaced it. A replacement with QoS 1 or 2 reaches the client from its queue. A replacement
+   * with QoS 0 is sent here, because QoS 0 messages that arrived while the client was disconnected
+   * are skipped.
    */
   private void sendReplacement(ConnectedSession session, SessionRow.StoredDelivery storedDelivery) {
     if (storedDelivery.source() instanceof SessionRow.RetainedAt it

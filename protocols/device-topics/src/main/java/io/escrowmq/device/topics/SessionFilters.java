@@ -47,8 +47,9 @@ final class SessionFilters {
   }
 
   /**
-   * Records in the backlog of every subscription that a message waits for retained messages, so
-   * that two subscriptions never wait for each other's messages.
+   * Records that the message at this offset must wait for the retained messages of a subscription.
+   * The backlogs of all subscriptions are told, because two subscriptions could otherwise deadlock,
+   * each waiting for a message that the other holds back.
    */
   void onWaitingForRetained(QueueId queue, long offset) {
     for (ActiveSubscription subscription : sendingRetained) {
@@ -67,7 +68,7 @@ final class SessionFilters {
     }
   }
 
-  /** Returns a view that is valid until the next change. */
+  /** Returns the subscribed topics, as a view that is valid until a filter is added or removed. */
   SubscribedTopics topics() {
     return new SubscribedTopics(countByTopic.keySet(), leadingWildcards > 0);
   }

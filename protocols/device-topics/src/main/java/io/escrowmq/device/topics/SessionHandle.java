@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 public final class SessionHandle {
 
   /**
-   * A client that respects its in-flight window never has this many tasks queued for the session
-   * event loop.
+   * The maximum number of this connection's tasks in the queue of the session event loop. Only a
+   * client that acknowledges messages which it was never sent can exceed it.
    */
   private static final int MAX_PENDING_TASKS = 10_000;
 
@@ -242,8 +242,8 @@ public final class SessionHandle {
   /** Records that the client has acknowledged a QoS 1 message. */
   public void acknowledged(int packetId) {
     enqueue(() -> sessionEventLoop.sessionDispatcher.acknowledged(session, packetId, 1));
-    // The flag is read after the task is queued, so no wake-up is lost: if the event loop sets the
-    // flag later, the task is already in its queue.
+    // isAwaited is read after the task is queued, so that no wake-up is lost. If the event loop
+    // starts to await acknowledgements later, the task is already in its queue.
     if (session.inFlightMessages.isAwaited()) {
       context.sessionTaskQueue().wakeUp();
     }

@@ -100,8 +100,8 @@ final class SessionLifecycle {
   }
 
   /**
-   * Rejects the connect if the session cannot be persisted, and returns whether the connect
-   * requires a write.
+   * Checks that the session can be persisted if it needs to be, and throws if not. Returns whether
+   * the connect changes stored state, so that its response must wait for a write.
    */
   private boolean admit(ConnectRequest request, SessionRegistry.@Nullable Entry known) {
     SessionKey key = request.clientIdentity().key();
@@ -272,8 +272,9 @@ final class SessionLifecycle {
   }
 
   /**
-   * Queues the writes of the reader offsets, after the rows of the sessions that are not caught up.
-   * A session that is idle or keeps up needs no write.
+   * Queues the writes of a checkpoint: first the changed sessions that are not caught up, then the
+   * offsets of the topics' head readers. A session that is caught up needs no write, because its
+   * position is that of the head readers.
    */
   void checkpoint() {
     for (ConnectedSession session :

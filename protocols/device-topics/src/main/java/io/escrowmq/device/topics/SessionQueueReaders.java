@@ -10,9 +10,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs two readers for each topic; both merge its queues in the order of arrival. The head reader
- * matches each new message against all filters once. A session that has no room for a message, or
- * was disconnected, lags and is served by the catch-up reader until it reaches the head.
+ * Reads the subscribed topics and offers their messages to sessions. Each topic has two readers,
+ * which both merge its queues in the order of arrival.
+ *
+ * <p>The head reader reads each new message once, and matches it against the filters of all
+ * sessions. A session that cannot accept a message, or was disconnected, falls behind the head
+ * reader. The catch-up reader serves such sessions until they have reached the head reader again.
  */
 final class SessionQueueReaders {
 
@@ -92,8 +95,9 @@ final class SessionQueueReaders {
   private boolean readHead(TopicFeed feed) {
     QueueOffsets ends = TopicFeedRegistry.endsOf(sessionContext.services().log(), feed.topic);
     if (ends.queues() > feed.head.queues()) {
-      // The topic has new queues. The lagging sessions are marked as changed, because their rows
-      // must list the new queues before reader offsets are stored for those queues.
+      // The topic has new queues. Lagging sessions must be stored again, with their own offsets in
+      // the new queues. After a crash they would otherwise resume at the head reader's offsets
+      // there, and miss messages.
       feed.head.set(ends.queues() - 1, 0);
       feed.lagging.forEach(CatchUpCursor::markChanged);
     }

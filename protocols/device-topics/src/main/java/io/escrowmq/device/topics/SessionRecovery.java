@@ -18,9 +18,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Recovers the session state that the previous server process left in the store. For sessions that
- * were connected at the time, the reader offsets are copied into the session rows before any reader
- * advances again.
+ * Recovers the session state that the previous server process left in the store. A session that was
+ * connected and caught up has no current offsets of its own: its position is the stored offsets of
+ * the topics' head readers. Recovery copies these offsets into the session before the readers
+ * advance again.
  */
 record SessionRecovery(
     SessionContext sessionContext, SessionRegistry sessionRegistry, WillPublisher willPublisher) {
@@ -29,8 +30,8 @@ record SessionRecovery(
   void run() {
     SessionWriter sessionWriter = sessionContext.sessionWriter();
     sessionContext.sessionStore().recover();
-    // Loads the index of retained messages, so that no publish has to wait for the index and is
-    // overtaken meanwhile.
+    // The first lookup loads the index of retained messages. Loading it here keeps a retained
+    // publish from waiting for the index while later messages overtake that publish.
     var _ = sessionContext.services().retained().matching(DevicePaths.ALL, "", 1);
     sessionContext.messageClock().start();
     List<Runnable> changes = new ArrayList<>();
@@ -95,8 +96,9 @@ record SessionRecovery(
   }
 
   /**
-   * Returns the time until the session expires. The clock may be wrong at startup, so a session
-   * gets its full expiry interval again unless the store's own time shows that it has expired.
+   * Returns the time until the session expires. The wall clock may be wrong at startup, so the
+   * session gets its full expiry interval again, unless the store's own record of elapsed time
+   * shows that the session has already expired.
    */
   private long remainingExpiryMs(SessionRow row, Map<Duration, Long> cutoffsByExpiry) {
     Duration expiry = Duration.ofSeconds(row.expirySeconds());

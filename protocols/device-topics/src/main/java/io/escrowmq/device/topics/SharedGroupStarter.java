@@ -16,8 +16,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes the group of a new shared subscription begin at the end of its topics. A group that has no
- * topic yet cannot have offsets, so a row records that the group exists. Thread-safe.
+ * Makes the consumer group of a new shared subscription begin at the end of its topics. If none of
+ * the topics exists yet, the group cannot have offsets. A table row then records that the group has
+ * begun, so that a member that subscribes later does not skip the messages that arrived meanwhile.
+ * Thread-safe.
  */
 record SharedGroupStarter(SessionContext sessionContext) {
   private static final Logger LOG = LoggerFactory.getLogger(SharedGroupStarter.class);
@@ -60,8 +62,9 @@ record SharedGroupStarter(SessionContext sessionContext) {
   }
 
   /**
-   * Deletes the row once the group has offsets, so that deleting the group makes the next
-   * subscription a new one. Never blocks.
+   * Deletes the row that records the group's beginning, because the group has consumed and so has
+   * offsets. If an operator later deletes the group, the next subscription then counts as new.
+   * Never blocks.
    */
   void onConsumed(TopicFilter filter) {
     var _ =

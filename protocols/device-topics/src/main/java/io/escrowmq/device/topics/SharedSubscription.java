@@ -13,7 +13,10 @@ import java.util.Objects;
  * that its filter covers and that its user may read. Confined to the session event loop.
  */
 final class SharedSubscription {
-  /** The heap that is counted for a consumer, its waiting POP request and its buffered messages. */
+  /**
+   * The estimated heap of one {@link GroupConsumer}, with its waiting POP request and its buffered
+   * messages.
+   */
   static final int CONSUMER_BYTES = 24 << 10;
 
   private static final long TOPIC_SCAN_INTERVAL_MS = 500;
@@ -69,7 +72,8 @@ final class SharedSubscription {
     }
     consumers.values().removeIf(consumer -> !consumer.pump());
     if (consumers.size() > 1) {
-      // Rotates the topics, so that no topic always gets the session's room first.
+      // Rotates the topics, so that one topic cannot always fill the session's in-flight window
+      // before the others.
       String first = consumers.keySet().iterator().next();
       consumers.put(first, Objects.requireNonNull(consumers.remove(first)));
     }

@@ -23,8 +23,9 @@ record StoredCursorScanner(SessionWriter sessionWriter, SessionStore sessionStor
    * session subscribes to.
    */
   Map<QueueId, Long> lowest(Set<QueueId> queues) {
-    // The reader offsets are read first, because the row of a lagging session is written before the
-    // readers advance.
+    // The head readers' offsets are read before the sessions, the reverse of the order in which a
+    // checkpoint writes them. A session that has fallen behind these offsets is then always seen as
+    // lagging.
     Map<QueueId, Long> readers = ReaderRow.offsets(sessionWriter);
     Map<String, List<QueueId>> byTopic =
         queues.stream().collect(Collectors.groupingBy(QueueId::topic));

@@ -10,9 +10,9 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The messages that a session had not been offered when it subscribed. They are older than the
- * subscription, so they precede its retained messages. Filters that are subscribed together share
- * one instance.
+ * The messages that were stored before a session subscribed, and that the session had not yet
+ * processed at that time. These messages must be delivered before the new subscription's retained
+ * messages, which may be newer. The filters of one SUBSCRIBE packet share instances.
  */
 final class SubscriptionBacklog {
   private final Map<String, QueueOffsets> endsByTopic = new HashMap<>(0);
@@ -52,9 +52,9 @@ final class SubscriptionBacklog {
   }
 
   /**
-   * Records that a message waits for retained messages. A message that is newer than the
-   * subscription ends the backlog of its topic, because no other message of the topic can pass the
-   * waiting one.
+   * Records that a message cannot be delivered before some retained messages. If that message is
+   * newer than this subscription, the backlog stops waiting for the message's topic, because the
+   * topic is delivered in order and cannot advance.
    */
   void onWaiting(QueueId queue, long offset) {
     if (!contains(queue, offset)) {

@@ -75,7 +75,9 @@ record SubscriptionValidator(SessionContext sessionContext, Optional<DeviceClust
     }
   }
 
-  /** Writes what must exist before an accepted filter is added. Blocks. */
+  /**
+   * Creates the topic and starts the consumer group of an accepted filter, where needed. Blocks.
+   */
   private void prepare(TopicFilter filter) {
     if (others.isPresent()) {
       // Creates the topic on this broker, because the first producer could otherwise create it on a

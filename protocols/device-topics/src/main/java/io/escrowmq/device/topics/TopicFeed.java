@@ -12,14 +12,15 @@ import java.util.stream.LongStream;
 final class TopicFeed {
 
   /**
-   * The maximum lag, in messages, at which a session gets priority. A session with more lag waits
-   * for the shared catch-up pass.
+   * A session that lags by at most this many messages gets catch-up reads of its own. A session
+   * with more lag waits until the catch-up reader, which serves all lagging sessions, reaches its
+   * position.
    */
   static final int NEAR_HEAD_MESSAGES = 16_384;
 
   final String topic;
 
-  /** The first level of the paths in this topic. */
+  /** The name of the topic as devices write it: the first level of its MQTT topic names. */
   final String level;
 
   final Set<CatchUpCursor> lagging = new LinkedHashSet<>();
@@ -27,10 +28,13 @@ final class TopicFeed {
   /** The cached pages by the sum of their first offsets. See {@link TopicPageCache}. */
   final NavigableMap<Long, TopicPageCache.Page> pages = new TreeMap<>();
 
-  /** Sessions that are not lagging have been offered all messages below these offsets. */
+  /**
+   * The position of the head reader: for each queue, the offset of the next new message. All
+   * earlier messages have been offered to every session that is not lagging.
+   */
   final QueueOffsets head;
 
-  /** The head that was last written to the reader rows. */
+  /** The value of {@link #head} at the last checkpoint. */
   final QueueOffsets storedHead = new QueueOffsets();
 
   boolean dropped;
@@ -52,10 +56,12 @@ final class TopicFeed {
   }
 
   /**
-   * Returns the position of the next catch-up read, or a negative value if no lagging session has
-   * room. The reader sweeps upwards and serves every session that it passes, so many reconnecting
-   * sessions share one pass. Every second page is read for the session nearest to the head, if that
-   * session is near enough, so that it need not wait for the pass.
+   * Returns the position of the next catch-up read, or a negative value if no lagging session can
+   * accept messages.
+   *
+   * <p>The reader moves from the oldest position to the newest and serves every session that it
+   * passes, so many reconnecting sessions share the same reads. Every second read is for the
+   * session with the least lag, if that lag is at most {@link #NEAR_HEAD_MESSAGES}.
    *
    * @param cursors the positions of the lagging sessions that have room; see {@link
    *     QueueOffsets#sum}

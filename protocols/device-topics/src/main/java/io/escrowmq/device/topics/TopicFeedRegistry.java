@@ -29,7 +29,7 @@ final class TopicFeedRegistry {
 
   final FilterTree tree = new FilterTree();
 
-  /** Feeds that may have new messages. */
+  /** The topics that may have messages which their head reader has not read yet. */
   final Set<TopicFeed> withNewMessages = new LinkedHashSet<>();
 
   private final DeviceLog log;

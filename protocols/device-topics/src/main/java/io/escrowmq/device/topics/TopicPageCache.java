@@ -11,14 +11,18 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Reads topics page by page. A session with room for only a few messages at a time needs the same
- * page repeatedly, so recent pages are cached, up to {@link #MAX_CACHED_BYTES}.
+ * Reads the messages of a topic in batches, called pages. A session that accepts only a few
+ * messages at a time needs the same page repeatedly, so recent pages are cached, up to {@link
+ * #MAX_CACHED_BYTES}.
  */
 final class TopicPageCache {
 
   private static final ReadLimits PAGE = new ReadLimits(1_024, 1 << 20);
 
-  /** Each page costs a scan of all lagging sessions, so pages are larger when many sessions lag. */
+  /**
+   * The size of a page when many sessions lag. It is larger, because each page costs a scan of all
+   * lagging sessions.
+   */
   private static final ReadLimits LONG_PAGE = new ReadLimits(16_384, 4 << 20);
 
   private static final int LONG_PAGE_MIN_SESSIONS = 1_000;
@@ -28,7 +32,7 @@ final class TopicPageCache {
   private final Deque<Page> cached = new ArrayDeque<>();
   private long cachedBytes;
 
-  /** A message, its path, and its place in the topic. */
+  /** A message with its MQTT topic name (path), queue and offset. */
   record Entry(Message message, String path, int queue, long offset) {}
 
   /**
@@ -51,9 +55,9 @@ final class TopicPageCache {
   }
 
   /**
-   * Reads the page at the head, bypassing the cache. The end offsets are read a second time,
-   * because a queue may have grown after its offset was read and before the offset of the next
-   * queue was read.
+   * Reads the next new messages of a topic, bypassing the cache. The given end offsets were read
+   * one queue after another, so they may include a message of one queue and miss an earlier message
+   * of another. The merge therefore uses a second reading of the end offsets.
    *
    * @param ends the end offsets of the queues, as read before this call
    */

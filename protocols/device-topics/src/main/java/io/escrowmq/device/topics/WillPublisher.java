@@ -26,8 +26,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Publishes the wills of clients that disconnect unexpectedly. A will's row is written before the
- * connect is acknowledged, and deleted in the batch that stores the will message.
+ * Publishes the will messages (MQTT's last will) of clients that disconnect unexpectedly. A will is
+ * stored in a table row before the connect is acknowledged. The row is deleted in the same atomic
+ * write that publishes the will.
  */
 final class WillPublisher {
 
@@ -171,7 +172,10 @@ final class WillPublisher {
     sessionContext.sessionWriter().whenDurable(() -> publish(will));
   }
 
-  /** Publishes a will at most once despite retries: its row is the precondition of the write. */
+  /**
+   * Publishes a will. The write requires that the row of the will still exists and deletes that
+   * row, so a retry cannot publish the will twice.
+   */
   private void publish(PendingWill will) {
     String table = DeviceTable.WILLS.table();
     try {

@@ -14,7 +14,10 @@ import org.jspecify.annotations.Nullable;
  */
 public record ContentType(String text) {
 
-  /** Matches each parameter whole, so that a quoted value is not mistaken for parameters. */
+  /**
+   * Matches one parameter including its quoted value, so that a semicolon inside the quotes does
+   * not start another parameter.
+   */
   private static final Pattern PARAMETER =
       Pattern.compile(";\\s*+([^;=\\s]++)\\s*+=\\s*+(?:\"([^\"]*+)\"|([^;\\s]*+))");
 

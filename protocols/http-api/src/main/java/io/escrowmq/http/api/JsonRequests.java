@@ -30,7 +30,10 @@ public final class JsonRequests {
    */
   private static final long MAX_TOKENS = 1_000_000;
 
-  /** Reads by the same rules as the mapper that Spring configures for the REST API. */
+  /**
+   * The mapper for request bodies, with the same rules as the mapper that Spring configures for the
+   * REST API.
+   */
   public static final JsonMapper MAPPER =
       JsonMapper.builder(
               JsonFactory.builder()

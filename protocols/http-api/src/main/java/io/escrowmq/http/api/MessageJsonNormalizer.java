@@ -18,7 +18,10 @@ import tools.jackson.core.json.JsonFactory;
  */
 public final class MessageJsonNormalizer {
 
-  /** Has no limit on tokens, because skipped tokens take no memory. */
+  /**
+   * The parser factory. It needs no limit on the number of tokens, because this class skips tokens
+   * without keeping them in memory.
+   */
   private static final JsonFactory FACTORY = new JsonFactory();
 
   private static final Set<String> JSON_LINES =

@@ -30,9 +30,10 @@ public record TraceHeaders(Map<String, String> properties) {
   }
 
   /**
-   * Returns the message with this context, unless the message has a context of its own. If the
-   * request has no context, a CloudEvent gets that of its distributed tracing extension, because
-   * the instrumentation of consumers reads only {@code traceparent}.
+   * Returns the message with this trace context, unless the message has its own {@code traceparent}
+   * property. If the request has no trace headers but the message is a CloudEvent with the
+   * distributed tracing extension, that context is copied into {@code traceparent}, which is the
+   * only property that instrumented consumers read.
    */
   public PlainMessage applyTo(PlainMessage message) {
     Map<String, String> own = message.properties();

@@ -46,7 +46,7 @@ public record TransactionHandlers(
   public record OpenRequest(
       @Nullable String group, @Nullable String key, @Nullable Integer checkImmunitySeconds) {}
 
-  /** An open transaction. */
+  /** The response to opening a transaction. */
   public record OpenResponse(String id, boolean repeated) {
     /** The HTTP status: 201 for a new transaction, 200 for a repeated request. */
     public int statusCode() {
@@ -54,7 +54,7 @@ public record TransactionHandlers(
     }
   }
 
-  /** A held message. */
+  /** The response to adding a half message to a transaction. */
   public record AddResponse(int sequence, int queue, boolean repeated) {}
 
   /**
@@ -64,11 +64,11 @@ public record TransactionHandlers(
    */
   public record EndRequest(@Nullable String group, @Nullable List<Integer> messages) {}
 
-  /** A recorded decision. */
+  /** The response to a commit or rollback, with the decision that the server has recorded. */
   public record EndResponse(
       String decision, boolean repeated, List<JointServices.Placed> messages) {}
 
-  /** The decision of a producer group: {@code commit} or {@code rollback}. */
+  /** A producer's answer to a check-back: {@code commit} or {@code rollback}. */
   public record CheckAnswer(@Nullable String decision) {}
 
   /** {@code POST transactions}. */

@@ -22,7 +22,10 @@ final class CoapEndpointFactory {
    */
   static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(100);
 
-  /** A block of this size and its options fit into the usual path MTU of 1,280 bytes. */
+  /**
+   * The size of a block in block-wise transfers. A block and its options fit into the usual path
+   * MTU of 1,280 bytes.
+   */
   private static final int BLOCK_BYTES = 512;
 
   private static final int DATAGRAM_BYTES = 8 * 1024;
@@ -47,7 +50,8 @@ final class CoapEndpointFactory {
         .set(DtlsConfig.DTLS_ROLE, DtlsConfig.DtlsRole.SERVER_ONLY)
         .set(DtlsConfig.DTLS_MAX_CONNECTIONS, settings.peers())
         .set(DtlsConfig.DTLS_RECEIVER_THREAD_COUNT, 1)
-        // A resumed session would not prove that the client knows the current secret.
+        // DTLS session resumption is disabled, because a resumed session would not prove that the
+        // client knows the current secret.
         .set(DtlsConfig.DTLS_SERVER_USE_SESSION_ID, false)
         .setAsList(
             DtlsConfig.DTLS_CIPHER_SUITES,

@@ -31,7 +31,8 @@ import org.jspecify.annotations.Nullable;
 final class CoapObservation extends CoapResource implements DeviceConnection {
 
   /**
-   * The lifetime is limited because a lost observer of an idle path cannot be detected otherwise.
+   * The maximum lifetime of an observation. Without a limit, the server would never notice that the
+   * observer of a path without messages has disappeared.
    */
   private static final Duration MAX_LIFETIME = Duration.ofDays(1);
 
@@ -92,7 +93,10 @@ final class CoapObservation extends CoapResource implements DeviceConnection {
     return ended;
   }
 
-  /** Subscribes before reading the retained message, so that no message is missed in between. */
+  /**
+   * Starts the observation. The path is subscribed to before its retained message is read, so that
+   * no message is missed in between.
+   */
   @Override
   public void handleRequest(Exchange first) {
     SubscribeRequest request =

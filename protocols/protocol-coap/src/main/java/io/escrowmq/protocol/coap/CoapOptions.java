@@ -37,9 +37,9 @@ final class CoapOptions {
       return refusal(CoAP.ResponseCode.PROXY_NOT_SUPPORTED, "This server is not a proxy.");
     }
     if (request.getCode() != CoAP.Code.GET && asksForLaterBlock(request)) {
-      // The block-wise transfer no longer exists, or Californium would have served the block
-      // itself. The error text is shorter than a block, because Californium would send only the
-      // requested block of a longer text.
+      // The client asks for a later block of a response that Californium no longer has; otherwise
+      // Californium would have served the block itself. The error text must be shorter than a
+      // block, because Californium would send only the requested block of a longer text.
       return refusal(CoAP.ResponseCode.REQUEST_ENTITY_INCOMPLETE, "Transfer gone.");
     }
     if (leases && options.hasAccept()) {

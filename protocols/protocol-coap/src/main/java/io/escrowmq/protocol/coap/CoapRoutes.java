@@ -71,8 +71,8 @@ final class CoapRoutes extends ServerMessageDeliverer {
     String user = UserPskStore.userOf(request).map(Principal::name).orElse("");
     boolean readsAPath =
         request.getCode() == CoAP.Code.GET && levels.size() > 1 && levels.getFirst().equals(PATHS);
-    // Beyond the limit the request is served as a plain GET, whose response tells the client that
-    // it is not observing.
+    // If the limit on observations is reached, the request is served as a plain GET. The response
+    // then has no Observe option, which tells the client that it is not registered.
     if (readsAPath
         && request.isObserve()
         && !CoapOptions.asksForLaterBlock(request)

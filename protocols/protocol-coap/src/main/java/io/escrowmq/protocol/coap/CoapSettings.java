@@ -79,8 +79,8 @@ record CoapSettings(
       List.of(ENABLED, PORT, PEERS, OBSERVATIONS, OBSERVATIONS_PER_USER);
 
   /**
-   * Returns the options of a listener. Datagrams are not relayed, so only the device broker has a
-   * listener.
+   * Returns the options of a listener. Only the first broker, which owns the device sessions,
+   * listens for CoAP, because other servers do not relay datagrams.
    */
   static Map<String, String> at(ListenerPlace place, ServerPlan plan) {
     Map<String, String> options = new HashMap<>(plan.of(CoapProtocolProvider.ID));

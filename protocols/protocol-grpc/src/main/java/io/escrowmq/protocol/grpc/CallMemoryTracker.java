@@ -17,10 +17,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Accounts for the memory of one call: for the request from its first byte until the call ends, as
- * it is received, decompressed and parsed, and for the response until the client has read it. Flow
- * control does not limit a message once it has begun, so this class enforces the limit, across all
- * connections. Thread-safe.
+ * Accounts for the memory of one call against limits that all connections share. The request counts
+ * from its first byte until the call ends, including its decompressed and parsed forms. The
+ * response counts until the client has read it. HTTP/2 flow control cannot replace this class,
+ * because gRPC accepts a whole message once the message has begun. Thread-safe.
  */
 final class CallMemoryTracker extends ServerStreamTracer {
 
@@ -32,10 +32,16 @@ final class CallMemoryTracker extends ServerStreamTracer {
    */
   static final long MAX_UNSENT_BYTES = PlatformDependent.estimateMaxDirectMemory() / 4;
 
-  /** The overhead of a call while its response is unread. */
+  /**
+   * The memory that a call takes in addition to its response, while the client has not read the
+   * response.
+   */
   private static final int UNSENT_CALL_BYTES = 4 * 1024;
 
-  /** The bytes that may still arrive before a client learns that its request was rejected. */
+  /**
+   * The bytes that a client may still send after its request was rejected, before the call is
+   * aborted. The client needs time to learn of the rejection.
+   */
   private static final long MAX_BYTES_AFTER_REFUSAL = 4 * 1024 * 1024;
 
   /** The memory that gRPC and HTTP/2 use for each open call. */
@@ -245,7 +251,7 @@ final class CallMemoryTracker extends ServerStreamTracer {
     }
   }
 
-  /** A CPU-intensive task. */
+  /** A task that decompresses a request. */
   @FunctionalInterface
   interface Decompression<T> {
     T run() throws IOException;

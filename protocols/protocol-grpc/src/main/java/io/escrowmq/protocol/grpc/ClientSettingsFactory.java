@@ -26,7 +26,10 @@ final class ClientSettingsFactory {
   private static final int RECEIVE_BATCH = 32;
   private static final Duration LONG_POLLING = Duration.ofSeconds(20);
 
-  /** The delay levels from the third on, which RocketMQ's other clients use for retries. */
+  /**
+   * The default retry delays: RocketMQ's delay levels 3 to 18, which its remoting clients use for
+   * retries too.
+   */
   private static final int[] LEVELS_SECONDS = {
     10, 30, 60, 120, 180, 240, 300, 360, 420, 480, 540, 600, 1_200, 1_800, 3_600, 7_200
   };

@@ -42,7 +42,10 @@ final class GrpcClientRegistry {
   private final Map<Key, GrpcClientSession> open = new ConcurrentHashMap<>();
   private volatile boolean stopping;
 
-  /** The key includes the user, so that no user can act for another user's client. */
+  /**
+   * Identifies a client. The key includes the user, so that a user cannot act for the client of
+   * another user by sending its client id.
+   */
   record Key(String clientId, String user) {
     static Key of(GrpcCaller caller) {
       return new Key(caller.clientId(), caller.userName());
@@ -70,7 +73,7 @@ final class GrpcClientRegistry {
     node.traffic().add(TrafficMetric.CLIENTS, 1);
     GrpcClientSession before = open.put(Key.of(session.grpcCaller()), session);
     if (!session.isOpen()) {
-      // The client had already been closed.
+      // The stream was closed before this registration, so the entry is removed again.
       open.remove(Key.of(session.grpcCaller()), session);
     }
     if (before != null) {

@@ -117,8 +117,9 @@ final class GrpcClientSession implements ClientConnection {
   }
 
   /**
-   * Replaces the client's subscriptions. Its producer topics accumulate, because they appear in its
-   * settings late or never, and a check-back may concern any of them.
+   * Applies the client's settings. The subscriptions replace the earlier ones. The topics to which
+   * the client sends are added to the earlier ones, because clients list such topics late or never,
+   * and a check-back may concern any topic that the client has used.
    *
    * @param maxTopics the maximum number of topics of all kinds together
    * @return the consumer groups that the client has left
@@ -217,13 +218,19 @@ final class GrpcClientSession implements ClientConnection {
         .build();
   }
 
-  /** Sends the settings to a client that may not be ready for them, and repeats them once it is. */
+  /**
+   * Sends the settings, and remembers them so that {@link #onStarted} sends them again. For clients
+   * that can miss settings while they start.
+   */
   synchronized void sendAndRepeat(TelemetryCommand settings) {
     boolean _ = send(settings);
     settingsToResend = settings;
   }
 
-  /** Repeats the settings that the client may have missed before it had started. */
+  /**
+   * Sends the remembered settings again, if there are any. Called at a heartbeat, which shows that
+   * the client has started.
+   */
   synchronized void onStarted() {
     if (settingsToResend != null && send(settingsToResend)) {
       settingsToResend = null;

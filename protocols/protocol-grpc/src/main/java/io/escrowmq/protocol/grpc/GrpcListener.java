@@ -33,7 +33,7 @@ final class GrpcListener implements ProtocolServer {
   /** The timeout for the first bytes of a connection. */
   private static final int FIRST_READ_TIMEOUT_SECONDS = 30;
 
-  /** The name of the handler that enforces that timeout. */
+  /** The name of the pipeline handler that enforces {@link #FIRST_READ_TIMEOUT_SECONDS}. */
   static final String READ_TIMEOUT_HANDLER = "silence";
 
   private final GrpcSettings settings;

@@ -111,9 +111,9 @@ final class GrpcMessageDecoder {
   }
 
   /**
-   * The C++ client writes a {@code traceparent} into the field {@code trace_context}, whereas the
-   * clients of other protocols, and OpenTelemetry's agent for the Java client, read a user
-   * property.
+   * Stores the field {@code trace_context}, and copies it into the user property {@code
+   * traceparent}. The C++ client sets only the field, whereas the clients of other protocols, and
+   * OpenTelemetry's agent for the Java client, read only the property.
    */
   private static void addTraceContext(Map<String, String> properties, String field) {
     if (!field.isEmpty()) {

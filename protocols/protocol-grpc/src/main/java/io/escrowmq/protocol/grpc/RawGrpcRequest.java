@@ -26,8 +26,8 @@ import java.util.Objects;
 final class RawGrpcRequest<Q extends Message> {
 
   /**
-   * Leaves compressed requests compressed, because gRPC would otherwise decompress them before
-   * their size can be checked.
+   * The supported encodings, with a gzip decompressor that does nothing. gRPC would otherwise
+   * decompress a request before its size can be checked.
    */
   static final DecompressorRegistry ENCODINGS =
       DecompressorRegistry.emptyInstance()
@@ -78,7 +78,8 @@ final class RawGrpcRequest<Q extends Message> {
       try {
         byte[] bytes = new byte[stream.available()];
         int _ = stream.readNBytes(bytes, 0, bytes.length);
-        // gRPC exposes the length only for a message that it did not pass through a decompressor.
+        // A stream without a known length has passed through the decompressor, so the client has
+        // compressed the request. gRPC offers no other way to tell.
         return new RawGrpcRequest<>(prototype, bytes, !(stream instanceof KnownLength));
       } catch (IOException e) {
         throw new UncheckedIOException(e);

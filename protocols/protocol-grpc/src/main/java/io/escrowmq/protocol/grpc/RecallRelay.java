@@ -25,9 +25,10 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
 
 /**
- * Forwards recalls that reach a listener without a broker, because the Java and C# clients send
- * them to their route endpoint. The brokers of the topic are tried in turn, with the client's
- * identity and signature; only the broker that has the message recalls it. Blocks.
+ * Forwards requests to recall (cancel) a delayed message from a listener that is only a name server
+ * to the brokers. The Java and C# clients send such requests to the endpoint from which they get
+ * their routes. The brokers of the topic are tried in turn, with the client's identity and
+ * signature; only the broker that has the message recalls it. Blocks.
  */
 final class RecallRelay {
 
@@ -115,7 +116,10 @@ final class RecallRelay {
     }
   }
 
-  /** Reads the files each time, so that renewed certificates apply. */
+  /**
+   * Creates the TLS context for a connection to a broker. The files are read each time, so that
+   * renewed certificates apply.
+   */
   private SslContext clientContext() throws IOException, GeneralSecurityException {
     SslContextBuilder context = GrpcSslContexts.forClient();
     if (settings.authority().isPresent()) {
@@ -124,8 +128,10 @@ final class RecallRelay {
       context.trustManager(
           PeerTrustManager.ofOwnCertificate(Path.of(settings.certificate().get().certificate())));
     } else {
-      // The peer is not verified. Without a configured certificate, each server uses a self-signed
-      // one, which neither clients nor servers can verify.
+      // The broker is not verified: without a configured certificate, each server generates a
+      // self-signed one. An attacker who can intercept this connection gets the client's replayable
+      // signature, as on the client's own connection. Operators prevent both by configuring a
+      // certificate.
       context.trustManager(InsecureTrustManagerFactory.INSTANCE);
     }
     return context.build();

@@ -19,7 +19,10 @@ import java.io.InputStream;
  */
 record RequestSizeEstimate(int bytes, int values) {
 
-  /** Enough for the largest batch, with 64 fields per message. */
+  /**
+   * The maximum number of fields in a request: enough for the largest batch, with 64 fields per
+   * message.
+   */
   static final int MAX_VALUES = 4096 * 64;
 
   /** The overhead per value; measurements range from 40 to 150 bytes. */

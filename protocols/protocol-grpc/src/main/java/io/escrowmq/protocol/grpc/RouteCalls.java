@@ -53,8 +53,9 @@ final class RouteCalls {
   }
 
   /**
-   * An ordered group is assigned each queue separately, so that a blocked queue does not delay the
-   * others. Any other group gets one assignment per broker, for any queue.
+   * Returns the assignments of a push consumer. A group that consumes in order gets one assignment
+   * for each queue, so that a blocked queue does not delay the others. Any other group gets one
+   * assignment per broker, which covers all queues of that broker.
    */
   static QueryAssignmentResponse assignment(QueryAssignmentRequest request, GrpcCaller from) {
     from.memory().requireRoomToRespond();

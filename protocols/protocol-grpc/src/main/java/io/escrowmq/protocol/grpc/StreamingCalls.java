@@ -16,16 +16,16 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Handles the calls of one server-streaming method, whose single request may long-poll. Each part
- * of the response is created only when the client has read the previous one, so unread data is not
- * held in memory twice.
+ * Handles the calls of one server-streaming method, whose single request may long-poll. Each
+ * protobuf message of the response is created only when the client has read the previous one, so
+ * unread data is not kept in memory in both stored and encoded form.
  */
 final class StreamingCalls<Q extends Message, A extends Message>
     implements ServerCallHandler<RawGrpcRequest<Q>, A> {
 
   /**
-   * The maximum time by which a long poll ends before the client's deadline, so that the response
-   * arrives in time even if both sides are busy.
+   * A long poll ends up to this long before the client's deadline, so that the response arrives in
+   * time even if both sides are busy.
    */
   private static final long MAX_MARGIN_MS = 2_000;
 

@@ -29,7 +29,8 @@ final class TelemetryCalls
     implements ServerCallHandler<RawGrpcRequest<TelemetryCommand>, TelemetryCommand> {
 
   /**
-   * The retries for a group that the broker does not know, the same as for a group that it creates.
+   * The maximum number of retries that is reported for a group that does not exist yet. The broker
+   * creates groups with the same default.
    */
   private static final int DEFAULT_RETRIES = 16;
 

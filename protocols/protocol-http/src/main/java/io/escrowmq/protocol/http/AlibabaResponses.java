@@ -52,8 +52,8 @@ final class AlibabaResponses implements ReceiveRoutes.ResponseFormat {
   }
 
   /**
-   * Uses the time as the request id. The SDKs show the id to their users, and an operator can then
-   * find the matching log lines.
+   * Returns the current time as the request id. The SDKs show the id to their users, and an
+   * operator can then find the log lines of that time.
    */
   private static String requestId(long nowMs) {
     return Instant.ofEpochMilli(nowMs).toString();

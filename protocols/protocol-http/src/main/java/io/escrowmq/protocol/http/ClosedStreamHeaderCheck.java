@@ -60,7 +60,8 @@ final class ClosedStreamHeaderCheck extends Http2FrameLogger {
       try {
         check(((Http2ConnectionHandler) context.handler()).connection(), streamId, headers);
       } catch (Http2Exception e) {
-        // The frame reader expects this exception unwrapped, and stops reading after any other.
+        // Throws the checked exception without a wrapper. Netty's frame reader handles an
+        // Http2Exception as a protocol error, but stops reading after any other exception.
         PlatformDependent.throwException(e);
       }
     }

@@ -107,9 +107,10 @@ record DeliveredMessageJson(
   }
 
   /**
-   * Returns the body as text in a declared charset other than UTF-8; null if there is none. Valid
-   * UTF-8 takes precedence, because some libraries declare a default charset for any bytes. UTF-16
-   * is the exception: its zero bytes are valid UTF-8 too.
+   * Decodes the body with the charset of its content type, or returns null if the body should be
+   * read as UTF-8. A body that is valid UTF-8 is read as UTF-8, because some libraries declare a
+   * default charset for any bytes. A declared UTF-16 or UTF-32 is always used, because such text
+   * can also be valid UTF-8.
    */
   private static @Nullable String declaredText(
       ByteBuffer body, String contentType, @Nullable String utf8) {

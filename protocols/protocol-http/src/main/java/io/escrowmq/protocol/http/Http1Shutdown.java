@@ -28,9 +28,9 @@ final class Http1Shutdown {
   }
 
   /**
-   * Resumes or suspends reading. Never resumes for a half-closed client: Netty's epoll transport
-   * has deregistered the channel by then and would fail, as it does for responses that do not fit
-   * into the socket buffer.
+   * Resumes or suspends reading from the connection. Reading is never resumed after the client has
+   * shut down its output: Netty's epoll transport has deregistered the channel by then, and would
+   * fail.
    */
   static void read(ChannelHandlerContext context, boolean more) {
     context.channel().config().setAutoRead(more && !isHalfClosed(context));

@@ -85,8 +85,9 @@ final class HttpRequestHandler extends ChannelInboundHandlerAdapter {
   }
 
   /**
-   * Returns whether a half-closed client may still be waiting for a response. A half-closed long
-   * poll counts as disconnected, or it would lease messages that no one reads.
+   * Returns whether a client that has shut down its output must still be sent a response. A long
+   * poll of such a client counts as abandoned, because it could otherwise lease messages that no
+   * one reads.
    */
   private boolean isResponseDue() {
     IncomingRequest incomingRequest = current;

@@ -69,7 +69,10 @@ final class HttpRoutes {
     return blockingRoute(POST, "groups/{group}/" + action, json(handler));
   }
 
-  /** Adapts a handler that reads JSON in UTF-8 to bodies in any charset. */
+  /**
+   * Wraps a handler that expects JSON in UTF-8, so that a body in another charset is converted
+   * first.
+   */
   private static Handler json(Handler handler) {
     return (request, body) ->
         handler.handle(request, JsonEncoding.toUtf8(body, request.contentType()));

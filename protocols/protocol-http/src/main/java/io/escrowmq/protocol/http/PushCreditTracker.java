@@ -10,8 +10,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
 /**
- * Tracks the credits of push consumers. Each pushed message costs one credit, which is returned
- * when the message is settled or its lease expires. Thread-safe.
+ * Implements credit-based flow control for consumers to which messages are pushed. Each pushed
+ * message costs its consumer one credit. The credit is returned when the message is acknowledged,
+ * retried or dead-lettered, or when its lease expires. Thread-safe.
  */
 final class PushCreditTracker {
 
@@ -49,7 +50,10 @@ final class PushCreditTracker {
         new LeasedMessage(group, delivery), new Lease(consumer, time.nanos() + lease.toNanos()));
   }
 
-  /** Returns the credits of messages that were settled, on any connection. */
+  /**
+   * Returns the credits of messages that were acknowledged, retried or dead-lettered, on any
+   * connection.
+   */
   void settled(String group, List<Delivery> deliveries) {
     deliveries.forEach(delivery -> returnCredit(new LeasedMessage(group, delivery)));
   }

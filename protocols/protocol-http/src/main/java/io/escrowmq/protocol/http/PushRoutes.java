@@ -34,7 +34,10 @@ final class PushRoutes {
     this.webSocketCommands = new WebSocketCommands(receiptRoutes);
   }
 
-  /** Returns the routes that settle messages, which also return credits to push consumers. */
+  /**
+   * Returns the routes that acknowledge, retry and dead-letter messages. They share the credit
+   * tracker of these push routes.
+   */
   ReceiptRoutes receiptRoutes() {
     return receiptRoutes;
   }
@@ -66,7 +69,8 @@ final class PushRoutes {
             Duration.ofMillis(
                 queryParameters.number(
                     "leaseMs", ReceiveRoutes.DEFAULT_LEASE_MS, 1, ReceiveRoutes.MAX_LEASE_MS)));
-    // The status cannot change once the stream has started, so the subscription is validated first.
+    // The HTTP status cannot change once the stream has started, so a request that leases nothing
+    // validates the subscription first.
     return request
         .caller()
         .services()

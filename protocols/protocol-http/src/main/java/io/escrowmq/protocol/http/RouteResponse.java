@@ -83,7 +83,7 @@ final class RouteResponse {
     return value instanceof byte[] written ? written : HttpJson.write(value);
   }
 
-  /** Returns a copy that runs the action if the client certainly does not receive the response. */
+  /** Returns a copy with an action that runs if the response could not be written to the client. */
   RouteResponse ifLost(Runnable action) {
     return new RouteResponse(status, type, value, headers, action);
   }

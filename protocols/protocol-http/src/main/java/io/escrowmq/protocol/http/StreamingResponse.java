@@ -22,7 +22,7 @@ final class StreamingResponse {
 
   private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(15);
 
-  /** The unsent bytes up to which a stream takes further messages. */
+  /** No further messages are leased for the stream while this many of its bytes are unsent. */
   private static final int WINDOW_BYTES = 256 * 1024;
 
   /**
@@ -31,7 +31,7 @@ final class StreamingResponse {
    */
   private static final int MAX_UNSENT_REPLY_BYTES = 64 * 1024;
 
-  /** The memory that a queued frame takes beside its content. */
+  /** The memory that a queued frame takes in addition to its content. */
   private static final int FRAME_OVERHEAD_BYTES = 128;
 
   private final ChannelHandlerContext context;
@@ -112,7 +112,10 @@ final class StreamingResponse {
                 TimeUnit.MILLISECONDS);
   }
 
-  /** Registers an action that runs on the event loop whenever the consumer has taken a frame. */
+  /**
+   * Registers an action that runs on the event loop whenever a frame has been written to the
+   * socket.
+   */
   void whenSent(Runnable action) {
     sentListeners.add(action);
   }
@@ -146,7 +149,7 @@ final class StreamingResponse {
     reply(encoder.encode("answer", "", routeResponse.json()));
   }
 
-  /** Sends a frame that the consumer asked for. */
+  /** Sends the reply to a command or ping of the consumer. */
   void reply(ByteBufHolder frame) {
     send(frame, true);
   }

@@ -78,8 +78,8 @@ final class MqttConnection extends ChannelInboundHandlerAdapter {
   }
 
   /**
-   * Packets received before the close are still processed, because a client need not wait for
-   * responses before it closes.
+   * Queues the close behind the packets that were received earlier. Those packets are still
+   * processed, because a client need not wait for responses before it closes.
    */
   @Override
   public void channelInactive(ChannelHandlerContext context) {
@@ -142,8 +142,9 @@ final class MqttConnection extends ChannelInboundHandlerAdapter {
   }
 
   /**
-   * Returns whether the packet can be processed. No packet is processed after a failed publish, so
-   * that the client's retry preserves the order.
+   * Returns whether the packet can be processed now. After a failed publish no packet is processed,
+   * because later messages would overtake the failed one, which the client resends on its next
+   * connection.
    */
   private boolean hasRoomFor(MqttPacket packet) {
     if (connected != null && connected.publishHandler().hasFailed()) {

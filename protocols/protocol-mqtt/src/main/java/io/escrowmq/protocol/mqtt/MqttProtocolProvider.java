@@ -18,7 +18,7 @@ public final class MqttProtocolProvider extends SecondaryProtocolProvider {
   /** The name of the protocol, and the role of its listener. */
   static final String ID = "mqtt";
 
-  /** Shared by all listeners of the process. */
+  /** The memory for partially received packets, shared by all listeners of the process. */
   private final FrameMemory packets = new FrameMemory();
 
   /** For {@link java.util.ServiceLoader}. */

@@ -34,7 +34,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The MQTT server on the device broker: its listener and its sessions. Thread-safe. */
+/**
+ * The MQTT listener and sessions on the broker that owns the device sessions, which is the first
+ * broker of a cluster. Thread-safe.
+ */
 final class MqttServer implements ProtocolServer {
 
   private static final Logger LOG = LoggerFactory.getLogger(MqttServer.class);

@@ -7,20 +7,26 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Decides which messages wait briefly to share one write with the messages of other clients. A sync
- * of the store and the thread wake-ups around it cost several times as much as a small message.
+ * Decides which messages wait briefly, like those of a Kafka producer with {@code linger.ms}, to
+ * share one write with the messages of other clients. A sync of the store and the thread wake-ups
+ * around it cost several times as much as a small message.
  *
- * <p>A message waits only if other messages are likely to arrive, and if its client has been quiet.
- * A client that sends its next message after each acknowledgement is therefore not slowed down.
- * Thread-safe.
+ * <p>A message waits only if other messages are likely to arrive, and if its client has not sent a
+ * message recently. A client that sends its next message after each acknowledgement is therefore
+ * not slowed down. Thread-safe.
  */
 final class PublishLingerPolicy {
-  /** The length of the window in which the rate is measured, in linger times. */
+  /**
+   * The length of the window in which the message rate is measured, as a multiple of the linger
+   * time.
+   */
   private static final int WINDOW_LINGERS = 10;
 
   private static final int MIN_MESSAGES_PER_LINGER = 2;
 
-  /** A client is quiet after this many linger times without a message. */
+  /**
+   * A message may wait only if its client has sent nothing for this multiple of the linger time.
+   */
   private static final int QUIET_LINGERS = 5;
 
   private final long lingerNanos;

@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The MQTT listener of a server in a cluster, which relays every connection to the device broker.
- * Thread-safe.
+ * The MQTT listener of a server in a cluster, which relays every connection to the broker that owns
+ * the device sessions. Thread-safe.
  */
 record RelayServer(TcpListener listener, ConnectionRelay relay) implements ProtocolServer {
 

@@ -16,13 +16,13 @@ public final class ConnectionQuotaSlots {
   private final Channel channel;
   private volatile List<String> users = List.of();
 
-  /** Creates the slots of a connection, none of which is taken. */
+  /** Creates the instance for a connection that counts against no quota yet. */
   public ConnectionQuotaSlots(Channel channel) {
     this.channel = channel;
   }
 
   /**
-   * Takes a slot of the user, unless the connection already has one.
+   * Counts this connection against the user's connection quota, unless it is already counted.
    *
    * @param user empty if authentication is disabled
    * @throws io.escrowmq.spi.protocol.BrokerException if the user has reached the limit

@@ -9,9 +9,9 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the sends that a connection reads in one iteration of its event loop in a {@link
- * SendPipeline}. A task on the event loop flushes the pipeline if the caller has not done so.
- * Confined to the event loop.
+ * Batches the send requests that a connection reads in one iteration of its event loop, so that
+ * they share one write to the store; see {@link SendPipeline}. If the caller does not flush the
+ * batch, a task on the event loop does. Confined to the event loop.
  */
 public final class ConnectionSendPipeline {
 

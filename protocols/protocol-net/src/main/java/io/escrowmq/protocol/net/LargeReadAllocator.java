@@ -9,8 +9,9 @@ import java.util.function.BooleanSupplier;
 /**
  * Sizes the socket reads of one connection. By default Netty reads at most 64 KiB at once, which
  * splits nearly every frame of a producer that sends record batches. This allocator gives larger
- * buffers to a busy connection that is authenticated and acquires one of the listener's permits.
- * The number of permits bounds the memory. Confined to the connection's event loop.
+ * buffers to a busy, authenticated connection. To bound the memory, the connection needs a permit
+ * from a semaphore that all connections of the listener share. Confined to the connection's event
+ * loop.
  */
 public final class LargeReadAllocator extends DefaultMaxMessagesRecvByteBufAllocator {
 

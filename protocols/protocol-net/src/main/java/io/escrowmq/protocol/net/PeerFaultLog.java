@@ -40,7 +40,10 @@ public final class PeerFaultLog {
   private final Consumer<Runnable> atPeriodEnd;
   private final Map<Kind, Suppressed> collected = new EnumMap<>(Kind.class);
 
-  /** The faults that followed the first of a period. */
+  /**
+   * The number of faults that were not logged in the current period, and the description of the
+   * last one.
+   */
   private record Suppressed(long count, String last) {}
 
   /**

@@ -79,7 +79,10 @@ public record PortSettings(
         options.list(ALLOWED_HOSTS));
   }
 
-  /** TLS is enforced by default if a certificate is configured. */
+  /**
+   * Returns the TLS mode. The default is enforced if a certificate is configured, and otherwise
+   * off.
+   */
   private static TlsMode tls(ProtocolOptions options) {
     return options.tls(options.hasCertificate() ? TlsMode.ENFORCED : TlsMode.OFF);
   }

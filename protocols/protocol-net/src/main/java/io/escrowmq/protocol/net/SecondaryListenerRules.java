@@ -66,8 +66,8 @@ public record SecondaryListenerRules(String protocol) {
 
   /**
    * Returns whether the server appears as several brokers and this protocol has no configured port.
-   * The protocol is then off: if one broker's default port were in use, clients would miss that
-   * broker's part of each topic.
+   * The protocol is then off. With default ports, a listener whose port is in use would be skipped,
+   * and clients would silently miss the queues of that listener's broker.
    */
   private boolean lacksPort(ServerPlan plan) {
     return plan.isOn(protocol) && plan.severalBrokers() && port(plan).isEmpty();

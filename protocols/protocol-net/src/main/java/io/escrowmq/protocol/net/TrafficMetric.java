@@ -19,7 +19,7 @@ public enum TrafficMetric {
   REQUESTS_FAILED_TOTAL,
   /** Requests that were not passed to the broker: unknown type, overload or shutdown. */
   REQUESTS_REFUSED_TOTAL,
-  /** Calls of gRPC, including telemetry streams. */
+  /** gRPC calls, including telemetry streams. */
   CALLS_TOTAL,
   CALLS_REFUSED_TOTAL,
   /** Requests that failed authentication or authorization. They also count as refused. */
@@ -30,9 +30,9 @@ public enum TrafficMetric {
   PUSHES_TOTAL,
   /** How often back pressure paused the reading from a connection. */
   READING_PAUSES_TOTAL,
-  /** Clients of gRPC that have an open telemetry stream. */
+  /** gRPC clients that have an open telemetry stream. */
   CLIENTS,
-  /** Unanswered calls of gRPC, without long polls. */
+  /** gRPC calls that have no response yet, without long polls. */
   CALLS_IN_FLIGHT,
   PULLS_WAITING,
   RECEIVES_WAITING,

@@ -31,14 +31,17 @@ final class AclSignatureVerifier {
   /** The header fields that signing adds to a request. */
   static final Set<String> FIELDS = Set.of(ACCESS_KEY, SIGNATURE, "SecurityToken");
 
-  /** Clients up to this version (4.9.3) add the field {@link #LATE_KEY_FLAG} after signing. */
+  /**
+   * Clients up to this version (4.9.3) add the field {@link #LATE_KEY_FLAG} after signing, so the
+   * signature does not cover it.
+   */
   private static final int LATE_KEY_FLAG_UP_TO = 399;
 
   private static final String LATE_KEY_FLAG = "_UNIQUE_KEY_QUERY";
 
   /**
-   * Zone-aware clients add these fields after signing, but include them in the signature of a
-   * retry.
+   * Zone-aware clients add this field and {@link #ZONE_MODE} after signing. A retried request
+   * already has both fields when it is signed again, so both forms of the signature are accepted.
    */
   private static final String ZONE_NAME = "__ZONE_NAME";
 

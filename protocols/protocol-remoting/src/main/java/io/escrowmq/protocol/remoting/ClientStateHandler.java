@@ -102,8 +102,9 @@ final class ClientStateHandler {
   }
 
   RemotingResponse consumerList(ConsumerList list, RemotingConnection from) {
-    // Record the query for the queue handover before reading the members. The client computes its
-    // queue assignment from this response, which reflects no later membership change.
+    // Tells the queue handover that this member is rebalancing, so that its next commit may be its
+    // last for a queue. The members are read afterwards, so that the client computes its assignment
+    // from a list that has every membership change known to the handover.
     services.consuming().handover().shares(list.group(), from.clientId());
     List<String> members = services.groups().members(list.group());
     if (members.isEmpty()) {

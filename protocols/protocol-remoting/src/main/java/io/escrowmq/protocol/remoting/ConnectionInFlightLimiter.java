@@ -26,7 +26,10 @@ final class ConnectionInFlightLimiter {
     this.limits = limits;
   }
 
-  /** Whether the request counts as a pull. */
+  /**
+   * Whether the request may wait for a long time, so that it counts against the limit on waiting
+   * pulls instead of the limit on in-flight requests.
+   */
   static boolean isLongPoll(RemotingCommand command, RemotingRequest request) {
     return request instanceof Pull
         || PopRequestHandler.isLongPoll(command.code())

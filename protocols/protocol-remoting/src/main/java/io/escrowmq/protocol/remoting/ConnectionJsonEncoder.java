@@ -34,7 +34,7 @@ final class ConnectionJsonEncoder {
         "version", version(client.connection()));
   }
 
-  /** Clients of other protocols have no remoting language or version. */
+  /** Returns the client's language, or OTHER for a client of another protocol. */
   private static ClientLanguage language(ClientConnection connection) {
     return connection instanceof RemotingConnection remoting
         ? remoting.language()

@@ -30,8 +30,9 @@ final class ConsumerAdminHandler {
   private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(10);
 
   /**
-   * The result by which a consumer reports success (source: Apache RocketMQ 5.x, {@code CMResult}).
-   * Admin tools also use direct consumption to have a consumer process a dead letter.
+   * The result by which a consumer reports that it has processed a message sent by an admin tool
+   * (source: Apache RocketMQ 5.x, {@code CMResult}). If the message was a dead letter, this result
+   * marks the dead letter as consumed.
    */
   private static final String CONSUMED = "\"CR_SUCCESS\"";
 
@@ -65,7 +66,10 @@ final class ConsumerAdminHandler {
     };
   }
 
-  /** Checks the permission here, because forwarded requests bypass the broker's own checks. */
+  /**
+   * Requires a permission on the group. Requests that are forwarded to a consumer do not pass
+   * through the broker's own permission checks.
+   */
   private void requirePermission(String group, Action action) {
     services.authority().require(new Need(Resource.group(group), action));
   }

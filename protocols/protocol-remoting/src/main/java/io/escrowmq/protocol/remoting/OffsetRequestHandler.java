@@ -24,8 +24,8 @@ final class OffsetRequestHandler {
   private static final int QUERY_PAGE_SIZE = 64;
 
   /**
-   * Official clients close the connection if a frame exceeds 16 MiB (source: {@code
-   * com.rocketmq.remoting.frameMaxLength}).
+   * The maximum size of the messages in a query response. Official clients close the connection if
+   * a frame exceeds 16 MiB (source: {@code com.rocketmq.remoting.frameMaxLength}).
    */
   private static final long MAX_RESPONSE_BYTES = 12 * 1024 * 1024;
 
@@ -51,8 +51,9 @@ final class OffsetRequestHandler {
   }
 
   /**
-   * Returns the committed offset. A member that takes over a queue first waits for the previous
-   * owner; other requests on the connection are not delayed by this wait.
+   * Returns the group's committed offset. If the member is taking the queue over in a rebalance,
+   * the response waits until the previous owner has committed its last offset. Other requests on
+   * the connection are not delayed by this wait.
    */
   private CompletionStage<RemotingResponse> committed(
       RequestFields request, RemotingConnection from) {
@@ -105,8 +106,9 @@ final class OffsetRequestHandler {
   }
 
   /**
-   * Also finds parked half messages, because admin tools view such a message before they resume its
-   * check-backs.
+   * Returns the message at a store position. The lookup includes half messages that are parked
+   * (undecided and no longer checked back), because admin tools view such a message before they
+   * resume its check-backs.
    */
   private RemotingResponse view(long position) {
     return services

@@ -14,7 +14,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Tracks the requests that the server has sent to one client and that await a response. Their
- * opaque numbers start far above those of the server's one-way requests. Thread-safe.
+ * correlation ids (the header field {@code opaque}) start at 2^30, so that they do not collide with
+ * those of the server's one-way requests. Thread-safe.
  */
 final class PendingClientCalls {
   private static final int FIRST_OPAQUE = 1 << 30;

@@ -25,8 +25,9 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * Handles the requests of POP consumers. The client builds the receipt handle of each message from
- * the response: the start offset of the queue, the pop time, the invisible time, the revive queue
- * number (where this server puts the generation), and the queue and offset of the message.
+ * fields of the response: the start offset of the queue, the pop time, the invisible time, the
+ * revive queue number, and the queue and offset of the message. This server has no revive queues,
+ * and uses that field for the generation of the lease.
  */
 final class PopRequestHandler {
 

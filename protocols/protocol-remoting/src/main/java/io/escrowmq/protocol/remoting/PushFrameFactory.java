@@ -19,7 +19,8 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Builds the one-way requests that the server sends to clients: 39, 40, 220 and 326. Thread-safe.
+ * Builds the one-way requests that the server sends to clients: check-backs (39), membership
+ * changes (40), offset resets (220) and replies (326). Thread-safe.
  */
 final class PushFrameFactory {
   private final BrokerServices services;
@@ -95,8 +96,8 @@ final class PushFrameFactory {
   }
 
   private static ByteBuffer checkBody(ServerPush.CheckTransaction check) {
-    // The client derives the message id from these two numbers, so they must match the transaction
-    // handle.
+    // The message is sent with the two numbers of the transaction handle as its queue offset and
+    // position, because the client derives the message id from them.
     return check
         .message()
         .stamped(

@@ -49,9 +49,9 @@ final class RemotingErrorMapper {
   }
 
   /**
-   * Response code 14 does not say whether a message was stored. If the failure guarantees that the
-   * message was not stored, returns a response that says so, which lets the producer fail over to
-   * another broker. Any other failure is propagated.
+   * Converts a failure that guarantees that the message was not stored into a response with the
+   * field {@code stored=false}, so that the producer can fail over to another broker. The response
+   * code SERVICE_NOT_AVAILABLE alone does not give that guarantee. Any other failure is propagated.
    */
   static CompletionStage<RemotingResponse> notStoredOrFail(Throwable failure) {
     return StageFailures.causeOf(failure) instanceof BrokerException refused

@@ -9,7 +9,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The response to a request, before the request's opaque number and header encoding are applied.
+ * The response to a request, without the correlation id (opaque) and the header encoding, which are
+ * copied from the request when the response is written.
  *
  * @param code the response code
  * @param remark the human-readable reason for a failure

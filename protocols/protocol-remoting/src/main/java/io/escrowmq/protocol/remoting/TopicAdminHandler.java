@@ -63,7 +63,7 @@ final class TopicAdminHandler {
   }
 
   private static CreateTopic toCreateTopic(JsonObject topic) {
-    // In a body, attribute names may lack the + or - prefix that marks a change.
+    // In this request an attribute name may lack the prefix + (set) or - (remove), and is then set.
     Map<String, String> changes = new LinkedHashMap<>();
     topic
         .textMap("attributes")

@@ -35,7 +35,8 @@ final class ChildNode implements Mortal {
   private Process launch() {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    // Passes on the access flags that engines need, without agents and heap sizes.
+    // The child JVM gets this JVM's options that begin with two dashes, such as
+    // --enable-native-access, which storage engines need. Agents and heap sizes are not passed on.
     ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
         .filter(flag -> flag.startsWith("--"))
         .forEach(command::add);

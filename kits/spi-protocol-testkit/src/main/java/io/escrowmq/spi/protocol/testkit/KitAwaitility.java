@@ -15,7 +15,8 @@ final class KitAwaitility {
   private KitAwaitility() {}
 
   /**
-   * Ignores uncaught exceptions of client threads, because those threads may belong to other tests.
+   * Returns an Awaitility condition with the timeout of the kit. Uncaught exceptions of other
+   * threads do not fail the wait, because those threads may belong to other tests.
    */
   static ConditionFactory await(String what) {
     return Awaitility.await(what)

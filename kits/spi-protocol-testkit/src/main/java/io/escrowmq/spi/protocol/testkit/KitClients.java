@@ -35,7 +35,7 @@ final class KitClients implements AutoCloseable {
     return allProtocols;
   }
 
-  /** Returns a name that is unique on this server. */
+  /** Returns a new name for a topic, group or user, which no other test uses on this server. */
   String name(String purpose) {
     return "kit-" + purpose + "-" + names.incrementAndGet();
   }

@@ -10,7 +10,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-/** Creates messages of each kind. Each body starts with a title that the caller provides. */
+/**
+ * Creates a test message of each {@link MessageKind}. Each body starts with a line of text, the
+ * title, by which a test recognizes the message.
+ */
 final class KitMessages {
 
   private static final char TITLE_END = '\n';

@@ -17,7 +17,8 @@ public abstract class LimitsContract extends ProtocolContract {
   @MethodSource("each")
   void aBodyBeyondTheLimitIsRefused(ProtocolUnderTest protocol) throws Exception {
     String topic = clients().name("large-bodies");
-    // Servers tolerate slightly more than the limit, because compression can enlarge a body.
+    // The body exceeds the limit by 1%, because servers allow a little more than the limit for
+    // bodies that compression has enlarged.
     byte[] body = new byte[protocol.mostBodyBytes() + protocol.mostBodyBytes() / 100];
     // Random bytes, so that a client cannot compress the body.
     new java.util.Random(1).nextBytes(body);

@@ -14,6 +14,9 @@ public enum MessageKind {
   DELAYED,
   /** Several messages in one request. */
   BATCHED,
-  /** A message with a tag, keys and properties that is held until its transaction commits. */
+  /**
+   * A half message with a tag, keys and properties, which becomes visible when its transaction
+   * commits.
+   */
   TRANSACTIONAL
 }

@@ -27,7 +27,7 @@ public abstract class ProtocolContract {
     return requireInitialized(whole).protocols();
   }
 
-  /** Returns the source of the servers. */
+  /** Returns the factory that starts the servers under test. */
   final ServerUnderTest.Source servers() {
     return requireInitialized(whole).servers();
   }

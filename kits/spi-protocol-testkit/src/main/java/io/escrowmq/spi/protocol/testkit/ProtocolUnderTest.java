@@ -14,8 +14,8 @@ import java.util.function.Consumer;
 public interface ProtocolUnderTest {
 
   /**
-   * Returns the name of the protocol in reports. On the kit's own nodes, this is also the id of its
-   * provider.
+   * Returns the name of the protocol in test reports. If {@link KitNodes} starts the servers, the
+   * name must be the id of the protocol's provider.
    */
   String id();
 
@@ -26,7 +26,10 @@ public interface ProtocolUnderTest {
     return id();
   }
 
-  /** Returns the provider's options on the kit's own nodes. Any free port can be used. */
+  /**
+   * Returns the options with which {@link KitNodes} starts the protocol's provider. The default
+   * lets the listener pick a free port.
+   */
   default Map<String, String> options() {
     return Map.of("port", "0");
   }
@@ -83,7 +86,7 @@ public interface ProtocolUnderTest {
       throws Exception;
 
   /**
-   * The subscription of a receiver.
+   * The subscription of a receiver: the topic to read, and the consumer group to read it with.
    *
    * @param inOrder whether messages with the same ordering key are delivered one at a time, in the
    *     order in which they were sent

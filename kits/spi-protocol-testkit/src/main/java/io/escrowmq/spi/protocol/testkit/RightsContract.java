@@ -57,7 +57,8 @@ public abstract class RightsContract extends ProtocolContract {
     try {
       clients().receive(protocol, reader, spec, forbidden);
     } catch (Exception e) {
-      // Some clients fail here, and others keep retrying.
+      // Some clients throw when a subscription is denied, and others keep retrying. In both cases
+      // the client must receive no message.
       error = e.toString();
     }
     Wish allowed = new Wish(open, clients().name("readers"), false);

@@ -24,7 +24,7 @@ public interface Sender extends AutoCloseable {
   }
 
   /**
-   * A message that waits for the decision of its transaction. A decision may be repeated. A
+   * A half message, which waits for the decision of its transaction. A decision may be repeated. A
    * decision that differs from the recorded one throws an exception whose message names the
    * recorded decision: it contains {@code commit} or {@code roll}, in upper or lower case.
    */

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Named;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Verifies that a held message is visible if and only if its transaction was committed. */
+/** Verifies that a half message becomes visible if and only if its transaction was committed. */
 public abstract class TransactionsContract extends ProtocolContract {
 
   private Stream<Named<ProtocolUnderTest>> transactional() {

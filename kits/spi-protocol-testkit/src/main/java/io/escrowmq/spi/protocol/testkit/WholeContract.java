@@ -15,7 +15,7 @@ public abstract class WholeContract {
    */
   protected abstract List<ProtocolUnderTest> protocols();
 
-  /** Returns the source of the servers. */
+  /** Returns the factory that starts the servers under test; by default {@link KitNodes}. */
   protected ServerUnderTest.Source servers() {
     return new KitNodes();
   }

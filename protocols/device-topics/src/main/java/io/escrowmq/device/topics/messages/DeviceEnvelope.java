@@ -71,8 +71,8 @@ public record DeviceEnvelope(
   }
 
   /**
-   * Decodes an envelope. A producer of another protocol can store arbitrary bytes in its place, so
-   * its strings are sanitized for clients.
+   * Decodes an envelope. The envelope is stored in a message property, which a producer of another
+   * protocol can set to arbitrary bytes, so the decoded strings are sanitized for clients.
    *
    * @throws IllegalArgumentException if the envelope is truncated or has another format
    */

@@ -31,8 +31,8 @@ public final class DeviceMessageCodec {
   private static final String PACKED = "mq-packed";
 
   /**
-   * The user properties through which devices set and read values that are message fields in other
-   * protocols.
+   * Maps the MQTT user properties with a special meaning to the system properties that other
+   * protocols use for keys, ordering key and delivery time.
    */
   private static final Map<String, String> FIELDS =
       Map.of(
@@ -95,8 +95,9 @@ public final class DeviceMessageCodec {
   }
 
   /**
-   * Stores a user property as a message property, if possible. Returns false if the user property
-   * and its position cannot be reconstructed from the stored properties.
+   * Adds an MQTT user property to the stored message properties, if its name and value allow that.
+   * Returns false if the stored properties alone cannot reproduce the user property in its original
+   * order; the envelope then keeps the whole list.
    */
   private static boolean put(Map<String, String> stored, PublishProperties.Property property) {
     String name = property.name();
@@ -118,8 +119,9 @@ public final class DeviceMessageCodec {
    */
   public static PublishedMessage of(Message message, String path) {
     Map<String, String> stored = MessageProperties.parse(message.propertiesText());
-    // A message that was copied over a link loses its stamp and its publisher, because both are
-    // valid only at the site where the device is connected.
+    // If the message was replicated from another site (over a link), its sequence number, expiry
+    // clock and publisher id are ignored, because they are valid only at the site where the device
+    // is connected.
     boolean linked = stored.containsKey(PropertyNames.LINK_VIA);
     Optional<StampedEnvelope> stamped =
         Optional.ofNullable(stored.get(PropertyNames.DEVICE))
@@ -168,10 +170,12 @@ public final class DeviceMessageCodec {
 
   private record StampedEnvelope(DeviceEnvelope envelope, MessageStamp stamp) {
     /**
-     * Returns the envelope without its stamp and publisher. Used if the message came over a link,
-     * or lacks the client id that only the server sets: a producer has then forwarded or forged the
-     * envelope, or the sender has no session. Envelopes of earlier releases have neither a client
-     * id nor a stamp, and keep their publisher.
+     * Returns the envelope without its stamp and publisher id, for a message that no session of
+     * this site has published. Such a message was replicated from another site, was forwarded or
+     * forged by a producer, or came from a client without a session.
+     *
+     * <p>An envelope without a stamp was written by an earlier release, which stored no client id
+     * either. It keeps its publisher id.
      */
     StampedEnvelope withoutOrigin() {
       return stamp.equals(MessageStamp.NONE)

@@ -7,13 +7,14 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stamps device messages and measures their age. As in retention, only time that a server has
- * observed counts, so a wrong wall clock neither expires a message nor keeps it alive. Thread-safe;
- * methods may block until {@link #start} has returned.
+ * Gives each device message a sequence number and a start time, and decides when the message
+ * expires. The age of a message is measured in server uptime, so a wrong wall clock neither expires
+ * a message nor keeps it alive. Thread-safe; methods may block until {@link #start} has returned.
  */
 public final class MessageClock {
   /**
-   * Across a restart, the wall clock is trusted if it adds at most this much to the observed time.
+   * Downtime counts towards the age of a message only if the wall clock reports at most this much
+   * of it. A longer gap may come from a wrong clock.
    */
   private static final long MAX_UNOBSERVED_MS = Duration.ofMinutes(10).toMillis();
 

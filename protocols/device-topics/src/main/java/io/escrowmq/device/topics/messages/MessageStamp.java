@@ -4,7 +4,8 @@ import io.escrowmq.codec.ByteReader;
 import io.escrowmq.codec.ByteWriter;
 
 /**
- * The time at which a device's message was published, independent of the wall clock.
+ * The order and the time at which a device published a message, in a form that does not depend on
+ * the wall clock.
  *
  * @param sequence increases with each message of a server; 0 if the message has no stamp
  * @param run see {@link DeviceRows.Uptime#run}; 0 unless the message has an expiry

@@ -18,7 +18,8 @@ final class MqttPropertyMapper {
   private static final String RESPONSE_TOPIC = "mq-response-topic";
   private static final String CORRELATION = "mq-correlation-data";
 
-  // The topic and tag with which a producer reaches the response topic.
+  // The topic and tag to which a producer of another protocol must send its reply, so that the
+  // reply arrives at the MQTT response topic.
   private static final String REPLY_TOPIC = "mq-reply-topic";
   private static final String REPLY_TAG = "mq-reply-tag";
 
@@ -47,7 +48,10 @@ final class MqttPropertyMapper {
     return SET_BY_SERVER.contains(name);
   }
 
-  /** Adds the properties. Returns false if a user property with the same name was replaced. */
+  /**
+   * Adds the content type, response topic, correlation data and sender to the stored properties.
+   * Returns false if one of them replaced a user property with the same name.
+   */
   static boolean add(
       Map<String, String> stored, PublishProperties fields, DeviceMessageCodec.Sender sender) {
     Bytes correlation = fields.correlation();

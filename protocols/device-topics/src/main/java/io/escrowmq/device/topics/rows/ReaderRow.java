@@ -8,8 +8,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The offset of a queue's head reader. Connected sessions have been offered all messages below this
- * offset, unless their rows say otherwise.
+ * The stored offset up to which the server has offered a queue's new messages to connected
+ * sessions. After a crash, each connected session resumes at this offset, unless its {@link
+ * SessionRow} lists the queue as lagging.
  */
 public record ReaderRow(QueueId queue, long offset) {
 

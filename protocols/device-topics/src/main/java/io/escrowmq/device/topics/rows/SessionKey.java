@@ -20,7 +20,10 @@ public record SessionKey(String user, String clientId) implements Comparable<Ses
     return Bytes.utf8(user + END + clientId);
   }
 
-  /** Returns the key, or the key prefix, of a row that belongs to this session. */
+  /**
+   * Returns the key, or the key prefix, of a row that belongs to this session, such as a will. The
+   * key is the session key followed by the given number.
+   */
   public ByteWriter childKey(long number) {
     return new ByteWriter().raw(bytes().toArray()).int8(END).int64(number);
   }

@@ -129,7 +129,8 @@ public record SessionRow(
   }
 
   /**
-   * Returns this row as it is after a crash has ended the connection.
+   * Converts the row of a session that was connected during a crash into the row of a disconnected
+   * session.
    *
    * @param readers the stored reader offsets of the subscribed queues
    */

@@ -36,7 +36,7 @@ public final class SessionStore {
   private final LongSupplier random;
   private final Map<SessionKey, Snapshot> snapshots = new HashMap<>();
 
-  /** The result of a complete write. */
+  /** The form in which {@link #put} has stored a session. */
   public enum Layout {
     SINGLE_ROW,
     SNAPSHOT,

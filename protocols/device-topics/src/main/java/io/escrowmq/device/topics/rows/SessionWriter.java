@@ -131,9 +131,10 @@ public final class SessionWriter {
   }
 
   /**
-   * Returns the write order of a change within its round. Snapshot parts are written before the
-   * session rows and deleted after them, so that a row never refers to a missing part. Reader
-   * offsets go last, because they apply to every session whose row does not override them.
+   * Returns the rank by which the changes of one flush are sorted, because a crash may interrupt a
+   * flush between two batches. Snapshot parts are written before the session rows and deleted after
+   * them, so that a row never refers to a missing part. Reader offsets go last, because they apply
+   * to every session whose row does not override them.
    */
   private static int rankOf(Map.Entry<Row, Optional<Bytes>> change) {
     String table = change.getKey().table();
@@ -143,7 +144,7 @@ public final class SessionWriter {
     return table.equals(DeviceTable.READERS.table()) ? 3 : 1;
   }
 
-  /** Splits a round into batches. */
+  /** Splits the changes of one flush into batches within the limits on rows and bytes. */
   private static Deque<List<Mutation>> batches(WriteRound round) {
     List<Map.Entry<Row, Optional<Bytes>>> ordered = new ArrayList<>(round.values.entrySet());
     ordered.sort(Comparator.comparingInt(SessionWriter::rankOf));

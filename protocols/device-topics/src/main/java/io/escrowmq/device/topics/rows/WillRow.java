@@ -29,8 +29,9 @@ public record WillRow(
   }
 
   /**
-   * Whether the user's current login is the one that registered this will. Rows of earlier releases
-   * have a fingerprint for the configured administrator too.
+   * Returns whether the user still has the secret with which this will was registered. For the
+   * administrator from the settings, the stored hash is 0, or a fingerprint if an earlier release
+   * wrote the row.
    */
   public boolean isRegisteredBy(Principal user, Bytes key) {
     return credentialHash == credentialHashOf(user, key)

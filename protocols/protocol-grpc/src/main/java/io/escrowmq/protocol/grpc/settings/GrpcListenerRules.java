@@ -26,7 +26,8 @@ public final class GrpcListenerRules implements ListenerRules {
   }
 
   /**
-   * Returns the TLS mode, which by default is as strict as that of the server's other listeners.
+   * Returns the configured TLS mode. The default is permissive if the server is bound to loopback
+   * or remoting accepts plaintext, and otherwise enforced.
    */
   private static String tls(ServerPlan plan) {
     boolean open = plan.isOn(REMOTING) && !TlsMode.isEnforced(plan.of(REMOTING));

@@ -6,8 +6,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Encodes properties as {@code name:value|name:value|}. The SDKs send and receive only user
- * properties and those defined here. Stateless.
+ * Converts message properties to and from the text {@code name:value|name:value|} that Alibaba's
+ * SDKs use. The SDKs send and receive only user properties and the system properties that this
+ * class names. Stateless.
  */
 public final class AlibabaPropertyCodec {
 

@@ -36,8 +36,8 @@ public final class HalfMessagePoller {
   private final Executor blocking;
 
   /**
-   * The leases by handle. The least recently used is evicted first, and its message may then be
-   * returned too early.
+   * The leases by transaction handle. Beyond {@link #MAX_TRACKED} entries, the least recently used
+   * lease is evicted, and its message may then be returned to a producer too early.
    */
   private final Map<String, CheckLease> leases =
       new LinkedHashMap<>(PAGE, LOAD_FACTOR, true) {
@@ -128,8 +128,9 @@ public final class HalfMessagePoller {
   }
 
   private Optional<DueHalfMessage> take(PullChecks checks, String group, TransactionEntry entry) {
-    // A message stays due from its first check-back time on. That time never advances, because
-    // these producers have no connection that receives check-backs.
+    // The time of the next check-back never advances for these producers, because they have no
+    // connection on which the broker could send a check-back. A message therefore stays due from
+    // its first check-back time on.
     boolean isDue = entry.open().filter(it -> it.nextCheckAtMs() <= time.nowMs()).isPresent();
     Optional<CheckLease> checkLease = isDue ? next(entry.handle()) : Optional.empty();
     return checkLease.flatMap(it ->

@@ -30,9 +30,9 @@ import java.util.TreeMap;
 public record SignedLogin(String name, String signature, String signed) {
 
   /**
-   * The value that a connection caches instead of the Authorization header of a signed request. No
-   * header can have this value, so a signature never authenticates a later request on the
-   * connection.
+   * The placeholder that a connection caches as its last Authorization header after a signed
+   * request. A real header cannot contain a line break, so no later request matches the cache, and
+   * each signature is verified.
    */
   public static final String NO_HEADER = "\n";
 

@@ -11,9 +11,11 @@ import java.util.Set;
 
 /**
  * Converts the values of CloudEvents attributes to header values and back (source: HTTP Protocol
- * Binding for CloudEvents, section 3.1.3.2). Some SDKs, such as Java's, neither encode nor decode.
- * For their sake, only the necessary characters are encoded, a header that is not validly encoded
- * is taken literally, and the escapes of a URI stay as they are. Stateless.
+ * Binding for CloudEvents, section 3.1.3.2). Stateless.
+ *
+ * <p>Some SDKs, such as Java's, ignore the percent-encoding that the binding requires. To work with
+ * them, this class encodes as few characters as possible, takes a header that is not validly
+ * encoded literally, and leaves the escapes in URI attributes unchanged.
  */
 final class CloudEventHeaderCodec {
 

@@ -59,8 +59,8 @@ public final class MetadataHeaders {
   }
 
   /**
-   * Adds the metadata to a message that the request's JSON describes. The message's own properties
-   * take precedence.
+   * Adds the trace context and CloudEvents attributes of the headers to a message that was parsed
+   * from a JSON request. The message's own properties take precedence.
    */
   public PlainMessage applyToJsonMessage(PlainMessage message) {
     return trace.applyTo(withDefaults(message, attributes));

@@ -20,9 +20,10 @@ import tools.jackson.core.JsonToken;
 import tools.jackson.core.json.JsonFactory;
 
 /**
- * A CloudEvent in structured mode (source: JSON Event Format for CloudEvents). The envelope stays
- * the message's body, and its attributes are copied into properties. The property for the data's
- * content type names the envelope's type, because readers apply that property to the body.
+ * A CloudEvent in structured mode, in which one JSON object (the envelope) has both the attributes
+ * and the data (source: JSON Event Format for CloudEvents). The whole envelope becomes the message
+ * body, and the attributes are also copied into message properties. The content type properties
+ * name the type of the envelope and not that of the data, because consumers apply them to the body.
  *
  * @param envelope the event's JSON as it was sent, in UTF-8
  * @param properties the message properties that describe the event
@@ -36,7 +37,10 @@ public record StructuredEvent(ByteBuffer envelope, Map<String, String> propertie
   private static final int MAX_ATTRIBUTES = 256;
   private static final String HINT = "Send CloudEvents 1.0 in their JSON format.";
 
-  /** Has no limit on tokens, because the data is skipped. */
+  /**
+   * The parser factory. It needs no limit on the number of tokens, because the event's data is
+   * skipped.
+   */
   private static final JsonFactory FACTORY = new JsonFactory();
 
   /** Returns whether the content type is that of an event, or of a batch of events, in JSON. */

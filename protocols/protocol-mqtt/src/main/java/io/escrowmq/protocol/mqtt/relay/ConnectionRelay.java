@@ -34,7 +34,10 @@ import java.util.concurrent.atomic.LongAdder;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Relays client connections to the device broker. Thread-safe. */
+/**
+ * Relays client connections to the broker that owns the device sessions (the device broker), which
+ * may run on another server. Thread-safe.
+ */
 public final class ConnectionRelay {
 
   private static final Logger LOG = LoggerFactory.getLogger(ConnectionRelay.class);

@@ -20,8 +20,8 @@ final class RelayPipe extends ChannelInboundHandlerAdapter {
   private final Channel source;
 
   /**
-   * The bytes received before the target was connected. Reading is suspended until then, so bytes
-   * arrive only if the peer has closed.
+   * The bytes received before the target was connected. Reading is suspended until then, but Netty
+   * still delivers a peer's last bytes when that peer closes.
    */
   private final List<Object> early = new ArrayList<>(0);
 

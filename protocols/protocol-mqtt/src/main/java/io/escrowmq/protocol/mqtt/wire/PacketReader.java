@@ -19,10 +19,7 @@ record PacketReader(MqttVersion version) {
   private static final int NO_LOCAL = 0x04;
   private static final int AS_PUBLISHED = 0x08;
 
-  /**
-   * The reason codes that a client may send in PUBACK and PUBREC. The next two sets are for PUBREL
-   * and PUBCOMP, and for DISCONNECT.
-   */
+  /** The reason codes that a client may send in PUBACK and PUBREC. */
   private static final Set<Integer> PUBACK_CODES =
       Set.of(0x00, 0x10, 0x80, 0x83, 0x87, 0x90, 0x91, 0x97, 0x99);
 
@@ -168,7 +165,7 @@ record PacketReader(MqttVersion version) {
     return new MqttPacket.Unsubscribe(packetId, filters(in, () -> filterText(in)));
   }
 
-  /** An empty filter is a protocol error (MQTT 5.0, 4.7.3-1 and 4.8.2-2). */
+  /** Reads a topic filter. An empty filter is a protocol error (MQTT 5.0, 4.7.3-1 and 4.8.2-2). */
   private static String filterText(PacketFieldReader in) {
     String text = in.text();
     if (TopicFilter.isEmpty(text)) {

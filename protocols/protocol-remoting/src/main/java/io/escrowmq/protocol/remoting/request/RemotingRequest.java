@@ -68,7 +68,9 @@ public sealed interface RemotingRequest {
 
     /** Whether a send is a retry, according to the header field {@code repeated}. */
     public enum Attempt {
-      /** The field is absent, as with official clients. */
+      /**
+       * The field is absent, as with official clients, so the request may or may not be a retry.
+       */
       UNSPECIFIED,
       /** The first attempt of a producer that marks its retries. */
       FIRST,

@@ -110,7 +110,10 @@ public final class RequestParser {
     };
   }
 
-  /** Parses the JSON body now, because the frame is released before such a request is handled. */
+  /**
+   * Parses the JSON body of the request types that have one. The handler cannot parse the body
+   * itself, because the frame is released before the handler runs.
+   */
   private JsonObject json(int code, ByteBuffer body) {
     return switch (code) {
       case RequestCodes.BATCH_ACK_MESSAGE,
@@ -188,7 +191,10 @@ public final class RequestParser {
     };
   }
 
-  /** Requests 10, 324 and 30030 use full field names; 310, 320 and 325 use single letters. */
+  /**
+   * Returns the name of a header field. Requests 10, 324 and 30030 use full names; 310, 320 and 325
+   * use single letters.
+   */
   private static String fieldName(boolean full, String name, String letter) {
     return full ? name : letter;
   }

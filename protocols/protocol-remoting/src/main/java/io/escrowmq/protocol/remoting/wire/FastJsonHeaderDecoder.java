@@ -212,8 +212,8 @@ final class FastJsonHeaderDecoder {
   }
 
   /**
-   * Returns the index of the first byte at or after the given index that is not plain. The zero
-   * padding ends the search at the latest.
+   * Returns the index of the first quote, backslash, control character or non-ASCII byte at or
+   * after the given index. The zero padding ends the search at the latest.
    */
   private int plainUpTo(int from) {
     int word = from;

@@ -102,7 +102,10 @@ public final class FileBackedFrameWriter {
     }
   }
 
-  /** A region that leaves its file open. The native transports need this superclass. */
+  /**
+   * A file region that does not close its file when released, because the store owns the file.
+   * Netty's native transports need a subclass of {@link DefaultFileRegion}.
+   */
   private static final class SharedFileRegion extends DefaultFileRegion {
     private final SharedRelease release;
 

@@ -47,7 +47,8 @@ final class HeaderStringTable {
   private static final long[] THIRD = new long[SLOTS];
 
   /**
-   * The strings of one ASCII character, by that character; most names in a send are of this kind.
+   * The one-character strings, indexed by their ASCII character. Most field names in a send request
+   * have one character.
    */
   private static final String[] CHARACTERS = new String[128];
 
