@@ -24,7 +24,10 @@ enum Api {
   OPENMESSAGING("escrowmq-openmessaging", ".*"),
   OPENMESSAGING_PUBSUB("escrowmq-openmessaging-pubsub", ".*"),
   STORAGE("spi-storage", ".*"),
-  /** Who writes a protocol implements these; the others are the broker's, which may add to them. */
+  /**
+   * Protocol authors implement the listed interfaces. Only the broker implements the others, so
+   * they may gain methods.
+   */
   PROTOCOL("spi-protocol", "ClientConnection|ProtocolProvider|ProtocolServer");
 
   private static final Path BASELINES = Path.of("src", "test", "resources", "api");
@@ -32,7 +35,7 @@ enum Api {
 
   private final String artifact;
 
-  /** Simple names of interfaces, as a regular expression. */
+  /** A regular expression for the simple names of the interfaces that users implement. */
   private final String implementedByUsers;
 
   Api(String artifact, String implementedByUsers) {
@@ -69,7 +72,9 @@ enum Api {
     return BASELINES.resolve(release).resolve(artifact + ".zip");
   }
 
-  /** True if a new abstract method in the interface breaks somebody's class. */
+  /**
+   * Whether users implement the interface, so that a new abstract method would break their classes.
+   */
   boolean isImplementedByUsers(String interfaceName) {
     return interfaceName.substring(interfaceName.lastIndexOf('.') + 1).matches(implementedByUsers);
   }

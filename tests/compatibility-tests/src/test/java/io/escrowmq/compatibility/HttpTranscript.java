@@ -217,7 +217,7 @@ final class HttpTranscript {
   }
 
   private JsonNode fields(String step, String json) {
-    JsonNode node = Door.parse(json);
+    JsonNode node = ServerClients.parse(json);
     lines.addAll(JsonFacts.of(step, node, VARIABLE));
     return node;
   }

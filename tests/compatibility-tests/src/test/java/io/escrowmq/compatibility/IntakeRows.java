@@ -18,7 +18,7 @@ final class IntakeRows {
 
   IntakeRows(Engine engine, String url) {
     this.engine = engine;
-    // The user that a server takes where the settings name none.
+    // The user that a server uses if its settings name none.
     this.url = engine.isOnPostgres() ? url : url + ";USER=sa";
   }
 

@@ -16,24 +16,27 @@ import org.apache.rocketmq.remoting.protocol.subscription.SubscriptionGroupConfi
 import org.awaitility.Awaitility;
 
 /**
- * One of everything that a store can hold, written as users write it. The names of the topics say
- * what becomes of their messages when the store is opened again.
+ * Writes one example of everything that a store can hold, through the public interfaces. Each
+ * topic's name says what happens to its messages when the store is opened again.
  */
 final class StoreContent {
-  /** Messages that are there and stay as they are. */
+  /** Has visible messages, which must stay unchanged. */
   static final String ORDERS = "orders";
 
   static final String ARCHIVE = "archive";
 
-  /** Of transactions: the decided ones visible, the open ones not. */
+  /** Has transactional messages: the committed ones are visible, and the open ones are not. */
   static final String PAYMENTS = "payments";
 
   static final String POPPED = "popped";
 
-  /** Becomes visible by itself after the store was opened. */
+  /** Has messages that become due after the store is opened. */
   static final String DELAYED = "delayed";
 
-  /** The same; the first message that comes from the intake makes the topic. */
+  /**
+   * Gets its messages after the store is opened. The first message from the intake creates the
+   * topic.
+   */
   static final String ENQUEUED = "enqueued";
 
   static final List<String> TOPICS = List.of(ORDERS, ARCHIVE, PAYMENTS, POPPED, DELAYED);
@@ -49,22 +52,22 @@ final class StoreContent {
 
   private static final int END_TRANSACTION = 37;
 
-  /** Of the message that is given back, so that its retry is due in two minutes. */
+  /** The delay level of the message that is sent back, so that its retry is due in two minutes. */
   private static final int DELAY_LEVEL = 6;
 
   private static final int DELAY_MS = 120_000;
   private static final int LARGE_BODY = 20_000;
 
-  private final Door door;
+  private final ServerClients clients;
 
-  /** What a producer of open transactions would remember. */
+  /** The values that a producer needs to decide its open transactions later. */
   private final Properties remembered = new Properties();
 
-  StoreContent(Door door) {
-    this.door = door;
+  StoreContent(ServerClients clients) {
+    this.clients = clients;
   }
 
-  /** Fills the store; returns what it takes to decide the transactions that are left open. */
+  /** Fills the store, and returns the values needed to decide the open transactions. */
   Properties write() throws Exception {
     topicsAndGroups();
     usersAndRights();
@@ -78,38 +81,41 @@ final class StoreContent {
   private void topicsAndGroups() throws Exception {
     for (String topic : TOPICS) {
       int queues = topic.equals(ORDERS) ? 2 : 1;
-      door.ask("PUT", "/api/v1/topics/" + topic, "{\"queues\":%d}".formatted(queues));
+      clients.ask("PUT", "/api/v1/topics/" + topic, "{\"queues\":%d}".formatted(queues));
     }
-    door.ask("PUT", "/api/v1/topics/limited", "{\"attributes\":{\"message.type\":\"FIFO\"}}");
+    clients.ask("PUT", "/api/v1/topics/limited", "{\"attributes\":{\"message.type\":\"FIFO\"}}");
     SubscriptionGroupConfig group = new SubscriptionGroupConfig();
-    group.setGroupName(Door.GROUP);
+    group.setGroupName(ServerClients.GROUP);
     group.setRetryMaxTimes(5);
     group.setConsumeMessageOrderly(true);
     group.setConsumeBroadcastEnable(false);
-    door.admin().createAndUpdateSubscriptionGroupConfig(door.broker(), group);
-    door.admin().updateAndGetGroupReadForbidden(door.broker(), Door.GROUP, ARCHIVE, false);
-    if (!door.isCluster()) {
-      door.admin().createAndUpdateKvConfig("names", "customer", "Müller");
+    clients.admin().createAndUpdateSubscriptionGroupConfig(clients.broker(), group);
+    clients
+        .admin()
+        .updateAndGetGroupReadForbidden(clients.broker(), ServerClients.GROUP, ARCHIVE, false);
+    if (!clients.isCluster()) {
+      clients.admin().createAndUpdateKvConfig("names", "customer", "Müller");
     }
-    door.ask(
+    clients.ask(
         "PUT",
-        "/api/v1/transactions/rules/groups/" + Door.GROUP,
+        "/api/v1/transactions/rules/groups/" + ServerClients.GROUP,
         "{\"interval\":\"1m\",\"backoffPercent\":160,\"maxInterval\":\"5m\"}");
-    door.ask("PUT", "/api/v1/transactions/rules/topics/" + PAYMENTS, "{\"limit\":7}");
+    clients.ask("PUT", "/api/v1/transactions/rules/topics/" + PAYMENTS, "{\"limit\":7}");
   }
 
   private void usersAndRights() throws Exception {
-    door.admin().createUser(door.broker(), "app", "app-secret", "Normal");
-    door.admin()
+    clients.admin().createUser(clients.broker(), "app", "app-secret", "Normal");
+    clients
+        .admin()
         .createAcl(
-            door.broker(),
+            clients.broker(),
             "User:app",
             List.of("Topic:orders*", "Group:billing"),
             List.of("Pub", "Sub"),
             List.of("127.0.0.0/8"),
             "Allow");
-    door.admin().createUser(door.broker(), CLERK, "clerk-secret", "Normal");
-    door.ask("PUT", "/api/v1/users/" + CLERK, "{\"roles\":[\"LOOK\",\"SETTLE\"]}");
+    clients.admin().createUser(clients.broker(), CLERK, "clerk-secret", "Normal");
+    clients.ask("PUT", "/api/v1/users/" + CLERK, "{\"roles\":[\"LOOK\",\"SETTLE\"]}");
   }
 
   private void messages() throws Exception {
@@ -118,35 +124,44 @@ final class StoreContent {
       message.setKeys("order-" + i + " all");
       message.setTags(i % 2 == 0 ? "even" : "odd");
       message.putUserProperty("customer", "Müller " + i);
-      door.producer().send(message, door.queue(ORDERS, i % 2));
+      clients.producer().send(message, clients.queue(ORDERS, i % 2));
     }
     // The client compresses it.
-    door.producer().send(message(ARCHIVE, "x".repeat(LARGE_BODY)));
-    door.ask("PUT", "/api/v1/topics/" + ARCHIVE, "{\"writable\":false,\"ordered\":true}");
-    door.admin().updateConsumeOffset(door.broker(), Door.GROUP, door.queue(ORDERS, 0), 3);
-    door.admin().updateConsumeOffset(door.broker(), Door.GROUP, door.queue(ORDERS, 1), 5);
+    clients.producer().send(message(ARCHIVE, "x".repeat(LARGE_BODY)));
+    clients.ask("PUT", "/api/v1/topics/" + ARCHIVE, "{\"writable\":false,\"ordered\":true}");
+    clients
+        .admin()
+        .updateConsumeOffset(clients.broker(), ServerClients.GROUP, clients.queue(ORDERS, 0), 3);
+    clients
+        .admin()
+        .updateConsumeOffset(clients.broker(), ServerClients.GROUP, clients.queue(ORDERS, 1), 5);
 
     Message delayed = message(DELAYED, "delayed");
     delayed.setDelayTimeMs(DELAY_MS);
-    door.producer().send(delayed);
-    PullResult pulled = door.consumer().pull(door.queue(ORDERS, 0), "*", 0, 1);
-    door.consumer()
+    clients.producer().send(delayed);
+    PullResult pulled = clients.consumer().pull(clients.queue(ORDERS, 0), "*", 0, 1);
+    clients
+        .consumer()
         .sendMessageBack(
-            pulled.getMsgFoundList().get(0), DELAY_LEVEL, door.brokerName(), Door.GROUP);
+            pulled.getMsgFoundList().get(0),
+            DELAY_LEVEL,
+            clients.brokerName(),
+            ServerClients.GROUP);
   }
 
-  /** Two are handed out, the second one of them is acknowledged. */
+  /** Pops two messages, and acknowledges only the second. */
   private void popped() throws Exception {
     for (int i = 0; i < 2; i++) {
-      door.producer().send(message(POPPED, "popped " + i));
+      clients.producer().send(message(POPPED, "popped " + i));
     }
     SubscriptionGroupConfig group = new SubscriptionGroupConfig();
     group.setGroupName(POPPERS);
-    door.admin().createAndUpdateSubscriptionGroupConfig(door.broker(), group);
-    door.admin()
+    clients.admin().createAndUpdateSubscriptionGroupConfig(clients.broker(), group);
+    clients
+        .admin()
         .setMessageRequestMode(
-            door.broker(), POPPED, POPPERS, MessageRequestMode.POP, 0, Door.TIMEOUT_MS);
-    Popping popping = new Popping(door, POPPERS, POPPED);
+            clients.broker(), POPPED, POPPERS, MessageRequestMode.POP, 0, ServerClients.TIMEOUT_MS);
+    PopClient popping = new PopClient(clients, POPPERS, POPPED);
     List<MessageExt> out = popping.pop(2);
     popping.acknowledge(out.get(1));
   }
@@ -161,8 +176,8 @@ final class StoreContent {
     half("parked", parked);
     Awaitility.await()
         .atMost(java.time.Duration.ofMinutes(1))
-        .until(
-            () -> door.get("/api/v1/transactions?state=parked").path("transactions").size() == 1);
+        .until(() ->
+            clients.get("/api/v1/transactions?state=parked").path("transactions").size() == 1);
   }
 
   private Map<String, String> half(String name) throws Exception {
@@ -172,12 +187,12 @@ final class StoreContent {
   private Map<String, String> half(String name, Message message) throws Exception {
     message.setKeys(name);
     MessageAccessor.putProperty(message, MessageConst.PROPERTY_TRANSACTION_PREPARED, "true");
-    MessageAccessor.putProperty(message, MessageConst.PROPERTY_PRODUCER_GROUP, Door.GROUP);
-    SendResult sent = door.producer().send(message);
+    MessageAccessor.putProperty(message, MessageConst.PROPERTY_PRODUCER_GROUP, ServerClients.GROUP);
+    SendResult sent = clients.producer().send(message);
     long address = MessageDecoder.decodeMessageId(sent.getOffsetMsgId()).getOffset();
     Map<String, String> fields =
         Map.of(
-            "producerGroup", Door.GROUP,
+            "producerGroup", ServerClients.GROUP,
             "topic", PAYMENTS,
             "tranStateTableOffset", Long.toString(sent.getQueueOffset()),
             "commitLogOffset", Long.toString(address),
@@ -189,25 +204,26 @@ final class StoreContent {
   }
 
   private void end(Map<String, String> half, int decision) throws Exception {
-    end(door, half, decision);
+    end(clients, half, decision);
   }
 
   /** Decides as a producer does. */
-  static void end(Door door, Map<String, String> half, int decision) throws Exception {
+  static void end(ServerClients clients, Map<String, String> half, int decision) throws Exception {
     Map<String, String> fields = new java.util.HashMap<>(half);
     fields.put("commitOrRollback", Integer.toString(decision));
-    door.call(END_TRANSACTION, fields);
+    clients.call(END_TRANSACTION, fields);
   }
 
   private void jointTransactions() throws Exception {
     for (String key : List.of("joint-committed", "joint-open")) {
       String id =
-          door.ask(
+          clients
+              .ask(
                   "POST", "/api/v1/transactions", "{\"group\":\"billing\",\"key\":\"" + key + "\"}")
               .path("id")
               .asString();
       for (int i = 0; i < 2; i++) {
-        door.ask(
+        clients.ask(
             "POST",
             "/api/v1/transactions/" + id + "/messages",
             "{\"group\":\"billing\",\"sequence\":%d,\"topic\":\"payments\",\"body\":\"%s %d\"}"
@@ -215,11 +231,11 @@ final class StoreContent {
       }
       remembered.setProperty(key, id);
     }
-    commitJoint(door, remembered.getProperty("joint-committed"));
+    commitJoint(clients, remembered.getProperty("joint-committed"));
   }
 
-  static void commitJoint(Door door, String id) throws Exception {
-    door.ask(
+  static void commitJoint(ServerClients clients, String id) throws Exception {
+    clients.ask(
         "POST",
         "/api/v1/transactions/" + id + "/commit",
         "{\"group\":\"billing\",\"messages\":[0,1]}");

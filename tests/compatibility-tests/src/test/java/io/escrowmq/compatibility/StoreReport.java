@@ -15,11 +15,11 @@ import org.apache.rocketmq.remoting.protocol.RemotingSerializable;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Everything that a server tells about its store, a fact a line, in the order of the alphabet. Two
- * versions that hold the same tell the same; a newer one may tell more.
+ * Lists everything that a server reports about its store, as sorted lines with one fact each. Two
+ * versions with the same data report the same lines; a newer version may report more.
  */
 final class StoreReport {
-  /** What changes by itself: the next question, who is connected, and what is due. */
+  /** Fields that change over time: the next check-back, the connected clients, and due times. */
   private static final Set<String> CHANGING =
       Set.of(
           "nextCheckAt",
@@ -35,15 +35,15 @@ final class StoreReport {
 
   private static final int MAX_BODY_LENGTH = 200;
 
-  private final Door door;
+  private final ServerClients clients;
   private final Set<String> lines = new TreeSet<>();
 
-  private StoreReport(Door door) {
-    this.door = door;
+  private StoreReport(ServerClients clients) {
+    this.clients = clients;
   }
 
-  static Collection<String> of(Door door) throws Exception {
-    StoreReport report = new StoreReport(door);
+  static Collection<String> of(ServerClients clients) throws Exception {
+    StoreReport report = new StoreReport(clients);
     report.topicsAndMessages();
     report.groups();
     report.transactions();
@@ -53,22 +53,22 @@ final class StoreReport {
 
   private void topicsAndMessages() throws Exception {
     for (String topic : StoreContent.TOPICS) {
-      JsonNode described = door.get("/api/v1/topics/" + topic);
+      JsonNode described = clients.get("/api/v1/topics/" + topic);
       facts("topic " + topic, described.path("topic"));
       if (topic.equals(StoreContent.DELAYED)) {
         continue;
       }
       facts("topic " + topic + " queues", described.path("queues"));
       for (JsonNode queue : described.path("queues")) {
-        messages(door.queue(topic, queue.path("queue").asInt()));
+        messages(clients.queue(topic, queue.path("queue").asInt()));
       }
     }
-    facts("topic enqueued", door.get("/api/v1/topics/enqueued").path("topic"));
-    facts("topic limited", door.get("/api/v1/topics/limited").path("topic"));
+    facts("topic enqueued", clients.get("/api/v1/topics/enqueued").path("topic"));
+    facts("topic limited", clients.get("/api/v1/topics/limited").path("topic"));
   }
 
   private void messages(MessageQueue queue) throws Exception {
-    for (MessageExt message : door.messages(queue)) {
+    for (MessageExt message : clients.messages(queue)) {
       lines.add(
           "message %s-%d %03d: %s %s born %d stored %d %s"
               .formatted(
@@ -100,52 +100,53 @@ final class StoreReport {
   }
 
   private void groups() throws Exception {
-    facts("group", door.get("/api/v1/groups/" + Door.GROUP));
-    for (String group : List.of(Door.GROUP, StoreContent.POPPERS)) {
+    facts("group", clients.get("/api/v1/groups/" + ServerClients.GROUP));
+    for (String group : List.of(ServerClients.GROUP, StoreContent.POPPERS)) {
       facts(
           "group " + group,
-          json(door.admin().examineSubscriptionGroupConfig(door.broker(), group)));
+          json(clients.admin().examineSubscriptionGroupConfig(clients.broker(), group)));
     }
     lines.add(
         "group may read archive: "
-            + door.admin()
+            + clients
+                .admin()
                 .updateAndGetGroupReadForbidden(
-                    door.broker(), Door.GROUP, StoreContent.ARCHIVE, null)
+                    clients.broker(), ServerClients.GROUP, StoreContent.ARCHIVE, null)
                 .getReadable());
-    if (!door.isCluster()) {
-      lines.add("value: " + door.admin().getKVConfig("names", "customer"));
+    if (!clients.isCluster()) {
+      lines.add("value: " + clients.admin().getKVConfig("names", "customer"));
     }
   }
 
   private void transactions() throws Exception {
     String all = "/api/v1/transactions?limit=100&state=held,parked,committed,rolled-back";
-    for (JsonNode transaction : door.get(all).path("transactions")) {
+    for (JsonNode transaction : clients.get(all).path("transactions")) {
       String handle = transaction.path("handle").asString();
       facts(
           "transaction " + transaction.path("key").asString(),
-          door.get("/api/v1/transactions/" + handle));
+          clients.get("/api/v1/transactions/" + handle));
     }
-    facts("rules", door.get("/api/v1/transactions/rules").path("entries"));
+    facts("rules", clients.get("/api/v1/transactions/rules").path("entries"));
   }
 
   private void access() throws Exception {
-    door.admin().listUser(door.broker(), "").stream()
+    clients.admin().listUser(clients.broker(), "").stream()
         .sorted(Comparator.comparing(user -> user.getUsername()))
         .forEach(user -> facts("user " + user.getUsername(), json(user)));
-    facts("rights", json(door.admin().getAcl(door.broker(), "User:app")));
-    for (JsonNode user : door.get("/api/v1/users").path("users")) {
+    facts("rights", json(clients.admin().getAcl(clients.broker(), "User:app")));
+    for (JsonNode user : clients.get("/api/v1/users").path("users")) {
       lines.add("roles of " + user.path("name").asString() + ": " + user.path("roles"));
     }
-    for (JsonNode entry : door.get("/api/v1/audit?limit=500").path("entries")) {
+    for (JsonNode entry : clients.get("/api/v1/audit?limit=500").path("entries")) {
       lines.add("audit " + entry);
     }
   }
 
   private static JsonNode json(Object value) {
-    return Door.parse(RemotingSerializable.toJson(value, false));
+    return ServerClients.parse(RemotingSerializable.toJson(value, false));
   }
 
-  /** A line for each value in it. */
+  /** Adds one line for each value in the JSON node. */
   private void facts(String path, JsonNode node) {
     if (node.isObject()) {
       node.properties().stream()

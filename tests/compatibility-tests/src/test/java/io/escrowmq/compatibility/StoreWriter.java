@@ -76,22 +76,22 @@ final class StoreWriter {
     intake.leave("moved");
     intake.leaveWrong();
     ServerProcess server = ServerProcess.startQuickly(jar, data, engine.settings(data, database));
-    try (Door door = new Door(server)) {
+    try (ServerClients clients = new ServerClients(server)) {
       Properties remembered = new Properties();
       // First, so that the delayed messages of StoreContent are still pending at the end.
-      StoredFeature.writeAll(server, door, remembered);
-      remembered.putAll(new StoreContent(door).write());
+      StoredFeature.writeAll(server, clients, remembered);
+      remembered.putAll(new StoreContent(clients).write());
       try (Writer out = Files.newBufferedWriter(folder.resolve("remembered.properties"))) {
         remembered.store(out, null);
       }
       Awaitility.await()
           .atMost(Duration.ofMinutes(1))
-          .until(() -> door.get("/api/v1/topics/enqueued").path("messages").asInt() == 1);
-      Collection<String> report = StoreReport.of(door);
+          .until(() -> clients.get("/api/v1/topics/enqueued").path("messages").asInt() == 1);
+      Collection<String> report = StoreReport.of(clients);
       assertThat(report).hasSizeGreaterThan(100);
       Files.write(folder.resolve("report.txt"), report);
       if (engine == Engine.COMMITLOG) {
-        backUp(door);
+        backUp(clients);
         Files.move(data.resolve("backups"), scratch.resolve("backups"));
       }
       server.stop();
@@ -116,13 +116,13 @@ final class StoreWriter {
     }
   }
 
-  private static void backUp(Door door) throws Exception {
+  private static void backUp(ServerClients clients) throws Exception {
     String backups = "/api/v1/backups";
-    door.ask("POST", backups, "{\"to\":\"%s\"}".formatted(StoredDataIT.BACKUP_NAME));
+    clients.ask("POST", backups, "{\"to\":\"%s\"}".formatted(StoredDataIT.BACKUP_NAME));
     Awaitility.await()
         .atMost(Duration.ofMinutes(1))
         .until(
-            () -> door.get(backups + "/" + StoredDataIT.BACKUP_NAME).path("state").asString(),
+            () -> clients.get(backups + "/" + StoredDataIT.BACKUP_NAME).path("state").asString(),
             "FINISHED"::equals);
   }
 

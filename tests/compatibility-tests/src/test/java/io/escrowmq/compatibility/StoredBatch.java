@@ -14,7 +14,7 @@ import tools.jackson.databind.JsonNode;
  * A batch send. The ids of its messages differ only in their last two characters, so the commitlog
  * indexes them with shared rows.
  */
-record StoredBatch(Door door) implements StoredFeature {
+record StoredBatch(ServerClients clients) implements StoredFeature {
   private static final String TOPIC = "batched";
   private static final int MESSAGE_COUNT = 5;
 
@@ -25,7 +25,7 @@ record StoredBatch(Door door) implements StoredFeature {
 
   @Override
   public void write(Properties remembered) throws Exception {
-    door.createTopic(TOPIC);
+    clients.createTopic(TOPIC);
     List<Message> batch = new ArrayList<>();
     for (int i = 0; i < MESSAGE_COUNT; i++) {
       Message message = StoreContent.message(TOPIC, "batched " + i);
@@ -33,14 +33,14 @@ record StoredBatch(Door door) implements StoredFeature {
           message, MessageConst.PROPERTY_UNIQ_CLIENT_MESSAGE_ID_KEYIDX, uniqueId(i));
       batch.add(message);
     }
-    door.producer().send(batch, door.queue(TOPIC, 0));
+    clients.producer().send(batch, clients.queue(TOPIC, 0));
   }
 
   @Override
   public void verify(Properties remembered) throws Exception {
-    assertThat(door.bodies(TOPIC)).hasSize(MESSAGE_COUNT);
+    assertThat(clients.bodies(TOPIC)).hasSize(MESSAGE_COUNT);
     for (int i = 0; i < MESSAGE_COUNT; i++) {
-      JsonNode found = door.get("/api/v1/messages?topic=" + TOPIC + "&id=" + uniqueId(i));
+      JsonNode found = clients.get("/api/v1/messages?topic=" + TOPIC + "&id=" + uniqueId(i));
       assertThat(found.findValuesAsString("body"))
           .as("the messages with the id %s", uniqueId(i))
           .containsExactly("batched " + i);

@@ -33,8 +33,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Stores that earlier versions wrote open whole, and go on. A store that does not open any more
- * needs a migration in its engine; what is in {@code src/test/resources/stores} is never changed.
+ * Stores that earlier versions wrote open with all their data, and their unfinished work continues.
+ * If a store no longer opens, its engine needs a migration; never change the files in {@code
+ * src/test/resources/stores}.
  */
 final class StoredDataIT {
   private static final Path STORES = Path.of("src", "test", "resources", "stores");
@@ -140,20 +141,20 @@ final class StoredDataIT {
       settings.add("--escrowmq.security.encryption-key-file=" + keys);
     }
     try (ServerProcess server = ServerProcess.startQuickly(jar, data, settings);
-        Door door = new Door(server)) {
-      everythingIsThere(door, Files.readAllLines(folder.resolve("report.txt")));
-      whatWasDueIsDelivered(door);
-      transactionsAreDecided(door, remembered);
-      assertThat(sendAsApp(server, door)).isEqualTo(StoreContent.ORDER_COUNT / 2);
-      StoredFeature.verifyAll(server, door, remembered);
-      assertThat(keysInUse(door)).containsExactly(Files.exists(keys) ? KEY_ID : "plaintext");
+        ServerClients clients = new ServerClients(server)) {
+      everythingIsThere(clients, Files.readAllLines(folder.resolve("report.txt")));
+      whatWasDueIsDelivered(clients);
+      transactionsAreDecided(clients, remembered);
+      assertThat(sendAsApp(server, clients)).isEqualTo(StoreContent.ORDER_COUNT / 2);
+      StoredFeature.verifyAll(server, clients, remembered);
+      assertThat(keysInUse(clients)).containsExactly(Files.exists(keys) ? KEY_ID : "plaintext");
       server.stop();
     }
     if (engine == Engine.COMMITLOG && Files.exists(keys)) {
       // Only a second start reads the secrets from the encrypted rows.
       try (ServerProcess server = ServerProcess.startQuickly(jar, data, settings);
-          Door door = new Door(server)) {
-        assertThat(sendAsApp(server, door)).isEqualTo(StoreContent.ORDER_COUNT / 2 + 1);
+          ServerClients clients = new ServerClients(server)) {
+        assertThat(sendAsApp(server, clients)).isEqualTo(StoreContent.ORDER_COUNT / 2 + 1);
         server.stop();
       }
     }
@@ -161,8 +162,9 @@ final class StoredDataIT {
     assertThat(intake.rejected()).as("rejected rows of the intake").isOne();
   }
 
-  private static void everythingIsThere(Door door, List<String> written) throws Exception {
-    Collection<String> found = StoreReport.of(door);
+  private static void everythingIsThere(ServerClients clients, List<String> written)
+      throws Exception {
+    Collection<String> found = StoreReport.of(clients);
     assertThat(found).as("what the server that wrote the store said about it").containsAll(written);
     assertThat(found.stream().filter(line -> line.startsWith("message ")))
         .as("no message that was not there")
@@ -170,44 +172,52 @@ final class StoredDataIT {
         .hasSizeGreaterThan(StoreContent.ORDER_COUNT);
   }
 
-  private static void whatWasDueIsDelivered(Door door) throws Exception {
+  private static void whatWasDueIsDelivered(ServerClients clients) throws Exception {
     for (Map.Entry<String, Integer> due :
-        Map.of(StoreContent.DELAYED, 1, StoreContent.ENQUEUED, 2, "%25RETRY%25" + Door.GROUP, 1)
+        Map.of(
+                StoreContent.DELAYED,
+                1,
+                StoreContent.ENQUEUED,
+                2,
+                "%25RETRY%25" + ServerClients.GROUP,
+                1)
             .entrySet()) {
       await(due.getKey())
           .atMost(AWAIT_TIMEOUT)
-          .until(() -> messages(door, due.getKey()), due.getValue()::equals);
+          .until(() -> messages(clients, due.getKey()), due.getValue()::equals);
     }
-    assertThat(door.bodies(StoreContent.DELAYED)).containsExactly("delayed");
-    assertThat(new Popping(door, StoreContent.POPPERS, StoreContent.POPPED).pop(2))
+    assertThat(clients.bodies(StoreContent.DELAYED)).containsExactly("delayed");
+    assertThat(new PopClient(clients, StoreContent.POPPERS, StoreContent.POPPED).pop(2))
         .as("what was handed out and not acknowledged comes again")
         .extracting(message -> new String(message.getBody(), StandardCharsets.UTF_8))
         .containsExactly("popped 0");
   }
 
-  private static void transactionsAreDecided(Door door, Properties remembered) throws Exception {
-    List<String> before = door.bodies(StoreContent.PAYMENTS);
+  private static void transactionsAreDecided(ServerClients clients, Properties remembered)
+      throws Exception {
+    List<String> before = clients.bodies(StoreContent.PAYMENTS);
     assertThat(before).containsExactly("committed", "joint-committed 0", "joint-committed 1");
-    StoreContent.end(door, half(remembered, "open"), StoreContent.COMMIT);
-    StoreContent.end(door, half(remembered, "committed"), StoreContent.COMMIT);
-    StoreContent.commitJoint(door, remembered.getProperty("joint-open"));
-    byHand(door, remembered.getProperty("open-by-hand.transactionId"), "rollback");
-    byHand(door, remembered.getProperty("parked.transactionId"), "commit");
-    assertThat(door.bodies(StoreContent.PAYMENTS))
+    StoreContent.end(clients, half(remembered, "open"), StoreContent.COMMIT);
+    StoreContent.end(clients, half(remembered, "committed"), StoreContent.COMMIT);
+    StoreContent.commitJoint(clients, remembered.getProperty("joint-open"));
+    byHand(clients, remembered.getProperty("open-by-hand.transactionId"), "rollback");
+    byHand(clients, remembered.getProperty("parked.transactionId"), "commit");
+    assertThat(clients.bodies(StoreContent.PAYMENTS))
         .startsWith(before.toArray(String[]::new))
         .endsWith("open", "joint-open 0", "joint-open 1", "parked")
         .hasSize(before.size() + 4);
-    assertThat(door.get("/api/v1/transactions").path("transactions")).isEmpty();
+    assertThat(clients.get("/api/v1/transactions").path("transactions")).isEmpty();
   }
 
-  private static void byHand(Door door, String key, String decision) throws Exception {
+  private static void byHand(ServerClients clients, String key, String decision) throws Exception {
     String handle =
-        door.get("/api/v1/transactions?key=" + key)
+        clients
+            .get("/api/v1/transactions?key=" + key)
             .path("transactions")
             .path(0)
             .path("handle")
             .asString();
-    door.ask(
+    clients.ask(
         "POST",
         "/api/v1/transactions/" + handle + "/decision",
         "{\"decision\":\"%s\",\"reason\":\"the journal says so\"}".formatted(decision));
@@ -221,8 +231,9 @@ final class StoredDataIT {
                 key -> key.substring(name.length() + 1), key -> remembered.getProperty(key)));
   }
 
-  private static List<String> keysInUse(Door door) throws Exception {
-    return door.get("/api/v1/encryption-keys")
+  private static List<String> keysInUse(ServerClients clients) throws Exception {
+    return clients
+        .get("/api/v1/encryption-keys")
         .path("keys")
         .valueStream()
         .filter(key -> key.path("users").asInt() > 0)
@@ -231,27 +242,27 @@ final class StoredDataIT {
   }
 
   /** Sends as a stored user, and returns the message's offset. */
-  private static long sendAsApp(ServerProcess server, Door door) throws Exception {
+  private static long sendAsApp(ServerProcess server, ServerClients clients) throws Exception {
     DefaultMQProducer app =
         new DefaultMQProducer(
             "apps", new AclClientRPCHook(new SessionCredentials("app", "app-secret")));
     app.setNamesrvAddr(server.nameServer());
-    // Clients of one name share their connections, also with another server.
+    // Clients with the same name would share their connections, even across servers.
     app.setInstanceName("app-" + server.nameServer());
-    app.setSendMsgTimeout(Door.TIMEOUT_MS);
+    app.setSendMsgTimeout(ServerClients.TIMEOUT_MS);
     app.start();
     try {
       SendResult sent =
           app.send(
               StoreContent.message(StoreContent.ORDERS, "next"),
-              door.queue(StoreContent.ORDERS, 0));
+              clients.queue(StoreContent.ORDERS, 0));
       return sent.getQueueOffset();
     } finally {
       Thread.ofVirtual().start(app::shutdown);
     }
   }
 
-  private static int messages(Door door, String topic) throws Exception {
-    return door.get("/api/v1/topics/" + topic).path("messages").asInt();
+  private static int messages(ServerClients clients, String topic) throws Exception {
+    return clients.get("/api/v1/topics/" + topic).path("messages").asInt();
   }
 }

@@ -9,7 +9,7 @@ import io.escrowmq.server.process.ServerProcess;
 import java.util.Properties;
 
 /** A persistent MQTT session with one delivered and one waiting message, and a retained message. */
-record StoredDevices(ServerProcess server, Door door) implements StoredFeature {
+record StoredDevices(ServerProcess server, ServerClients clients) implements StoredFeature {
   private static final int CONTENT_TYPE = 0x03;
 
   @Override
@@ -19,8 +19,8 @@ record StoredDevices(ServerProcess server, Door door) implements StoredFeature {
 
   @Override
   public void write(Properties remembered) throws Exception {
-    door.createTopic("plant");
-    door.createTopic("valves");
+    clients.createTopic("plant");
+    clients.createTopic("valves");
     try (MqttTestClient meter = connect(ConnectBuilder.of("meter"));
         MqttTestClient panel = connect(ConnectBuilder.of("panel").durable())) {
       meter.expectAccepted();

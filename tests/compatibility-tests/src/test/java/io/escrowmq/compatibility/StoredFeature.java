@@ -21,27 +21,29 @@ interface StoredFeature {
   /** Asserts that the stored data is complete, and that unfinished work continues. */
   void verify(Properties remembered) throws Exception;
 
-  static void writeAll(ServerProcess server, Door door, Properties remembered) throws Exception {
-    for (StoredFeature feature : all(server, door)) {
+  static void writeAll(ServerProcess server, ServerClients clients, Properties remembered)
+      throws Exception {
+    for (StoredFeature feature : all(server, clients)) {
       feature.write(remembered);
       remembered.setProperty("feature." + feature.name(), "true");
     }
   }
 
-  static void verifyAll(ServerProcess server, Door door, Properties remembered) throws Exception {
-    for (StoredFeature feature : all(server, door)) {
+  static void verifyAll(ServerProcess server, ServerClients clients, Properties remembered)
+      throws Exception {
+    for (StoredFeature feature : all(server, clients)) {
       if (remembered.containsKey("feature." + feature.name())) {
         feature.verify(remembered);
       }
     }
   }
 
-  private static List<StoredFeature> all(ServerProcess server, Door door) {
+  private static List<StoredFeature> all(ServerProcess server, ServerClients clients) {
     return List.of(
-        new StoredSagas(door),
-        new StoredBatch(door),
-        new StoredDevices(server, door),
-        new StoredStreams(server, door),
-        new StoredJobs(server, door));
+        new StoredSagas(clients),
+        new StoredBatch(clients),
+        new StoredDevices(server, clients),
+        new StoredStreams(server, clients),
+        new StoredJobs(server, clients));
   }
 }

@@ -16,7 +16,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** A stopped SQL job with open windows, joins and matches, whose results need the stored state. */
-record StoredJobs(ServerProcess server, Door door) implements StoredFeature {
+record StoredJobs(ServerProcess server, ServerClients clients) implements StoredFeature {
   private static final String JOB = "/api/v1/jobs/report";
   private static final Duration WORKER_TIMEOUT = Duration.ofMinutes(3);
 
@@ -43,40 +43,40 @@ record StoredJobs(ServerProcess server, Door door) implements StoredFeature {
   @Override
   public void write(Properties remembered) throws Exception {
     for (String topic : List.of("sales", "rates", "shops", "report-late")) {
-      door.createTopic(topic);
+      clients.createTopic(topic);
     }
     for (String topic : RESULTS.keySet()) {
-      door.createTopic(topic);
+      clients.createTopic(topic);
     }
     send(row("shops", 100, 0), row("rates", 10, 0), row("rates", 10, 12));
     String script = Files.readString(Path.of("src", "test", "resources", "stored-job.sql"));
     remembered.setProperty("job.script", script);
-    door.ask("PUT", JOB, new JsonMapper().writeValueAsString(Map.of("script", script)));
+    clients.ask("PUT", JOB, new JsonMapper().writeValueAsString(Map.of("script", script)));
     send(row("sales", 1, 1), row("sales", 2, 10));
     awaitResults("sql_range", List.of(1));
     awaitResults("sql_total", List.of(1, 3));
     awaitResults("sql_lookup", List.of(100, 200));
-    await().atMost(TIMEOUT).until(() -> door.get(JOB).path("lag").asLong() == 0);
-    door.ask("POST", JOB + "/stop", "");
+    await().atMost(TIMEOUT).until(() -> clients.get(JOB).path("lag").asLong() == 0);
+    clients.ask("POST", JOB + "/stop", "");
   }
 
   @Override
   public void verify(Properties remembered) throws Exception {
-    JsonNode job = door.get(JOB);
+    JsonNode job = clients.get(JOB);
     assertThat(job.path("state").asString()).isEqualTo("STOPPED");
     assertThat(job.path("owner").asString()).isEqualTo(Engine.USER);
     assertThat(job.path("script").asString()).isEqualTo(remembered.getProperty("job.script"));
 
     // The server refuses the script if this release computes other state signatures.
-    door.ask(
+    clients.ask(
         "PUT",
         JOB,
         new JsonMapper().writeValueAsString(Map.of("script", job.path("script").asString())));
-    assertThat(door.get(JOB).path("version")).isEqualTo(job.path("version"));
-    door.ask("POST", JOB + "/start", "");
+    assertThat(clients.get(JOB).path("version")).isEqualTo(job.path("version"));
+    clients.ask("POST", JOB + "/start", "");
     send(row("sales", 4, 20), row("sales", 0, 9_000), row("rates", 0, 9_000));
     RESULTS.forEach(this::awaitResults);
-    door.ask("POST", JOB + "/stop", "");
+    clients.ask("POST", JOB + "/stop", "");
   }
 
   private void awaitResults(String topic, List<Integer> expected) {
@@ -85,9 +85,9 @@ record StoredJobs(ServerProcess server, Door door) implements StoredFeature {
         .pollDelay(Duration.ZERO)
         .pollInterval(Duration.ofMillis(500))
         .untilAsserted(() ->
-            assertThat(door.bodies(topic))
-                .as("%s", door.get(JOB).path("error"))
-                .map(it -> Door.parse(it).path("n").asInt())
+            assertThat(clients.bodies(topic))
+                .as("%s", clients.get(JOB).path("error"))
+                .map(it -> ServerClients.parse(it).path("n").asInt())
                 .containsExactlyInAnyOrderElementsOf(expected));
   }
 

@@ -12,7 +12,7 @@ import tools.jackson.databind.JsonNode;
  * A complete saga, an undone saga, and a saga that waits for the answer to its second step. The
  * messages have the format of {@code docs/formats/sagas.md}.
  */
-record StoredSagas(Door door) implements StoredFeature {
+record StoredSagas(ServerClients clients) implements StoredFeature {
   private static final String BOOK = "book-hotel";
   private static final String PAY = "take-payment";
   private static final String ENDED = "travel-ended";
@@ -31,7 +31,7 @@ record StoredSagas(Door door) implements StoredFeature {
   @Override
   public void write(Properties remembered) throws Exception {
     for (String topic : List.of(BOOK, PAY, ENDED)) {
-      door.createTopic(topic);
+      clients.createTopic(topic);
     }
     for (String key : List.of("complete", "undone", "running")) {
       send(START.formatted(key));
@@ -51,7 +51,7 @@ record StoredSagas(Door door) implements StoredFeature {
   @Override
   public void verify(Properties remembered) throws Exception {
     for (String key : List.of("complete", "undone")) {
-      JsonNode written = Door.parse(remembered.getProperty("saga." + key));
+      JsonNode written = ServerClients.parse(remembered.getProperty("saga." + key));
       assertThat(JsonFacts.of(key, details(key))).containsAll(JsonFacts.of(key, written));
     }
     assertThat(details("running").at("/saga/status").asString()).isEqualTo("RUNNING");
@@ -62,13 +62,13 @@ record StoredSagas(Door door) implements StoredFeature {
     assertThat(details("complete").at("/saga/status").asString()).isEqualTo("COMPLETE");
     assertThat(details("running").at("/saga/steps").findValuesAsString("answer"))
         .containsExactly("{\"room\":7}", "{\"receipt\":2}");
-    assertThat(door.bodies(ENDED))
-        .extracting(body -> Door.parse(body).path("key").asString())
+    assertThat(clients.bodies(ENDED))
+        .extracting(body -> ServerClients.parse(body).path("key").asString())
         .containsExactly("complete", "undone", "running");
   }
 
   private void send(String json) throws Exception {
-    door.producer().send(StoreContent.message("EMQ_SAGA", json));
+    clients.producer().send(StoreContent.message("EMQ_SAGA", json));
   }
 
   private void answer(String token, String outcome) throws Exception {
@@ -86,8 +86,8 @@ record StoredSagas(Door door) implements StoredFeature {
   }
 
   private Optional<JsonNode> command(String step, String key, String action) throws Exception {
-    return door.bodies(step).stream()
-        .map(Door::parse)
+    return clients.bodies(step).stream()
+        .map(ServerClients::parse)
         .filter(command -> command.path("key").asString().equals(key))
         .filter(command -> command.path("action").asString().equals(action))
         .findFirst();
@@ -100,7 +100,7 @@ record StoredSagas(Door door) implements StoredFeature {
   }
 
   private JsonNode details(String key) throws Exception {
-    String id = door.get("/api/v1/sagas?saga=travel&key=" + key).at("/sagas/0/id").asString();
-    return door.get("/api/v1/sagas/" + id);
+    String id = clients.get("/api/v1/sagas?saga=travel&key=" + key).at("/sagas/0/id").asString();
+    return clients.get("/api/v1/sagas/" + id);
   }
 }

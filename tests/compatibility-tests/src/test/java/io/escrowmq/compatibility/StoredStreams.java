@@ -15,7 +15,7 @@ import java.util.Properties;
 import tools.jackson.databind.JsonNode;
 
 /** The state and positions of a stream application, and one event that it has not read. */
-record StoredStreams(ServerProcess server, Door door) implements StoredFeature {
+record StoredStreams(ServerProcess server, ServerClients clients) implements StoredFeature {
   private static final String INPUT = "clicks";
 
   @Override
@@ -25,18 +25,18 @@ record StoredStreams(ServerProcess server, Door door) implements StoredFeature {
 
   @Override
   public void write(Properties remembered) throws Exception {
-    door.createTopic(INPUT);
+    clients.createTopic(INPUT);
     for (String page : List.of("/home", "/cart", "/home")) {
-      door.producer().send(StoreContent.message(INPUT, page));
+      clients.producer().send(StoreContent.message(INPUT, page));
     }
     countUntil(Map.of("/home", 2L, "/cart", 1L));
-    door.producer().send(StoreContent.message(INPUT, "/home"));
+    clients.producer().send(StoreContent.message(INPUT, "/home"));
   }
 
   @Override
   public void verify(Properties remembered) throws Exception {
     // Checked first: an application without its state and positions would count all events again.
-    JsonNode stored = door.get("/api/v1/streams/page-counts").path("application");
+    JsonNode stored = clients.get("/api/v1/streams/page-counts").path("application");
     assertThat(stored.path("stateRows").asInt()).as("rows of state in %s", stored).isEqualTo(2);
     assertThat(stored.path("lag").asInt()).as("unread events in %s", stored).isOne();
     countUntil(Map.of("/home", 3L, "/cart", 1L));

@@ -28,7 +28,7 @@ final class ClusterCampaign {
   private final long seed;
   private final Duration mostSilence;
   private final Ledger ledger = new Ledger();
-  private final Verdict verdict = new Verdict(ledger);
+  private final DeliveryChecker verdict = new DeliveryChecker(ledger);
   private final CountDownLatch never = new CountDownLatch(1);
   private final List<String> silences = new ArrayList<>();
   private long longestSilenceMs;

@@ -185,14 +185,14 @@ final class GrpcLoad implements Load {
               + " were never given to a consumer: "
               + left.subList(0, Math.min(MAX_SHOWN, left.size())));
     }
-    MessageGroups groups = groups(live);
+    MessageOrderChecker groups = groups(live);
     List<String> _ = groups.consumed(taken);
     violations.addAll(groups.violations());
     System.out.printf("gRPC clients: %d killed; %s%n", kills, counts);
     return violations;
   }
 
-  private MessageGroups groups(VisibleLog live) {
+  private MessageOrderChecker groups(VisibleLog live) {
     Map<String, List<String>> queues = new HashMap<>();
     live.queues()
         .forEach((queue, seen) -> {
@@ -200,7 +200,7 @@ final class GrpcLoad implements Load {
             queues.put(queue, seen.stream().map(VisibleLog.Seen::key).toList());
           }
         });
-    return new MessageGroups(queues, ledger.orderedAcknowledged);
+    return new MessageOrderChecker(queues, ledger.orderedAcknowledged);
   }
 
   @Override

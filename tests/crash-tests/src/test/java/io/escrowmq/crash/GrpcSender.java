@@ -112,7 +112,7 @@ final class GrpcSender {
 
   private void sendOrdered(Producer producer, int lane, Random random) throws ClientException {
     String group = name + "." + lane + "." + random.nextInt(MESSAGE_GROUPS);
-    String key = MessageGroups.key(group, number.incrementAndGet());
+    String key = MessageOrderChecker.key(group, number.incrementAndGet());
     producer.send(message(MixedLoad.PLAIN, key).setMessageGroup(group).build());
     journal.write(Event.ORDERED, key);
   }

@@ -22,7 +22,7 @@ final class KillCampaign {
   private final long seed;
   private final Clients clients;
   private final Ledger ledger = new Ledger();
-  private final Verdict verdict = new Verdict(ledger);
+  private final DeliveryChecker verdict = new DeliveryChecker(ledger);
 
   /**
    * Prepares a campaign.

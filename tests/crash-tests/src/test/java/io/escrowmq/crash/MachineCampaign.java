@@ -35,7 +35,7 @@ final class MachineCampaign {
   private final long seed;
   private final Random random;
   private final Ledger ledger = new Ledger();
-  private final Verdict verdict = new Verdict(ledger);
+  private final DeliveryChecker verdict = new DeliveryChecker(ledger);
   private final CountDownLatch never = new CountDownLatch(1);
   private final List<Long> silencesMs = new ArrayList<>();
   private final List<Long> gapsMs = new ArrayList<>();
@@ -84,7 +84,7 @@ final class MachineCampaign {
     try (MixedLoad load = new MixedLoad(nameServers, ledger, seed, SEND_PAUSE_MS);
         SequenceLoad sequences = new SequenceLoad(nameServers, ledger);
         BurstLoad bursts = new BurstLoad(nameServers, ledger, BURST_PAUSE_MS);
-        BrokerGaps gaps = new BrokerGaps(faults.servers())) {
+        BrokerOutageMonitor gaps = new BrokerOutageMonitor(faults.servers())) {
       load.createTopics();
       load.start();
       sequences.start();
@@ -92,10 +92,10 @@ final class MachineCampaign {
       VisibleLog live = new VisibleLog(nameServers, "live");
       CountDownLatch done = new CountDownLatch(1);
       Thread reader = Thread.ofPlatform().start(() -> verdict.readUntil(live, done));
-      List<ShardPulse> pulses = new ArrayList<>();
+      List<ShardAvailabilityProbe> pulses = new ArrayList<>();
       for (int shard = 0; shard < Machines.COUNT; shard++) {
         int number = shard;
-        pulses.add(new ShardPulse(nameServers, shard, () -> gaps.served(number)));
+        pulses.add(new ShardAvailabilityProbe(nameServers, shard, () -> gaps.served(number)));
       }
       strikes(faults, pulses, gaps);
       done.countDown();
@@ -108,32 +108,33 @@ final class MachineCampaign {
       verdict.checkReread(nameServers, live);
       sequences.violations().forEach(verdict::add);
       bursts.violations(live).forEach(verdict::add);
-      pulses.forEach(ShardPulse::close);
+      pulses.forEach(ShardAvailabilityProbe::close);
       live.close();
       report(load, live);
     }
   }
 
-  private void strikes(MachineFaults faults, List<ShardPulse> pulses, BrokerGaps gaps)
+  private void strikes(
+      MachineFaults faults, List<ShardAvailabilityProbe> pulses, BrokerOutageMonitor gaps)
       throws Exception {
     long end = System.nanoTime() + limits.time().toNanos();
     for (int round = 1; round <= limits.rounds() && System.nanoTime() < end; round++) {
       // Not a wait for a condition: the pause makes the fault happen at a random time.
       never.await(300 + random.nextInt(1_500), TimeUnit.MILLISECONDS);
       Strike strike = Strike.draw(random);
-      pulses.forEach(ShardPulse::begin);
+      pulses.forEach(ShardAvailabilityProbe::begin);
       gaps.begin();
       long began = System.nanoTime();
       faults.begin(strike);
       lasting(faults, strike);
       faults.end(strike);
       if (strike.fault().isOfAll()) {
-        pulses.forEach(ShardPulse::begin);
+        pulses.forEach(ShardAvailabilityProbe::begin);
         gaps.begin();
       }
       boolean inStep = isBackInStep(faults.servers(), "round " + round + ", " + strike);
       awaitGoingOn(pulses, "round " + round + ", " + strike);
-      List<Long> silent = pulses.stream().map(ShardPulse::noteMs).toList();
+      List<Long> silent = pulses.stream().map(ShardAvailabilityProbe::noteMs).toList();
       long gap = gaps.longestMs();
       gapsMs.add(gap);
       if (strike.fault()
@@ -183,9 +184,9 @@ final class MachineCampaign {
     }
   }
 
-  private void awaitGoingOn(List<ShardPulse> pulses, String what) {
+  private void awaitGoingOn(List<ShardAvailabilityProbe> pulses, String what) {
     for (int shard = 0; shard < pulses.size(); shard++) {
-      ShardPulse pulse = pulses.get(shard);
+      ShardAvailabilityProbe pulse = pulses.get(shard);
       long before = pulse.count() + 1; // One acknowledgement may have been in flight already.
       try {
         Awaitility.await().atMost(BACK_IN_STEP).until(() -> pulse.count() > before);

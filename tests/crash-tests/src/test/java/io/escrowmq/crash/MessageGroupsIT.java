@@ -1,6 +1,6 @@
 package io.escrowmq.crash;
 
-import static io.escrowmq.crash.MessageGroups.key;
+import static io.escrowmq.crash.MessageOrderChecker.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
@@ -16,13 +16,13 @@ final class MessageGroupsIT {
   private static final String A3 = key("a", 3);
   private static final String B1 = key("b", 1);
 
-  private static MessageGroups stored(String... keys) {
-    return new MessageGroups(Map.of("q", List.of(keys)), Set.of(A1, A3, B1));
+  private static MessageOrderChecker stored(String... keys) {
+    return new MessageOrderChecker(Map.of("q", List.of(keys)), Set.of(A1, A3, B1));
   }
 
   @Test
   void whatComesAgainIsInOrder() {
-    MessageGroups groups = stored(A1, B1, A2, A3);
+    MessageOrderChecker groups = stored(A1, B1, A2, A3);
     assertThat(groups.consumed(List.of(A1, A2, B1, A1, A2))).containsExactly(A3);
     assertThat(groups.violations()).isEmpty();
   }
@@ -35,13 +35,15 @@ final class MessageGroupsIT {
 
   @Test
   void aGroupIsInOneQueue() {
-    assertThat(new MessageGroups(Map.of("p", List.of(A1), "q", List.of(A2)), Set.of()).violations())
+    assertThat(
+            new MessageOrderChecker(Map.of("p", List.of(A1), "q", List.of(A2)), Set.of())
+                .violations())
         .hasSize(1);
   }
 
   @Test
   void nothingIsGivenOutBeforeWhatStandsBeforeIt() {
-    MessageGroups groups = stored(A1, A2, A3);
+    MessageOrderChecker groups = stored(A1, A2, A3);
     assertThat(groups.consumed(List.of(A1, A3, A2))).isEmpty();
     assertThat(groups.violations()).containsExactly(A3 + " was given out before " + A2);
   }

@@ -28,7 +28,7 @@ final class MixedVersionsIT {
   @TempDir Path directory;
 
   private final Ledger ledger = new Ledger();
-  private final Verdict verdict = new Verdict(ledger);
+  private final DeliveryChecker verdict = new DeliveryChecker(ledger);
 
   @Test
   @Tag("campaign")

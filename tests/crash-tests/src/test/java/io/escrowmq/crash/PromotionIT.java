@@ -27,7 +27,7 @@ final class PromotionIT {
   private static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(1);
 
   private final Ledger ledger = new Ledger();
-  private final Verdict verdict = new Verdict(ledger);
+  private final DeliveryChecker verdict = new DeliveryChecker(ledger);
   private final CountDownLatch never = new CountDownLatch(1);
 
   @TempDir private Path directory;

@@ -35,7 +35,7 @@ final class ReplicaFaultsIT {
   private final long seed = Long.getLong("escrowmq.seed", ThreadLocalRandom.current().nextLong());
   private final Random random = new Random(seed);
   private final Ledger ledger = new Ledger();
-  private final Verdict verdict = new Verdict(ledger);
+  private final DeliveryChecker verdict = new DeliveryChecker(ledger);
 
   @Test
   @Tag("campaign")

@@ -2,7 +2,7 @@ package io.escrowmq.crash;
 
 import io.escrowmq.streams.Format;
 import io.escrowmq.streams.Keyed;
-import io.escrowmq.streams.RoughNetwork;
+import io.escrowmq.streams.RacingStreamRequests;
 import io.escrowmq.streams.Streams;
 import io.escrowmq.streams.Topology;
 import io.escrowmq.streams.Windows;
@@ -58,7 +58,7 @@ final class StreamsMain {
   public static void main(String[] arguments) throws IOException {
     // The small cache forces frequent state reads from the broker. No queue ever becomes idle.
     try (Streams _ =
-        RoughNetwork.start(
+        RacingStreamRequests.start(
             Streams.connect(arguments[0]).lease(LEASE).memory(20_000).idleAfter(Duration.ofDays(1)),
             topology())) {
       System.in.transferTo(OutputStream.nullOutputStream());

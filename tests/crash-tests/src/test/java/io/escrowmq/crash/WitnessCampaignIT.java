@@ -33,7 +33,7 @@ final class WitnessCampaignIT {
 
   private final long seed = Long.getLong("escrowmq.seed", ThreadLocalRandom.current().nextLong());
   private final Ledger ledger = new Ledger();
-  private final Verdict verdict = new Verdict(ledger);
+  private final DeliveryChecker verdict = new DeliveryChecker(ledger);
   private final Random random = new Random(seed);
   private final CountDownLatch never = new CountDownLatch(1);
 
@@ -72,8 +72,8 @@ final class WitnessCampaignIT {
       String nameServers = servers.nameServers();
       try (MixedLoad load = new MixedLoad(nameServers, ledger, seed);
           BurstLoad bursts = new BurstLoad(nameServers, ledger, BURST_PAUSE_MS);
-          ShardPulse first = new ShardPulse(nameServers, 0);
-          ShardPulse second = new ShardPulse(nameServers, 1)) {
+          ShardAvailabilityProbe first = new ShardAvailabilityProbe(nameServers, 0);
+          ShardAvailabilityProbe second = new ShardAvailabilityProbe(nameServers, 1)) {
         load.createTopics();
         load.start();
         bursts.start();
@@ -100,21 +100,21 @@ final class WitnessCampaignIT {
   }
 
   private void loseMachine(
-      int turn, boolean wiped, ReplicatedServers servers, List<ShardPulse> pulses)
+      int turn, boolean wiped, ReplicatedServers servers, List<ShardAvailabilityProbe> pulses)
       throws IOException, InterruptedException {
     // Not a wait for a condition: the pause makes the kill happen at a random time.
     never.await(500 + random.nextInt(2500), TimeUnit.MILLISECONDS);
     int which = turn % STORES;
     ServerProcess lost = servers.server(which);
-    pulses.forEach(ShardPulse::begin);
+    pulses.forEach(ShardAvailabilityProbe::begin);
     lost.kill();
-    for (ShardPulse pulse : pulses) {
+    for (ShardAvailabilityProbe pulse : pulses) {
       long before = pulse.count() + 1; // One acknowledgement may have been in flight already.
       Awaitility.await("a shard to go on")
           .atMost(AWAIT_TIMEOUT)
           .until(() -> pulse.count() > before);
     }
-    List<Long> silencesMs = pulses.stream().map(ShardPulse::noteMs).toList();
+    List<Long> silencesMs = pulses.stream().map(ShardAvailabilityProbe::noteMs).toList();
     if (wiped) {
       ReplicatedServers.wipe(directory, which);
     }
@@ -127,7 +127,7 @@ final class WitnessCampaignIT {
         turn + 1, which, silencesMs, ledger.summary());
   }
 
-  private void report(MixedLoad load, VisibleLog live, List<ShardPulse> pulses) {
+  private void report(MixedLoad load, VisibleLog live, List<ShardAvailabilityProbe> pulses) {
     List<Long> silencesMs =
         pulses.stream().flatMap(pulse -> pulse.silencesMs().stream()).sorted().toList();
     System.out.printf(

@@ -131,7 +131,7 @@ final class OperatorsIT {
     assertThat(send(request("POST", SESSION, "{}")).statusCode()).isEqualTo(400);
     assertThat(send(request("GET", SESSION, "")).statusCode()).isEqualTo(401);
     HttpResponse<String> early =
-        Guesses.slowDown("hasty-pw", secret -> tryToLogIn("hasty", secret));
+        LoginThrottleProbe.slowDown("hasty-pw", secret -> tryToLogIn("hasty", secret));
     assertThat(early.statusCode()).isEqualTo(429);
     assertThat(early.headers().firstValue("Retry-After")).isPresent();
     assertThat(early.headers().firstValue("Set-Cookie")).isEmpty();

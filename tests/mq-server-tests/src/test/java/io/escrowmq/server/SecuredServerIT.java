@@ -99,7 +99,7 @@ final class SecuredServerIT {
   @Test
   void pagesOfStrangersChangeNothingInTheNameOfAUser() throws Exception {
     String login = Base64.getEncoder().encodeToString(ADMIN.getBytes(StandardCharsets.UTF_8));
-    new Pages(URI.create(server.url()))
+    new CrossSiteRequestChecks(URI.create(server.url()))
         .checkForeign("Host: mq.example", "Authorization: Basic " + login);
   }
 
@@ -116,7 +116,8 @@ final class SecuredServerIT {
   void whoGuessesHasToWaitAndOthersDoNot() throws Exception {
     producer("guessed");
     HttpResponse<String> early =
-        Guesses.slowDown("guessed-pw", secret -> get("/api/v1/topics", "guessed:" + secret));
+        LoginThrottleProbe.slowDown(
+            "guessed-pw", secret -> get("/api/v1/topics", "guessed:" + secret));
     assertThat(early.statusCode()).as("also with the right secret").isEqualTo(429);
     assertThat(early.headers().firstValue("Retry-After")).isPresent();
     assertThat(early.body()).contains("TOO_MANY_LOGINS");

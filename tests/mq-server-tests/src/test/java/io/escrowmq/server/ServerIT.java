@@ -44,7 +44,7 @@ final class ServerIT {
 
   @Test
   void pagesOfStrangersNeitherReadNorChange() throws Exception {
-    new Pages(URI.create(server.url())).checkWithoutUsers();
+    new CrossSiteRequestChecks(URI.create(server.url())).checkWithoutUsers();
   }
 
   @AfterAll

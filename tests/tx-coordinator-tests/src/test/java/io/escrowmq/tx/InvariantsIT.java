@@ -137,18 +137,22 @@ final class InvariantsIT {
     assertThat(scene.visible(Scene.QUEUE)).isEmpty();
   }
 
-  /** Requests come twice, late, in any order, between restarts; no answer is looked at. */
+  /**
+   * Requests arrive twice, late, in any order and across restarts, and all responses are ignored.
+   */
   @Test
   void i7_whatACommitNamesBecomesVisibleAndNothingElse() {
     long seed = 7;
     Random random = new Random(seed);
     JointScene joint = new JointScene(scene);
-    List<JointScript> scripts =
+    List<MultiMessageTxScript> scripts =
         IntStream.range(0, 12)
-            .mapToObj(i -> new JointScript(joint, "t" + i, List.of(DEBITS, CREDITS), random))
+            .mapToObj(
+                i -> new MultiMessageTxScript(joint, "t" + i, List.of(DEBITS, CREDITS), random))
             .toList();
-    for (int step = 0; scripts.stream().anyMatch(JointScript::goesOn); step++) {
-      List<JointScript> left = scripts.stream().filter(JointScript::goesOn).toList();
+    for (int step = 0; scripts.stream().anyMatch(MultiMessageTxScript::goesOn); step++) {
+      List<MultiMessageTxScript> left =
+          scripts.stream().filter(MultiMessageTxScript::goesOn).toList();
       left.get(random.nextInt(left.size())).next();
       if (step % 50 == 49) {
         scene.restart();
@@ -164,10 +168,15 @@ final class InvariantsIT {
     scripts.forEach(script ->
         assertThat(script.among(visible))
             .isEqualTo(script.commits() ? script.named() : Set.<String>of()));
-    assertThat(scripts).anyMatch(JointScript::commits).anyMatch(script -> !script.commits());
+    assertThat(scripts)
+        .anyMatch(MultiMessageTxScript::commits)
+        .anyMatch(script -> !script.commits());
   }
 
-  /** A reader of one queue and then the other never finds only the part it read first. */
+  /**
+   * A reader of two queues that finds a transaction's message in the first queue always finds its
+   * message in the second too.
+   */
   @Test
   void i7_nobodySeesAPartOfATransaction() {
     JointScene joint = new JointScene(scene);
@@ -327,8 +336,8 @@ final class InvariantsIT {
   }
 
   /**
-   * In the large: {@link ManyOpenTransactionsIT}. The two stores take turns, so what else the
-   * machine does slows both.
+   * {@link ManyOpenTransactionsIT} tests this at scale. The two stores take turns, so that other
+   * load on the machine slows both equally.
    */
   @Test
   void i16_openTransactionsDelayNobody() {
@@ -389,7 +398,7 @@ final class InvariantsIT {
     return handles;
   }
 
-  /** Real threads: everybody wants something, one wins, all are told the same. */
+  /** Several threads decide at once. One wins, and all get the same recorded decision. */
   private void assertOneDecision(TxHandle handle, int deciders) {
     List<CompletableFuture<Ended>> replies =
         IntStream.range(0, deciders)

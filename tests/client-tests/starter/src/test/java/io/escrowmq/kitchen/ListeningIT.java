@@ -33,7 +33,7 @@ class ListeningIT {
 
   private static String server;
   private static ConfigurableApplicationContext application;
-  private static Kitchen kitchen;
+  private static ListenerApplication kitchen;
   private static EscrowTemplate messages;
 
   @BeforeAll
@@ -41,7 +41,7 @@ class ListeningIT {
     server = running.address();
     application =
         SpringApplication.run(
-            Kitchen.class,
+            ListenerApplication.class,
             "--escrowmq.client.servers=" + server,
             "--escrowmq.client.group=kitchen",
             "--spring.main.banner-mode=off",
@@ -51,7 +51,7 @@ class ListeningIT {
             "--baskets=1",
             "--egg.attempts=2",
             "--eggs.from.the.start=false");
-    kitchen = application.getBean(Kitchen.class);
+    kitchen = application.getBean(ListenerApplication.class);
     messages = application.getBean(EscrowTemplate.class);
   }
 
@@ -117,15 +117,15 @@ class ListeningIT {
 
   @Test
   void everyInstanceHearsBroadcastsWhileItRuns() {
-    Kitchen.Radio here = application.getBean(Kitchen.Radio.class);
+    ListenerApplication.Radio here = application.getBean(ListenerApplication.Radio.class);
     messages.send("news", "noise");
     soon(() -> assertThat(here.heard()).containsExactly("noise"));
     new ApplicationContextRunner()
         .withConfiguration(AutoConfigurations.of(EscrowAutoConfiguration.class))
-        .withUserConfiguration(Kitchen.Radio.class)
+        .withUserConfiguration(ListenerApplication.Radio.class)
         .withPropertyValues("escrowmq.client.servers=" + server)
         .run(context -> {
-          Kitchen.Radio there = context.getBean(Kitchen.Radio.class);
+          ListenerApplication.Radio there = context.getBean(ListenerApplication.Radio.class);
           soon(() -> {
             messages.send("news", "weather");
             assertThat(there.heard()).contains("weather");

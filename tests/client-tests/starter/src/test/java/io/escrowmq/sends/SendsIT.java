@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.cloudevents.CloudEvent;
 import io.cloudevents.core.builder.CloudEventBuilder;
-import io.escrowmq.sends.Desk.Price;
+import io.escrowmq.sends.ReplyingApplication.Price;
 import io.escrowmq.spring.EscrowTemplate;
 import io.escrowmq.spring.ListenerFailedException;
 import io.escrowmq.spring.SendFailedException;
@@ -39,7 +39,7 @@ class SendsIT {
   private static final Duration LONG = Duration.ofSeconds(60);
 
   private static ConfigurableApplicationContext application;
-  private static Desk desk;
+  private static ReplyingApplication desk;
   private static EscrowTemplate messages;
   private static TransactionTemplate transaction;
 
@@ -47,11 +47,11 @@ class SendsIT {
   static void start(TestServer.Running running) {
     application =
         SpringApplication.run(
-            Desk.class,
+            ReplyingApplication.class,
             "--escrowmq.client.servers=" + running.address(),
             "--spring.application.name=desk",
             "--spring.main.banner-mode=off");
-    desk = application.getBean(Desk.class);
+    desk = application.getBean(ReplyingApplication.class);
     messages = application.getBean(EscrowTemplate.class);
     transaction = new TransactionTemplate(application.getBean(PlatformTransactionManager.class));
   }
@@ -174,7 +174,7 @@ class SendsIT {
     await()
         .atMost(LONG)
         .untilAsserted(() ->
-            assertThat(Desk.Figures.seen())
+            assertThat(ReplyingApplication.Figures.seen())
                 .contains(
                     "escrowmq.send group=desk topic=notes",
                     "escrowmq.receive group=notes topic=notes"));

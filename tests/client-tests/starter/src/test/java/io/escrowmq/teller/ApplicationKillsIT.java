@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.escrowmq.dev.mariadb.DevMariaDb;
 import io.escrowmq.dev.postgres.DevPostgres;
-import io.escrowmq.teller.Fate.Step;
+import io.escrowmq.teller.CrashInjector.Step;
 import io.escrowmq.test.EscrowServer;
 import io.escrowmq.test.EscrowTest;
 import io.escrowmq.test.StoredMessage;
@@ -115,7 +115,7 @@ final class ApplicationKillsIT {
     long seed = Long.getLong("escrowmq.seed", ThreadLocalRandom.current().nextLong());
     System.out.println("application kills: replay with -Descrowmq.seed=" + seed);
     Random random = new Random(seed);
-    TellerProcess tellers = new TellerProcess(directory);
+    BankApplicationLauncher tellers = new BankApplicationLauncher(directory);
     rehearse(
         tellers,
         new Bank(
@@ -159,7 +159,7 @@ final class ApplicationKillsIT {
     }
   }
 
-  private static void rehearse(TellerProcess tellers, Bank alone) throws Exception {
+  private static void rehearse(BankApplicationLauncher tellers, Bank alone) throws Exception {
     alone.rehearse();
     await().atMost(END).until(() -> !alone.booked().isEmpty());
     alone.payNoMore();

@@ -1,6 +1,6 @@
 package io.escrowmq.teller;
 
-import io.escrowmq.teller.Fate.Step;
+import io.escrowmq.teller.CrashInjector.Step;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -21,7 +21,7 @@ final class Bank {
   private final String name;
   private final String partner;
   private final String database;
-  private final TellerProcess tellers;
+  private final BankApplicationLauncher tellers;
   private final Map<String, String> settings;
   private Step step = Step.NEVER;
   private @Nullable Process teller;
@@ -35,7 +35,11 @@ final class Bank {
    * @param server the name server address
    */
   Bank(
-      List<String> names, String application, String database, String server, TellerProcess tellers)
+      List<String> names,
+      String application,
+      String database,
+      String server,
+      BankApplicationLauncher tellers)
       throws SQLException {
     this.name = names.getFirst();
     this.partner = names.getLast();

@@ -1,8 +1,8 @@
 package io.escrowmq.crash.bank;
 
+import io.escrowmq.crash.bank.BankDatabaseReader.InFlight;
+import io.escrowmq.crash.bank.BankFinalState.Visible;
 import io.escrowmq.crash.bank.BankVerdict.Violation;
-import io.escrowmq.crash.bank.Books.InFlight;
-import io.escrowmq.crash.bank.Evidence.Visible;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -24,7 +24,7 @@ final class Auditor {
   private static final int PAUSE_MS = 100;
 
   private final TestedServer server;
-  private final Books books;
+  private final BankDatabaseReader books;
   private final TopicReader reader;
   private final long openingCents;
   private final CountDownLatch done = new CountDownLatch(1);
@@ -35,7 +35,7 @@ final class Auditor {
   private int mostInFlight;
   private Set<String> unjudged = new HashSet<>();
 
-  Auditor(TestedServer server, Books books, TopicReader reader, long openingCents) {
+  Auditor(TestedServer server, BankDatabaseReader books, TopicReader reader, long openingCents) {
     this.server = server;
     this.books = books;
     this.reader = reader;
@@ -91,7 +91,7 @@ final class Auditor {
 
   /** Runs one check, and throws if a fault interrupts it. */
   void look() throws Exception {
-    Books.Look look = books.look();
+    BankDatabaseReader.Look look = books.look();
     mostInFlight = Math.max(mostInFlight, look.inFlight().size());
     if (look.totalCents() != openingCents) {
       add(
@@ -112,7 +112,7 @@ final class Auditor {
   /** Checks that the local transaction of each visible message has committed. */
   private void judgeVisible(List<Visible> fresh) throws Exception {
     fresh.stream()
-        .filter(it -> !it.topic().equals(BranchSettings.LIES))
+        .filter(it -> !it.topic().equals(BankServiceSettings.LIES))
         .forEach(it -> unjudged.add(it.txId()));
     Set<String> committed = books.committed(unjudged);
     unjudged.stream()
@@ -121,7 +121,7 @@ final class Auditor {
     unjudged = new HashSet<>();
   }
 
-  private List<InFlight> unseen(Books.Look look) {
+  private List<InFlight> unseen(BankDatabaseReader.Look look) {
     Set<String> seen =
         reader.visible().stream().map(Visible::txId).collect(Collectors.toCollection(HashSet::new));
     return look.inFlight().stream().filter(it -> !seen.contains(it.txId())).toList();

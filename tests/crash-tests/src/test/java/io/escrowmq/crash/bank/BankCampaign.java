@@ -3,11 +3,11 @@ package io.escrowmq.crash.bank;
 import static java.time.temporal.ChronoUnit.SECONDS;
 
 import io.escrowmq.crash.CallTimeouts;
+import io.escrowmq.crash.bank.BankFinalState.LieReply;
+import io.escrowmq.crash.bank.BankServiceSettings.Role;
+import io.escrowmq.crash.bank.BankServiceSettings.Side;
 import io.escrowmq.crash.bank.BankVerdict.Violation;
-import io.escrowmq.crash.bank.BranchSettings.Role;
-import io.escrowmq.crash.bank.BranchSettings.Side;
-import io.escrowmq.crash.bank.Evidence.LieReply;
-import io.escrowmq.crash.bank.RoughNetwork.Trouble;
+import io.escrowmq.crash.bank.FaultInjectingProxy.Trouble;
 import io.escrowmq.dev.postgres.DevPostgres;
 import io.escrowmq.samples.bank.credit.CreditDatabase;
 import io.escrowmq.samples.bank.debit.DebitDatabase;
@@ -55,7 +55,7 @@ final class BankCampaign {
   private final Random haltPoints;
 
   private final CountDownLatch never = new CountDownLatch(1);
-  private final List<Branch> branches = new ArrayList<>();
+  private final List<BankServiceProcess> branches = new ArrayList<>();
   private final Map<Fault, Integer> faults = new EnumMap<>(Fault.class);
   private final List<Violation> violations = new ArrayList<>();
   private int spoilt;
@@ -80,7 +80,7 @@ final class BankCampaign {
         "bank campaign, %s: %d faults, seed %d%n", server.title(), plan.faults(), plan.seed());
     long openingCents = openAccounts();
     createTopics();
-    Books books = new Books(database.url(Side.A.schema()));
+    BankDatabaseReader books = new BankDatabaseReader(database.url(Side.A.schema()));
     try (TopicReader reader = new TopicReader(server.nameServer())) {
       Auditor auditor = new Auditor(server, books, reader, openingCents);
       startBranches();
@@ -95,7 +95,7 @@ final class BankCampaign {
       }
       auditor.join();
       finalLook(auditor);
-      Evidence evidence = evidence(openingCents, books, reader);
+      BankFinalState evidence = evidence(openingCents, books, reader);
       violations.addAll(auditor.violations());
       violations.addAll(BankVerdict.judge(evidence));
       BankReport report =
@@ -104,7 +104,7 @@ final class BankCampaign {
       report.print();
       return report;
     } finally {
-      branches.forEach(Branch::close);
+      branches.forEach(BankServiceProcess::close);
     }
   }
 
@@ -112,11 +112,11 @@ final class BankCampaign {
     for (Side side : Side.values()) {
       PGSimpleDataSource source = new PGSimpleDataSource();
       source.setUrl(database.url(side.schema()));
-      new DebitDatabase(source).create(BranchMain.ACCOUNTS, BranchMain.OPENING_CENTS);
+      new DebitDatabase(source).create(BankServiceMain.ACCOUNTS, BankServiceMain.OPENING_CENTS);
       // Creates the tables for credits. The accounts exist already.
       new CreditDatabase(source).create(0, 0);
     }
-    return (long) Side.values().length * BranchMain.ACCOUNTS * BranchMain.OPENING_CENTS;
+    return (long) Side.values().length * BankServiceMain.ACCOUNTS * BankServiceMain.OPENING_CENTS;
   }
 
   @SuppressWarnings("deprecation") // The client can create topics only through a deprecated API.
@@ -148,8 +148,8 @@ final class BankCampaign {
         for (Role role : Role.values()) {
           String name = (role == Role.SENDER ? "s" : "r") + side + instance;
           branches.add(
-              Branch.start(
-                  new BranchSettings(
+              BankServiceProcess.start(
+                  new BankServiceSettings(
                       role,
                       name,
                       side,
@@ -167,7 +167,7 @@ final class BankCampaign {
   }
 
   /** Faults before the services work would test nothing. */
-  private void awaitFirstTransfers(Books books) {
+  private void awaitFirstTransfers(BankDatabaseReader books) {
     Awaitility.await("the first transfers")
         // Many JVMs start at once, on a machine that may have other work.
         .atMost(Duration.ofMinutes(5))
@@ -246,7 +246,7 @@ final class BankCampaign {
   }
 
   private void spoil(Trouble trouble) throws InterruptedException {
-    RoughNetwork network = server.network().orElseThrow();
+    FaultInjectingProxy network = server.network().orElseThrow();
     // The number of connections depends on timing, but the number of draws from the campaign's
     // generator must not.
     spoilt += network.spoil(trouble, new Random(random.nextLong()));
@@ -254,7 +254,7 @@ final class BankCampaign {
     network.calm();
   }
 
-  private void stop(Branch branch) throws InterruptedException {
+  private void stop(BankServiceProcess branch) throws InterruptedException {
     branch.pause();
     standStill();
     branch.resume();
@@ -266,32 +266,33 @@ final class BankCampaign {
   }
 
   /** Returns a running service, because killing a stopped one would inject no fault. */
-  private Branch any(Role role) {
+  private BankServiceProcess any(Role role) {
     restartEnded();
-    List<Branch> candidates = branches.stream().filter(it -> it.settings().role() == role).toList();
+    List<BankServiceProcess> candidates =
+        branches.stream().filter(it -> it.settings().role() == role).toList();
     return candidates.get(random.nextInt(candidates.size()));
   }
 
   private void restartEnded() {
-    branches.stream().filter(Branch::hasEnded).forEach(it -> it.restart(haltAfter()));
+    branches.stream().filter(BankServiceProcess::hasEnded).forEach(it -> it.restart(haltAfter()));
   }
 
   private void quiet() {
-    for (Branch branch : branches) {
+    for (BankServiceProcess branch : branches) {
       if (!branch.hasEnded()) {
         branch.quiet();
       }
     }
     // Restart the services that have halted, so that they answer check-backs.
     branches.stream()
-        .filter(Branch::hasEnded)
+        .filter(BankServiceProcess::hasEnded)
         .forEach(it -> {
           it.restart(0);
           it.quiet();
         });
   }
 
-  private void awaitRest(Books books) {
+  private void awaitRest(BankDatabaseReader books) {
     try {
       Awaitility.await("everything to come to rest")
           .atMost(plan.patience())
@@ -300,13 +301,13 @@ final class BankCampaign {
           .ignoreExceptions()
           .until(() -> {
             branches.stream()
-                .filter(Branch::hasEnded)
+                .filter(BankServiceProcess::hasEnded)
                 .forEach(it -> {
                   it.restart(0);
                   it.quiet();
                 });
             // One that was restarted late may not have sent its first transfer yet.
-            return branches.stream().allMatch(Branch::isQuiet)
+            return branches.stream().allMatch(BankServiceProcess::isQuiet)
                 && books.look().inFlight().isEmpty()
                 && (!server.hasRegister() || server.undecided().map(List::isEmpty).orElse(false));
           });
@@ -325,9 +326,10 @@ final class BankCampaign {
         });
   }
 
-  private Evidence evidence(long openingCents, Books books, TopicReader reader) throws Exception {
-    Books.Tables tables = books.tables();
-    return new Evidence(
+  private BankFinalState evidence(long openingCents, BankDatabaseReader books, TopicReader reader)
+      throws Exception {
+    BankDatabaseReader.Tables tables = books.tables();
+    return new BankFinalState(
         openingCents,
         tables.balanceCents(),
         tables.debits(),

@@ -87,7 +87,8 @@ final class BankCampaignIT {
     "NO_INBOX, 0, money",
     "NO_DEBIT, 0, money"
   })
-  void sabotageIsNoticed(Sabotage sabotage, int slownessMs, String invariant) throws Exception {
+  void sabotageIsNoticed(ServiceDefect sabotage, int slownessMs, String invariant)
+      throws Exception {
     BankPlan plan = BankPlan.sabotaged(seed(), faults(FAULTS_OF_A_SABOTAGE), sabotage, slownessMs);
     assertNotices(run("commitlog", plan), invariant);
   }
@@ -96,7 +97,8 @@ final class BankCampaignIT {
   @Test
   @Tag("campaign")
   void aServerThatGuessesIsNoticed() throws Exception {
-    BankPlan plan = BankPlan.sabotaged(seed(), faults(2 * FAULTS_OF_A_SABOTAGE), Sabotage.NONE, 0);
+    BankPlan plan =
+        BankPlan.sabotaged(seed(), faults(2 * FAULTS_OF_A_SABOTAGE), ServiceDefect.NONE, 0);
     try (DevPostgres database = DevPostgres.start();
         EscrowServer server = new EscrowServer(directory, engine("commitlog", database), false)) {
       server.guess();

@@ -26,7 +26,7 @@ record BankPlan(
     int haltEvery,
     int liesPercent,
     int slownessMs,
-    Sabotage sabotage,
+    ServiceDefect sabotage,
     Duration patience) {
 
   private static final Set<Sort> KILLS_AND_PAUSES = Set.of(Sort.KILL, Sort.PAUSE);
@@ -36,7 +36,15 @@ record BankPlan(
   /** Returns a short plan for every build, with kills only and frequent halts. */
   static BankPlan quick(long seed, int faults) {
     return new BankPlan(
-        seed, faults, Set.of(Sort.KILL), 1, 400, LIES_PERCENT, 0, Sabotage.NONE, AWAIT_TIMEOUT);
+        seed,
+        faults,
+        Set.of(Sort.KILL),
+        1,
+        400,
+        LIES_PERCENT,
+        0,
+        ServiceDefect.NONE,
+        AWAIT_TIMEOUT);
   }
 
   /**
@@ -45,20 +53,28 @@ record BankPlan(
    */
   static BankPlan wide(long seed, int faults) {
     return new BankPlan(
-        seed, faults, KILLS_AND_PAUSES, 2, 150, LIES_PERCENT, 0, Sabotage.NONE, AWAIT_TIMEOUT);
+        seed, faults, KILLS_AND_PAUSES, 2, 150, LIES_PERCENT, 0, ServiceDefect.NONE, AWAIT_TIMEOUT);
   }
 
   /** Returns a plan that also has network faults between the services and the server. */
   static BankPlan rough(long seed, int faults) {
     return new BankPlan(
-        seed, faults, Set.of(Sort.values()), 2, 150, LIES_PERCENT, 0, Sabotage.NONE, AWAIT_TIMEOUT);
+        seed,
+        faults,
+        Set.of(Sort.values()),
+        2,
+        150,
+        LIES_PERCENT,
+        0,
+        ServiceDefect.NONE,
+        AWAIT_TIMEOUT);
   }
 
   /**
    * Returns a plan with a deliberate defect. Violations are expected, so the final timeout is
    * short.
    */
-  static BankPlan sabotaged(long seed, int faults, Sabotage sabotage, int slownessMs) {
+  static BankPlan sabotaged(long seed, int faults, ServiceDefect sabotage, int slownessMs) {
     return new BankPlan(
         seed,
         faults,

@@ -22,7 +22,7 @@ record BankReport(
     int spoilt,
     Map<String, Integer> halts,
     Auditor auditor,
-    Evidence evidence,
+    BankFinalState evidence,
     List<Violation> violations) {
 
   private static final int MAX_SHOWN = 10;
@@ -34,10 +34,10 @@ record BankReport(
   private Map<String, Integer> table(boolean ofLies) {
     Set<String> lies =
         Stream.concat(
-                evidence.lies().stream().map(Evidence.LieReply::txId),
+                evidence.lies().stream().map(BankFinalState.LieReply::txId),
                 evidence.visible().stream()
-                    .filter(it -> it.topic().equals(BranchSettings.LIES))
-                    .map(Evidence.Visible::txId))
+                    .filter(it -> it.topic().equals(BankServiceSettings.LIES))
+                    .map(BankFinalState.Visible::txId))
             .collect(Collectors.toSet());
     Map<String, Integer> table = new TreeMap<>();
     violations.stream()
@@ -61,7 +61,7 @@ record BankReport(
 
   void print() {
     long rolledBack = evidence.journal().stream().filter(it -> it.state().equals("R")).count();
-    long lies = evidence.lies().stream().map(Evidence.LieReply::txId).distinct().count();
+    long lies = evidence.lies().stream().map(BankFinalState.LieReply::txId).distinct().count();
     System.out.printf(
         "bank campaign, %s, seed %d: %d kills; faults %s; %d connections spoilt; halts %s%n",
         title, seed, kills(), faults, spoilt, halts);

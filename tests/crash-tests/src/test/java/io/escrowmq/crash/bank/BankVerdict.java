@@ -1,9 +1,9 @@
 package io.escrowmq.crash.bank;
 
-import io.escrowmq.crash.bank.Evidence.Decided;
-import io.escrowmq.crash.bank.Evidence.JournalRow;
-import io.escrowmq.crash.bank.Evidence.LieReply;
-import io.escrowmq.crash.bank.Evidence.Visible;
+import io.escrowmq.crash.bank.BankFinalState.Decided;
+import io.escrowmq.crash.bank.BankFinalState.JournalRow;
+import io.escrowmq.crash.bank.BankFinalState.LieReply;
+import io.escrowmq.crash.bank.BankFinalState.Visible;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -16,12 +16,12 @@ import java.util.stream.Collectors;
 /** Checks the invariants against the final state of a campaign. */
 final class BankVerdict {
 
-  private final Evidence evidence;
+  private final BankFinalState evidence;
   private final List<Violation> violations = new ArrayList<>();
   private final Map<String, Integer> copies = new TreeMap<>();
   private final Set<String> committed;
 
-  private BankVerdict(Evidence evidence) {
+  private BankVerdict(BankFinalState evidence) {
     this.evidence = evidence;
     evidence.visible().forEach(it -> copies.merge(it.txId(), 1, Integer::sum));
     committed =
@@ -39,7 +39,7 @@ final class BankVerdict {
    */
   record Violation(String invariant, String about, String text) {}
 
-  static List<Violation> judge(Evidence evidence) {
+  static List<Violation> judge(BankFinalState evidence) {
     BankVerdict verdict = new BankVerdict(evidence);
     verdict.judgeMoney();
     verdict.judgeTransfers();
@@ -99,7 +99,8 @@ final class BankVerdict {
         .filter(it -> !copies.containsKey(it))
         .forEach(it -> add("I1", it, "committed and not visible"));
     evidence.visible().stream()
-        .filter(it -> !it.topic().equals(BranchSettings.LIES) && !committed.contains(it.txId()))
+        .filter(
+            it -> !it.topic().equals(BankServiceSettings.LIES) && !committed.contains(it.txId()))
         .map(Visible::txId)
         .distinct()
         .forEach(it -> add("I6", it, "visible although its local transaction did not commit"));

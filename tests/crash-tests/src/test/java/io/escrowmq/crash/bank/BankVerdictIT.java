@@ -2,10 +2,10 @@ package io.escrowmq.crash.bank;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.escrowmq.crash.bank.Evidence.Decided;
-import io.escrowmq.crash.bank.Evidence.JournalRow;
-import io.escrowmq.crash.bank.Evidence.LieReply;
-import io.escrowmq.crash.bank.Evidence.Visible;
+import io.escrowmq.crash.bank.BankFinalState.Decided;
+import io.escrowmq.crash.bank.BankFinalState.JournalRow;
+import io.escrowmq.crash.bank.BankFinalState.LieReply;
+import io.escrowmq.crash.bank.BankFinalState.Visible;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -40,7 +40,8 @@ final class BankVerdictIT {
     final List<Visible> visible =
         new ArrayList<>(
             List.of(
-                visible("t1", "made", "bank-a-to-b"), visible("t3", "lie", BranchSettings.LIES)));
+                visible("t1", "made", "bank-a-to-b"),
+                visible("t3", "lie", BankServiceSettings.LIES)));
     final List<Decided> decided =
         new ArrayList<>(
             List.of(
@@ -55,8 +56,8 @@ final class BankVerdictIT {
                 new LieReply("t3", "lie", true, 0)));
     final List<String> undecided = new ArrayList<>();
 
-    Evidence evidence() {
-      return new Evidence(
+    BankFinalState evidence() {
+      return new BankFinalState(
           OPENING,
           balance,
           debits,

@@ -1,7 +1,7 @@
 package io.escrowmq.crash.bank;
 
-import io.escrowmq.crash.bank.BranchSettings.Side;
-import io.escrowmq.crash.bank.Evidence.Decided;
+import io.escrowmq.crash.bank.BankFinalState.Decided;
+import io.escrowmq.crash.bank.BankServiceSettings.Side;
 import io.escrowmq.server.process.ServerProcess;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -19,13 +19,13 @@ final class EscrowServer implements TestedServer {
 
   private final String title;
   private final ServerProcess process;
-  private final Optional<RoughNetwork> network;
+  private final Optional<FaultInjectingProxy> network;
 
   /**
    * Starts a server.
    *
    * @param storage the settings that choose its storage engine, the engine's name first
-   * @param rough whether clients connect through a {@link RoughNetwork}
+   * @param rough whether clients connect through a {@link FaultInjectingProxy}
    */
   EscrowServer(Path directory, List<String> storage, boolean rough) {
     title = "EscrowMQ on " + storage.getFirst().replaceFirst(".*=", "");
@@ -35,9 +35,9 @@ final class EscrowServer implements TestedServer {
             Stream.concat(
                     storage.stream(),
                     Stream.of(
-                        "--escrowmq.bind-address=" + RoughNetwork.SERVER,
+                        "--escrowmq.bind-address=" + FaultInjectingProxy.SERVER,
                         "--escrowmq.advertised-address="
-                            + (rough ? RoughNetwork.HOST : RoughNetwork.SERVER),
+                            + (rough ? FaultInjectingProxy.HOST : FaultInjectingProxy.SERVER),
                         "--escrowmq.transactions.check-first=2s",
                         "--escrowmq.transactions.check-interval=2s",
                         "--escrowmq.transactions.check-max=100000"))
@@ -45,8 +45,8 @@ final class EscrowServer implements TestedServer {
     network = rough ? Optional.of(network(process)) : Optional.empty();
   }
 
-  private static RoughNetwork network(ServerProcess process) {
-    RoughNetwork network = new RoughNetwork();
+  private static FaultInjectingProxy network(ServerProcess process) {
+    FaultInjectingProxy network = new FaultInjectingProxy();
     network.lead(port(process.nameServer()));
     network.lead(port(process.remoting()));
     return network;
@@ -83,12 +83,12 @@ final class EscrowServer implements TestedServer {
   @Override
   public String nameServer() {
     return network.isPresent()
-        ? RoughNetwork.HOST + ":" + port(process.nameServer())
+        ? FaultInjectingProxy.HOST + ":" + port(process.nameServer())
         : process.nameServer();
   }
 
   @Override
-  public Optional<RoughNetwork> network() {
+  public Optional<FaultInjectingProxy> network() {
     return network;
   }
 
@@ -161,7 +161,7 @@ final class EscrowServer implements TestedServer {
 
   @Override
   public void close() {
-    network.ifPresent(RoughNetwork::close);
+    network.ifPresent(FaultInjectingProxy::close);
     process.close();
   }
 }

@@ -1,6 +1,6 @@
 package io.escrowmq.crash.bank;
 
-import io.escrowmq.crash.bank.Evidence.Decided;
+import io.escrowmq.crash.bank.BankFinalState.Decided;
 import io.escrowmq.dev.rocketmq.DevRocketMq;
 import io.escrowmq.server.process.ProcessSignals;
 import java.nio.file.Path;

@@ -22,17 +22,17 @@ final class RoughNetworkIT {
   private static final int SOON_MS = 20_000;
   private static final int NOT_YET_MS = 300;
 
-  private final RoughNetwork network = new RoughNetwork();
+  private final FaultInjectingProxy network = new FaultInjectingProxy();
   private ServerSocket echo;
   private Socket client;
 
   @BeforeEach
   void connect() throws IOException {
     echo = new ServerSocket();
-    echo.bind(new InetSocketAddress(InetAddress.ofLiteral(RoughNetwork.SERVER), 0));
+    echo.bind(new InetSocketAddress(InetAddress.ofLiteral(FaultInjectingProxy.SERVER), 0));
     Thread.ofVirtual().start(this::serve);
     network.lead(echo.getLocalPort());
-    client = new Socket(RoughNetwork.HOST, echo.getLocalPort());
+    client = new Socket(FaultInjectingProxy.HOST, echo.getLocalPort());
     client.setSoTimeout(SOON_MS);
     assertThat(echoed("there and back")).isEqualTo("there and back");
   }
@@ -61,7 +61,7 @@ final class RoughNetworkIT {
 
   @Test
   void resetsAfterSomeOfTheBytes() {
-    assertThat(network.spoil(RoughNetwork.Trouble.RESET, new Random(1))).isOne();
+    assertThat(network.spoil(FaultInjectingProxy.Trouble.RESET, new Random(1))).isOne();
     assertThatThrownBy(
             () -> {
               for (int i = 0; i < 100; i++) {
@@ -73,13 +73,13 @@ final class RoughNetworkIT {
 
   @Test
   void endsOneDirection() throws IOException {
-    network.spoil(RoughNetwork.Trouble.HALF_CLOSE, new Random(1));
+    network.spoil(FaultInjectingProxy.Trouble.HALF_CLOSE, new Random(1));
     assertThat(client.getInputStream().read()).isEqualTo(-1);
   }
 
   @Test
   void dropsUntilItIsCalm() throws IOException {
-    network.spoil(RoughNetwork.Trouble.DROP, new Random(1));
+    network.spoil(FaultInjectingProxy.Trouble.DROP, new Random(1));
     client.setSoTimeout(NOT_YET_MS);
     assertThatThrownBy(() -> echoed("lost")).isInstanceOf(SocketTimeoutException.class);
     client.setSoTimeout(SOON_MS);
@@ -89,7 +89,7 @@ final class RoughNetworkIT {
 
   @Test
   void delaysUntilItIsCalm() throws IOException {
-    network.spoil(RoughNetwork.Trouble.DELAY, new Random(1));
+    network.spoil(FaultInjectingProxy.Trouble.DELAY, new Random(1));
     long begin = System.nanoTime();
     assertThat(echoed("late")).isEqualTo("late");
     assertThat(System.nanoTime() - begin).isGreaterThan(1_000_000);
@@ -100,7 +100,7 @@ final class RoughNetworkIT {
   @Test
   void aServerThatIsAwayIsNotReached() throws IOException {
     echo.close();
-    try (Socket another = new Socket(RoughNetwork.HOST, echo.getLocalPort())) {
+    try (Socket another = new Socket(FaultInjectingProxy.HOST, echo.getLocalPort())) {
       another.setSoTimeout(SOON_MS);
       assertThatThrownBy(() -> another.getInputStream().read()).isInstanceOf(SocketException.class);
     }
@@ -108,8 +108,8 @@ final class RoughNetworkIT {
 
   @Test
   void spoilsNothingWhereNothingIs() throws IOException {
-    try (RoughNetwork quiet = new RoughNetwork()) {
-      assertThat(quiet.spoil(RoughNetwork.Trouble.RESET, new Random(1))).isZero();
+    try (FaultInjectingProxy quiet = new FaultInjectingProxy()) {
+      assertThat(quiet.spoil(FaultInjectingProxy.Trouble.RESET, new Random(1))).isZero();
     }
   }
 }

@@ -1,6 +1,6 @@
 package io.escrowmq.crash.bank;
 
-import io.escrowmq.crash.bank.Evidence.Decided;
+import io.escrowmq.crash.bank.BankFinalState.Decided;
 import java.util.List;
 import java.util.Optional;
 
@@ -13,7 +13,7 @@ interface TestedServer extends AutoCloseable {
   String nameServer();
 
   /** Returns the fault-injecting proxy between clients and this server, if there is one. */
-  default Optional<RoughNetwork> network() {
+  default Optional<FaultInjectingProxy> network() {
     return Optional.empty();
   }
 

@@ -1,8 +1,8 @@
 package io.escrowmq.crash.bank;
 
 import io.escrowmq.crash.CallTimeouts;
-import io.escrowmq.crash.bank.BranchSettings.Side;
-import io.escrowmq.crash.bank.Evidence.Visible;
+import io.escrowmq.crash.bank.BankFinalState.Visible;
+import io.escrowmq.crash.bank.BankServiceSettings.Side;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +20,8 @@ import org.apache.rocketmq.common.message.MessageQueue;
 @SuppressWarnings("deprecation") // Only the deprecated pull consumer leaves offsets to the caller.
 final class TopicReader implements AutoCloseable {
 
-  static final Set<String> TOPICS = Set.of(Side.A.topic(), Side.B.topic(), BranchSettings.LIES);
+  static final Set<String> TOPICS =
+      Set.of(Side.A.topic(), Side.B.topic(), BankServiceSettings.LIES);
 
   private final DefaultMQPullConsumer consumer = new DefaultMQPullConsumer("bank-auditor");
   private final Map<MessageQueue, Long> next = new TreeMap<>();

@@ -123,7 +123,7 @@ final class JournalCheckIT {
   void aDatabaseThatVanishesHoldsNobodyAndAnswersWhenItIsBack() throws Exception {
     String url = prepared("postgresql");
     int port = URI.create(url.substring("jdbc:".length())).getPort();
-    try (VanishingHost host = new VanishingHost(port);
+    try (BlackHoleProxy host = new BlackHoleProxy(port);
         JournalCheck check =
             new JournalCheck(place(url.replace(":" + port + "/", ":" + host.port() + "/")));
         Connection local = DriverManager.getConnection(url)) {

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 /** An installed MariaDB on data in a given directory, for tests that run as root. */
 final class MariaDbCompanion implements Companion {
 
-  private final DoomedServer server;
+  private final KillableDatabaseProcesses server;
   private final String flush;
 
   /**
@@ -25,7 +25,7 @@ final class MariaDbCompanion implements Companion {
    * @param flush its {@code innodb_flush_log_at_trx_commit}
    */
   MariaDbCompanion(Path log, String flush) {
-    this.server = new DoomedServer(log);
+    this.server = new KillableDatabaseProcesses(log);
     this.flush = flush;
   }
 
@@ -42,7 +42,7 @@ final class MariaDbCompanion implements Companion {
               "--auth-root-authentication-method=normal",
               "--skip-test-db"));
     }
-    int port = DoomedServer.freePort();
+    int port = KillableDatabaseProcesses.freePort();
     server.start(
         url(port, ""),
         environment,

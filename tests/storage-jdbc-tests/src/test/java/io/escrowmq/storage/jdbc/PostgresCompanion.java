@@ -23,11 +23,11 @@ import java.util.Map;
  */
 final class PostgresCompanion implements Companion {
 
-  private final DoomedServer server;
+  private final KillableDatabaseProcesses server;
 
   /** A server that says into this file what it does. */
   PostgresCompanion(Path log) {
-    this.server = new DoomedServer(log);
+    this.server = new KillableDatabaseProcesses(log);
   }
 
   @Override
@@ -37,7 +37,7 @@ final class PostgresCompanion implements Companion {
       server.run(
           program("initdb", directory, "-U", "postgres", "-A", "trust", "-E", "UTF8", "--no-sync"));
     }
-    int port = DoomedServer.freePort();
+    int port = KillableDatabaseProcesses.freePort();
     String url = "jdbc:postgresql://127.0.0.1:" + port + "/postgres?user=postgres";
     server.start(
         url,

@@ -59,7 +59,7 @@ final class ClusterSnapshotsIT {
       next.startAll();
       Traffic.write(next, 31);
       next.awaitEqual();
-      SameStores.check(IntStream.range(0, MEMBERS).mapToObj(next::store).toList());
+      ReplicaComparison.check(IntStream.range(0, MEMBERS).mapToObj(next::store).toList());
       assertThat(next.store(1).reads().log().bounds(Traffic.QUEUE).max()).isGreaterThan(messages);
     }
   }

@@ -46,8 +46,8 @@ final class KillIT {
   void faultsLoseNothing() throws Exception {
     Random random = new Random(Seeds.seed("KillIT"));
     KillLedger ledger = new KillLedger();
-    Histories histories = new Histories();
-    Silence silence = new Silence();
+    RegisterHistories histories = new RegisterHistories();
+    WriteOutageRecorder silence = new WriteOutageRecorder();
     try (MemberDisks disks = new MemberDisks(folder, MEMBERS);
         MemberLinks links = new MemberLinks(folder, MEMBERS);
         KilledMembers members = new KilledMembers(folder, links, ledger, histories, silence)) {
@@ -98,7 +98,7 @@ final class KillIT {
       MemberFaults faults,
       KilledMembers members,
       Duration time,
-      Silence silence)
+      WriteOutageRecorder silence)
       throws Exception {
     for (Strike strike : strikes) {
       faults.begin(strike);
@@ -124,7 +124,7 @@ final class KillIT {
         StorageSettings settings = MemberMain.settings(folder, member, links.addresses()).store();
         stores.add(ReplicaStore.open(settings, StorageContext.system()));
       }
-      SameStores.check(stores);
+      ReplicaComparison.check(stores);
       ledger.check(stores.getFirst().reads());
     } finally {
       stores.forEach(ReplicaStore::close);

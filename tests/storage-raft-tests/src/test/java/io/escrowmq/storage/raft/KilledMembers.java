@@ -34,8 +34,8 @@ final class KilledMembers implements AutoCloseable {
   private final Path folder;
   private final MemberLinks links;
   private final KillLedger ledger;
-  private final Histories histories;
-  private final Silence silence;
+  private final RegisterHistories histories;
+  private final WriteOutageRecorder silence;
   private final Member[] members;
   private int lives;
 
@@ -44,7 +44,11 @@ final class KilledMembers implements AutoCloseable {
       Process process, Thread listener, AtomicInteger acknowledged, AtomicLong end) {}
 
   KilledMembers(
-      Path folder, MemberLinks links, KillLedger ledger, Histories histories, Silence silence) {
+      Path folder,
+      MemberLinks links,
+      KillLedger ledger,
+      RegisterHistories histories,
+      WriteOutageRecorder silence) {
     this.folder = folder;
     this.links = links;
     this.ledger = ledger;

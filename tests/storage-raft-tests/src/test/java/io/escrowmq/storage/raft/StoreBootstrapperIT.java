@@ -65,7 +65,7 @@ final class StoreBootstrapperIT {
       assertThat(group.awaitLeader()).isEqualTo(1);
       Traffic.write(group, 0);
       group.awaitEqual();
-      SameStores.check(IntStream.range(0, 3).mapToObj(group::store).toList());
+      ReplicaComparison.check(IntStream.range(0, 3).mapToObj(group::store).toList());
       assertThat(group.store(0).reads().log().bounds(QUEUE).size()).isGreaterThan(MESSAGES);
 
       // It is a group like any other, also for who began it.
@@ -75,7 +75,7 @@ final class StoreBootstrapperIT {
       group.lead(1);
       Traffic.write(group, 2);
       group.awaitEqual();
-      SameStores.check(IntStream.range(0, 3).mapToObj(group::store).toList());
+      ReplicaComparison.check(IntStream.range(0, 3).mapToObj(group::store).toList());
     }
   }
 

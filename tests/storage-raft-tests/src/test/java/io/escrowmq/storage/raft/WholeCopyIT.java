@@ -130,7 +130,7 @@ final class WholeCopyIT {
     Awaitility.await()
         .atMost(TestGroup.AWAIT_TIMEOUT)
         .ignoreExceptionsInstanceOf(CopyFailure.class)
-        .untilAsserted(
-            () -> SameStores.check(IntStream.range(0, MEMBERS).mapToObj(group::store).toList()));
+        .untilAsserted(() ->
+            ReplicaComparison.check(IntStream.range(0, MEMBERS).mapToObj(group::store).toList()));
   }
 }

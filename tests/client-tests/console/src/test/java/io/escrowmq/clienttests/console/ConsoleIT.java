@@ -40,13 +40,13 @@ final class ConsoleIT {
           Map.entry("dead-letters/stock", "order-1"),
           Map.entry("delayed", "time"),
           Map.entry("cluster", "Connected clients"),
-          Map.entry("access", Evening.ADMIN),
+          Map.entry("access", TroubledServerFixture.ADMIN),
           Map.entry("quotas", "No quotas"),
           Map.entry("links", "No site is linked"),
           Map.entry("archive", "No archive"),
           Map.entry("audit", "Export"));
 
-  private static Evening evening;
+  private static TroubledServerFixture evening;
   private static Browser browser;
 
   ConsoleIT(Engine engine) {
@@ -57,7 +57,7 @@ final class ConsoleIT {
   static void begin(Engine engine) throws Exception {
     // Start the browser first, so that nothing else starts on a machine without one.
     browser = Browser.start();
-    evening = Evening.begin(engine.settings());
+    evening = TroubledServerFixture.begin(engine.settings());
     browser.at(evening.console());
   }
 
@@ -77,7 +77,7 @@ final class ConsoleIT {
     browser.open("overview");
     browser.sees("EscrowMQ");
     if (browser.shows(By.name("secret"))) {
-      logIn(Evening.ADMIN, Evening.SECRET);
+      logIn(TroubledServerFixture.ADMIN, TroubledServerFixture.SECRET);
     }
     browser.sees("Overview");
   }
@@ -211,7 +211,7 @@ final class ConsoleIT {
   void addsChangesAndDeletesAQuota() {
     browser.open("quotas");
     browser.click("Add a quota…");
-    browser.write("name", Evening.ADMIN);
+    browser.write("name", TroubledServerFixture.ADMIN);
     browser.write("connections", "500");
     browser.sees("quota set --user=admin --connections=500");
     browser.click("Save");
@@ -282,10 +282,10 @@ final class ConsoleIT {
     browser.open("groups/mailer");
     browser.sees("0 messages behind", "Nobody consumes in this group");
     browser.click("Reset offset");
-    browser.sees(Evening.LETTERS + " messages come again, 0 are skipped");
+    browser.sees(TroubledServerFixture.LETTERS + " messages come again, 0 are skipped");
     browser.write("reason", "ticket 6");
     browser.click(By.cssSelector("dialog button.danger"));
-    browser.sees(Evening.LETTERS + " messages behind");
+    browser.sees(TroubledServerFixture.LETTERS + " messages behind");
   }
 
   @Test
@@ -296,7 +296,8 @@ final class ConsoleIT {
     browser.click("Commit…");
     browser.write("reason", "ticket 7: it is booked");
     browser.click(By.cssSelector("dialog button.primary"));
-    browser.sees("committed", "by an operator, " + Evening.ADMIN, "ticket 7: it is booked");
+    browser.sees(
+        "committed", "by an operator, " + TroubledServerFixture.ADMIN, "ticket 7: it is booked");
   }
 
   @Test

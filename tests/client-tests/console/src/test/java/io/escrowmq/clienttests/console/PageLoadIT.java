@@ -41,21 +41,20 @@ final class PageLoadIT {
   void anOpenPageIsHardlyNoticed() throws Exception {
     // Start the browser first, so that nothing else starts on a machine without one.
     try (Browser browser = Browser.start();
-        Evening evening = Evening.begin(Engine.COMMITLOG.settings())) {
+        TroubledServerFixture evening = TroubledServerFixture.begin(Engine.COMMITLOG.settings())) {
       browser.at(evening.console());
       browser.open("overview");
-      browser.write("user", Evening.ADMIN);
-      browser.enter("secret", Evening.SECRET);
-      browser.sees("Overview", Evening.ADMIN);
+      browser.write("user", TroubledServerFixture.ADMIN);
+      browser.enter("secret", TroubledServerFixture.SECRET);
+      browser.sees("Overview", TroubledServerFixture.ADMIN);
       long loaded = browser.loadedBytes();
       System.out.println("first page: " + loaded + " bytes");
       Map<String, Double> whole = new TreeMap<>();
       for (String page : PAGES) {
         browser.open(page);
         browser.press(
-            Keys
-                .SHIFT); // Without a key press for five minutes, a page assumes that the user has
-                         // left.
+            Keys.SHIFT); // Without a key press for five minutes, a page assumes that the user has
+        // left.
         whole.put(page, percentOfACore(evening));
       }
       // Measure the idle server last, because a server that has just started is busier.
@@ -75,7 +74,7 @@ final class PageLoadIT {
     }
   }
 
-  private static double percentOfACore(Evening evening) {
+  private static double percentOfACore(TroubledServerFixture evening) {
     // Skip the first load and the JIT compilation, which do not represent the steady state.
     pass(LOOK.dividedBy(6));
     Duration before = evening.cpuTime();

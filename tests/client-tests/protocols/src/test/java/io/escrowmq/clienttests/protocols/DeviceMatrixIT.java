@@ -20,6 +20,7 @@ final class DeviceMatrixIT extends WholeContract {
 
   @Override
   protected ServerUnderTest.Source servers() {
-    return new WholeServers("--escrowmq.mqtt.port=0", "--escrowmq.mqtt.shared-from-oldest=true");
+    return new PackagedServerSource(
+        "--escrowmq.mqtt.port=0", "--escrowmq.mqtt.shared-from-oldest=true");
   }
 }

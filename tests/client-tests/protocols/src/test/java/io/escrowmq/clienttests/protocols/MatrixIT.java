@@ -20,6 +20,6 @@ final class MatrixIT extends WholeContract {
 
   @Override
   protected ServerUnderTest.Source servers() {
-    return new WholeServers();
+    return new PackagedServerSource();
   }
 }

@@ -59,10 +59,10 @@ final class QuotasIT {
           new HttpProtocol(),
           new MqttProtocol());
   private final ServerUnderTest.Shared server =
-      new WholeServers("--escrowmq.mqtt.port=0", "--escrowmq.mqtt.shared-from-oldest=true")
+      new PackagedServerSource("--escrowmq.mqtt.port=0", "--escrowmq.mqtt.shared-from-oldest=true")
           .shared(protocols);
   private final RestClient rest =
-      new RestClient(server, RestProtocol.ID, WholeServer.ADMINISTRATOR);
+      new RestClient(server, RestProtocol.ID, PackagedServer.ADMINISTRATOR);
 
   @AfterAll
   void stop() {
@@ -133,7 +133,7 @@ final class QuotasIT {
     List<ProtocolUnderTest> routing =
         List.of(new RemotingProtocol(), new LightProtocol(), new GrpcProtocol());
     try (ServerUnderTest.Mortal cluster = twoBrokers().mortal(routing)) {
-      RestClient admin = new RestClient(cluster, RestProtocol.ID, WholeServer.ADMINISTRATOR);
+      RestClient admin = new RestClient(cluster, RestProtocol.ID, PackagedServer.ADMINISTRATOR);
       await()
           .atMost(DEADLINE)
           .until(() ->
@@ -174,10 +174,10 @@ final class QuotasIT {
     }
   }
 
-  private static WholeServers twoBrokers() throws IOException {
+  private static PackagedServerSource twoBrokers() throws IOException {
     try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       String member = "127.0.0.1:" + free.getLocalPort();
-      return new WholeServers(
+      return new PackagedServerSource(
           "--escrowmq.storage.type=raft",
           "--escrowmq.storage.raft.members=" + member,
           "--escrowmq.storage.raft.address=" + member,
