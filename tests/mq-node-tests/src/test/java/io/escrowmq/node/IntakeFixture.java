@@ -29,8 +29,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 
 /**
- * A node whose store the test can read, and a database of applications. One PostgreSQL for all
- * tests of a JVM, schemas of their own for each.
+ * A node whose store the test can read, and an application database. All tests of a JVM share one
+ * PostgreSQL, and each has its own schemas.
  */
 final class IntakeFixture implements AutoCloseable {
 
@@ -60,14 +60,14 @@ final class IntakeFixture implements AutoCloseable {
     return url.substring(url.lastIndexOf('=') + 1);
   }
 
-  /** A fresh schema with an intake. */
+  /** Creates a schema with intake tables, and returns its URL. */
   static String bank() throws SQLException {
     String url = freshUrl();
     execute(url, IntakeSchema.script("postgresql", schemaOf(url)));
     return url;
   }
 
-  /** A node whose store is in the database, beside the intake of this schema. */
+  /** Starts a node whose store is in the same database as the given intake schema. */
   static IntakeFixture beside(Path directory, String bank, UnaryOperator<NodeSettings> change) {
     return start(
         directory,
@@ -77,12 +77,12 @@ final class IntakeFixture implements AutoCloseable {
         change);
   }
 
-  /** The settings of that intake. */
+  /** Returns the settings of an intake in the store's database. */
   static IntakeSettings besideTheStore(String bank, IntakeTopicAllowlist topics) {
     return IntakeSettings.of(Map.of("schema", schemaOf(bank)), topics);
   }
 
-  /** The store of such a node, without the node. */
+  /** Opens a store in the same database as the intake, without a node. */
   static Storage storeBeside(Path directory, String bank) {
     return new JdbcStorageProvider()
         .open(
@@ -95,7 +95,7 @@ final class IntakeFixture implements AutoCloseable {
     return Map.of("url", store, "retention-interval-ms", "0");
   }
 
-  /** A node with another engine, and the intake of this URL. */
+  /** Starts a node on another engine, which relays messages from the intake at this URL. */
   static IntakeFixture relaying(Path directory, StorageProvider engine, String bank) {
     return start(
         directory,

@@ -34,7 +34,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Messages that applications enqueue in the database that the store is in, too. */
+/** Tests messages that applications enqueue in the database that also has the store. */
 class IntakeIT {
 
   @TempDir Path directory;
@@ -224,7 +224,7 @@ class IntakeIT {
     try (IntakeFixture node = IntakeFixture.beside(directory, bank, settings -> settings)) {
       String first = query(bank, send);
       await().atMost(SOON).untilAsserted(() -> assertThat(node.texts("again")).hasSize(1));
-      // As after a replica took over that had not heard of the last ids.
+      // Simulates a failover to a replica that lacks the latest ids.
       execute(bank, "alter table escrow_intake alter column id restart with 1");
       String second = query(bank, send);
       await().atMost(SOON).untilAsserted(() -> assertThat(node.texts("again")).hasSize(2));
@@ -306,7 +306,8 @@ class IntakeIT {
             .pollInterval(Duration.ofMillis(5))
             .until(() -> node.statistic("moved-messages-total") == wanted);
       }
-      // Sessions tell at most once a second what they did. All 20 000 dead rows are still there.
+      // PostgreSQL's sessions report their statistics at most once a second. All 20,000 dead rows
+      // still exist.
       await().atMost(SOON).until(() -> Long.parseLong(query(bank, passed)) > before);
       assertThat(Long.parseLong(query(bank, passed)) - before).isLessThan(400_000);
     }
@@ -322,7 +323,7 @@ class IntakeIT {
       Thread load =
           Thread.ofVirtual()
               .start(() -> {
-                // So much at once that every look finds more.
+                // Enqueue fast enough that every poll finds more rows.
                 while (!enough.get()) {
                   uncheckedExecute(
                       bank,
@@ -332,7 +333,8 @@ class IntakeIT {
               });
       try {
         await().atMost(SOON).until(() -> node.statistic("moved-messages-total") > 3000);
-        // Not at every moment: who enqueues may stand still for longer than the mover needs.
+        // Await instead of asserting, because the enqueuing thread may stall until the mover has
+        // caught up.
         await().atMost(SOON).untilAsserted(() -> assertThat(query(bank, asleep)).isEqualTo("f"));
       } finally {
         enough.set(true);

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Measures how a link uses its line. */
+/** Measures the throughput and the traffic of a link on a slow network. */
 @Tag("campaign")
 @Execution(ExecutionMode.CONCURRENT)
 final class LinkTrafficIT {

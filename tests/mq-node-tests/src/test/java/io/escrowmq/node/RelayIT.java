@@ -22,7 +22,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Messages that applications enqueue in a database while the store is somewhere else. */
+/** Tests messages that applications enqueue in a database that does not have the store. */
 class RelayIT {
 
   @TempDir Path directory;
@@ -65,22 +65,21 @@ class RelayIT {
       business.rollback();
       insert(bank, 100, 200);
       awaitAll(node, 200);
-      // The rows go when the store has their messages.
+      // The rows are deleted once the store has their messages.
       await()
           .atMost(SOON)
           .until(() -> query(bank, "select count(*) from escrow_intake").equals("0"));
       assertThat(MessageProperties.parse(node.messages("relayed").getFirst().propertiesText()))
           .containsKey(MessageProperties.UNIQUE_KEY);
     }
-    // A new server goes on where the old one ended, and brings nothing again.
+    // A new server resumes where the old one stopped, without duplicates.
     insert(bank, 200, 250);
     try (IntakeFixture node = relaying(bank)) {
       awaitAll(node, 250);
       await().atMost(SOON).until(() -> node.statistic("moved-messages-total") == 50);
     }
-    // The database goes on from a replica that had not heard of the last ids: they come again,
-    // those
-    // of the last batch among them.
+    // Simulates a failover to a replica that lacks the latest ids, so that ids are reused,
+    // including those of the last batch.
     execute(bank, "alter table escrow_intake alter column id restart with 1");
     insert(bank, 250, 550);
     try (IntakeFixture node = relaying(bank)) {
@@ -112,7 +111,7 @@ class RelayIT {
     }
   }
 
-  /** What an application does where there is no function to call. */
+  /** Inserts a row directly, as an application does on a database without the enqueue function. */
   private static void insert(Connection business, String text) throws SQLException {
     try (PreparedStatement insert =
         business.prepareStatement(

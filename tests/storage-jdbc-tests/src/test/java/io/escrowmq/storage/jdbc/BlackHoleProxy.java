@@ -9,8 +9,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Stands between client and server, and vanishes when told to, as a host does that loses its power:
- * nothing is answered, and no connection ends. Those that it had then stay dead when it is back.
+ * A TCP proxy that can act like a host that has lost power: it drops all traffic, and closes no
+ * connection. Connections from before the outage stay dead afterwards.
  */
 final class BlackHoleProxy implements AutoCloseable {
 
@@ -18,7 +18,10 @@ final class BlackHoleProxy implements AutoCloseable {
   private final int serverPort;
   private final Queue<Socket> sockets = new ConcurrentLinkedQueue<>();
 
-  /** Counts up whenever it vanishes or comes back; a connection lives in one of these times. */
+  /**
+   * Incremented at the start and the end of each outage. A connection works only while the value is
+   * the one at its creation.
+   */
   private final AtomicInteger age = new AtomicInteger();
 
   BlackHoleProxy(int serverPort) throws IOException {
@@ -69,7 +72,7 @@ final class BlackHoleProxy implements AutoCloseable {
       for (int n = from.getInputStream().read(buffer);
           n >= 0;
           n = from.getInputStream().read(buffer)) {
-        // Odd times are those in which nobody is there.
+        // Odd values are outages.
         if (born == age.get() && born % 2 == 0) {
           to.getOutputStream().write(buffer, 0, n);
         }
@@ -78,7 +81,7 @@ final class BlackHoleProxy implements AutoCloseable {
         to.close();
       }
     } catch (IOException ended) {
-      // One side is gone.
+      // One side has disconnected.
     }
   }
 }

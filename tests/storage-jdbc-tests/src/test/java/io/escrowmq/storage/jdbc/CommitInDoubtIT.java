@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The connection is lost with a COMMIT on its way: the caller is told what really happened. */
+/** If the connection is lost during a COMMIT, the caller still gets the true outcome. */
 class CommitInDoubtIT {
 
   private static final int ROUNDS = 8;
@@ -42,7 +42,8 @@ class CommitInDoubtIT {
     try (CuttingProxy proxy = new CuttingProxy(serverPort);
         Storage storage = open(url.replace(":" + serverPort + "/", ":" + proxy.port() + "/"))) {
       for (int round = 0; round < ROUNDS; round++) {
-        // Through the same connection for a while: the driver then only names its statements.
+        // Reuse the connection for a while, so that the driver switches to named prepared
+        // statements.
         for (int i = 0; i < round; i++) {
           write(storage, round + "-" + i, null);
         }

@@ -17,9 +17,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Stands between client and PostgreSQL, understands just enough of what the client says to see a
- * COMMIT, and cuts the connection there when it was told to: before the server sees it, or after
- * the server has carried it out and before the client hears of it (source: PostgreSQL's chapter
+ * A proxy for PostgreSQL that parses just enough of the client's messages to detect a COMMIT. On
+ * request, cuts the connection either before the server receives the COMMIT, or after the server
+ * has executed it and before the client gets the response (source: PostgreSQL's chapter
  * "Frontend/Backend Protocol").
  */
 final class CuttingProxy implements AutoCloseable {
@@ -98,7 +98,8 @@ final class CuttingProxy implements AutoCloseable {
             new DataInputStream(new BufferedInputStream(client.getInputStream(), 1 << 16));
         OutputStream out = server.getOutputStream();
         while (startUp(in, out)) {
-          // Asked for TLS first; the server declines, and the client begins in the clear.
+          // The client requested TLS. The server declines, and the client starts again in plain
+          // text.
         }
         while (true) {
           byte type = in.readByte();
@@ -122,7 +123,10 @@ final class CuttingProxy implements AutoCloseable {
       }
     }
 
-    /** True if it was a request for TLS and the true beginning is still to come. */
+    /**
+     * Forwards a start-up packet, and returns true if it was a TLS request, which another start-up
+     * packet follows.
+     */
     private boolean startUp(DataInputStream in, OutputStream out) throws IOException {
       int length = in.readInt();
       byte[] rest = new byte[length - 4];

@@ -8,26 +8,28 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * The engine on a database server as the contract kit sees it.
+ * Adapts the engine on a database server to the contract kit.
  *
- * @param url of the store in a directory
+ * @param url returns the JDBC URL of the store for a test directory
  * @param more options that differ between databases
  */
 record DatabaseEngine(Function<Path, String> url, Map<String, String> more)
     implements EngineUnderTest {
 
-  /** Small, so that reads come from memory, from the database, and from one after the other. */
+  /**
+   * A small cache, so that reads are served from memory, from the database, and from both in turn.
+   */
   private static final Map<String, String> SMALL_TAIL = Map.of("tail-cache-bytes", "4096");
 
   private static final Map<String, String> PLAIN =
       Map.of("tail-cache-bytes", "4096", "dialect", "postgresql-plain");
 
-  /** On PostgreSQL, where it makes its tables. */
+  /** Returns the engine on PostgreSQL, in an empty schema where it creates its tables. */
   static DatabaseEngine postgres() {
     return new DatabaseEngine(PostgresServer::urlFor, SMALL_TAIL);
   }
 
-  /** On PostgreSQL, where it finds its tables. */
+  /** Returns the engine on PostgreSQL, in a schema whose tables exist already. */
   static DatabaseEngine preparedPostgres() {
     return new DatabaseEngine(PostgresServer::preparedUrlFor, SMALL_TAIL);
   }
@@ -48,7 +50,7 @@ record DatabaseEngine(Function<Path, String> url, Map<String, String> more)
     return new DatabaseEngine(MySqlServer::urlFor, SMALL_TAIL);
   }
 
-  /** On the Galera cluster, by way of one of its nodes. */
+  /** Returns the engine on the Galera cluster, connected through the given node. */
   static DatabaseEngine galera(int node) {
     return galera(store -> MariaDbServer.galeraUrlFor(store, node));
   }
@@ -72,7 +74,7 @@ record DatabaseEngine(Function<Path, String> url, Map<String, String> more)
     Map<String, String> options = new HashMap<>(more);
     options.put("url", url.apply(directory));
     options.put("own-timeout-ms", "3000");
-    // What a busy machine takes long for has not failed.
+    // A generous deadline, so that slow writes on a busy machine do not fail.
     options.put("write-deadline-ms", "60000");
     options.put("retention-interval-ms", "0");
     return options;

@@ -50,10 +50,10 @@ abstract class DatabaseRestart {
     /** JDBC URL of an empty schema; the same after each start. */
     String url();
 
-    /** SIGTERM, or what the vendor's own tool does; returns when it is gone. */
+    /** Stops the database with SIGTERM or the vendor's tool, and waits until it has exited. */
     void stop() throws Exception;
 
-    /** SIGKILL; returns when it is gone. */
+    /** Kills the database with SIGKILL, and waits until it has exited. */
     void kill() throws Exception;
 
     /** Starts again on the same data and port. */
@@ -185,7 +185,7 @@ abstract class DatabaseRestart {
     Path store = directory.resolve("store");
     return new JdbcStorageProvider()
         .open(
-            // Long enough for every outcome to be found out.
+            // Long enough for the engine to determine the outcome of every write.
             StorageSettings.defaults(store)
                 .withOptions(Map.of("url", url, "write-deadline-ms", "60000")),
             StorageContext.system());

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * What the contract kit cannot know of Galera: its nodes come and go, and lag behind each other.
+ * Tests Galera's behaviour that the contract kit does not cover: nodes that join, leave and lag.
  */
 @Tag("mariadb")
 class GaleraStorageIT extends WithoutLocksContract {
@@ -36,7 +36,7 @@ class GaleraStorageIT extends WithoutLocksContract {
     try (Handle handle = Jdbi.open(galera.nodeUrl(0))) {
       for (long id :
           handle.select(sessions, PostgresServer.schemaOf(directory)).mapTo(long.class).list()) {
-        // One that has ended meanwhile is no failure.
+        // Ignore a session that has already ended.
         handle
             .createBatch()
             .add(
@@ -78,7 +78,7 @@ class GaleraStorageIT extends WithoutLocksContract {
     }
   }
 
-  /** Such a node takes connections, and would answer with what it had when it was cut off. */
+  /** A node that is cut off still accepts connections, and would return stale data. */
   @Test
   void aNodeThatIsCutOffFromTheOthersIsLeft() {
     Bytes key = Bytes.utf8("balance");
@@ -109,7 +109,10 @@ class GaleraStorageIT extends WithoutLocksContract {
         galera.nodeUrl(0), "set global wsrep_provider_options = 'gmcast.isolate=" + on + "'");
   }
 
-  /** Refusals are repeated, as clients do; had one been written, the offset would tell. */
+  /**
+   * Retries a rejected write, as clients do. If a rejected write had been stored, the offset would
+   * show it.
+   */
   private static long appendSoon(Storage storage, String text) {
     return await().atMost(SOON).ignoreExceptions().until(() -> append(storage, text), _ -> true);
   }

@@ -38,16 +38,19 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** PostgreSQL is stopped with SIGSTOP, in whole and in part, while messages are written. */
+/** Pauses all or some PostgreSQL processes with SIGSTOP while messages are written. */
 class HangingDatabaseIT {
 
   private static final int THREADS = 4;
   private static final long DEADLINE_MS = 1_000;
 
-  /** Of everything that only waits for a busy machine. */
+  /** The timeout for conditions that only a busy machine delays. */
   private static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(1);
 
-  /** What callers hear; the second when the driver has given the connection up. */
+  /**
+   * The errors that callers get. The second one occurs after the driver has abandoned the
+   * connection.
+   */
   private static final String SILENT = "has not answered for|the database cannot be used";
 
   private static final TimeSource TIME = TimeSource.system();
@@ -72,7 +75,7 @@ class HangingDatabaseIT {
                 .setServerConfig("fsync", "on")
                 .setServerConfig("synchronous_commit", "on")
                 .start();
-        // The driver gives a silent connection up after 3 s: less than the longest stop.
+        // The driver abandons a silent connection after 3 s, which is less than the longest pause.
         Storage storage =
             open(
                 "jdbc:postgresql://localhost:"
@@ -98,8 +101,8 @@ class HangingDatabaseIT {
   }
 
   /**
-   * Stops processes until well after the deadline and until everybody has an answer, then lets them
-   * go on.
+   * Pauses the processes until well after the write deadline and until every caller has a response,
+   * and then resumes them.
    */
   private void stop(Storage storage, List<ProcessHandle> processes, Duration length)
       throws Exception {
@@ -228,7 +231,7 @@ class HangingDatabaseIT {
   }
 
   private static void signal(String signal, List<ProcessHandle> processes) throws Exception {
-    // The shell's own: a program of this name comes with a package that small systems lack.
+    // Uses the shell's built-in kill, because small systems lack the program.
     String all = processes.stream().map(it -> " " + it.pid()).collect(Collectors.joining());
     List<String> command = List.of("sh", "-c", "kill " + signal + all);
     Process kill = new ProcessBuilder(command).inheritIO().start();

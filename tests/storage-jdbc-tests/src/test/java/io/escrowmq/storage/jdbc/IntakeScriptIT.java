@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The script of the intake on PostgreSQL: its functions, and the rights that it names. */
+/** Tests the intake's script on PostgreSQL: its functions, and the privileges that it lists. */
 class IntakeScriptIT {
 
   @TempDir private Path directory;
@@ -64,7 +64,7 @@ class IntakeScriptIT {
     }
   }
 
-  /** Sessions tell when they end what they did. */
+  /** PostgreSQL's sessions report their statistics when they end. */
   @Test
   void deadRowsAreNotPassedOverToFindTheLiveOnes() throws SQLException {
     PostgresServer.execute(url, script());
@@ -187,7 +187,10 @@ class IntakeScriptIT {
     return IntakeSchema.script("postgresql", schema);
   }
 
-  /** A new role with the rights that the script names for it; the URL with which it connects. */
+  /**
+   * Creates a role with the privileges that the script lists for it, and returns the role's JDBC
+   * URL.
+   */
   private String role(String placeholder, String prefix) {
     String name = prefix + "_" + schema;
     PostgresServer.execute(url, "create role " + name + " login");

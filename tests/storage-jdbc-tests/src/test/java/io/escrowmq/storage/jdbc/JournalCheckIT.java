@@ -31,7 +31,7 @@ final class JournalCheckIT {
       "create table escrow_tx (tx_id varchar(64) primary key, state char(1) not null,"
           + " created_at timestamp default current_timestamp)";
 
-  /** As many as a check has. */
+  /** The number of connections that a journal check uses. */
   private static final int CONNECTIONS = 4;
 
   private static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(1);
@@ -75,7 +75,7 @@ final class JournalCheckIT {
                 answer.completeExceptionally(e);
               }
             });
-        // Whatever it answers while the transaction is open, it must not be a decision.
+        // While the transaction is open, the check must not return a decision.
         assertThat(answer.completeOnTimeout(Optional.empty(), 300, TimeUnit.MILLISECONDS).get())
             .isEmpty();
         if (commits) {
@@ -93,7 +93,7 @@ final class JournalCheckIT {
   @Tag("mariadb")
   void theSameOnMariaDb() throws Exception {
     whatIsCommittedIsCommittedAndWhatIsNotThereNeverWillBe("mariadb");
-    // The usual collation: the row of another transaction must not decide.
+    // With the default collation, the row of a transaction with a similar key must not decide.
     try (JournalCheck check = new JournalCheck(place(MariaDbServer.urlFor(directory)))) {
       assertThatThrownBy(() -> check.settle("DONE"))
           .isInstanceOf(SQLException.class)
@@ -154,7 +154,7 @@ final class JournalCheckIT {
     }
   }
 
-  /** A check gives up after some seconds, and a busy machine needs more of them. */
+  /** Retries the check, which times out after a few seconds, and so can fail on a busy machine. */
   private static Verdict verdict(JournalCheck check, String key) {
     return Awaitility.await()
         .atMost(AWAIT_TIMEOUT)
@@ -163,7 +163,7 @@ final class JournalCheckIT {
         .orElseThrow();
   }
 
-  /** Asks again until the question fails. */
+  /** Repeats the check until it throws. */
   private static Void untilItFails(JournalCheck check, String key) throws SQLException {
     while (true) {
       assertThat(check.settle(key)).isEmpty();

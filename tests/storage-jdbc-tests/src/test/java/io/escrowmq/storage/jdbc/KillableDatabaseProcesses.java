@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 
-/** The processes of a database server that are started with an environment, and killed. */
+/** Starts a database server with given environment variables, and kills all its processes. */
 final class KillableDatabaseProcesses {
 
   private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(60);
@@ -24,12 +24,12 @@ final class KillableDatabaseProcesses {
   private final Path log;
   private @Nullable Process process;
 
-  /** A server that says into this file what it does. */
+  /** Creates a server whose output goes to this file. */
   KillableDatabaseProcesses(Path log) {
     this.log = log;
   }
 
-  /** Starts it and waits until the URL answers. */
+  /** Starts the server, and waits until the URL accepts connections. */
   void start(String url, Map<String, String> environment, List<String> command) throws IOException {
     Process started = begin(environment, command);
     process = started;
@@ -42,7 +42,7 @@ final class KillableDatabaseProcesses {
     }
   }
 
-  /** Kills all of it. Nothing happens if there is nothing. */
+  /** Kills all processes of the server, if there are any. */
   void kill() {
     Process running = process;
     if (running == null) {
@@ -58,7 +58,7 @@ final class KillableDatabaseProcesses {
         .until(() -> all.stream().noneMatch(ProcessHandle::isAlive));
   }
 
-  /** Runs a program of the server to its end. */
+  /** Runs one of the database's tools, and waits until it exits. */
   void run(List<String> command) throws IOException {
     Process program = begin(Map.of(), command);
     try {

@@ -19,9 +19,9 @@ final class MariaDbCompanion implements Companion {
   private final String flush;
 
   /**
-   * A server that is not started yet.
+   * Creates a server without starting it.
    *
-   * @param log where it says what it does
+   * @param log the file for its output
    * @param flush its {@code innodb_flush_log_at_trx_commit}
    */
   MariaDbCompanion(Path log, String flush) {

@@ -7,7 +7,10 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A MariaDB that syncs once a second loses what it committed, and the engine says so. */
+/**
+ * A MariaDB that syncs once a second loses committed data in a power cut, and the engine must
+ * declare that.
+ */
 @Tag("mariadb")
 class MariaDbLazyPowerCutIT extends PowerCutContract {
 

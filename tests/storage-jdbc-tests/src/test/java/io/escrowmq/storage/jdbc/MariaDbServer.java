@@ -14,7 +14,7 @@ final class MariaDbServer {
     return Running.SERVER.url(PostgresServer.schemaOf(store));
   }
 
-  /** The same on the cluster, with a node that is named first. */
+  /** Like {@link #urlFor}, on the Galera cluster, with the given node first in the URL. */
   static String galeraUrlFor(Path store, int node) {
     return Cluster.GALERA.url(node % DevGalera.NODES, PostgresServer.schemaOf(store));
   }

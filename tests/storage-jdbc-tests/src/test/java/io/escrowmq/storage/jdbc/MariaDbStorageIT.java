@@ -39,13 +39,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What the contract kit cannot know of MariaDB: its limits, its locks, its schemas. */
+/** Tests MariaDB's limits, locks and schemas, which the contract kit does not cover. */
 @Tag("mariadb")
 class MariaDbStorageIT {
 
   private static final QueueId QUEUE = new QueueId("orders", 0);
 
-  /** Ends the session that has the store. */
+  /** Ends the session that owns the store. */
   private static final String KILL_WRITER =
       "execute immediate concat('kill ', is_used_lock(concat('escrowmq-', sha1(database()))))";
 
@@ -118,7 +118,7 @@ class MariaDbStorageIT {
     }
   }
 
-  /** A lock that somebody holds for longer than the engine waits for it is waited for again. */
+  /** If another session holds a lock beyond the engine's lock timeout, the engine retries. */
   @Test
   void aRowThatSomebodyLockedIsWaitedFor() throws Exception {
     try (Storage storage = open(Map.of("write-deadline-ms", "60000"));
@@ -126,7 +126,7 @@ class MariaDbStorageIT {
         Statement statement = other.createStatement()) {
       append(storage, "first");
       other.setAutoCommit(false);
-      // The gap after the newest row too, where the next group goes.
+      // This also locks the gap after the newest row, where the next group commit inserts.
       statement.execute("select * from mq_group for update");
       CompletableFuture<WriteReceipt> waiting =
           storage
@@ -222,7 +222,7 @@ class MariaDbStorageIT {
     }
   }
 
-  /** A running server does not let itself be told otherwise. */
+  /** The setting cannot be changed on a running server. */
   @ParameterizedTest
   @CsvSource({
     "ON, false",

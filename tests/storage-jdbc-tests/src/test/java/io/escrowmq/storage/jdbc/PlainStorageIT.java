@@ -23,7 +23,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What the contract kit cannot know of the plain dialect: who gets it, and its tables. */
+/**
+ * Tests when the plain dialect is selected, and its tables, which the contract kit does not cover.
+ */
 class PlainStorageIT extends WithoutLocksContract {
 
   private static final String COCKROACH = "CockroachDB CCL v25.4.0";
@@ -48,7 +50,7 @@ class PlainStorageIT extends WithoutLocksContract {
         .isOne();
   }
 
-  /** The lock function says yes to everybody, as a stub does: it must not be asked. */
+  /** The lock function is a stub that always succeeds, so the engine must not rely on it. */
   @ParameterizedTest
   @CsvSource({COCKROACH + ", true", "PostgreSQL 15.2-YB-2.25.1.0-b0 on x86_64, false"})
   void aDistributedDatabaseGetsItBySayingWhatItIs(String version, boolean syncs)
@@ -156,7 +158,10 @@ class PlainStorageIT extends WithoutLocksContract {
     }
   }
 
-  /** The URL of a session in which the functions of the schema hide those of the system. */
+  /**
+   * Returns the URL of a session in which the schema's functions hide the system's, and so fake the
+   * version.
+   */
   private String pretending(String version) {
     execute("create function version() returns text return '" + version + "'");
     return PostgresServer.plainUrlFor(directory) + ",pg_catalog";

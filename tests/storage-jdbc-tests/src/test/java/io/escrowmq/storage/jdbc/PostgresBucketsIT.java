@@ -181,7 +181,7 @@ class PostgresBucketsIT {
     assertThatFiguresAreRight();
   }
 
-  /** What a reader meets that looks into a bucket just when it goes. */
+  /** Simulates a read from a bucket that is being dropped. */
   @Test
   void aReaderWhoseBucketIsGoneLooksBehindIt() {
     Storage storage = open(Map.of(), Long.MAX_VALUE);
@@ -222,12 +222,12 @@ class PostgresBucketsIT {
     while (buckets() < 3) {
       append(ORDERS, "key-" + sent++);
     }
-    // The newest one is empty yet.
+    // The newest bucket is still empty.
     fixture.reopen();
     assertThat(buckets()).isEqualTo(3);
     while (buckets() < 5) {
       String key = "key-" + sent++;
-      // The first one after the end of a connection may be told to come again.
+      // The first write after a lost connection may fail with a retriable error.
       Awaitility.await()
           .atMost(Duration.ofMinutes(1))
           .ignoreExceptionsMatching(e -> e.getCause() instanceof StorageException.Overloaded)
@@ -332,7 +332,7 @@ class PostgresBucketsIT {
     assertThatFiguresAreRight();
   }
 
-  /** Reads everything again and again; every read begins where it should. */
+  /** Reads all messages repeatedly, and checks that each read starts at the expected offset. */
   private int readAllUntil(AtomicBoolean done, CountDownLatch reading) {
     int reads = 0;
     while (!done.get()) {

@@ -20,7 +20,7 @@ import java.util.UUID;
  */
 public final class PostgresServer {
 
-  /** With time to connect for a busy machine. */
+  /** URL parameters with a connection timeout that suits a busy machine. */
   private static final String SETTINGS =
       "?user=postgres&connectTimeout=60&loginTimeout=60&currentSchema=";
 
@@ -34,8 +34,8 @@ public final class PostgresServer {
   }
 
   /**
-   * The same with the tables in it, made by the script for administrators. An engine that makes
-   * them itself opens three connections more, and each costs the database a process.
+   * Like {@link #urlFor}, with the tables already created by the DDL script. An engine that creates
+   * the tables itself opens three more connections, and each costs a database process.
    */
   static synchronized String preparedUrlFor(Path store) {
     String schema = schemaOf(store);
@@ -64,8 +64,8 @@ public final class PostgresServer {
   }
 
   /**
-   * The same as {@link #urlFor} in a database that is as a distributed one: transactions are
-   * serializable, and the role may not call any function for advisory locks.
+   * Like {@link #urlFor}, in a database that behaves like a distributed one: transactions are
+   * serializable, and the role may not call advisory lock functions.
    */
   static synchronized String plainUrlFor(Path store) {
     String schema = schemaOf(store);
@@ -128,7 +128,7 @@ public final class PostgresServer {
                 .setServerConfig("synchronous_commit", "on")
                 .setServerConfig("max_connections", "200")
                 .setServerConfig("max_prepared_transactions", "10")
-                // It would look after hundreds of schemas that are gone soon.
+                // Autovacuum would work on hundreds of short-lived schemas.
                 .setServerConfig("autovacuum", "off")
                 .start();
         return "jdbc:postgresql://localhost:" + server.getPort() + "/postgres" + SETTINGS;

@@ -42,7 +42,7 @@ class PostgresSmallBucketsIT extends EngineSuites {
       Map<String, String> options =
           new HashMap<>(DatabaseEngine.preparedPostgres().options(directory));
       options.put("bucket-bytes", Integer.toString(BUCKET_BYTES));
-      // A group is in one bucket.
+      // A group commit must fit into one bucket.
       options.put("group-bytes", Integer.toString(BUCKET_BYTES));
       return options;
     }

@@ -37,7 +37,9 @@ import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the contract kit cannot know: refusing databases, lost connections, schemas. */
+/**
+ * Tests unsuitable databases, lost connections and schemas, which the contract kit does not cover.
+ */
 class PostgresStorageIT {
 
   private static final QueueId QUEUE = new QueueId("orders", 0);
@@ -121,7 +123,7 @@ class PostgresStorageIT {
     }
   }
 
-  /** Bodies that stay in the database at first come with a second look. */
+  /** Large bodies are omitted from the first query, and fetched by a second. */
   @Test
   void pagesOfSmallAndLargeMessagesKeepTheirLimit() {
     int[] bodies = {10, 100_000, 10, 3_000_000, 3_000_000, 10, 5_000, 4_096, 70_000, 10};
@@ -231,7 +233,10 @@ class PostgresStorageIT {
         .hasMessageContaining("version 99");
   }
 
-  /** As managed databases do when their disk fills up, and old primaries after a failover. */
+  /**
+   * Managed databases turn read-only when their disk is full, and so do former primaries after a
+   * failover.
+   */
   @Test
   void aDatabaseThatTurnsReadOnlyIsAnOutage() {
     String url = url();

@@ -31,8 +31,8 @@ import org.junit.jupiter.api.io.TempDir;
 class SerializationFailureIT extends EngineSuites {
 
   /**
-   * Sequences count what happens, because they are not rolled back. A deferrable transaction has
-   * waited at its start so as never to fail.
+   * The counters are sequences, because sequences are not rolled back. Deferrable transactions wait
+   * at their start, and so never fail.
    */
   private static final String FAILURES =
       """
@@ -57,7 +57,10 @@ class SerializationFailureIT extends EngineSuites {
       end $$;
       """;
 
-  /** A policy is asked once for each query that meets a row; a deferred trigger at the commit. */
+  /**
+   * A row security policy runs once for each query that reads a row, and a deferred trigger runs at
+   * the commit.
+   */
   private static final String IN_EVERY_TABLE =
       """
       do $$ declare t text; begin

@@ -32,7 +32,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Several servers on one database: who may open what, and what becomes of who may not. */
+/**
+ * Tests several servers on one database: which server may open a shard, and how the others are
+ * rejected.
+ */
 abstract class SharedStoreContract {
 
   private static final QueueId QUEUE = new QueueId("orders", 0);

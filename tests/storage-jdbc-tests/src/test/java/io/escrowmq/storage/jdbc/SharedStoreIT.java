@@ -54,7 +54,7 @@ class SharedStoreIT extends SharedStoreContract {
     }
   }
 
-  /** They make what is missing in turns; at once, one in some dozens failed. */
+  /** The servers create missing tables one at a time. Concurrent creation occasionally fails. */
   @Test
   @Override
   void serversThatStartTogetherOnAnEmptyDatabaseAllStart() throws Exception {
@@ -83,7 +83,7 @@ class SharedStoreIT extends SharedStoreContract {
       ShardLease first = store.leases().acquire(0, "paused", LONG).orElseThrow();
       store.open(first).close();
       String schema = SchemaNames.ofShard(schema(), 0);
-      // What a server leaves that is stopped between its first statement and its commit.
+      // Simulates a server that is paused between its first statement and its commit.
       try (Connection stopped = DriverManager.getConnection(url());
           Statement statement = stopped.createStatement()) {
         stopped.setSchema(schema);

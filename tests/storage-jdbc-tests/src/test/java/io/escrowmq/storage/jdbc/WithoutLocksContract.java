@@ -29,7 +29,7 @@ import org.jdbi.v3.core.Jdbi;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Two servers on one store, in a database that has no lock to keep them apart. */
+/** Tests two servers on one store, in a database without advisory locks to exclude one of them. */
 abstract class WithoutLocksContract {
 
   static final QueueId QUEUE = new QueueId("orders", 0);
@@ -82,7 +82,10 @@ abstract class WithoutLocksContract {
     }
   }
 
-  /** The heir writes so much that the row which the first one would write next is deleted again. */
+  /**
+   * The new owner writes so much that the row which the old owner would write next has been deleted
+   * again.
+   */
   @Test
   void anOwnerThatWasPausedWritesNothingMore() throws SQLException {
     Pausable pausable = new Pausable();
@@ -104,7 +107,8 @@ abstract class WithoutLocksContract {
       } finally {
         pausable.goesOn.complete(true);
       }
-      // What it remembers is old: it does not take the store back, although it is free.
+      // The old owner's state is stale, so it must not take the store back, although the store is
+      // free.
       await()
           .during(Duration.ofSeconds(1))
           .atMost(SOON)
@@ -123,7 +127,7 @@ abstract class WithoutLocksContract {
     }
   }
 
-  /** Whoever asks for the time stands still, as in a process that was stopped. */
+  /** A clock that blocks its callers while paused, which simulates a paused process. */
   private static final class Pausable implements TimeSource {
 
     private volatile CompletableFuture<Boolean> goesOn = CompletableFuture.completedFuture(true);

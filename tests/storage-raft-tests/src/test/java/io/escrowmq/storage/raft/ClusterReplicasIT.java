@@ -30,10 +30,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What three servers say of their copies, and to whom one gives its shard. */
+/**
+ * Tests the replica status that three servers report, and the choice of a successor for a shard.
+ */
 final class ClusterReplicasIT {
 
-  /** Servers say once that they are there. */
+  /** Long enough that the servers never need to renew their registration. */
   private static final Duration LEASE = Duration.ofMinutes(10);
 
   @TempDir private Path folder;
@@ -101,7 +103,9 @@ final class ClusterReplicasIT {
         });
   }
 
-  /** Else its name server tells the old place until it looks by itself, a second later. */
+  /**
+   * Otherwise the server's name server returns the old route until its next poll, a second later.
+   */
   @Test
   void aServerIsToldWhereAnotherOneServesAShard() {
     ShardLease lease = awaitLease();
@@ -137,7 +141,7 @@ final class ClusterReplicasIT {
                 .toCompletableFuture())
         .succeedsWithin(TestGroup.AWAIT_TIMEOUT);
 
-    // Another one takes no shards: the third is the only successor.
+    // A second server accepts no shards either, so the third is the only possible successor.
     List<Endpoint> others =
         addresses.stream().filter(it -> !name(it).equals(first.server())).toList();
     RaftCluster drained = servers.get(addresses.indexOf(others.getFirst()));
@@ -154,7 +158,7 @@ final class ClusterReplicasIT {
     assertThat(second.server()).isEqualTo(name(others.getLast()));
     assertThat(second.epoch()).isGreaterThan(first.epoch());
 
-    // Who is gone is silent, and lacks more and more.
+    // A stopped member does not respond, and falls further and further behind.
     running.remove(drained);
     drained.close();
     RaftCluster next = servers.get(names().indexOf(second.server()));
@@ -166,7 +170,7 @@ final class ClusterReplicasIT {
     assertThat(silent.member()).isEqualTo(others.getFirst().toString());
     assertThat(silent.role()).isEqualTo(Role.FOLLOWER);
 
-    // Two of three know what is decided, one does not.
+    // A server is not cut off while two of the three are running, but it is when it is alone.
     assertThat(next.register().isCutOff()).isFalse();
     running.remove(leader);
     leader.close();

@@ -15,7 +15,10 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Any member copies what was acknowledged by whoever leads, and a new group begins with that. */
+/**
+ * A snapshot of any member has all writes that the leader has acknowledged, and can start a new
+ * Raft group.
+ */
 final class ClusterSnapshotsIT {
 
   private static final int MEMBERS = 3;
@@ -40,7 +43,7 @@ final class ClusterSnapshotsIT {
       assertThat(of(group, follower).write(copy)).isNotEmpty();
       Traffic.write(group, 30);
 
-      // Nobody can say what is newest.
+      // Without a leader, no member knows whether its data is current.
       group.stop(leader);
       group.stop((leader + 2) % MEMBERS);
       assertThatThrownBy(() -> of(group, follower).write(folder.resolve("none")))

@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * A group as the contract kit sees it. All members' commitlogs are on the kit's disk, and fail with
- * it; the library's log is on the real one only.
+ * Adapts a Raft group to the contract kit. All members' commitlogs are on the kit's faulty disk;
+ * only SOFAJRaft's log is on the real disk.
  */
 record GroupEngine(StorageProvider provider) implements EngineUnderTest {
 

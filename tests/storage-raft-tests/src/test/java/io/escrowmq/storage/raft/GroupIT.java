@@ -48,7 +48,7 @@ final class GroupIT {
     }
   }
 
-  /** A member's log is there a moment before what it says of its queues. */
+  /** A member's log is written shortly before its queue index shows the messages. */
   private static void assertMessages(TestGroup group, int members, long atLeast) {
     Awaitility.await()
         .atMost(TestGroup.AWAIT_TIMEOUT)
@@ -98,7 +98,7 @@ final class GroupIT {
     }
   }
 
-  /** Else the first election of a member fails, and clients wait for the next one. */
+  /** Otherwise a member's first election fails, and clients wait for the next one. */
   @Test
   void aMemberThatHasJustFollowedIsConnectedToAllThatVote() {
     try (TestGroup group = TestGroup.start(folder, 3)) {
@@ -120,7 +120,10 @@ final class GroupIT {
     }
   }
 
-  /** A leader answers reads without a question as long as nobody else can have been elected. */
+  /**
+   * The leader serves reads without contacting a majority, which is safe only while no other member
+   * can be elected.
+   */
   @Test
   void noMemberVotesAgainstALeaderThatItHears() {
     try (TestGroup group = TestGroup.start(folder, 3)) {
@@ -134,7 +137,10 @@ final class GroupIT {
     }
   }
 
-  /** Whether one follower votes for the other one, whose log is the best. */
+  /**
+   * Whether one follower grants its vote to the other follower, which claims the most up-to-date
+   * log.
+   */
   private static boolean isElected(TestGroup group, UnaryOperator<RequestVoteRequest> change) {
     int leader = group.awaitLeader();
     PeerId voter = group.peer((leader + 1) % 3);
@@ -170,7 +176,10 @@ final class GroupIT {
     }
   }
 
-  /** The library has dropped what the member lacks: it comes from the others' commitlogs. */
+  /**
+   * SOFAJRaft has truncated the entries that the member lacks, so they are copied from the others'
+   * commitlogs.
+   */
   @Test
   void aMemberThatWasAwayForLongFetchesTheLogAndNeedNotReplayIt() {
     var byBytesOnly = new GroupSettings.Timing(Duration.ofSeconds(2), 2 << 20, Duration.ofDays(1));
@@ -224,7 +233,10 @@ final class GroupIT {
     }
   }
 
-  /** It has a vote and all entries, but cannot serve before its store has them too. */
+  /**
+   * The member can vote and has all Raft entries, but cannot serve until its store has applied
+   * them.
+   */
   @Test
   void aMemberThatWaitsForRoomLeavesTheLeadToOthers() {
     try (TestGroup group = TestGroup.start(folder, 3)) {
@@ -264,7 +276,7 @@ final class GroupIT {
       group.awaitEqual();
       assertMessages(group, 3, 110);
 
-      // It counts again: with it and one of the others there is a majority.
+      // The member counts again: together with one other member, it forms a majority.
       group.stop((unlucky + 1) % 3);
       write(group, 5);
     }

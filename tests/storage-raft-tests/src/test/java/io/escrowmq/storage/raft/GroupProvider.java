@@ -20,12 +20,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * All members of a group in one process as an engine, for the contract kit: the store is that of
- * the leader.
+ * Runs all members of a Raft group in one process, as an engine for the contract kit. The engine's
+ * store is the leader's.
  */
 abstract class GroupProvider implements StorageProvider {
 
-  /** The suites want one leader from beginning to end, also on a machine that stands still. */
+  /**
+   * A long election timeout, because the suites need the same leader throughout, even on a machine
+   * that stalls.
+   */
   private static final Duration ELECTION = Duration.ofSeconds(5);
 
   private final int members;
@@ -35,7 +38,7 @@ abstract class GroupProvider implements StorageProvider {
     this(members, ELECTION);
   }
 
-  /** With members that wait for so long before they elect another leader. */
+  /** Creates a provider whose members have this election timeout. */
   GroupProvider(int members, Duration election) {
     this.members = members;
     this.election = election;
@@ -85,7 +88,10 @@ abstract class GroupProvider implements StorageProvider {
     }
   }
 
-  /** The files of a backup: the first member begins with them, and the others get them from it. */
+  /**
+   * Restores a backup: the first member starts from its files, and the others copy from that
+   * member.
+   */
   private void adopt(TestGroup group, Path directory, StorageContext context) throws IOException {
     List<Path> files;
     try (Stream<Path> all = Files.list(directory)) {

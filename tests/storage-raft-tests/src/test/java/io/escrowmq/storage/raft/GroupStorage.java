@@ -3,7 +3,7 @@ package io.escrowmq.storage.raft;
 import io.escrowmq.spi.storage.testkit.ForwardingStorage;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** The store of the member that led first; with it the whole group ends. */
+/** The store of the first leader. Closing it stops the whole group. */
 final class GroupStorage extends ForwardingStorage {
 
   private final TestGroup group;

@@ -20,22 +20,22 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Three members under load, of which one or two are killed, stand still, lose their network, have
- * full disks or slow ones, again and again: nothing acknowledged is lost, no decision is reversed,
- * the members' stores are equal, and whoever reads or compares sees one store.
+ * Runs three members under load, and repeatedly kills, pauses or disconnects one or two of them, or
+ * makes their disks full or slow. No acknowledged write may be lost, no decision reversed, the
+ * members' stores must be equal, and reads and compare-and-set must be linearizable.
  */
 final class KillIT {
 
   private static final int MEMBERS = 3;
   private static final int ROUNDS = Integer.getInteger("escrowmq.raft.rounds", 200);
 
-  /** A fault lasts for so long after the others have gone on. */
+  /** How long a fault may last after the other members have resumed. */
   private static final int MAX_MS = 800;
 
-  /** Of so many faults, one lasts for seconds. */
+  /** One in this many faults lasts for seconds. */
   private static final int LONG_ONES = 25;
 
-  /** A leader without a majority is none any more after this time. */
+  /** A leader without a majority steps down after this time. */
   private static final int STEP_DOWN_MS = 1500;
 
   @TempDir private Path folder;
@@ -73,7 +73,7 @@ final class KillIT {
     assertThat(ledger.size()).isGreaterThan(ROUNDS * 20);
   }
 
-  /** One fault, of the leader most of the time, or two that leave a majority. */
+  /** Chooses one fault, usually of the leader, or two faults that leave a majority. */
   private static List<Strike> draw(Random random, int leader) {
     List<Fault> faults = List.of(Fault.values());
     Fault fault = faults.get(random.nextInt(faults.size()));
@@ -92,7 +92,10 @@ final class KillIT {
     return Duration.ofMillis(random.nextInt(LONG_ONES) == 0 ? 20L * ms : ms);
   }
 
-  /** Others go on while it lasts, where they can. Returns who leads afterwards. */
+  /**
+   * Injects the faults, and waits for the other members to make progress where they can. Returns
+   * the leader afterwards.
+   */
   private static int endure(
       List<Strike> strikes,
       MemberFaults faults,
@@ -109,7 +112,7 @@ final class KillIT {
     }
     TimeUnit.MILLISECONDS.sleep(time.toMillis() + (possible ? 0 : STEP_DOWN_MS));
     if (!possible) {
-      silence.begin(); // nobody could do anything until now
+      silence.begin(); // No member could make progress until now.
     }
     for (Strike strike : strikes.reversed()) {
       faults.end(strike);

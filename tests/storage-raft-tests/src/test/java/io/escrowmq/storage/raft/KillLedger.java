@@ -18,7 +18,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** What {@link KillLoad} was told, from all members and lives; compared with a store at the end. */
+/**
+ * Collects the acknowledgements that {@link KillLoad} prints in all members and across restarts,
+ * and compares them with a store at the end.
+ */
 final class KillLedger {
 
   /** Begins a line that is no acknowledgement. */
@@ -35,7 +38,7 @@ final class KillLedger {
   private final Set<Integer> counted = new HashSet<>();
   private final List<String> problems = new ArrayList<>();
 
-  /** One line of a member; true if something was acknowledged. */
+  /** Parses one output line of a member, and returns true if it is an acknowledgement. */
   synchronized boolean add(String line) {
     String[] words = line.split(" ", -1);
     switch (words[0]) {

@@ -45,7 +45,7 @@ final class KillLoad implements Runnable {
 
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-  /** The machine has other things to do. */
+  /** A pause between writes, which leaves CPU time to other processes. */
   private static final long REST_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
   private static final int PADDING = 2000;
@@ -76,7 +76,7 @@ final class KillLoad implements Runnable {
           LockSupport.parkNanos(REST_NANOS);
         }
       } catch (StorageException | CompletionException e) {
-        out.println(remark(e)); // not acknowledged: whoever leads goes on
+        out.println(remark(e)); // Not acknowledged; the current leader continues the load.
       }
       LockSupport.parkNanos(PAUSE_NANOS);
     }
@@ -123,7 +123,7 @@ final class KillLoad implements Runnable {
     }
   }
 
-  /** The decision that stands is acknowledged to everybody who asks for one. */
+  /** Decides a hold. Every caller gets the decision that was recorded first. */
   private void decide(Storage storage) {
     var held = storage.escrow().scan(HoldKind.TRANSACTION, Optional.empty(), 20);
     if (held.isEmpty()) {
@@ -152,7 +152,7 @@ final class KillLoad implements Runnable {
     }
   }
 
-  /** A line about a write that failed. Every one has to be answered. */
+  /** Returns the output line for a failed write. Every write must get a response in time. */
   static String remark(RuntimeException failure) {
     boolean silent = failure.getCause() instanceof TimeoutException;
     return (silent ? KillLedger.UNANSWERED : KillLedger.REMARK) + " " + failure;

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
 
-/** Members in JVMs of their own, which can be killed and stopped like machines. */
+/** Runs members in separate JVMs, which can be killed and paused. */
 final class KilledMembers implements AutoCloseable {
 
   /** No member. */
@@ -28,7 +28,10 @@ final class KilledMembers implements AutoCloseable {
 
   private static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(2);
 
-  /** Acknowledgements that were not under way before. */
+  /**
+   * The number of acknowledgements that proves progress, because fewer may have been in flight
+   * already.
+   */
   private static final int PROGRESS = 5;
 
   private final Path folder;
@@ -39,7 +42,7 @@ final class KilledMembers implements AutoCloseable {
   private final Member[] members;
   private int lives;
 
-  /** A running member, and what it has said. */
+  /** A running member, and the state that it has printed. */
   private record Member(
       Process process, Thread listener, AtomicInteger acknowledged, AtomicLong end) {}
 
@@ -100,12 +103,12 @@ final class KilledMembers implements AutoCloseable {
     }
   }
 
-  /** Waits until a member has acknowledged something that it was not asked before. */
+  /** Waits until a member has acknowledged a write that started after this call. */
   int awaitProgress() {
     return awaitProgress(NOBODY);
   }
 
-  /** The same of another member than this one. */
+  /** Like {@link #awaitProgress()}, for a member other than the given one. */
   int awaitProgress(int except) {
     int[] before = Stream.of(members).mapToInt(KilledMembers::acknowledged).toArray();
     return await(
@@ -124,7 +127,9 @@ final class KilledMembers implements AutoCloseable {
     return member == null ? Integer.MAX_VALUE - 100 : member.acknowledged().get();
   }
 
-  /** Waits until every member is open, and has what one of them had by then. */
+  /**
+   * Waits until every member is open, and has caught up with the log that one of them had by then.
+   */
   void awaitAll() {
     Stream.of(members).forEach(member -> member.end().set(-1));
     awaitEnds(0);
@@ -138,7 +143,7 @@ final class KilledMembers implements AutoCloseable {
             () -> LongStream.of(ends()).min().orElseThrow() >= atLeast ? true : null);
   }
 
-  /** Ends the load, waits until all have the same log, and ends them. */
+  /** Stops the load, waits until all members have the same log, and stops the members. */
   void finish() throws IOException, InterruptedException {
     tellAll(MemberMain.STOP);
     boolean _ =
@@ -158,23 +163,30 @@ final class KilledMembers implements AutoCloseable {
     close();
   }
 
-  /** Asks for the ends of their logs; they are what was answered last, -1 for nothing yet. */
+  /**
+   * Requests the members' log end positions, and returns the latest responses; -1 if there is none
+   * yet.
+   */
   private long[] ends() {
     tellAll(MemberMain.TELL_END);
     return Stream.of(members).mapToLong(member -> member.end().get()).toArray();
   }
 
-  /** As a power cut of that machine would, but for its disk. */
+  /** Kills a member with SIGKILL. Unlike in a power cut, unsynced data survives. */
   void kill(int number) throws IOException, InterruptedException {
     Member killed = members[number];
-    boolean _ = killed.process().toHandle().destroyForcibly(); // the other call drops its output
+    boolean _ =
+        killed
+            .process()
+            .toHandle()
+            .destroyForcibly(); // Process.destroyForcibly would discard the member's unread output.
     int _ = killed.process().waitFor();
-    killed.listener().join(); // what it had said counts
+    killed.listener().join(); // The acknowledgements that the member has printed still count.
     members[number] = null;
     links.down(number);
   }
 
-  /** The machine stands still, until it gets {@code CONT} and goes on as if nothing had been. */
+  /** Sends a signal to the member: {@code STOP} pauses it, and {@code CONT} resumes it. */
   void signal(int number, String name) throws IOException, InterruptedException {
     String pid = Long.toString(pid(number));
     assertThat(new ProcessBuilder("kill", "-" + name, pid).start().waitFor()).isZero();
@@ -196,7 +208,7 @@ final class KilledMembers implements AutoCloseable {
     }
   }
 
-  /** Each prints what it does and waits for. */
+  /** Makes each member print its state, for diagnosis. */
   private void askEveryone() {
     tellAll(MemberMain.DESCRIBE);
     try {

@@ -28,10 +28,10 @@ final class MemberDisks implements AutoCloseable {
   private final List<Path> disks = new ArrayList<>();
   private final Map<Integer, Process> slow = new HashMap<>();
 
-  /** Whoever ends the test in the middle leaves no mount behind. */
+  /** Unmounts the disks if the test's JVM is terminated. */
   private final Thread emergency = Thread.ofPlatform().unstarted(this::unmount);
 
-  /** Puts one into the folder of each member; leaves the calling test out where it cannot. */
+  /** Mounts a disk in each member's folder, or skips the calling test if that is not possible. */
   MemberDisks(Path folder, int members) throws IOException, InterruptedException {
     for (int member = 0; member < members; member++) {
       Path disk = Files.createDirectory(MemberMain.folderOf(folder, member));
@@ -44,16 +44,16 @@ final class MemberDisks implements AutoCloseable {
     Runtime.getRuntime().addShutdownHook(emergency);
   }
 
-  /** From now on there is no room for anything more. */
+  /** Fills the member's disk completely. */
   void fill(int member) {
     File disk = disks.get(member).toFile();
-    Awaitility.await("disk " + member + " to be full") // while its member goes on writing
+    Awaitility.await("disk " + member + " to be full") // The member keeps writing meanwhile.
         .atMost(AWAIT_TIMEOUT)
         .pollInterval(Duration.ofMillis(1))
         .until(() -> resize(member, (disk.getTotalSpace() - disk.getFreeSpace()) / 1024 + "k"));
   }
 
-  /** There is room again. */
+  /** Frees the space that {@link #fill} has used. */
   void free(int member) throws IOException, InterruptedException {
     if (!resize(member, SIZE)) {
       throw new IOException("disk " + member + " stays full");
@@ -88,7 +88,7 @@ final class MemberDisks implements AutoCloseable {
     }
   }
 
-  /** Its syncs are as quick as before. */
+  /** Ends the delay of the member's syncs. */
   void hurry(int member) throws InterruptedException {
     Process strace = slow.remove(member);
     if (strace != null) {

@@ -3,25 +3,25 @@ package io.escrowmq.storage.raft;
 import java.io.IOException;
 import java.util.List;
 
-/** What happens to members, one at a time or several. */
+/** Injects faults into one or several members. */
 record MemberFaults(KilledMembers members, MemberLinks links, MemberDisks disks) {
 
   enum Fault {
-    /** On a busy machine a leader may be taken for dead all the same. */
+    /** No fault. On a busy machine, a leader may still be considered dead. */
     NONE,
     KILL,
     PAUSE,
-    /** Nothing gets to it or away from it. */
+    /** The member is cut off in both directions. */
     ALONE,
-    /** The others hear it, and it does not hear them. */
+    /** The member can send to the others, but receives nothing. */
     DEAF,
-    /** It hears the others, and they do not hear it. */
+    /** The member receives from the others, but cannot send. */
     MUTE,
-    /** It has one of the others still. */
+    /** The member is connected to only one of the others. */
     ONE_LINK,
-    /** Nobody hears anybody. */
+    /** All members are cut off from each other. */
     NO_NETWORK,
-    /** It may find room, by deleting files, and lead again. */
+    /** The member's disk is full. It may free space by deleting files, and lead again. */
     FULL_DISK,
     SLOW_SYNCS;
 
@@ -41,7 +41,7 @@ record MemberFaults(KilledMembers members, MemberLinks links, MemberDisks disks)
     }
   }
 
-  /** The member that the others replace, if it leads. */
+  /** Returns the member that loses the leadership through these faults, if it has it. */
   static int silenced(List<Strike> strikes) {
     return strikes.stream()
         .filter(strike -> strike.fault().silences())

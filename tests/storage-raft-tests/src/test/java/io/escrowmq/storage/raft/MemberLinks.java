@@ -19,10 +19,10 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The network between members in processes of their own. From each to each other one leads a relay,
- * which can hold back what goes in one direction: connections stay open and nothing arrives, as if
- * a cable were broken. So that a relay knows who calls, each member has a hosts file of its own, in
- * which the others have addresses that only it uses.
+ * The network between member processes. Each ordered pair of members has a relay, which can hold
+ * back the traffic in one direction: connections stay open and nothing arrives, as with a broken
+ * cable. Each member has its own hosts file with addresses that only it uses, so that a relay knows
+ * the caller.
  */
 final class MemberLinks implements AutoCloseable {
 
@@ -37,7 +37,7 @@ final class MemberLinks implements AutoCloseable {
   private final Set<Way> cut = new HashSet<>();
   private boolean closed;
 
-  /** From one member to another one. */
+  /** The direction from one member to another. */
   private record Way(int from, int to) {
     Way back() {
       return new Way(to, from);
@@ -58,7 +58,7 @@ final class MemberLinks implements AutoCloseable {
     }
   }
 
-  /** What the members call each other. */
+  /** Returns the addresses by which the members know each other. */
   List<Endpoint> addresses() {
     return List.copyOf(addresses);
   }
@@ -68,12 +68,12 @@ final class MemberLinks implements AutoCloseable {
     return folder.resolve("hosts-" + member);
   }
 
-  /** As that member sees the other one, or itself. */
+  /** Returns the member's address as the viewer resolves it. */
   private static String address(int viewer, int member) {
     return "127.%d.0.%d".formatted(20 + viewer, 1 + member);
   }
 
-  /** The member's process is there: connections to it can be made. */
+  /** Accepts connections to the member, whose process has started. */
   synchronized void up(int member) throws IOException {
     for (int from = 0; from < addresses.size(); from++) {
       if (from != member) {
@@ -91,7 +91,7 @@ final class MemberLinks implements AutoCloseable {
     }
   }
 
-  /** Nothing gets from one to the other any more, until {@link #heal}. */
+  /** Holds back all traffic from one member to the other, until {@link #heal}. */
   synchronized void cut(int from, int to) throws IOException {
     Way way = new Way(from, to);
     boolean plugged = cut.contains(way.back());
@@ -101,21 +101,21 @@ final class MemberLinks implements AutoCloseable {
     }
   }
 
-  /** The member hears nobody any more. */
+  /** Cuts all traffic to the member. */
   void cutTo(int member) throws IOException {
     for (int other = 0; other < addresses.size(); other++) {
       cut(other, member);
     }
   }
 
-  /** Nobody hears the member any more. */
+  /** Cuts all traffic from the member. */
   void cutFrom(int member) throws IOException {
     for (int other = 0; other < addresses.size(); other++) {
       cut(member, other);
     }
   }
 
-  /** What was held back arrives, and everything else again. */
+  /** Delivers the data that was held back, and ends all cuts. */
   synchronized void heal() throws IOException {
     cut.clear();
     for (Socket plug : plugs) {
@@ -126,8 +126,8 @@ final class MemberLinks implements AutoCloseable {
   }
 
   /**
-   * Fills the queue of those who wait at a relay, which takes nobody while its way is cut: the
-   * system then drops who else comes, and who wants to connect hears nothing.
+   * Fills the accept backlog of a relay, which accepts no connections while it is cut. The kernel
+   * then drops further connection attempts without a response.
    */
   private void plug(Way way) throws IOException {
     ServerSocket relay = relays.get(way);
@@ -185,13 +185,13 @@ final class MemberLinks implements AutoCloseable {
       pass(way, caller, called);
       answers.join();
     } catch (IOException e) {
-      // That member is not there: the caller sees a closed connection.
+      // The member is down, so the caller sees a closed connection.
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
   }
 
-  /** Until one of them closes; then neither hears anything any more. */
+  /** Forwards data until one socket closes, and then closes both. */
   private void pass(Way way, Socket from, Socket to) {
     byte[] buffer = new byte[BUFFER_BYTES];
     try (from;

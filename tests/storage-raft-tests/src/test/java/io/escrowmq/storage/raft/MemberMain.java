@@ -19,19 +19,19 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * A member that is killed: whenever it leads it writes, and says on standard output what it begins
- * and what was acknowledged. It does what its parent sends on standard input, a letter each time,
- * and ends with its parent.
+ * The main class of a member process that tests kill. While it leads, the member writes, and prints
+ * each operation and acknowledgement to standard output. It executes one-letter commands from
+ * standard input, and exits with its parent.
  */
 final class MemberMain {
 
   static final GroupSettings.Timing TIMING =
       new GroupSettings.Timing(Duration.ofSeconds(1), 4 << 20, Duration.ofSeconds(5));
 
-  /** Prints what this member does and waits for. */
+  /** Prints the member's state, for diagnosis. */
   static final char DESCRIBE = 'd';
 
-  /** Ends the load, and prints {@link #END} and {@link #STOPPED} when nothing is under way. */
+  /** Stops the load, and prints {@link #END} and {@link #STOPPED} once no write is in flight. */
   static final char STOP = 's';
 
   /** Prints {@link #END} and the log's end. */
@@ -39,12 +39,15 @@ final class MemberMain {
 
   static final String END = "end ";
 
-  /** No end of a log. */
+  /** Printed instead of a log position once the load has stopped. */
   static final long STOPPED = -2;
 
   private MemberMain() {}
 
-  /** Arguments: folder, number of this member, life, addresses of all. */
+  /**
+   * Arguments: the folder, this member's number, the number of this start, and the addresses of all
+   * members.
+   */
   public static void main(String[] arguments) throws IOException, InterruptedException {
     PrintStream out =
         new PrintStream(new FileOutputStream(FileDescriptor.out), true, StandardCharsets.US_ASCII);

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The list of members changes while the store is kept, as operators change it. */
+/** Tests changes to the membership of a running store, as operators make them. */
 final class MembershipManagerIT {
 
   private static final int SHARDS = 2;
@@ -38,7 +38,7 @@ final class MembershipManagerIT {
   private final Endpoint c = ports.get(2);
   private final Endpoint d = ports.get(3);
 
-  /** Where members are changed: the server that leads shard 0. */
+  /** Returns the membership API of the server that leads shard 0, which executes all changes. */
   private static StoreMembers members(TestServers servers) {
     return servers.server(servers.awaitServing(0)).members();
   }
@@ -47,7 +47,9 @@ final class MembershipManagerIT {
     members(servers).add(member.toString());
   }
 
-  /** Everybody who is there knows the same members, and all of them vote everywhere. */
+  /**
+   * Waits until all running servers know the same members, and each member votes in every shard.
+   */
   private static void awaitVotes(TestServers servers, Endpoint... members) {
     List<Endpoint> all = List.of(members);
     for (Endpoint member : members) {
@@ -109,7 +111,8 @@ final class MembershipManagerIT {
       awaitVotes(servers, a, b, c);
       servers.write();
 
-      // The first one loses its disk, and its settings name nobody else: the others find it.
+      // The first server loses its disk, and its settings name no other member. The others must
+      // find it.
       servers.stop(a);
       servers.loseDisk(a);
       servers.start(a, List.of(a));
@@ -161,7 +164,7 @@ final class MembershipManagerIT {
       Endpoint leader = servers.awaitServing(0);
       StoreMembers members = servers.server(leader).members();
       members.remove(leader.toString());
-      // Nobody keeps shards while nobody waits here, so it leads on.
+      // Shards move only while the test awaits something, so this server is still the leader.
       assertRefused(
           () -> members.remove(members.addresses().getFirst()),
           "another change is in progress: " + leader + " is being removed",
@@ -251,7 +254,7 @@ final class MembershipManagerIT {
             });
   }
 
-  /** Answers as a server that waits to be added; it never becomes more than that. */
+  /** Fakes a server that waits to be added, and never catches up. */
   private static MemberTransport newcomer(Endpoint at, String name, int shards) {
     return newcomer(
         new MemberTransport(at, Optional.empty()),
@@ -298,7 +301,7 @@ final class MembershipManagerIT {
           "another change is in progress: " + b,
           "remove it first");
 
-      // It has no vote, so that nobody needs it.
+      // The newcomer has no vote, so writes do not wait for it.
       servers.write();
       members.remove(b.toString());
       assertThat(members.addresses()).containsExactly(a.toString());

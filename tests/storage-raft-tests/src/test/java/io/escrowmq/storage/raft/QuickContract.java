@@ -6,8 +6,8 @@ import io.escrowmq.spi.storage.testkit.contract.PreconditionContract;
 import org.junit.jupiter.api.Nested;
 
 /**
- * The suites that look most at what is agreed, for every build. All suites run in campaigns, and
- * over one member without the library in every build of the commitlog.
+ * The suites that exercise consensus most, which run in every build. All suites run in campaigns,
+ * and every build of the commitlog runs them on one member without SOFAJRaft.
  */
 abstract class QuickContract extends EngineSuites {
 

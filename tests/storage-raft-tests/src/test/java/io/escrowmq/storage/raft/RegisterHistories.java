@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** What all {@link RegisterLoad}s did with each register. Thread-safe. */
+/**
+ * Collects the operations of all {@link RegisterLoad}s on each register, and checks
+ * linearizability. Thread-safe.
+ */
 final class RegisterHistories {
 
   private final Map<String, List<Call>> histories = new TreeMap<>();
@@ -19,7 +22,7 @@ final class RegisterHistories {
 
   private record Change(String register, long began, String state, String next) {}
 
-  /** One line of a member; false if it is about something else. */
+  /** Parses one output line of a member, and returns false if the line is not about a register. */
   synchronized boolean add(String line) {
     String[] words = line.split(" ", -1);
     switch (words[0]) {
@@ -39,7 +42,7 @@ final class RegisterHistories {
     long began = change.began();
     switch (result) {
       case RegisterLoad.NEVER -> {
-        // Nobody may ever see it.
+        // No read may ever return the state that this change wanted to write.
       }
       case RegisterLoad.DONE ->
           add(change.register(), Call.change(began, ended, change.state(), change.next()));
@@ -53,7 +56,7 @@ final class RegisterHistories {
     histories.computeIfAbsent(register, _ -> new ArrayList<>()).add(call);
   }
 
-  /** Each register did what one that nobody copies would have done. */
+  /** Checks that each register behaved like a single register without replicas. */
   synchronized void check() {
     open.values()
         .forEach(change ->

@@ -81,7 +81,7 @@ final class RegisterLoad implements Runnable {
           LockSupport.parkNanos(random.nextLong(REST_NANOS));
         }
       } catch (StorageException e) {
-        // This member does not answer; most of the time it does not lead.
+        // This member rejects the request, usually because it is not the leader.
       }
       LockSupport.parkNanos(2 * REST_NANOS);
     }
@@ -95,7 +95,8 @@ final class RegisterLoad implements Runnable {
     String state = row.map(now -> now.value().asUtf8()).orElse(NOTHING);
     out.println(String.join(" ", READ, register, "" + began, "" + System.nanoTime(), state));
     if (random.nextInt(3) == 0) {
-      LockSupport.parkNanos(random.nextLong(REST_NANOS)); // somebody else may come first
+      LockSupport.parkNanos(
+          random.nextLong(REST_NANOS)); // Another client may change the register first.
     }
     String next = client + "-" + count;
     change(
@@ -130,7 +131,7 @@ final class RegisterLoad implements Runnable {
     }
   }
 
-  /** Of a kind that {@link KillLoad} leaves alone. */
+  /** Creates a hold of a kind that {@link KillLoad} ignores. */
   private static Mutation hold(HoldId id) {
     return new Mutation.Hold(
         id,
@@ -141,7 +142,7 @@ final class RegisterLoad implements Runnable {
         Bytes.EMPTY);
   }
 
-  /** A register in this state shall have the next one. */
+  /** A compare-and-set: changes the register from {@code state} to {@code next}. */
   private record Wish(String register, String state, String next) {}
 
   private void change(Storage storage, Wish wish, Mutation... mutations) {
@@ -153,7 +154,7 @@ final class RegisterLoad implements Runnable {
       WriteReceipt receipt = KillLoad.write(storage, mutations);
       out.println(String.join(" ", ENDS, call, "" + System.nanoTime(), result(receipt)));
     } catch (CompletionException e) {
-      // Only this refusal says that nothing happened.
+      // Only this error guarantees that the write had no effect.
       if (e.getCause() instanceof StorageException.Fenced fenced) {
         out.println(String.join(" ", ENDS, call, "" + System.nanoTime(), NEVER));
         throw fenced;

@@ -9,14 +9,16 @@ import io.escrowmq.storage.commitlog.replica.ReplicaStore;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/** Whether members have the same, to which nothing is written meanwhile. */
+/** Compares the stores of members while nothing is written to them. */
 final class ReplicaComparison {
 
   private static final int PART_BYTES = 1 << 20;
 
   private ReplicaComparison() {}
 
-  /** Their logs are equal in every byte, and so is what can be read. */
+  /**
+   * Checks that the members' logs are identical byte for byte, and that reads return the same data.
+   */
   static void check(List<ReplicaStore> members) {
     ReplicaStore first = members.getFirst();
     for (ReplicaStore other : members.subList(1, members.size())) {

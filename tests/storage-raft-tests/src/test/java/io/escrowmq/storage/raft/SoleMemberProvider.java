@@ -3,7 +3,7 @@ package io.escrowmq.storage.raft;
 /** A group of one. */
 public final class SoleMemberProvider extends GroupProvider {
 
-  /** Found by the kit. */
+  /** Called by the contract kit through {@code ServiceLoader}. */
   public SoleMemberProvider() {
     super(1);
   }

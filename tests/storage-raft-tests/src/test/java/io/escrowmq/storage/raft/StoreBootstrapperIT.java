@@ -19,7 +19,10 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A member that brings data: the others get it, and nobody else may bring any. */
+/**
+ * One member starts with existing data. The others copy it, and no other member may start with its
+ * own data.
+ */
 final class StoreBootstrapperIT {
 
   private static final QueueId QUEUE = Traffic.QUEUE;
@@ -68,7 +71,7 @@ final class StoreBootstrapperIT {
       ReplicaComparison.check(IntStream.range(0, 3).mapToObj(group::store).toList());
       assertThat(group.store(0).reads().log().bounds(QUEUE).size()).isGreaterThan(MESSAGES);
 
-      // It is a group like any other, also for who began it.
+      // The group now behaves like any other, including the member that brought the data.
       group.stop(1);
       Traffic.write(group, 1);
       group.start(1);
@@ -97,7 +100,7 @@ final class StoreBootstrapperIT {
       assertThat(IntStream.range(0, 3).mapToObj(it -> group.group(it).proposer()))
           .containsOnly(Optional.empty());
 
-      // The remedy of the message.
+      // Apply the remedy that the error message gives.
       group.stop(1);
       group.loseDisk(1);
       group.start(1);

@@ -31,7 +31,7 @@ import org.awaitility.core.ConditionTimeoutException;
 /** The members of one shard, each with its port and its folder, in this process. */
 final class TestGroup implements AutoCloseable {
 
-  /** A machine that does other things too keeps a member waiting for long. */
+  /** Generous, because a member can stall for a long time on a busy machine. */
   static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(90);
 
   /** A checkpoint every two megabytes. */
@@ -76,7 +76,7 @@ final class TestGroup implements AutoCloseable {
     start(member, StorageContext.system());
   }
 
-  /** Opens the port and begins; the member may still have to wait for others. */
+  /** Starts a member, which may still have to wait for the others. */
   void start(int member, StorageContext context) {
     MemberTransport transport = new MemberTransport(addresses.get(member), Optional.empty());
     ShardGroup group =
@@ -96,7 +96,7 @@ final class TestGroup implements AutoCloseable {
     return folder.resolve("member-" + member);
   }
 
-  /** Leaves the group in good order. */
+  /** Stops a member cleanly. */
   void stop(int member) {
     Member stopped = members.getAndSet(member, null);
     if (stopped != null) {
@@ -105,12 +105,12 @@ final class TestGroup implements AutoCloseable {
     }
   }
 
-  /** Takes a stopped member's disk away. */
+  /** Deletes all data of a stopped member. */
   void loseDisk(int member) throws IOException {
     FolderTree.delete(folderOf(member));
   }
 
-  /** The member that leads, when a majority has confirmed it. */
+  /** Waits for a leader that a majority has confirmed, and returns it. */
   int awaitLeader() {
     return await(
         "a leader",
@@ -125,7 +125,7 @@ final class TestGroup implements AutoCloseable {
         });
   }
 
-  /** Has the member lead, by handing over to it as often as it takes. */
+  /** Transfers the leadership to the member, with as many attempts as needed. */
   void lead(int wanted) {
     boolean _ =
         await(
@@ -171,7 +171,10 @@ final class TestGroup implements AutoCloseable {
     return store(awaitLeader()).storage();
   }
 
-  /** Writes to whoever leads; tries again while nobody does. What it wrote may be there twice. */
+  /**
+   * Writes through the current leader, and retries while there is none. A retry may store the write
+   * twice.
+   */
   WriteReceipt write(Mutation... mutations) {
     return await(
         "a batch to be agreed",
@@ -192,7 +195,7 @@ final class TestGroup implements AutoCloseable {
         });
   }
 
-  /** All members have voted in, and have the same log. */
+  /** Waits until all members are voters, and have the same log. */
   void awaitEqual() {
     boolean _ =
         await(
@@ -208,16 +211,16 @@ final class TestGroup implements AutoCloseable {
             });
   }
 
-  /** Something to wait for: null for not yet. */
+  /** A condition to await, which returns null until it holds. */
   @FunctionalInterface
   interface Wish<T> {
     T look() throws Exception;
   }
 
-  /** Waits; a wish that does not come true says what each member does and waits for. */
+  /** Awaits a condition. After a timeout, the failure describes each member's state. */
   <T> T await(String wish, Wish<T> look) {
     try {
-      T now = look.look(); // most wishes are true, and waiting takes threads
+      T now = look.look(); // Most conditions hold at once, and awaiting needs extra threads.
       if (now != null) {
         return now;
       }

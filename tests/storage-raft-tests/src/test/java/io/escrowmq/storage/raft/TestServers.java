@@ -27,8 +27,8 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
 
 /**
- * Servers of a store with some shards, in this process, without brokers: whoever waits here does
- * what a server's keeper does, which is to take shards and to give them back.
+ * The servers of a sharded store in this process, without brokers. While a test awaits a condition,
+ * this class acquires and releases shards, as a real server's background task does.
  */
 final class TestServers implements AutoCloseable {
 
@@ -50,12 +50,12 @@ final class TestServers implements AutoCloseable {
     return start(address, configured, Map.of());
   }
 
-  /** The same with more options. */
+  /** Starts a server with additional options. */
   RaftCluster start(Endpoint address, List<Endpoint> configured, Map<String, String> more) {
     return start(address, configured, more, StorageContext.system());
   }
 
-  /** The same on a test's disk. */
+  /** Starts a server on a test's disk. */
   RaftCluster start(
       Endpoint address,
       List<Endpoint> configured,
@@ -89,7 +89,7 @@ final class TestServers implements AutoCloseable {
     }
   }
 
-  /** Takes a stopped server's disk away. */
+  /** Deletes all data of a stopped server. */
   void loseDisk(Endpoint address) throws IOException {
     FolderTree.delete(folderOf(address));
   }
@@ -98,7 +98,7 @@ final class TestServers implements AutoCloseable {
     return Objects.requireNonNull(running.get(address), address + " is stopped");
   }
 
-  /** One round of all keepers. */
+  /** Lets each server acquire and release shards once. */
   private void keep() {
     running.forEach((address, server) -> {
       for (int shard = 0; shard < shards; shard++) {
@@ -150,7 +150,7 @@ final class TestServers implements AutoCloseable {
         .shardStatuses().stream().map(MemberState.ShardStatus::end).toList();
   }
 
-  /** Writes a message to each shard, again and again until it is agreed. */
+  /** Writes a message to each shard, and retries until it is committed. */
   void write() {
     for (int shard = 0; shard < shards; shard++) {
       int each = shard;
@@ -176,7 +176,9 @@ final class TestServers implements AutoCloseable {
     }
   }
 
-  /** Writes a message to a shard if some server serves it; true if it was agreed. */
+  /**
+   * Writes a message to a shard if a server serves it, and returns whether the write was committed.
+   */
   boolean tryToWrite(int shard) throws Exception {
     ShardLease lease = leases.get(shard);
     for (RaftCluster server : running.values()) {
@@ -221,7 +223,7 @@ final class TestServers implements AutoCloseable {
     }
   }
 
-  /** Waits, and has the keepers go on. */
+  /** Awaits a condition, and meanwhile lets the servers acquire and release shards. */
   <T> T await(String wish, TestGroup.Wish<T> look) {
     try {
       return Awaitility.await(wish)

@@ -8,7 +8,7 @@ import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.testkit.SampleMessages;
 import java.util.concurrent.CompletableFuture;
 
-/** Messages, holds, decisions and rows, written to whoever leads until it is closed. */
+/** Writes messages, holds, decisions and rows through the current leader, until closed. */
 final class Traffic implements AutoCloseable {
 
   static final QueueId QUEUE = new QueueId("orders", 0);
@@ -31,7 +31,7 @@ final class Traffic implements AutoCloseable {
     return count;
   }
 
-  /** A hold, the decision about the one before, a message and a row. */
+  /** Writes a hold, the decision on the previous hold, a message and a row. */
   static void write(TestGroup group, int number) {
     var _ =
         group.write(

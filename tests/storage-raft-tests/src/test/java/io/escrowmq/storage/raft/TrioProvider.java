@@ -5,7 +5,7 @@ import java.time.Duration;
 /** A group of three that is opened many times. */
 public final class TrioProvider extends GroupProvider {
 
-  /** Found by the kit. */
+  /** Called by the contract kit through {@code ServiceLoader}. */
   public TrioProvider() {
     super(3, Duration.ofSeconds(2));
   }

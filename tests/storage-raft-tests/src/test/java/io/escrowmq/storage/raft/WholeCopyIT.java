@@ -23,13 +23,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The others have no log any more from where a member's ends: it gets all of their files, while
- * messages go on, and is a member like any other then.
+ * A member is further behind than the others' logs reach. It gets a full copy of their files while
+ * writes continue, and then works like any other member.
  */
 final class WholeCopyIT {
 
   private static final int MEMBERS = 3;
-  private static final int MANY = 80; // several times what is kept
+  private static final int MANY = 80; // Several times the retention's size limit.
 
   @TempDir private Path folder;
 
@@ -75,7 +75,7 @@ final class WholeCopyIT {
     }
   }
 
-  /** The log's beginning is gone from all members that are there, as are entries about it. */
+  /** Writes until all running members have deleted the start of the log, and its Raft entries. */
   private static void forgetTheBeginning(TestGroup group, int away) {
     for (int i = 1; i < MANY; i++) {
       Traffic.write(group, i);
@@ -113,7 +113,10 @@ final class WholeCopyIT {
     }
   }
 
-  /** While messages go on; then it leads, and all have the same. */
+  /**
+   * Restarts the member under load. It must then be able to lead, and all members must have the
+   * same data.
+   */
   private static void comesBack(TestGroup group, int member) {
     try (Traffic _ = new Traffic(group)) {
       group.start(member);
@@ -126,7 +129,7 @@ final class WholeCopyIT {
     group.lead(member);
     Traffic.write(group, 0);
     group.awaitEqual();
-    // A member's log is there a moment before what can be read of it.
+    // A member's log is written shortly before its messages become readable.
     Awaitility.await()
         .atMost(TestGroup.AWAIT_TIMEOUT)
         .ignoreExceptionsInstanceOf(CopyFailure.class)

@@ -55,7 +55,7 @@ final class WitnessIT {
     awaitWell(servers, a);
   }
 
-  /** A server sees that everybody votes and is up to date. */
+  /** Waits until the given server reports that all members vote and are up to date. */
   private void awaitWell(TestServers servers, Endpoint seenBy) {
     boolean _ =
         servers.await(
@@ -81,7 +81,10 @@ final class WitnessIT {
     }
   }
 
-  /** Until a witness that did not know that somebody lacks the log would have dropped it. */
+  /**
+   * Writes for so long that a witness would truncate its log, unless it knows that a member still
+   * needs it.
+   */
   private static void writeForLong(TestServers servers) {
     long began = System.nanoTime();
     boolean _ =
@@ -113,7 +116,7 @@ final class WitnessIT {
     }
   }
 
-  /** What was acknowledged is in the lost server's store and in the witness' log, nowhere else. */
+  /** The acknowledged writes exist only in the lost server's store and in the witness's log. */
   @Test
   void aWitnessThatAloneHasTheNewestBringsTheOtherStoreUpToDate() {
     try (TestServers servers = new TestServers(folder, 1)) {
@@ -173,7 +176,7 @@ final class WitnessIT {
       long acknowledged = servers.messages(0);
       long end = servers.ends(a).getFirst();
 
-      // The other store and the witness are a majority, and have not everything.
+      // The other store and the witness form a majority, but lack some writes.
       servers.stop(a);
       startStore(servers, b);
       String waiting =
@@ -250,7 +253,7 @@ final class WitnessIT {
   }
 
   @Test
-  @Tag("campaign") // it waits for members that look again every few seconds
+  @Tag("campaign") // Slow because the members poll only every few seconds.
   void twoWitnessesBeginNothing() {
     try (TestServers servers = new TestServers(folder, 1)) {
       startStore(servers, a);

@@ -5,34 +5,34 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** How long nothing was acknowledged, fault by fault. Thread-safe. */
+/** Measures, for each fault, how long no write was acknowledged. Thread-safe. */
 final class WriteOutageRecorder {
 
   private final List<Long> longest = new ArrayList<>();
   private long lastNanos = System.nanoTime();
   private long gapNanos;
 
-  /** Something was acknowledged. */
+  /** Records an acknowledgement, which ends the current outage. */
   synchronized void end() {
     long now = System.nanoTime();
     gapNanos = Math.max(gapNanos, now - lastNanos);
     lastNanos = now;
   }
 
-  /** A fault begins: what was before does not count. */
+  /** Starts a new measurement at the beginning of a fault. */
   synchronized void begin() {
     lastNanos = System.nanoTime();
     gapNanos = 0;
   }
 
-  /** The longest one since {@link #begin}, in milliseconds. */
+  /** Records and returns the longest outage since {@link #begin}, in milliseconds. */
   synchronized long note() {
     long ms = Duration.ofNanos(gapNanos).toMillis();
     longest.add(ms);
     return ms;
   }
 
-  /** All of them, with the load of the machine, without which they say nothing. */
+  /** Lists all outages, with the machine's load, which is needed to interpret them. */
   @Override
   public synchronized String toString() {
     List<Long> sorted = longest.stream().sorted().toList();

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/** The commitlog's declarations, with another provider. */
+/** Declares the same features as the commitlog, but opens a replicated store with one member. */
 record OneMemberEngine(CommitLogEngine commitLog) implements EngineUnderTest {
 
   OneMemberEngine() {
@@ -45,8 +45,8 @@ record OneMemberEngine(CommitLogEngine commitLog) implements EngineUnderTest {
   }
 
   /**
-   * None: what is acknowledged is in the agreed log, and comes from there again. What damage to a
-   * member's own files does is in {@link ReplicaStoreTest}.
+   * Returns no files, because acknowledged writes are recovered from the consensus log. {@link
+   * ReplicaStoreTest} covers damage to a member's own files.
    */
   @Override
   public List<Path> logFiles(Path directory) {

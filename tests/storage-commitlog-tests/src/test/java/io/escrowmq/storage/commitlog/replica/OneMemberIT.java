@@ -13,7 +13,10 @@ import io.escrowmq.spi.storage.testkit.contract.RetentionContract;
 import io.escrowmq.spi.storage.testkit.contract.SnapshotContract;
 import org.junit.jupiter.api.Nested;
 
-/** The suites of the contract kit that a replicated store answers in its own way. */
+/**
+ * Runs those suites of the contract kit in which a replicated store differs most from a single
+ * node.
+ */
 class OneMemberIT extends EngineSuites {
 
   @Override

@@ -20,7 +20,7 @@ import org.jdbi.v3.core.Jdbi;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the engine claims depends on the settings of the database. */
+/** The durability that the engine declares depends on the database's settings. */
 class CommitDurabilityIT {
 
   @TempDir Path directory;

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/** The journal engine as the kit sees it, sound or with a defect. */
+/** Adapts the journal engine, with or without a deliberate defect, to the contract kit. */
 record JournalEngine(JournalDefect defect) implements EngineUnderTest {
 
   @Override

@@ -10,7 +10,10 @@ import java.io.IOException;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** The power cuts find an engine that claims more than it does, and let a sound one pass. */
+/**
+ * The power-cut suite detects an engine that overstates its durability, and passes a correct
+ * engine.
+ */
 class JournalPowerCutIT extends PowerCutContract {
 
   private static final int CUTS = 10;

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The kit is a test too: engines that are broken on purpose must not pass it. */
+/** Tests the contract kit itself: engines with deliberate defects must fail it. */
 class MutantIT {
 
   @TempDir Path directory;

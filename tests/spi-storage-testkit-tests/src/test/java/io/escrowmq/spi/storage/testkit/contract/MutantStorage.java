@@ -39,7 +39,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
-/** The reference engine with one mistake in front of it. */
+/** Wraps the reference engine, and adds one deliberate defect. */
 final class MutantStorage implements Storage {
 
   /** The mistakes. */
@@ -176,7 +176,7 @@ final class MutantStorage implements Storage {
     return memory.escrow().status(id).state() == HoldStatus.State.DISCARDED;
   }
 
-  /** Every other receipt waits for the one after it. */
+  /** Completes every second receipt only after the following one, which breaks their order. */
   private CompletionStage<WriteReceipt> overtaking(CompletionStage<WriteReceipt> receipt) {
     CompletableFuture<WriteReceipt> held = new CompletableFuture<>();
     if (++appends % 2 == 1) {
