@@ -9,6 +9,7 @@ import java.util.List;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
 
 /**
  * The main class. {@code java -jar mq-server.jar [--key=value ...]} runs a server until SIGTERM,
@@ -59,6 +60,16 @@ public class EscrowServer {
     }
   }
 
+  /**
+   * The clock of all beans. It is always the machine's clock: a test that advances the broker's
+   * clock through {@link NodeEnvironment} must not expire sessions, certificates or request
+   * deadlines.
+   */
+  @Bean
+  static TimeSource timeSource() {
+    return TimeSource.system();
+  }
+
   /** Returns the application with its failure reporting, for tests. */
   static SpringApplication application() {
     return application(NodeEnvironment.ofMachine());
@@ -67,7 +78,7 @@ public class EscrowServer {
   private static SpringApplication application(NodeEnvironment nodeEnvironment) {
     SpringApplication application = new SpringApplication(EscrowServer.class);
     NodeStarter start = new NodeStarter(nodeEnvironment);
-    application.addInitializers(new RaftWarningFilter(TimeSource.system()), start);
+    application.addInitializers(new RaftWarningFilter(timeSource()), start);
     application.addListeners(start);
     return application;
   }

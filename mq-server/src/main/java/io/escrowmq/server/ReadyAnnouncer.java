@@ -31,7 +31,8 @@ record ReadyAnnouncer(
     NodeLifecycle lifecycle,
     ServerAddresses addresses,
     ServerVersion version,
-    HttpEndpoint http) {
+    HttpEndpoint http,
+    TimeSource time) {
 
   private static final Logger log = LoggerFactory.getLogger(ReadyAnnouncer.class);
 
@@ -120,7 +121,7 @@ record ReadyAnnouncer(
    * Returns the time since the JVM started. The process start time is not used, because the process
    * may have begun as a shell script that built the server.
    */
-  private static long sinceStartMs() {
-    return TimeSource.system().nowMs() - ManagementFactory.getRuntimeMXBean().getStartTime();
+  private long sinceStartMs() {
+    return time.nowMs() - ManagementFactory.getRuntimeMXBean().getStartTime();
   }
 }

@@ -5,7 +5,9 @@ import io.escrowmq.node.RunningServer;
 import io.escrowmq.node.backup.BackupManager;
 import io.escrowmq.node.backup.BackupState;
 import io.escrowmq.server.settings.EscrowSettings;
+import io.escrowmq.spi.storage.Disk;
 import io.escrowmq.spi.storage.StorageContext;
+import io.escrowmq.spi.storage.TimeSource;
 import java.io.IOException;
 import java.util.Optional;
 import org.springframework.context.SmartLifecycle;
@@ -21,9 +23,11 @@ public final class StoreBackups implements SmartLifecycle {
   private final BackupManager backupManager;
   private volatile boolean running;
 
-  StoreBackups(NodeLifecycle lifecycle, EscrowSettings settings) {
+  StoreBackups(NodeLifecycle lifecycle, EscrowSettings settings, TimeSource time) {
+
     this.lifecycle = lifecycle;
-    this.backupManager = new BackupManager(settings.backupDirectory(), StorageContext.system());
+    this.backupManager =
+        new BackupManager(settings.backupDirectory(), new StorageContext(time, Disk.real()));
   }
 
   /**

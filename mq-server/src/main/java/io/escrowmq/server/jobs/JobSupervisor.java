@@ -48,8 +48,8 @@ public final class JobSupervisor implements SmartLifecycle {
   private final JobWorkerManager keeper;
   private volatile @Nullable ScheduledExecutorService poller;
 
-  JobSupervisor(NodeLifecycle lifecycle, EscrowSettings settings) {
-    TimeSource time = TimeSource.system();
+  JobSupervisor(NodeLifecycle lifecycle, EscrowSettings settings, TimeSource time) {
+
     ChildLauncher launcher = new ChildLauncher(settings.jobs());
     this.lifecycle = lifecycle;
     this.destinations = new DestinationRegistry(settings.jobs().destinationsFile(), time);

@@ -19,9 +19,10 @@ public final class LoginProviders {
   private final @Nullable LdapLogin ldap;
   private final @Nullable OidcLogin oidc;
 
-  LoginProviders(EscrowSettings settings, PrometheusRegistry metrics) {
+  LoginProviders(EscrowSettings settings, PrometheusRegistry metrics, TimeSource time) {
+
     AccessSettings security = settings.security();
-    TimeSource time = TimeSource.system();
+
     RandomBytesSource random = RandomBytesSource.system();
     this.ldap =
         security.ldap().enabled()

@@ -40,7 +40,7 @@ final class NodeMetrics implements MultiCollector {
   private final JobSupervisor jobs;
   private final Optional<SpanCounters> spans;
   private final MetricHelp help = new MetricHelp();
-  private final TimeSource time = TimeSource.system();
+  private final TimeSource time;
   private final ShardStatsAggregator<EscrowNode> shards = ShardStatsAggregator.ofNodes();
 
   NodeMetrics(
@@ -48,7 +48,9 @@ final class NodeMetrics implements MultiCollector {
       CertificateWatcher certificates,
       Optional<SpanCounters> spans,
       JobSupervisor jobs,
-      PrometheusRegistry registry) {
+      PrometheusRegistry registry,
+      TimeSource time) {
+    this.time = time;
     this.jobs = jobs;
     this.spans = spans;
     this.lifecycle = lifecycle;

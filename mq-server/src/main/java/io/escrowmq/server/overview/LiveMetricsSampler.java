@@ -42,24 +42,26 @@ public final class LiveMetricsSampler implements SmartLifecycle {
   private static final long STORE_QUERY_BACKOFF_FACTOR = 50;
 
   private final NodeLifecycle lifecycle;
-  private final TimeSource time = TimeSource.system();
+  private final TimeSource time;
   private final Map<String, BrokerSamples> brokers = new ConcurrentHashMap<>();
   private volatile @Nullable ScheduledExecutorService timer;
 
-  LiveMetricsSampler(NodeLifecycle lifecycle) {
+  LiveMetricsSampler(NodeLifecycle lifecycle, TimeSource time) {
+    this.time = time;
     this.lifecycle = lifecycle;
   }
 
   /** The sampling state of one broker. Only the timer thread accesses the mutable fields. */
   private static final class BrokerSamples {
-    private final LivePointHistory history = new LivePointHistory();
+    private final LivePointHistory history;
     private Flow.@Nullable Totals before;
     private long beforeNanos;
     private Map<String, Long> stored = Map.of();
     private long nextStoreQueryNanos;
 
-    private BrokerSamples(long nowNanos) {
-      nextStoreQueryNanos = nowNanos;
+    private BrokerSamples(TimeSource time) {
+      history = new LivePointHistory(time);
+      nextStoreQueryNanos = time.nanos();
     }
   }
 
@@ -75,7 +77,7 @@ public final class LiveMetricsSampler implements SmartLifecycle {
   }
 
   private BrokerSamples samplesOf(String broker) {
-    return brokers.computeIfAbsent(broker, _ -> new BrokerSamples(time.nanos()));
+    return brokers.computeIfAbsent(broker, _ -> new BrokerSamples(time));
   }
 
   @Override

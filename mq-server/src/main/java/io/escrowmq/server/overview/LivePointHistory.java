@@ -16,10 +16,14 @@ public final class LivePointHistory {
   /** Ten minutes of points, at one point every two seconds. */
   static final int MAX_POINTS = 300;
 
-  private final TimeSource time = TimeSource.system();
+  private final TimeSource time;
   private final Deque<LivePoint> points = new ArrayDeque<>();
   private long added;
   private boolean closed;
+
+  public LivePointHistory(TimeSource time) {
+    this.time = time;
+  }
 
   /**
    * A sequence of points in chronological order.

@@ -56,10 +56,11 @@ final class ForwardedRequestFilter extends OncePerRequestFilter {
   private static final long VALID_MS = Duration.ofMinutes(5).toMillis();
 
   private final NodeLifecycle lifecycle;
-  private final TimeSource time = TimeSource.system();
+  private final TimeSource time;
   private final Map<String, byte[]> keys = new ConcurrentHashMap<>();
 
-  ForwardedRequestFilter(NodeLifecycle lifecycle) {
+  ForwardedRequestFilter(NodeLifecycle lifecycle, TimeSource time) {
+    this.time = time;
     this.lifecycle = lifecycle;
   }
 

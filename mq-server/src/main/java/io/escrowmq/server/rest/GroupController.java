@@ -33,7 +33,7 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 @RequiresRole(Role.LOOK)
 @RequestMapping("/api/v1/groups")
-record GroupController(BrokerResolver brokers) {
+record GroupController(BrokerResolver brokers, TimeSource time) {
 
   /**
    * The filter for groups.
@@ -159,7 +159,7 @@ record GroupController(BrokerResolver brokers) {
     ResultPage<String> page =
         ResultPage.of(
             names, pageRequest, name -> name, name -> byLag ? lagKey(lags.lag(name), name) : name);
-    long nowMs = TimeSource.system().nowMs();
+    long nowMs = time.nowMs();
     return new Groups(
         page.entries().stream().map(name -> view(lags, name, nowMs)).toList(),
         page.total(),
@@ -202,7 +202,7 @@ record GroupController(BrokerResolver brokers) {
       throw NotFoundErrors.group(name);
     }
     GroupLags lags = GroupLags.ofSome(brokers.current());
-    long nowMs = TimeSource.system().nowMs();
+    long nowMs = time.nowMs();
     List<QueueLag> queues = new ArrayList<>();
     directory()
         .progress()

@@ -3,6 +3,7 @@ package io.escrowmq.server.rest;
 import io.escrowmq.server.overview.LiveMetricsSampler;
 import io.escrowmq.server.overview.LivePointHistory;
 import io.escrowmq.spi.protocol.security.Role;
+import io.escrowmq.spi.storage.TimeSource;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.time.Duration;
@@ -40,9 +41,11 @@ final class LiveController {
 
   private final BrokerResolver brokerResolver;
   private final LiveMetricsSampler sampler;
+  private final TimeSource time;
   private final Semaphore permits = new Semaphore(MAX_WATCHERS);
 
-  LiveController(BrokerResolver brokerResolver, LiveMetricsSampler sampler) {
+  LiveController(BrokerResolver brokerResolver, LiveMetricsSampler sampler, TimeSource time) {
+    this.time = time;
     this.brokerResolver = brokerResolver;
     this.sampler = sampler;
   }
@@ -65,7 +68,7 @@ final class LiveController {
       response.setContentType(MediaType.TEXT_EVENT_STREAM_VALUE);
       response.setHeader(HttpHeaders.CACHE_CONTROL, "no-store, no-transform");
       response.setHeader(BUFFERING, "no");
-      new LiveEventWriter(history, response.getOutputStream())
+      new LiveEventWriter(history, response.getOutputStream(), time)
           .write(MAX_STREAM_DURATION, KEEP_ALIVE_INTERVAL);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -11,7 +11,7 @@ import java.util.List;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Writes data points as server-sent events as they arrive. Not thread-safe. */
-record LiveEventWriter(LivePointHistory history, OutputStream out) {
+record LiveEventWriter(LivePointHistory history, OutputStream out, TimeSource time) {
 
   private static final JsonMapper JSON = new JsonMapper();
 
@@ -26,7 +26,7 @@ record LiveEventWriter(LivePointHistory history, OutputStream out) {
       throws IOException, InterruptedException {
     LivePointHistory.Slice slice = history.all();
     event("history", new Points(slice.points()));
-    TimeSource time = TimeSource.system();
+
     long endNanos = time.nanos() + maxDuration.toNanos();
     while (!slice.ended() && time.nanos() - endNanos < 0) {
       slice = history.after(slice.until(), keepAliveInterval);

@@ -21,7 +21,8 @@ record OverviewController(
     BrokerResolver brokers,
     NodeLifecycle lifecycle,
     CertificateWatcher certificates,
-    JobSupervisor jobs) {
+    JobSupervisor jobs,
+    TimeSource time) {
 
   /** Lists the conditions that need an operator's attention, most urgent first. */
   @GetMapping
@@ -31,10 +32,9 @@ record OverviewController(
             brokers.current(),
             lifecycle.require().health(),
             certificates.states(),
-            TimeSource.system().nowMs(),
+            time.nowMs(),
             brokers.brokerNameIfSeveral(),
             brokers.archive().map(ArchiveAdmin::problems).orElse(List.of()));
-    return BrokerInspection.withJobs(
-        overview, brokers.current(), jobs, TimeSource.system().nowMs());
+    return BrokerInspection.withJobs(overview, brokers.current(), jobs, time.nowMs());
   }
 }

@@ -29,7 +29,7 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 @RequiresRole(Role.LOOK)
 @RequestMapping("/api/v1/streams")
-record StreamController(BrokerResolver doors, RestCaller caller) {
+record StreamController(BrokerResolver doors, RestCaller caller, TimeSource time) {
 
   /**
    * Stream applications, sorted by name.
@@ -97,7 +97,7 @@ record StreamController(BrokerResolver doors, RestCaller caller) {
   @MergedBy(StreamResponses.ListMerge.class)
   Applications list() {
     List<StreamApplicationSnapshot> parts =
-        StreamApplicationSnapshot.all(doors.current(), TimeSource.system().nowMs());
+        StreamApplicationSnapshot.all(doors.current(), time.nowMs());
     return new Applications(
         parts.stream().map(StreamApplicationSnapshot::summary).toList(), List.of());
   }
@@ -201,7 +201,7 @@ record StreamController(BrokerResolver doors, RestCaller caller) {
   }
 
   private StreamApplicationSnapshot part(String name) {
-    return StreamApplicationSnapshot.of(doors.current(), name, TimeSource.system().nowMs())
+    return StreamApplicationSnapshot.of(doors.current(), name, time.nowMs())
         .orElseThrow(() -> notFound(name));
   }
 

@@ -53,9 +53,10 @@ final class TopicController {
 
   private final int defaultQueues;
   private final RetentionPolicy storeRetention;
-  private final TimeSource time = TimeSource.system();
+  private final TimeSource time;
 
-  TopicController(BrokerResolver brokerResolver, EscrowSettings settings) {
+  TopicController(BrokerResolver brokerResolver, EscrowSettings settings, TimeSource time) {
+    this.time = time;
     this.brokerResolver = brokerResolver;
     this.systemTopics =
         Set.of(

@@ -28,7 +28,7 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 @ForApplications
 @RequestMapping("/api/v1/transactions")
-record TransactionWriteController(BrokerResolver brokers) {
+record TransactionWriteController(BrokerResolver brokers, TimeSource time) {
 
   /**
    * The timeout for the store's response. It is shorter than the timeout of a server that forwards
@@ -52,9 +52,7 @@ record TransactionWriteController(BrokerResolver brokers) {
   TransactionHandlers.AddResponse add(
       @PathVariable String id, @RequestBody AddMessageRequest request) {
     return await(
-        brokers
-            .transactions()
-            .add(id, request, brokers.caller().traceHeaders(), TimeSource.system().nowMs()));
+        brokers.transactions().add(id, request, brokers.caller().traceHeaders(), time.nowMs()));
   }
 
   /** Commits the transaction, which makes its messages visible. */

@@ -50,8 +50,8 @@ public final class LoginSessionStore {
   private final Map<String, StoredSession> sessions = new LinkedHashMap<>(16, 0.75f, true);
 
   @Autowired
-  LoginSessionStore(EscrowSettings settings) {
-    this(settings.security().sessionIdle(), TimeSource.system(), RandomBytesSource.system());
+  LoginSessionStore(EscrowSettings settings, TimeSource time) {
+    this(settings.security().sessionIdle(), time, RandomBytesSource.system());
   }
 
   /** Creates a store in which an unused session expires after {@code idleTimeout}. */

@@ -60,7 +60,7 @@ public final class CertificateWatcher implements AutoCloseable {
   private final Binder settings;
   private final ApplicationEventPublisher events;
   private final SslBundleRegistry bundles;
-  private final TimeSource time = TimeSource.system();
+  private final TimeSource time;
   private final List<WatchedCertificate<?>> watchedCertificates = new CopyOnWriteArrayList<>();
   private final Map<String, String> lastWarnings = new HashMap<>();
   private final ScheduledExecutorService timer =
@@ -100,7 +100,9 @@ public final class CertificateWatcher implements AutoCloseable {
       EscrowSettings settings,
       Environment environment,
       SslBundleRegistry bundles,
-      ApplicationEventPublisher events) {
+      ApplicationEventPublisher events,
+      TimeSource time) {
+    this.time = time;
     this.settings = Binder.get(environment);
     this.bundles = bundles;
     this.events = events;

@@ -2,6 +2,7 @@ package io.escrowmq.server.overview;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.escrowmq.spi.storage.TimeSource;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -17,7 +18,7 @@ final class LivePointHistoryTest {
 
   @Test
   void theOldestPointsMakeRoomAndReadersGoOnWhereTheyWere() throws Exception {
-    LivePointHistory history = new LivePointHistory();
+    LivePointHistory history = new LivePointHistory(TimeSource.system());
     for (int number = 0; number < LivePointHistory.MAX_POINTS + 5; number++) {
       history.add(point(number));
     }

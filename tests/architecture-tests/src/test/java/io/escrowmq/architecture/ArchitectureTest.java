@@ -123,6 +123,24 @@ final class ArchitectureTest {
         .check(SERVER);
   }
 
+  /**
+   * Tomcat instantiates RequestDeadlineProtocol by name, and the packages of server-settings run
+   * before there are beans.
+   */
+  @Test
+  void theServersClassesShareOneTimeSource() {
+    noClasses()
+        .that()
+        .resideInAPackage("io.escrowmq.server..")
+        .and()
+        .resideOutsideOfPackages("io.escrowmq.server.settings..", "io.escrowmq.server.checks..")
+        .and()
+        .haveNameNotMatching(".*\\.(EscrowServer|RequestDeadlineProtocol|MovableTimeSource)")
+        .should()
+        .callMethod("io.escrowmq.spi.storage.TimeSource", "system")
+        .check(SERVER);
+  }
+
   @Test
   void namesSayWhatAClassIs() {
     noClasses().should().haveNameMatching(".*(Helper|Helpers|Util|Utils|Impl)").check(SERVER);

@@ -30,7 +30,7 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 @RequiresRole(Role.SETTLE)
 @RequestMapping("/api/v1/transactions/decisions")
-record DecisionsController(BrokerResolver brokers, RestCaller caller) {
+record DecisionsController(BrokerResolver brokers, RestCaller caller, TimeSource time) {
 
   /** The maximum number of transactions that one preview finds. */
   static final int MAX_PREVIEWED = 10_000;
@@ -127,7 +127,7 @@ record DecisionsController(BrokerResolver brokers, RestCaller caller) {
   @PostMapping
   @MergedBy(DecisionsMerge.class)
   Result decide(@RequestBody Wish request) {
-    TimeSource time = TimeSource.system();
+
     long untilNanos = time.nanos() + TIME_BUDGET.toNanos();
     BooleanSupplier expired = () -> time.nanos() - untilNanos > 0;
     TransactionDesk desk = brokers.current().operations().transactionAdmin();

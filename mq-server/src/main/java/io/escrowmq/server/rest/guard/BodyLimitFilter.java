@@ -49,6 +49,11 @@ final class BodyLimitFilter extends OncePerRequestFilter {
 
   private final BodyMemoryBudget memory =
       new BodyMemoryBudget(Runtime.getRuntime().maxMemory() / HEAP_DIVISOR);
+  private final TimeSource time;
+
+  BodyLimitFilter(TimeSource time) {
+    this.time = time;
+  }
 
   @Override
   protected void doFilterInternal(
@@ -62,7 +67,7 @@ final class BodyLimitFilter extends OncePerRequestFilter {
       tooLong(maxBytes).write(response);
       return;
     }
-    LimitedRequest limitedRequest = new LimitedRequest(request, maxBytes, memory);
+    LimitedRequest limitedRequest = new LimitedRequest(request, maxBytes);
     try {
       chain.doFilter(limitedRequest, response);
     } catch (ApiException e) {
@@ -91,31 +96,26 @@ final class BodyLimitFilter extends OncePerRequestFilter {
   }
 
   /** A request whose body is counted as it is read. */
-  private static final class LimitedRequest extends HttpServletRequestWrapper {
+  private final class LimitedRequest extends HttpServletRequestWrapper {
 
     private final long maxBytes;
-    private final BodyMemoryBudget memory;
     private @Nullable CountingInputStream body;
     private @Nullable CountingInputStream compressed;
 
-    LimitedRequest(HttpServletRequest request, long maxBytes, BodyMemoryBudget memory) {
+    LimitedRequest(HttpServletRequest request, long maxBytes) {
       super(request);
       this.maxBytes = maxBytes;
-      this.memory = memory;
     }
 
     @Override
     public ServletInputStream getInputStream() throws IOException {
       CountingInputStream countingInputStream = body;
       if (countingInputStream == null) {
-        CountingInputStream received =
-            new CountingInputStream(super.getInputStream(), maxBytes, memory);
+        CountingInputStream received = new CountingInputStream(super.getInputStream(), maxBytes);
         boolean isGzip = GzipRequestStream.isDeclaredBy(getHeader(HttpHeaders.CONTENT_ENCODING));
         compressed = isGzip ? received : null;
         countingInputStream =
-            isGzip
-                ? new CountingInputStream(new GzipRequestStream(received), maxBytes, memory)
-                : received;
+            isGzip ? new CountingInputStream(new GzipRequestStream(received), maxBytes) : received;
         body = countingInputStream;
       }
       return countingInputStream;
@@ -132,22 +132,20 @@ final class BodyLimitFilter extends OncePerRequestFilter {
   }
 
   /** Counts the bytes read, and reserves memory in steps so that small bodies reserve none. */
-  private static final class CountingInputStream extends ServletInputStream {
+  private final class CountingInputStream extends ServletInputStream {
 
     private static final long STEP_BYTES = 64 * 1024;
 
     private final ServletInputStream in;
     private final long maxBytes;
-    private final BodyMemoryBudget memory;
-    private final TimeSource time = TimeSource.system();
+
     private final long deadlineNanos = time.nanos() + BODY_TIMEOUT.toNanos();
     private long read;
     private long reservedBytes;
 
-    CountingInputStream(ServletInputStream in, long maxBytes, BodyMemoryBudget memory) {
+    CountingInputStream(ServletInputStream in, long maxBytes) {
       this.in = in;
       this.maxBytes = maxBytes;
-      this.memory = memory;
     }
 
     private int count(int bytes) {

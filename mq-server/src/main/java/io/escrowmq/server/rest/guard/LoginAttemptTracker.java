@@ -27,14 +27,17 @@ final class LoginAttemptTracker {
   private static final Logger log = LoggerFactory.getLogger(LoginAttemptTracker.class);
   private static final long LOG_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-  private final TimeSource time = TimeSource.system();
-  private final LoginPace throttle = new LoginPace(time);
+  private final TimeSource time;
+  private final LoginPace throttle;
   private final LongAdder refused = new LongAdder();
   private final LongAdder delayed = new LongAdder();
-  private long loggedAtNanos = time.nanos() - LOG_INTERVAL_NANOS;
+  private long loggedAtNanos;
   private long notLogged;
 
-  LoginAttemptTracker(PrometheusRegistry registry) {
+  LoginAttemptTracker(PrometheusRegistry registry, TimeSource time) {
+    this.time = time;
+    this.throttle = new LoginPace(time);
+    this.loggedAtNanos = time.nanos() - LOG_INTERVAL_NANOS;
     registry.register(
         counter(
             "escrowmq_rest_logins_refused",

@@ -44,9 +44,11 @@ final class JobChangeService {
   private final BrokerResolver brokers;
   private final RestCaller caller;
   private final JobSupervisor supervisor;
-  private final TimeSource time = TimeSource.system();
+  private final TimeSource time;
 
-  JobChangeService(BrokerResolver brokers, RestCaller caller, JobSupervisor supervisor) {
+  JobChangeService(
+      BrokerResolver brokers, RestCaller caller, JobSupervisor supervisor, TimeSource time) {
+    this.time = time;
     this.brokers = brokers;
     this.caller = caller;
     this.supervisor = supervisor;
@@ -99,7 +101,7 @@ final class JobChangeService {
               time.nowMs());
       validate(revision, job, planner);
       new TopicSampler(
-              List.of(request -> SamplePage.read(broker, request)),
+              List.of(request -> SamplePage.read(broker, request, time.nowMs())),
               job.plan().inputs(),
               SAMPLE_SIZE)
           .copyTo(planner);

@@ -17,7 +17,6 @@ import io.escrowmq.spi.protocol.security.Need;
 import io.escrowmq.spi.protocol.security.Resource;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.QueueId;
-import io.escrowmq.spi.storage.TimeSource;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -54,7 +53,7 @@ record SamplePage(List<SampledMessage> messages, List<OffsetRange> ranges) {
     return ranges.stream().anyMatch(it -> it.from() < it.to());
   }
 
-  static SamplePage read(BrokerServices broker, SampleRequest request) {
+  static SamplePage read(BrokerServices broker, SampleRequest request, long nowMs) {
     String topic =
         Optional.ofNullable(request.topic())
             .orElseThrow(() -> HttpProblemException.missing("topic"));
@@ -63,7 +62,7 @@ record SamplePage(List<SampledMessage> messages, List<OffsetRange> ranges) {
     List<OffsetRange> remaining = new ArrayList<>();
     long bytes = 0;
     for (OffsetRange range :
-        ranges(broker.offsets(), new TopicQueues(broker, topic).list(), request)) {
+        ranges(broker.offsets(), new TopicQueues(broker, topic).list(), request, nowMs)) {
       QueueId queue = new QueueId(topic, range.queue());
       long next = range.from();
       while (next < range.to() && bytes < MAX_PAGE_BYTES) {
@@ -84,10 +83,10 @@ record SamplePage(List<SampledMessage> messages, List<OffsetRange> ranges) {
   }
 
   private static List<OffsetRange> ranges(
-      OffsetServices offsets, List<QueueId> queues, SampleRequest request) {
+      OffsetServices offsets, List<QueueId> queues, SampleRequest request, long nowMs) {
     List<OffsetRange> previous = request.ranges();
     if (previous == null) {
-      return newest(offsets, queues, requireNonNullElse(request.last(), 0));
+      return newest(offsets, queues, requireNonNullElse(request.last(), 0), nowMs);
     }
     if (previous.stream().anyMatch(it -> it == null || it.queue() < 0 || it.from() < 0)) {
       throw ApiException.invalid(
@@ -110,7 +109,8 @@ record SamplePage(List<SampledMessage> messages, List<OffsetRange> ranges) {
    * Searches for the latest time since which the queues together have at least {@code count}
    * messages.
    */
-  private static List<OffsetRange> newest(OffsetServices offsets, List<QueueId> queues, int count) {
+  private static List<OffsetRange> newest(
+      OffsetServices offsets, List<QueueId> queues, int count, long nowMs) {
     Map<QueueId, Long> ends =
         queues.stream().collect(Collectors.toMap(it -> it, it -> offsets.bounds(it).max()));
     LongFunction<List<OffsetRange>> since =
@@ -126,7 +126,7 @@ record SamplePage(List<SampledMessage> messages, List<OffsetRange> ranges) {
                 .toList();
     List<OffsetRange> best = since.apply(0);
     long lowMs = 0;
-    long highMs = TimeSource.system().nowMs() + 1;
+    long highMs = nowMs + 1;
     while (size(best) > count && highMs - lowMs > 1) {
       long middleMs = (lowMs + highMs) / 2;
       List<OffsetRange> candidate = since.apply(middleMs);

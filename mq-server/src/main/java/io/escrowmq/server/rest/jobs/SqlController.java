@@ -41,6 +41,7 @@ final class SqlController {
   private final BrokerResolver brokers;
   private final JobSupervisor supervisor;
   private final ClusterForwarding forwarding;
+  private final TimeSource time;
   private final Semaphore trials = new Semaphore(MAX_TRIALS);
 
   /**
@@ -58,7 +59,12 @@ final class SqlController {
    */
   record TrialRequest(@Nullable String script, @Nullable Integer last, @Nullable Boolean follow) {}
 
-  SqlController(BrokerResolver brokers, JobSupervisor supervisor, ClusterForwarding forwarding) {
+  SqlController(
+      BrokerResolver brokers,
+      JobSupervisor supervisor,
+      ClusterForwarding forwarding,
+      TimeSource time) {
+    this.time = time;
     this.brokers = brokers;
     this.supervisor = supervisor;
     this.forwarding = forwarding;
@@ -123,7 +129,7 @@ final class SqlController {
       topics.stream()
           .filter(topic -> !sampler.exists(topic))
           .forEach(topic -> warnings.add("topic " + topic + " does not exist"));
-      new TrialEventStream(planner, sampler, response, TimeSource.system())
+      new TrialEventStream(planner, sampler, response, time)
           .run(warnings, started.columns(), Boolean.TRUE.equals(request.follow()));
     } finally {
       trials.release();
@@ -137,7 +143,7 @@ final class SqlController {
   @PostMapping(SAMPLE_PATH)
   @AnsweredBy(AnsweredBy.RouteTarget.ONE_BROKER)
   SamplePage sample(@RequestBody SampleRequest request) {
-    return SamplePage.read(brokers.current(), request);
+    return SamplePage.read(brokers.current(), request, time.nowMs());
   }
 
   private List<Function<SampleRequest, SamplePage>> sources() {
@@ -151,6 +157,6 @@ final class SqlController {
                       .read(SamplePage.class))
           .toList();
     }
-    return List.of(request -> SamplePage.read(brokers.first(), request));
+    return List.of(request -> SamplePage.read(brokers.first(), request, time.nowMs()));
   }
 }

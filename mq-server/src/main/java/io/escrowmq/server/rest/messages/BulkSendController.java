@@ -33,7 +33,7 @@ import org.springframework.web.bind.annotation.RestController;
 /** Sends many messages manually, such as the records of a file. */
 @RestController
 @RequiresRole(Role.OPERATE)
-record BulkSendController(BrokerResolver brokers, RestCaller caller) {
+record BulkSendController(BrokerResolver brokers, RestCaller caller, TimeSource time) {
 
   private static final int MAX_MESSAGES = 1_000;
 
@@ -147,7 +147,7 @@ record BulkSendController(BrokerResolver brokers, RestCaller caller) {
     if (input == null) {
       throw MessageRequestValidator.invalid("'messages' must not contain null");
     }
-    long nowMs = TimeSource.system().nowMs();
+    long nowMs = time.nowMs();
     PlainMessage message =
         new PlainMessage(
             topic,

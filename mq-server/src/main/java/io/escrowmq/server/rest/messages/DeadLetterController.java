@@ -37,7 +37,7 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 @RequiresRole(Role.LOOK)
 @RequestMapping("/api/v1/dead-letters")
-record DeadLetterController(BrokerResolver brokers) {
+record DeadLetterController(BrokerResolver brokers, TimeSource time) {
 
   /**
    * The filter for groups.
@@ -184,7 +184,7 @@ record DeadLetterController(BrokerResolver brokers) {
   /**
    * Reads one page. The first page begins with the dead letters whose key equals the search text.
    */
-  private static NewestFirstReader.Page<LetterView> page(
+  private NewestFirstReader.Page<LetterView> page(
       OffsetServices offsets, List<QueueId> queues, DeadLetterQuery query) {
     DeadLetterFilter filter = query.filter();
     int limit = MessageRequestValidator.limit(query.limit());
@@ -202,7 +202,7 @@ record DeadLetterController(BrokerResolver brokers) {
     NewestFirstReader.Page<LetterView> page =
         new NewestFirstReader<>(
                 offsets,
-                TimeSource.system(),
+                time,
                 deadLetter -> filter.test(deadLetter) && !keyMatches.test(deadLetter),
                 LetterView::of)
             .read(queues, query.timeRange(), after, limit - found.size());
@@ -251,8 +251,7 @@ record DeadLetterController(BrokerResolver brokers) {
   Causes reasons(@PathVariable String group, DeadLetterQuery query) {
     BrokerServices broker = brokers.current();
     NewestFirstReader.Page<DeadLetterSample> page =
-        new NewestFirstReader<>(
-                broker.offsets(), TimeSource.system(), query.filter(), DeadLetterSample::of)
+        new NewestFirstReader<>(broker.offsets(), time, query.filter(), DeadLetterSample::of)
             .read(
                 DeadLetterQueues.of(broker, group),
                 query.timeRange(),

@@ -11,6 +11,7 @@ import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageIndex;
 import io.escrowmq.spi.storage.OwnCommand;
+import io.escrowmq.spi.storage.TimeSource;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Base64;
@@ -29,7 +30,7 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 @RequiresRole(Role.LOOK)
 @RequestMapping("/api/v1/messages")
-record MessageController(BrokerResolver brokers) {
+record MessageController(BrokerResolver brokers, TimeSource time) {
 
   private static final int MAX_LIMIT = 500;
 
@@ -126,7 +127,7 @@ record MessageController(BrokerResolver brokers) {
     if (request.topic() == null) {
       throw invalid("The request needs a 'topic' or an 'id'");
     }
-    return new TopicBrowser(brokers.current()).browse(request.topic(), request);
+    return new TopicBrowser(brokers.current(), time).browse(request.topic(), request);
   }
 
   /**

@@ -32,7 +32,7 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 @RequiresRole(Role.OPERATE)
 @RequestMapping("/api/v1/messages")
-record SendController(BrokerResolver brokers, RestCaller caller) {
+record SendController(BrokerResolver brokers, RestCaller caller, TimeSource time) {
 
   /** The producer group that marks a message as sent by an operator. */
   static final String PRODUCER_GROUP = "EMQ_OPERATOR";
@@ -100,7 +100,7 @@ record SendController(BrokerResolver brokers, RestCaller caller) {
         PRODUCER_GROUP,
         caller.identity(),
         new InetSocketAddress(caller.address(), 0),
-        TimeSource.system().nowMs());
+        time.nowMs());
   }
 
   private static SendReceipt receipt(BrokerServices broker, SendRequest request) {

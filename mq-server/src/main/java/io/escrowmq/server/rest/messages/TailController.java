@@ -26,7 +26,7 @@ import org.springframework.web.bind.annotation.RestController;
 /** Follows a topic without a consumer group. The caller keeps the offsets. */
 @RestController
 @RequiresRole(Role.LOOK)
-record TailController(BrokerResolver brokers) {
+record TailController(BrokerResolver brokers, TimeSource time) {
 
   /**
    * The place from which to read: at most one of {@code offsets}, {@code from} and {@code last}.
@@ -85,7 +85,7 @@ record TailController(BrokerResolver brokers) {
         .read(queues, start(broker.offsets(), queues, input));
   }
 
-  private static Map<Integer, Long> start(
+  private Map<Integer, Long> start(
       OffsetServices offsets, List<QueueId> queues, TailRequest input) {
     if (Stream.of(input.offsets(), input.from(), input.last()).filter(Objects::nonNull).count()
         > 1) {
@@ -116,8 +116,7 @@ record TailController(BrokerResolver brokers) {
    * Returns the offset in each queue at which the newest {@code count} messages begin. Counts
    * messages instead of subtracting offsets, because offsets may have gaps.
    */
-  private static Map<Integer, Long> beforeNewest(
-      OffsetServices offsets, List<QueueId> queues, int count) {
+  private Map<Integer, Long> beforeNewest(OffsetServices offsets, List<QueueId> queues, int count) {
     if (count < 0 || count > MessageRequestValidator.MAX_LIMIT) {
       throw MessageRequestValidator.invalid(
           "'last' must be from 0 to " + MessageRequestValidator.MAX_LIMIT + ", not " + count);
@@ -127,8 +126,7 @@ record TailController(BrokerResolver brokers) {
     Optional<BrowseCursor> cursor = Optional.empty();
     for (int missing = count; missing > 0; ) {
       NewestFirstReader.Page<BrowseCursor> page =
-          new NewestFirstReader<>(
-                  offsets, TimeSource.system(), (Message _) -> true, BrowseCursor::of)
+          new NewestFirstReader<>(offsets, time, (Message _) -> true, BrowseCursor::of)
               .read(queues, TimeRange.of(null, null), cursor, missing);
       page.found().forEach(found -> start.merge(found.queue(), found.offset(), Math::min));
       cursor = page.next();

@@ -17,7 +17,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Browses a topic without a key: lists the newest messages, or the messages from an offset on. */
-record TopicBrowser(BrokerServices broker) {
+record TopicBrowser(BrokerServices broker, TimeSource time) {
 
   Messages browse(String name, MessageQuery query) {
     TopicConfig topic =
@@ -37,7 +37,7 @@ record TopicBrowser(BrokerServices broker) {
                 it -> message -> it.isInKeysOrBody(message) || it.isInProperties(message))
             .orElse(_ -> true);
     NewestFirstReader.Page<MessageView> page =
-        new NewestFirstReader<>(broker.offsets(), TimeSource.system(), filter, MessageView::inList)
+        new NewestFirstReader<>(broker.offsets(), time, filter, MessageView::inList)
             .read(
                 queues(topic, query.queue()),
                 TimeRange.of(query.from(), query.to()),
