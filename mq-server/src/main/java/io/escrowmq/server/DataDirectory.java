@@ -20,7 +20,10 @@ import org.slf4j.LoggerFactory;
  * Prepares the server's data directory: checks it before anything is opened in it, and denies
  * access to the machine's other accounts, which could otherwise read messages and users' secrets.
  */
-final class DataDirectory {
+public final class DataDirectory {
+
+  /** The file in which the SQL worker records the jobs that it is computing for. */
+  public static final String JOB_TIME_SLICES = "job-time-slices";
 
   private static final Logger log = LoggerFactory.getLogger(DataDirectory.class);
 
@@ -89,6 +92,7 @@ final class DataDirectory {
             EndpointsFile.NAME + ".tmp",
             LOGS,
             ScratchFolder.NAME,
+            JOB_TIME_SLICES,
             EscrowSettings.BACKUPS,
             "lost+found");
     try (Stream<Path> files = Files.list(directory)) {

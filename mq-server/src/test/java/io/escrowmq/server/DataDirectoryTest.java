@@ -31,6 +31,7 @@ final class DataDirectoryTest {
     open(data.resolve("commitlog"));
     open(data.resolve("logs"));
     Files.writeString(data.resolve("endpoints.json"), "{}");
+    Files.createFile(data.resolve("job-time-slices"));
     DataDirectory.prepare(data, "memory");
     assertThat(rights(data)).isEqualTo(CLOSED);
   }

@@ -6,6 +6,7 @@ import io.escrowmq.job.protocol.WorkerAssignment.AssignedJob;
 import io.escrowmq.job.protocol.WorkerAssignment.BrokerAccess;
 import io.escrowmq.job.protocol.WorkerReport;
 import io.escrowmq.node.RunningServer;
+import io.escrowmq.server.DataDirectory;
 import io.escrowmq.server.NodeLifecycle;
 import io.escrowmq.server.settings.EscrowSettings;
 import io.escrowmq.spi.protocol.BrokerException;
@@ -40,12 +41,11 @@ import org.springframework.stereotype.Component;
 public final class JobSupervisor implements SmartLifecycle {
   private static final Logger log = LoggerFactory.getLogger(JobSupervisor.class);
   private static final long POLL_INTERVAL_MS = 250;
-  private static final String TIME_SLICE_FILE = "job-time-slices";
 
   private final NodeLifecycle lifecycle;
   private final DestinationRegistry destinations;
   private final PlannerClient planner;
-  private final JobWorkerManager keeper;
+  private final JobWorkerManager workers;
   private volatile @Nullable ScheduledExecutorService poller;
 
   JobSupervisor(NodeLifecycle lifecycle, EscrowSettings settings, TimeSource time) {
@@ -54,9 +54,9 @@ public final class JobSupervisor implements SmartLifecycle {
     this.lifecycle = lifecycle;
     this.destinations = new DestinationRegistry(settings.jobs().destinationsFile(), time);
     this.planner = new PlannerClient(launcher, time);
-    this.keeper =
+    this.workers =
         new JobWorkerManager(
-            launcher, settings.dataDir().resolve(TIME_SLICE_FILE), time, this::fail);
+            launcher, settings.dataDir().resolve(DataDirectory.JOB_TIME_SLICES), time, this::fail);
   }
 
   public PlannerClient planner() {
@@ -69,12 +69,12 @@ public final class JobSupervisor implements SmartLifecycle {
 
   /** Returns how often a worker has ended unexpectedly. */
   public long workerExits() {
-    return keeper.exits();
+    return workers.exits();
   }
 
   /** Returns the status of a job's deliveries in this server's worker, by table. */
   public Map<String, WorkerReport.DeliveryReport> deliveryReports(String job) {
-    return keeper.report(job).map(WorkerReport.JobReport::deliveries).orElse(Map.of());
+    return workers.report(job).map(WorkerReport.JobReport::deliveries).orElse(Map.of());
   }
 
   /** Whether this server's worker has an instance of the job, which may be starting or stopping. */
@@ -83,7 +83,7 @@ public final class JobSupervisor implements SmartLifecycle {
     // The check runs on the poller's thread, between two polls, because a poll in progress may be
     // assigning the job.
     return running != null
-        && CompletableFuture.supplyAsync(() -> keeper.mayRun(job), running).join();
+        && CompletableFuture.supplyAsync(() -> workers.mayRun(job), running).join();
   }
 
   /** Returns the status of a job of one of this server's brokers. */
@@ -99,7 +99,8 @@ public final class JobSupervisor implements SmartLifecycle {
                     "Retry the request."));
     return new JobInspector(unchecked, destinations, job)
         .status(
-            keeper.report(job.name()).filter(it -> it.version() == job.version()), keeper.error());
+            workers.report(job.name()).filter(it -> it.version() == job.version()),
+            workers.error());
   }
 
   /** Returns the status of the jobs that the broker lists for its caller. */
@@ -116,7 +117,7 @@ public final class JobSupervisor implements SmartLifecycle {
   private void poll() {
     try {
       planner.closeIfIdle();
-      keeper.poll(lifecycle.node().map(this::runnableJobs).orElse(List.of()), POLL_INTERVAL_MS);
+      workers.poll(lifecycle.node().map(this::runnableJobs).orElse(List.of()), POLL_INTERVAL_MS);
     } catch (RuntimeException e) {
       log.warn("supervising the SQL jobs failed and will be retried", e);
     }
@@ -198,7 +199,7 @@ public final class JobSupervisor implements SmartLifecycle {
     Optional.ofNullable(poller).ifPresent(ScheduledExecutorService::close);
     poller = null;
     planner.close();
-    keeper.close();
+    workers.close();
   }
 
   @Override
