@@ -1,6 +1,7 @@
 package io.escrowmq.server.login;
 
 import io.escrowmq.server.rest.ApiException;
+import io.escrowmq.server.sessions.LoginTokenEncoder;
 import io.escrowmq.server.sessions.SessionCredentials;
 import io.escrowmq.server.settings.LdapSettings;
 import io.escrowmq.spi.protocol.http.BasicLogin;

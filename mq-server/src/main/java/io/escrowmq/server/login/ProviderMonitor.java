@@ -11,7 +11,6 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.core.NestedExceptionUtils;
-import org.springframework.http.HttpStatus;
 
 /** Counts the failed calls to one provider, and logs them at most once a minute. Thread-safe. */
 final class ProviderMonitor {
@@ -63,8 +62,7 @@ final class ProviderMonitor {
    */
   ApiException failed(String step, Exception cause) {
     record(step, cause);
-    return new ApiException(
-        HttpStatus.SERVICE_UNAVAILABLE,
+    return ApiException.unavailable(
         "LOGIN_PROVIDER_DOWN",
         "The login cannot be checked: the " + provider + " is down or is not set up correctly",
         "Try again later, or log in as a local user. The server's log has the cause.");

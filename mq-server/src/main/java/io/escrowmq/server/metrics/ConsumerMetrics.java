@@ -26,33 +26,32 @@ final class ConsumerMetrics {
 
   private ConsumerMetrics() {}
 
-  static void add(BrokerServices broker, long nowMs, GaugeCollector gaugeCollector) {
+  static void add(BrokerServices broker, long nowMs, GaugeCollector gauges) {
     GroupLags lags = GroupLags.ofAll(broker);
     Map<GroupTopic, Long> byTopic = lags.byTopic();
-    byTopic.forEach((at, messages) -> gaugeCollector.add(LAG_METRIC, labels(at), messages));
+    byTopic.forEach((at, messages) -> gauges.add(LAG_METRIC, labels(at), messages));
     byTopic.entrySet().stream()
         .filter(it -> it.getValue() > 0)
         .sorted(Map.Entry.<GroupTopic, Long>comparingByValue().reversed())
         .limit(MAX_ABANDONMENT_CHECKS)
         .filter(it -> lags.isAbandoned(it.getKey(), nowMs))
-        .forEach(
-            it -> gaugeCollector.max("escrowmq_consumer_lag_abandoned", labels(it.getKey()), 1));
+        .forEach(it -> gauges.max("escrowmq_consumer_lag_abandoned", labels(it.getKey()), 1));
     for (String group : GroupLags.names(broker)) {
       int shared = broker.groups().sharedClientIds(group).size();
       if (shared > 0) {
         // Every broker knows the same clients, so the counts are not added up.
-        gaugeCollector.max("escrowmq_consumer_shared_client_ids", Labels.of(GROUP, group), shared);
+        gauges.max("escrowmq_consumer_shared_client_ids", Labels.of(GROUP, group), shared);
       }
     }
     DeadLetterCount.of(broker, nowMs).stream()
         .filter(count -> count.lastDay() > 0)
         .forEach(count ->
-            gaugeCollector.add(
+            gauges.add(
                 "escrowmq_consumer_dead_letters",
                 Labels.of(GROUP, count.group()),
                 count.lastDay()));
-    gaugeCollector.max("escrowmq_consumer_lag_max_messages", gaugeCollector.maxValue(LAG_METRIC));
-    gaugeCollector.copy(LAG_METRIC, "rocketmq_consumer_lag_messages");
+    gauges.max("escrowmq_consumer_lag_max_messages", gauges.maxValue(LAG_METRIC));
+    gauges.copy(LAG_METRIC, "rocketmq_consumer_lag_messages");
   }
 
   private static Labels labels(GroupTopic at) {

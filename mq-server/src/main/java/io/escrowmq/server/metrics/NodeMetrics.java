@@ -74,42 +74,42 @@ final class NodeMetrics implements MultiCollector {
             .map(kind -> LatencyHistogram.extractFrom(values, kind))
             .toList();
     MetricSnapshots.Builder snapshots = MetricSnapshots.builder();
-    GaugeCollector gaugeCollector = new GaugeCollector();
-    values.forEach(gaugeCollector::max);
+    GaugeCollector gauges = new GaugeCollector();
+    values.forEach(gauges::max);
     histograms.forEach(histogram -> histogram.addTo(snapshots));
     certificates
         .states()
         .forEach(it ->
-            gaugeCollector.max(
+            gauges.max(
                 "escrowmq_certificate_end_timestamp_seconds",
                 Labels.of("port", it.port(), "file", it.file()),
                 it.ends().getEpochSecond()));
     lifecycle
         .node()
         .ifPresent(node -> {
-          ReplicaLagMetrics.add(node, gaugeCollector);
+          ReplicaLagMetrics.add(node, gauges);
           groups(node).addTo(snapshots, help);
         });
-    gaugeCollector.addTo(snapshots, help);
+    gauges.addTo(snapshots, help);
     return snapshots.build();
   }
 
   /** Returns the per-group metrics of this server's brokers; none while a store is unavailable. */
   private GaugeCollector groups(RunningServer node) {
-    GaugeCollector gaugeCollector = new GaugeCollector();
-    gaugeCollector.max(
+    GaugeCollector gauges = new GaugeCollector();
+    gauges.max(
         "escrowmq_consumer_lag_max_messages",
         0); // always present, because an alert queries it on every server
     long nowMs = time.nowMs();
     try {
       for (BrokerServices broker : NodeLifecycle.brokers(node)) {
-        ConsumerMetrics.add(broker, nowMs, gaugeCollector);
-        UndecidedTransactionMetrics.add(broker, nowMs, gaugeCollector);
-        StreamApplicationMetrics.add(broker, nowMs, gaugeCollector);
-        JobMetrics.add(broker, jobs, gaugeCollector);
-        QuotaMetrics.add(broker, gaugeCollector);
+        ConsumerMetrics.add(broker, nowMs, gauges);
+        UndecidedTransactionMetrics.add(broker, nowMs, gauges);
+        StreamApplicationMetrics.add(broker, nowMs, gauges);
+        JobMetrics.add(broker, jobs, gauges);
+        QuotaMetrics.add(broker, gauges);
       }
-      return gaugeCollector;
+      return gauges;
     } catch (BrokerException e) {
       log.debug("per-group metrics are omitted from this scrape", e);
       return new GaugeCollector();

@@ -15,29 +15,29 @@ final class ReplicaLagMetrics {
 
   private ReplicaLagMetrics() {}
 
-  static void add(RunningServer node, GaugeCollector gaugeCollector) {
+  static void add(RunningServer node, GaugeCollector gauges) {
     // The maximum is always present, so that an alert can query it on every server.
-    gaugeCollector.max("escrowmq_replica_lag_max_ms", 0);
+    gauges.max("escrowmq_replica_lag_max_ms", 0);
     if (node instanceof EscrowCluster cluster) {
       for (ShardReplicas shard : cluster.replicas()) {
         if (shard.leader().filter(it -> it.server().equals(cluster.serverName())).isPresent()) {
           shard.replicas().stream()
               .filter(replica -> replica.role() != Role.LEADER)
-              .forEach(replica -> add(shard.shard(), replica, gaugeCollector));
+              .forEach(replica -> add(shard.shard(), replica, gauges));
         }
       }
     }
   }
 
   /** Adds the lag of one replica. Negative values mean unknown and are skipped. */
-  private static void add(int shard, Replica replica, GaugeCollector gaugeCollector) {
+  private static void add(int shard, Replica replica, GaugeCollector gauges) {
     Labels labels = Labels.of("shard", Integer.toString(shard), "member", replica.member());
     if (replica.behindMs() >= 0) {
-      gaugeCollector.max("escrowmq_replica_lag_max_ms", replica.behindMs());
-      gaugeCollector.max("escrowmq_replica_lag_ms", labels, replica.behindMs());
+      gauges.max("escrowmq_replica_lag_max_ms", replica.behindMs());
+      gauges.max("escrowmq_replica_lag_ms", labels, replica.behindMs());
     }
     if (replica.behindBytes() >= 0) {
-      gaugeCollector.max("escrowmq_replica_lag_bytes", labels, replica.behindBytes());
+      gauges.max("escrowmq_replica_lag_bytes", labels, replica.behindBytes());
     }
   }
 }

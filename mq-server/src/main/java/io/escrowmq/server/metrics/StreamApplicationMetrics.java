@@ -16,31 +16,30 @@ final class StreamApplicationMetrics {
 
   private StreamApplicationMetrics() {}
 
-  static void add(BrokerServices broker, long nowMs, GaugeCollector gaugeCollector) {
+  static void add(BrokerServices broker, long nowMs, GaugeCollector gauges) {
     for (StreamApplicationSnapshot part : StreamApplicationSnapshot.all(broker, nowMs)) {
       StreamSummary it = part.summary();
       StreamDetails.Share share = part.share();
       Labels labels = Labels.of("stream", it.name(), "broker", share.broker());
-      gaugeCollector.add("escrowmq_stream_instances", labels, it.instances().size());
-      gaugeCollector.add("escrowmq_stream_parked_tasks", labels, it.parkedTasks());
-      gaugeCollector.add("escrowmq_stream_refused", labels, share.refusal() == null ? 0 : 1);
-      gaugeCollector.add("escrowmq_stream_dropping", labels, share.drop() == null ? 0 : 1);
-      gaugeCollector.add("escrowmq_stream_stalled", labels, share.stall() == null ? 0 : 1);
-      gaugeCollector.add("escrowmq_stream_lag_events", labels, it.lag());
-      gaugeCollector.add(
+      gauges.add("escrowmq_stream_instances", labels, it.instances().size());
+      gauges.add("escrowmq_stream_parked_tasks", labels, it.parkedTasks());
+      gauges.add("escrowmq_stream_refused", labels, share.refusal() == null ? 0 : 1);
+      gauges.add("escrowmq_stream_dropping", labels, share.drop() == null ? 0 : 1);
+      gauges.add("escrowmq_stream_stalled", labels, share.stall() == null ? 0 : 1);
+      gauges.add("escrowmq_stream_lag_events", labels, it.lag());
+      gauges.add(
           "escrowmq_stream_oldest_waiting_ms", labels, Objects.requireNonNullElse(it.lagMs(), 0L));
-      gaugeCollector.add(
-          "escrowmq_stream_retention_used_percent", labels, it.retentionUsedPercent());
+      gauges.add("escrowmq_stream_retention_used_percent", labels, it.retentionUsedPercent());
       Long watermarkAgeMs = it.watermarkAgeMs();
       if (watermarkAgeMs != null) {
-        gaugeCollector.add("escrowmq_stream_watermark_age_ms", labels, watermarkAgeMs);
+        gauges.add("escrowmq_stream_watermark_age_ms", labels, watermarkAgeMs);
       }
-      gaugeCollector.add("escrowmq_stream_events_total", labels, it.events());
-      gaugeCollector.add("escrowmq_stream_late_total", labels, it.late());
-      gaugeCollector.add("escrowmq_stream_failed_total", labels, it.failed());
-      gaugeCollector.add("escrowmq_stream_state_rows", labels, it.stateRows());
-      gaugeCollector.add("escrowmq_stream_state_bytes", labels, it.stateBytes());
-      gaugeCollector.add("escrowmq_stream_state_used_percent", labels, share.usedPercent());
+      gauges.add("escrowmq_stream_events_total", labels, it.events());
+      gauges.add("escrowmq_stream_late_total", labels, it.late());
+      gauges.add("escrowmq_stream_failed_total", labels, it.failed());
+      gauges.add("escrowmq_stream_state_rows", labels, it.stateRows());
+      gauges.add("escrowmq_stream_state_bytes", labels, it.stateBytes());
+      gauges.add("escrowmq_stream_state_used_percent", labels, share.usedPercent());
     }
   }
 }

@@ -13,19 +13,19 @@ final class UndecidedTransactionMetrics {
 
   private UndecidedTransactionMetrics() {}
 
-  static void add(BrokerServices broker, long nowMs, GaugeCollector gaugeCollector) {
+  static void add(BrokerServices broker, long nowMs, GaugeCollector gauges) {
     for (State state : new State[] {State.PARKED, State.HELD}) {
       for (UndecidedTransactionSummary group :
           UndecidedTransactionSummary.of(broker.operations().transactionAdmin(), state, nowMs)) {
         Labels labels =
             Labels.of(GROUP, group.name(), "state", state.name().toLowerCase(Locale.ROOT));
-        gaugeCollector.add("escrowmq_transactions_undecided", labels, group.count());
-        gaugeCollector.max(
+        gauges.add("escrowmq_transactions_undecided", labels, group.count());
+        gauges.max(
             "escrowmq_transactions_undecided_oldest_ms",
             labels,
             Math.max(0, nowMs - group.oldestMs()));
         if (group.overdue() > 0) {
-          gaugeCollector.add(
+          gauges.add(
               "escrowmq_transactions_without_producer",
               Labels.of(GROUP, group.name()),
               group.overdue());

@@ -9,7 +9,6 @@ import io.escrowmq.server.overview.GroupLags.Cause;
 import io.escrowmq.server.streams.StreamApplicationSnapshot;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.Operations;
-import io.escrowmq.spi.protocol.devices.DeviceTrouble;
 import io.escrowmq.spi.protocol.sagas.SagaDesk;
 import io.escrowmq.spi.protocol.transactions.TransactionDesk;
 import io.escrowmq.spi.protocol.transactions.TransactionEntry;
@@ -25,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -78,7 +78,7 @@ public final class BrokerInspection {
     if (archive.stream().noneMatch(it -> it.remedy().equals(health.remedy()))) {
       inspection.health(health);
     }
-    archive.forEach(new ArchiveInspection(inspection)::report);
+    archive.forEach(inspection::archive);
     certificates.forEach(inspection::certificate);
     Map<String, Long> statistics = broker.operations().statistics();
     DataLossInspection losses = new DataLossInspection(broker, inspection);
@@ -91,16 +91,12 @@ public final class BrokerInspection {
         inspection.groups(
             applications.stream().map(StreamApplicationSnapshot::name).collect(Collectors.toSet()));
     long deadLetters = inspection.deadLetters();
-    inspection.devices();
+    new DeviceInspection(broker, inspection).run();
     new LinkInspection(broker, inspection).run();
     losses.retention();
     new EncryptionInspection(inspection).secrets(statistics);
     inspection.load();
-    inspection.findings.sort(Comparator.comparing(Finding::severity));
-    return new Overview(
-        inspection.findings.stream().noneMatch(it -> it.severity() == Finding.Severity.ACT),
-        List.copyOf(inspection.findings),
-        new Overview.Counts(transactions, groups, deadLetters, streams));
+    return inspection.overview(new Overview.Counts(transactions, groups, deadLetters, streams));
   }
 
   /**
@@ -110,15 +106,9 @@ public final class BrokerInspection {
   public static Overview withJobs(
       Overview overview, BrokerServices broker, JobSupervisor jobs, long nowMs) {
     BrokerInspection inspection = new BrokerInspection(broker, nowMs, Optional.empty());
+    inspection.findings.addAll(overview.findings());
     new JobInspection(inspection, nowMs).inspect(broker, jobs);
-    List<Finding> findings =
-        Stream.concat(overview.findings().stream(), inspection.findings.stream())
-            .sorted(Comparator.comparing(Finding::severity))
-            .toList();
-    return new Overview(
-        findings.stream().noneMatch(it -> it.severity() == Finding.Severity.ACT),
-        findings,
-        overview.counts());
+    return inspection.overview(overview.counts());
   }
 
   private void health(NodeHealth health) {
@@ -126,10 +116,24 @@ public final class BrokerInspection {
     if (!health.canSend() || degraded) {
       add(
           health.canSend() ? Code.STORE_DEGRADED : Code.NOT_ACCEPTING,
-          new FindingSubject(null, null, null),
           health.reason() + ". " + health.remedy(),
-          new DetailsLink("cluster", "cluster info"));
+          DetailsLink.CLUSTER);
     }
+  }
+
+  private void archive(ArchiveProblem problem) {
+    Code code =
+        switch (problem.kind()) {
+          case NOT_TAKEN -> Code.ARCHIVE_NOT_TAKEN;
+          case UNREACHABLE -> Code.ARCHIVE_UNREACHABLE;
+          case DAMAGED -> Code.ARCHIVE_DAMAGED;
+          case BEHIND -> Code.ARCHIVE_BEHIND;
+          case TOO_MANY_TOPICS -> Code.ARCHIVE_TOO_MANY_TOPICS;
+        };
+    add(
+        code,
+        problem.detail() + ". " + problem.remedy(),
+        new DetailsLink("archive", "archive status"));
   }
 
   private void certificate(CertificateState state) {
@@ -138,7 +142,9 @@ public final class BrokerInspection {
         .ifPresent(warning ->
             add(
                 Code.CERTIFICATE,
-                new FindingSubject(null, state.port(), null),
+                null,
+                state.port(),
+                null,
                 warning + ". " + CertificateState.REMEDY,
                 new DetailsLink("cluster", "doctor")));
   }
@@ -148,25 +154,23 @@ public final class BrokerInspection {
     TransactionDesk desk = operations.transactionAdmin();
     Collection<UndecidedTransactionSummary> parked =
         UndecidedTransactionSummary.of(desk, TransactionEntry.State.PARKED, nowMs);
-    parked.stream()
-        .sorted(Comparator.comparingLong(it -> -it.count()))
-        .limit(MAX_FINDINGS_PER_CODE)
-        .forEach(this::parked);
+    worst(parked.stream(), UndecidedTransactionSummary::count).forEach(this::parked);
     List<TransactionDesk.Proposal> proposals = desk.proposals();
     if (!proposals.isEmpty()) {
       long since = proposals.stream().mapToLong(TransactionDesk.Proposal::atMs).min().orElse(nowMs);
       add(
           Code.DECISIONS_PROPOSED,
-          new FindingSubject((long) proposals.size(), null, since),
+          (long) proposals.size(),
+          null,
+          since,
           "A second operator must confirm "
               + countOf(proposals.size(), "decision")
               + " made manually",
           new DetailsLink(TRANSACTIONS, "tx proposals"));
     }
-    UndecidedTransactionSummary.of(desk, TransactionEntry.State.HELD, nowMs).stream()
-        .filter(it -> it.overdue() > 0)
-        .sorted(Comparator.comparingLong(it -> -it.overdue()))
-        .limit(MAX_FINDINGS_PER_CODE)
+    Collection<UndecidedTransactionSummary> held =
+        UndecidedTransactionSummary.of(desk, TransactionEntry.State.HELD, nowMs);
+    worst(held.stream().filter(it -> it.overdue() > 0), UndecidedTransactionSummary::overdue)
         .forEach(this::withoutProducer);
     long found = parked.stream().mapToLong(UndecidedTransactionSummary::count).sum();
     long total = statistics.getOrDefault("transactions-parked", found);
@@ -178,7 +182,9 @@ public final class BrokerInspection {
     if (parked > 0) {
       add(
           Code.SAGAS_PARKED,
-          new FindingSubject(parked, null, null),
+          parked,
+          null,
+          null,
           countOf(parked, "saga") + " parked: an operator must retry or answer the step",
           new DetailsLink("sagas?status=PARKED", "saga list --status parked"));
     }
@@ -186,7 +192,9 @@ public final class BrokerInspection {
     if (failing > 0) {
       add(
           Code.SAGAS_FAILING,
-          new FindingSubject(failing, null, null),
+          failing,
+          null,
+          null,
           countOf(failing, "saga") + " with a step that keeps failing",
           new DetailsLink("sagas?status=FAILING", "saga list --status failing"));
     }
@@ -204,17 +212,21 @@ public final class BrokerInspection {
     if (waitedMs > STALLED_AFTER.toMillis()) {
       add(
           Code.SAGAS_STALLED,
-          new FindingSubject(statistics.get("sagas-events-waiting"), null, nowMs - waitedMs),
+          statistics.get("sagas-events-waiting"),
+          null,
+          nowMs - waitedMs,
           "Saga starts and step replies are waiting to be processed; see the server's log"
               + " for the cause",
-          new DetailsLink("cluster", "cluster info"));
+          DetailsLink.CLUSTER);
     }
   }
 
   private void shared(SagaDesk.SharedStep step) {
     add(
         Code.SAGA_STEP_SHARED,
-        new FindingSubject((long) step.services().size(), step.step(), null),
+        (long) step.services().size(),
+        step.step(),
+        null,
         ("Saga step %s is served by services with different databases (%s): stop one of them,"
                 + " and give its step another name")
             .formatted(step.step(), String.join(", ", step.services())),
@@ -225,7 +237,9 @@ public final class BrokerInspection {
     String id = step.saga().id();
     add(
         Code.SAGA_STEP_UNSERVED,
-        new FindingSubject(null, step.name(), step.saga().startedAtMs()),
+        null,
+        step.name(),
+        step.saga().startedAtMs(),
         step.description(),
         new DetailsLink("sagas/" + id, "saga show " + id));
   }
@@ -240,7 +254,9 @@ public final class BrokerInspection {
         if (reported.merge(it.code(), 1, Integer::sum) <= MAX_FINDINGS_PER_CODE) {
           add(
               it.code(),
-              new FindingSubject(it.count(), part.name(), it.sinceMs()),
+              it.count(),
+              part.name(),
+              it.sinceMs(),
               it.text(),
               DetailsLink.stream(part.name()));
         }
@@ -252,7 +268,9 @@ public final class BrokerInspection {
   private void withoutProducer(UndecidedTransactionSummary it) {
     add(
         Code.TRANSACTIONS_WITHOUT_PRODUCER,
-        new FindingSubject(it.overdue(), it.name(), it.oldestMs()),
+        it.overdue(),
+        it.name(),
+        it.oldestMs(),
         "No producer of %s is connected to answer check-backs for %s"
             .formatted(it.name(), countOf(it.overdue(), "open transaction")),
         new DetailsLink(
@@ -263,7 +281,9 @@ public final class BrokerInspection {
   private void parked(UndecidedTransactionSummary it) {
     add(
         Code.TRANSACTIONS_PARKED,
-        new FindingSubject(it.count(), it.name(), it.oldestMs()),
+        it.count(),
+        it.name(),
+        it.oldestMs(),
         "%s has %s: check-backs have stopped, an operator must decide"
             .formatted(it.name(), countOf(it.count(), "parked transaction")),
         new DetailsLink(
@@ -290,10 +310,7 @@ public final class BrokerInspection {
       }
     }
     for (Cause cause : Cause.values()) {
-      laggingGroups.stream()
-          .filter(it -> it.cause() == cause)
-          .sorted(Comparator.comparingLong(it -> -it.messages()))
-          .limit(MAX_FINDINGS_PER_CODE)
+      worst(laggingGroups.stream().filter(it -> it.cause() == cause), LaggingGroup::messages)
           .forEach(it -> reportLag(it, lags));
     }
     return laggingGroups.size();
@@ -310,25 +327,31 @@ public final class BrokerInspection {
       case FAILING ->
           add(
               Code.GROUP_FAILING,
-              new FindingSubject(failed, group, null),
+              failed,
+              group,
+              null,
               group + " failed to process " + countOf(failed, "message") + " and is retrying",
               DetailsLink.group(group));
       case SLOW ->
           add(
               Code.GROUP_SLOW,
-              new FindingSubject(it.messages(), group, since),
+              it.messages(),
+              group,
+              since,
               group + " is not keeping up: it is " + countOf(it.messages(), "message") + " behind",
               DetailsLink.group(group));
     }
   }
 
   private void withoutMember(LaggingGroup it, @Nullable Long since, boolean abandoned) {
-    FindingSubject findingSubject = new FindingSubject(it.messages(), it.group(), since);
+
     String text = it.group() + " has " + countOf(it.messages(), "message") + " to consume and ";
     if (abandoned) {
       add(
           Code.GROUP_ABANDONED,
-          findingSubject,
+          it.messages(),
+          it.group(),
+          since,
           text + "has had no consumer for days: delete the group if it is no longer needed",
           new DetailsLink(
               DetailsLink.group(it.group()).page(),
@@ -336,7 +359,9 @@ public final class BrokerInspection {
     } else {
       add(
           Code.GROUP_WITHOUT_MEMBER,
-          findingSubject,
+          it.messages(),
+          it.group(),
+          since,
           text + "no consumer",
           DetailsLink.group(it.group()));
     }
@@ -347,7 +372,9 @@ public final class BrokerInspection {
     if (!topics.isEmpty()) {
       add(
           Code.GROUP_MIXED_MODES,
-          new FindingSubject(null, group, null),
+          null,
+          group,
+          null,
           "%s reads %s both by POP and by queue, so it handles messages twice: use one mode for all"
                   .formatted(group, String.join(", ", topics))
               + " its clients",
@@ -360,7 +387,9 @@ public final class BrokerInspection {
     if (ids > 0) {
       add(
           Code.CLIENT_ID_SHARED,
-          new FindingSubject((long) ids, group, null),
+          (long) ids,
+          group,
+          null,
           "Several clients of "
               + group
               + " share a client id, so they all receive the same messages",
@@ -370,14 +399,13 @@ public final class BrokerInspection {
 
   private long deadLetters() {
     List<DeadLetterCount> counts = DeadLetterCount.of(broker, nowMs);
-    counts.stream()
-        .filter(it -> it.lastDay() > 0)
-        .sorted(Comparator.comparingLong(it -> -it.lastDay()))
-        .limit(MAX_FINDINGS_PER_CODE)
+    worst(counts.stream().filter(it -> it.lastDay() > 0), DeadLetterCount::lastDay)
         .forEach(it ->
             add(
                 Code.DEAD_LETTERS,
-                new FindingSubject(it.lastDay(), it.group(), it.sinceMs()),
+                it.lastDay(),
+                it.group(),
+                it.sinceMs(),
                 it.group()
                     + " dead-lettered "
                     + countOf(it.lastDay(), "message")
@@ -388,23 +416,6 @@ public final class BrokerInspection {
     return counts.stream().mapToLong(DeadLetterCount::all).sum();
   }
 
-  private void devices() {
-    List<DeviceTrouble> problems = broker.operations().deviceAdmin().troubles();
-    for (DeviceTrouble.Kind kind : DeviceTrouble.Kind.values()) {
-      problems.stream()
-          .filter(it -> it.kind() == kind)
-          .sorted(Comparator.comparingLong(it -> -it.count()))
-          .limit(MAX_FINDINGS_PER_CODE)
-          .map(DeviceProblem::of)
-          .forEach(it ->
-              add(
-                  it.code(),
-                  new FindingSubject(it.count(), it.subject(), null),
-                  it.text(),
-                  it.link()));
-    }
-  }
-
   private void load() {
     Operations.@Nullable Rate refused =
         broker.operations().rates().get("overloaded-refusals-total");
@@ -412,11 +423,13 @@ public final class BrokerInspection {
     if (lastMinute > 0) {
       add(
           Code.OVERLOADED,
-          new FindingSubject(lastMinute, null, null),
+          lastMinute,
+          null,
+          null,
           "The store is overloaded: in the last minute "
               + countOf(lastMinute, "message")
               + " had to be rejected",
-          new DetailsLink("cluster", "cluster info"));
+          DetailsLink.CLUSTER);
     }
   }
 
@@ -424,20 +437,33 @@ public final class BrokerInspection {
     return count + " " + noun + (count == 1 ? "" : "s");
   }
 
-  record FindingSubject(@Nullable Long count, @Nullable String subject, @Nullable Long sinceMs) {}
+  /** Adds a finding that has no count, subject or start time. */
+  void add(Code code, String text, DetailsLink link) {
+    add(code, null, null, null, text, link);
+  }
 
-  void add(Code code, FindingSubject findingSubject, String text, DetailsLink detailsLink) {
+  /** Adds a finding. {@link Finding} describes the parameters. */
+  void add(
+      Code code,
+      @Nullable Long count,
+      @Nullable String subject,
+      @Nullable Long sinceMs,
+      String text,
+      DetailsLink link) {
+    Instant since = sinceMs == null ? null : Instant.ofEpochMilli(sinceMs);
+    String command = "./mq " + name.map(link::commandFor).orElse(link.command());
     findings.add(
-        new Finding(
-            code,
-            code.severity(),
-            findingSubject.count(),
-            findingSubject.subject(),
-            findingSubject.sinceMs() == null
-                ? null
-                : Instant.ofEpochMilli(findingSubject.sinceMs()),
-            text,
-            detailsLink.page(),
-            "./mq " + name.map(detailsLink::commandFor).orElse(detailsLink.command())));
+        new Finding(code, code.severity(), count, subject, since, text, link.page(), command));
+  }
+
+  /** Returns the items with the highest counts, as many as are reported for one code. */
+  static <T> Stream<T> worst(Stream<T> items, ToLongFunction<T> count) {
+    return items.sorted(Comparator.comparingLong(count).reversed()).limit(MAX_FINDINGS_PER_CODE);
+  }
+
+  private Overview overview(Overview.Counts counts) {
+    findings.sort(Comparator.comparing(Finding::severity));
+    boolean well = findings.stream().noneMatch(it -> it.severity() == Finding.Severity.ACT);
+    return new Overview(well, List.copyOf(findings), counts);
   }
 }

@@ -1,19 +1,15 @@
 package io.escrowmq.server.overview;
 
-import static io.escrowmq.server.overview.BrokerInspection.MAX_FINDINGS_PER_CODE;
 import static io.escrowmq.server.overview.BrokerInspection.countOf;
+import static io.escrowmq.server.overview.BrokerInspection.worst;
 
-import io.escrowmq.server.overview.BrokerInspection.FindingSubject;
 import io.escrowmq.server.overview.Finding.Code;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.LinkServices;
 import io.escrowmq.spi.protocol.RetentionReport;
 import io.escrowmq.spi.protocol.links.LinkStatus;
 import java.time.Duration;
-import java.util.Comparator;
-import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
 
 /** The part of a {@link BrokerInspection} that reports messages that were lost, or soon will be. */
 record DataLossInspection(BrokerServices broker, BrokerInspection inspection) {
@@ -25,7 +21,9 @@ record DataLossInspection(BrokerServices broker, BrokerInspection inspection) {
       long lost = statistics.getOrDefault("store-rewind-lost-messages", 0L);
       inspection.add(
           Code.STORE_REWOUND,
-          new FindingSubject(lost, null, null),
+          lost,
+          null,
+          null,
           lost == 0
               ? "The store went back in time, as after the promotion of a standby, and may have lost an unknown number of acknowledged writes. The audit log has the time of the last kept write (keptUntil)"
               : "The database went back in time and lost acknowledged writes, with at least "
@@ -37,21 +35,21 @@ record DataLossInspection(BrokerServices broker, BrokerInspection inspection) {
 
   void retention() {
     RetentionReport report = broker.operations().retention();
-    reportWorst(report.deleted(), this::deleted);
-    reportWorst(
-        report.endangered().stream().filter(it -> !isKeptForLink(it.consumerGroup())).toList(),
-        this::expiring);
+    worst(report.deleted().stream(), RetentionReport.Unread::messages).forEach(this::deleted);
+    worst(
+            report.endangered().stream().filter(it -> !isKeptForLink(it.consumerGroup())),
+            RetentionReport.Unread::messages)
+        .forEach(this::expiring);
     Duration unseen = report.unseen();
     if (unseen.compareTo(MIN_REPORTED_CLOCK_JUMP) > 0) {
       inspection.add(
           Code.TIME_UNSEEN,
-          new FindingSubject(null, null, null),
           "The clock jumped ahead by "
               + formatDuration(unseen)
               + ", which this server did not observe passing. Correct the clock if it is"
               + " wrong; otherwise no action is needed: old messages are deleted that much"
               + " later",
-          new DetailsLink("cluster", "cluster info"));
+          DetailsLink.CLUSTER);
     }
   }
 
@@ -65,20 +63,14 @@ record DataLossInspection(BrokerServices broker, BrokerInspection inspection) {
             .isPresent();
   }
 
-  private static void reportWorst(
-      List<RetentionReport.Unread> all, Consumer<RetentionReport.Unread> reporter) {
-    all.stream()
-        .sorted(Comparator.comparingLong(it -> -it.messages()))
-        .limit(MAX_FINDINGS_PER_CODE)
-        .forEach(reporter);
-  }
-
   private void deleted(RetentionReport.Unread it) {
     String group = it.consumerGroup();
     String what = countOf(it.messages(), "message") + " of " + it.topic();
     inspection.add(
         Code.UNREAD_DELETED,
-        new FindingSubject(it.messages(), group.isEmpty() ? it.topic() : group, it.sinceMs()),
+        it.messages(),
+        group.isEmpty() ? it.topic() : group,
+        it.sinceMs(),
         group.isEmpty()
             ? what
                 + (it.messages() == 1 ? " was" : " were")
@@ -90,7 +82,9 @@ record DataLossInspection(BrokerServices broker, BrokerInspection inspection) {
   private void expiring(RetentionReport.Unread it) {
     inspection.add(
         Code.UNREAD_EXPIRING,
-        new FindingSubject(it.messages(), it.consumerGroup(), null),
+        it.messages(),
+        it.consumerGroup(),
+        null,
         ("%s has not read %s of %s that retention will delete soon: start its consumers, or"
                 + " increase the retention")
             .formatted(it.consumerGroup(), countOf(it.messages(), "message"), it.topic()),

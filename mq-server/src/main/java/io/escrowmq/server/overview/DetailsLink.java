@@ -10,6 +10,12 @@ import java.nio.charset.StandardCharsets;
  */
 record DetailsLink(String page, String command) {
 
+  static final DetailsLink CLUSTER = new DetailsLink("cluster", "cluster info");
+
+  static DetailsLink job(String name) {
+    return new DetailsLink("sql/" + name, "sql show " + name);
+  }
+
   static DetailsLink topic(String name) {
     return new DetailsLink(
         "messages?topic=" + urlEncode(name), "topic describe " + shellQuote(name));

@@ -3,50 +3,63 @@ package io.escrowmq.server.overview;
 import static io.escrowmq.server.overview.BrokerInspection.countOf;
 
 import io.escrowmq.server.overview.Finding.Code;
+import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.devices.DeviceTrouble;
-import org.jspecify.annotations.Nullable;
+import java.util.List;
 
-/** A problem of devices, worded for a finding. */
-record DeviceProblem(
-    Code code, @Nullable Long count, String subject, String text, DetailsLink link) {
+/** The part of a {@link BrokerInspection} that reports the problems of MQTT and CoAP devices. */
+record DeviceInspection(BrokerServices broker, BrokerInspection inspection) {
 
-  static DeviceProblem of(DeviceTrouble it) {
+  void run() {
+    List<DeviceTrouble> problems = broker.operations().deviceAdmin().troubles();
+    for (DeviceTrouble.Kind kind : DeviceTrouble.Kind.values()) {
+      BrokerInspection.worst(
+              problems.stream().filter(it -> it.kind() == kind), DeviceTrouble::count)
+          .forEach(this::report);
+    }
+  }
+
+  private void report(DeviceTrouble it) {
     String subject = it.subject();
-    return switch (it.kind()) {
+    switch (it.kind()) {
       case CLIENT_ID_SHARED ->
-          new DeviceProblem(
+          inspection.add(
               Code.DEVICE_ID_SHARED,
               it.count(),
               subject,
+              null,
               "Devices with the client id %s disconnected each other %s times: give each its own id"
                   .formatted(subject, it.count()),
               DetailsLink.device(it));
       case MESSAGES_MISSED ->
-          new DeviceProblem(
+          inspection.add(
               Code.DEVICE_MISSED_MESSAGES,
               it.count(),
               subject,
+              null,
               "Device %s missed up to %s, deleted before its session had read them"
                   .formatted(subject, countOf(it.count(), "message")),
               DetailsLink.device(it));
       case TOPIC_ELSEWHERE ->
-          new DeviceProblem(
+          inspection.add(
               Code.DEVICE_TOPIC_ELSEWHERE,
               null,
               subject,
+              null,
               "Devices receive only part of topic "
                   + subject
                   + ": delete the topic on all brokers except the first",
               DetailsLink.topic(subject));
       case LIMIT_NEAR -> limitNear(it.user(), subject, it.count());
-    };
+    }
   }
 
-  private static DeviceProblem limitNear(String user, String setting, long percent) {
-    return new DeviceProblem(
+  private void limitNear(String user, String setting, long percent) {
+    inspection.add(
         Code.DEVICE_LIMIT_NEAR,
         percent,
         user.isEmpty() ? setting : setting + " (" + user + ")",
+        null,
         "%s use %s %% of %s: raise that setting before requests are refused"
             .formatted(
                 user.isEmpty() ? "Devices" : "The devices of user " + user, percent, setting),

@@ -3,7 +3,6 @@ package io.escrowmq.server.overview;
 import static io.escrowmq.server.overview.BrokerInspection.countOf;
 
 import io.escrowmq.broker.encryption.KeyRingSource;
-import io.escrowmq.server.overview.BrokerInspection.FindingSubject;
 import io.escrowmq.server.overview.Finding.Code;
 import java.util.Map;
 
@@ -17,7 +16,9 @@ record EncryptionInspection(BrokerInspection inspection) {
     if (unencrypted > 0) {
       inspection.add(
           Code.SECRETS_UNENCRYPTED,
-          new FindingSubject(unencrypted, null, null),
+          unencrypted,
+          null,
+          null,
           "The store has the unencrypted secrets of %s: put a key first in the file that %s names"
               .formatted(countOf(unencrypted, "user"), KeyRingSource.SETTING),
           KEYS);
@@ -26,7 +27,9 @@ record EncryptionInspection(BrokerInspection inspection) {
     if (unreadable > 0) {
       inspection.add(
           Code.SECRETS_UNREADABLE,
-          new FindingSubject(unreadable, null, null),
+          unreadable,
+          null,
+          null,
           "The secrets of "
               + countOf(unreadable, "user")
               + " cannot be decrypted: set new secrets. The server's log names the users",
@@ -35,7 +38,6 @@ record EncryptionInspection(BrokerInspection inspection) {
     if (statistics.getOrDefault("key-file-unusable", 0L) > 0) {
       inspection.add(
           Code.KEY_FILE_UNUSABLE,
-          new FindingSubject(null, null, null),
           "The key file has become unusable, so the server would not start again: repair the file",
           KEYS);
     }

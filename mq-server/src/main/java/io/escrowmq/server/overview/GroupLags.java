@@ -268,7 +268,8 @@ public final class GroupLags {
     return exists(queue) ? broker.offsets().bounds(queue) : QueueBounds.EMPTY;
   }
 
-  private boolean exists(QueueId queue) {
+  /** Whether the queue is still a read queue of an existing topic. */
+  public boolean exists(QueueId queue) {
     return broker
         .topics()
         .configured(queue.topic())

@@ -4,7 +4,6 @@ import io.escrowmq.server.jobs.JobState;
 import io.escrowmq.server.jobs.JobStatus;
 import io.escrowmq.server.jobs.JobSupervisor;
 import io.escrowmq.server.jobs.TopicQueues;
-import io.escrowmq.server.overview.BrokerInspection.FindingSubject;
 import io.escrowmq.server.overview.Finding.Code;
 import io.escrowmq.spi.protocol.BrokerServices;
 import java.time.Duration;
@@ -24,7 +23,6 @@ record JobInspection(BrokerInspection inspection, long nowMs) {
         .ifPresent(cause ->
             inspection.add(
                 Code.DESTINATIONS_FILE_UNUSABLE,
-                new FindingSubject(null, null, null),
                 "The destinations file is invalid, so its previous content stays in force: "
                     + cause,
                 new DetailsLink("sql", "sql list")));
@@ -45,22 +43,26 @@ record JobInspection(BrokerInspection inspection, long nowMs) {
     if (rows > 0) {
       inspection.add(
           Code.JOB_LATE_ROWS,
-          new FindingSubject(rows, job.name(), null),
+          rows,
+          job.name(),
+          null,
           "The results of job "
               + job.name()
               + " lack late rows, which are in the topic "
               + topic
               + ". Increase the WATERMARK interval, or 'idle-after' if producers pause",
-          new DetailsLink("sql/" + job.name(), "sql show " + job.name()));
+          DetailsLink.job(job.name()));
     }
   }
 
   private void inspect(JobStatus job) {
-    DetailsLink link = new DetailsLink("sql/" + job.name(), "sql show " + job.name());
+    DetailsLink link = DetailsLink.job(job.name());
     if (job.error() != null && job.state() != JobState.PARKED) {
       inspection.add(
           job.state() == JobState.FAILED ? Code.JOB_FAILED : Code.JOB_NOT_RUNNING,
-          new FindingSubject(null, job.name(), null),
+          null,
+          job.name(),
+          null,
           "Job " + job.name() + " is not running: " + job.error(),
           link);
     }
@@ -71,7 +73,9 @@ record JobInspection(BrokerInspection inspection, long nowMs) {
           && (sinceMs == null || nowMs - sinceMs >= TOLERATED_OUTAGE.toMillis())) {
         inspection.add(
             Code.JOB_DELIVERY_FAILING,
-            new FindingSubject(delivery.lag(), job.name(), sinceMs),
+            delivery.lag(),
+            job.name(),
+            sinceMs,
             "Job "
                 + job.name()
                 + " cannot deliver table "

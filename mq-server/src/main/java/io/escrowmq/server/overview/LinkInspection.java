@@ -37,7 +37,9 @@ record LinkInspection(BrokerServices broker, BrokerInspection inspection) {
             : null;
     inspection.add(
         code,
-        new BrokerInspection.FindingSubject(null, site.site(), sinceMs),
+        null,
+        site.site(),
+        sinceMs,
         problem.text(),
         new DetailsLink("links?open=" + site.site(), "link show " + site.site()));
   }

@@ -38,8 +38,12 @@ public final class ApiException extends HttpProblemException {
     return new ApiException(HttpStatus.NOT_FOUND, code, message, hint);
   }
 
-  HttpStatus status() {
-    return HttpStatus.valueOf(statusCode());
+  /**
+   * Returns the error for a request that may succeed later, when a broker or another service is
+   * available again (503).
+   */
+  public static ApiException unavailable(String code, String message, String hint) {
+    return new ApiException(HttpStatus.SERVICE_UNAVAILABLE, code, message, hint);
   }
 
   String json() {

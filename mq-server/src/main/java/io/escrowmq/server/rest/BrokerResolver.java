@@ -1,17 +1,18 @@
 package io.escrowmq.server.rest;
 
 import io.escrowmq.archive.ArchiveAdmin;
+import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.http.api.TransactionHandlers;
 import io.escrowmq.node.EscrowCluster;
 import io.escrowmq.node.RunningServer;
 import io.escrowmq.server.NodeLifecycle;
 import io.escrowmq.spi.protocol.BrokerServices;
+import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.storage.ArchiveTier;
 import jakarta.servlet.http.HttpServletRequest;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
-import org.springframework.http.HttpStatus;
 import org.springframework.stereotype.Component;
 
 /**
@@ -29,7 +30,22 @@ public record BrokerResolver(
 
   /** Returns the broker of the current request, restricted to the caller's permissions. */
   public BrokerServices current() {
-    return broker().as(caller.current());
+    return unchecked().as(caller.current());
+  }
+
+  /** Returns a topic of the current request's broker, or rejects the request with 404. */
+  public TopicConfig topic(String name) {
+    return current().topics().configured(name).orElseThrow(() -> NotFoundErrors.topic(name));
+  }
+
+  /**
+   * Rejects the request with 404 unless the consumer group exists. Every group has a retry topic,
+   * which identifies the group.
+   */
+  public void requireGroup(String name) {
+    if (current().topics().configured(TopicNames.retryOf(name)).isEmpty()) {
+      throw NotFoundErrors.group(name);
+    }
   }
 
   /**
@@ -53,7 +69,7 @@ public record BrokerResolver(
 
   /** Returns the archive of the current request's broker; empty if the server has no archive. */
   public Optional<ArchiveAdmin> archive() {
-    return Optional.ofNullable(lifecycle.require().archives().get(broker().identity().name()));
+    return Optional.ofNullable(lifecycle.require().archives().get(unchecked().identity().name()));
   }
 
   /** Returns the retention rules of the current broker's archive. */
@@ -88,7 +104,7 @@ public record BrokerResolver(
    * view the group.
    */
   boolean isStreamApplication(String group) {
-    return !broker().streams().inputs(group).isEmpty();
+    return !unchecked().streams().inputs(group).isEmpty();
   }
 
   /**
@@ -96,10 +112,6 @@ public record BrokerResolver(
    * change that the caller is allowed to make.
    */
   public BrokerServices unchecked() {
-    return broker();
-  }
-
-  private BrokerServices broker() {
     String name = request.getParameter(BROKER);
     if (lifecycle.require() instanceof EscrowCluster cluster && name != null) {
       return local(cluster, name);
@@ -111,8 +123,7 @@ public record BrokerResolver(
     return cluster
         .localBroker(name)
         .orElseThrow(() ->
-            new ApiException(
-                HttpStatus.SERVICE_UNAVAILABLE,
+            ApiException.unavailable(
                 "NOT_SERVING",
                 "Broker " + name + " is no longer running on this server",
                 "Retry the request."));

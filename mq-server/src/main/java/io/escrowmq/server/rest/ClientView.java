@@ -3,6 +3,7 @@ package io.escrowmq.server.rest;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.escrowmq.spi.protocol.ClientConnection;
 import io.escrowmq.spi.protocol.ClientSoftware;
+import io.escrowmq.spi.protocol.GroupConfig;
 import io.escrowmq.spi.protocol.GroupDirectory;
 import io.escrowmq.spi.protocol.GroupDirectory.Consumer;
 import io.escrowmq.spi.protocol.Subscription;
@@ -123,22 +124,24 @@ record ClientView(
     Map<String, String> names = new LinkedHashMap<>();
     groups
         .producers()
-        .forEach((group, members) ->
-            members.stream()
-                .filter(it -> isFirstName(names, it.clientId(), it.connection()))
-                .forEach(it ->
-                    of(clients, new Origin(it.clientId(), it.connection()))
-                        .producerGroups()
-                        .add(group)));
-    groups
-        .list()
-        .forEach(group ->
-            groups.consumers(group.name()).stream()
-                .filter(it -> isFirstName(names, it.clientId(), it.connection()))
-                .forEach(it ->
-                    of(clients, new Origin(it.clientId(), it.connection()))
-                        .consumerGroups()
-                        .add(new ConsumesFor(group.name(), topics(it)))));
+        .forEach((group, members) -> {
+          for (var member : members) {
+            if (isFirstName(names, member.clientId(), member.connection())) {
+              of(clients, new Origin(member.clientId(), member.connection()))
+                  .producerGroups()
+                  .add(group);
+            }
+          }
+        });
+    for (GroupConfig group : groups.list()) {
+      for (Consumer member : groups.consumers(group.name())) {
+        if (isFirstName(names, member.clientId(), member.connection())) {
+          of(clients, new Origin(member.clientId(), member.connection()))
+              .consumerGroups()
+              .add(new ConsumesFor(group.name(), topics(member)));
+        }
+      }
+    }
     return List.copyOf(clients.values());
   }
 

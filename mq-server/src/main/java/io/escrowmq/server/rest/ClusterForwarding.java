@@ -252,8 +252,7 @@ public final class ClusterForwarding extends OncePerRequestFilter {
             .serverOf(broker)
             .filter(it -> !it.http().isEmpty())
             .orElseThrow(() ->
-                new ApiException(
-                    HttpStatus.SERVICE_UNAVAILABLE,
+                ApiException.unavailable(
                     "NOT_SERVING",
                     "No server serves broker " + broker + " at the moment",
                     "Retry in a few seconds; './mq cluster info' shows which server serves"

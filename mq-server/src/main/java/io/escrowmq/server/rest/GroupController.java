@@ -2,13 +2,11 @@ package io.escrowmq.server.rest;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.escrowmq.broker.settings.BrokerSettings;
-import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.server.overview.GroupLags;
 import io.escrowmq.server.overview.GroupLags.Cause;
 import io.escrowmq.server.rest.ClientView.ConsumerView;
 import io.escrowmq.spi.protocol.GroupConfig;
 import io.escrowmq.spi.protocol.GroupDirectory;
-import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.security.Role;
 import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
@@ -198,9 +196,7 @@ record GroupController(BrokerResolver brokers, TimeSource time) {
   /** Describes a group, its members, and its progress in each queue. */
   @GetMapping("/{name}")
   GroupDetails describe(@PathVariable String name) {
-    if (brokers.current().topics().configured(TopicNames.retryOf(name)).isEmpty()) {
-      throw NotFoundErrors.group(name);
-    }
+    brokers.requireGroup(name);
     GroupLags lags = GroupLags.ofSome(brokers.current());
     long nowMs = time.nowMs();
     List<QueueLag> queues = new ArrayList<>();
@@ -208,8 +204,7 @@ record GroupController(BrokerResolver brokers, TimeSource time) {
         .progress()
         .of(name)
         .forEach((queue, offset) -> {
-          if (isReadable(
-              queue, brokers.current().topics().configured(queue.topic()).orElse(null))) {
+          if (lags.exists(queue)) {
             queues.add(lag(queue, offset, nowMs));
           }
         });
@@ -239,10 +234,6 @@ record GroupController(BrokerResolver brokers, TimeSource time) {
         bounds.max(),
         lag,
         storedMs.isEmpty() ? null : (Long) ageMs(storedMs, nowMs));
-  }
-
-  private static boolean isReadable(QueueId queue, @Nullable TopicConfig topic) {
-    return topic != null && queue.queue() < topic.readQueues();
   }
 
   private List<String> members(String group) {

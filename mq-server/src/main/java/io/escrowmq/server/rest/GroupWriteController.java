@@ -1,6 +1,7 @@
 package io.escrowmq.server.rest;
 
 import io.escrowmq.broker.settings.TopicNames;
+import io.escrowmq.server.jobs.TopicQueues;
 import io.escrowmq.server.overview.GroupLags;
 import io.escrowmq.spi.protocol.GroupDirectory;
 import io.escrowmq.spi.protocol.GroupProgress.Place;
@@ -13,7 +14,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.ToLongBiFunction;
 import org.jspecify.annotations.Nullable;
@@ -74,8 +74,7 @@ record GroupWriteController(BrokerResolver brokers, RestCaller caller) {
     }
     ToLongBiFunction<QueueId, QueueBounds> target = target(request);
     requireGroup(name);
-    Optional<TopicConfig> known = brokers.current().topics().configured(topic);
-    TopicConfig config = known.orElseThrow(() -> NotFoundErrors.topic(topic));
+    TopicConfig config = brokers.topic(topic);
     Map<QueueId, Place> places = groups().progress().places(name, Set.of(topic));
     Map<QueueId, Long> offsets = new LinkedHashMap<>();
     List<QueueMove> queues = new ArrayList<>();
@@ -169,13 +168,8 @@ record GroupWriteController(BrokerResolver brokers, RestCaller caller) {
   }
 
   private long messages(String topic) {
-    long messages = 0;
-    int queues =
-        brokers.current().topics().configured(topic).map(TopicConfig::readQueues).orElse(0);
-    for (int queue = 0; queue < queues; queue++) {
-      messages += brokers.current().offsets().bounds(new QueueId(topic, queue)).size();
-    }
-    return messages;
+    return new TopicQueues(brokers.current(), topic)
+        .list().stream().mapToLong(queue -> brokers.current().offsets().bounds(queue).size()).sum();
   }
 
   /**
@@ -192,9 +186,7 @@ record GroupWriteController(BrokerResolver brokers, RestCaller caller) {
               + " state",
           "To delete both the offsets and the state, run './mq streams reset " + name + "'.");
     }
-    if (brokers.current().topics().configured(TopicNames.retryOf(name)).isEmpty()) {
-      throw NotFoundErrors.group(name);
-    }
+    brokers.requireGroup(name);
   }
 
   private static ApiException invalid(String text) {

@@ -39,14 +39,14 @@ final class LiveController {
    */
   static final String BUFFERING = "X-Accel-Buffering";
 
-  private final BrokerResolver brokerResolver;
+  private final BrokerResolver brokers;
   private final LiveMetricsSampler sampler;
   private final TimeSource time;
   private final Semaphore permits = new Semaphore(MAX_WATCHERS);
 
-  LiveController(BrokerResolver brokerResolver, LiveMetricsSampler sampler, TimeSource time) {
+  LiveController(BrokerResolver brokers, LiveMetricsSampler sampler, TimeSource time) {
     this.time = time;
-    this.brokerResolver = brokerResolver;
+    this.brokers = brokers;
     this.sampler = sampler;
   }
 
@@ -64,7 +64,7 @@ final class LiveController {
           "Close some pages, or read /actuator/prometheus.");
     }
     try {
-      LivePointHistory history = sampler.of(brokerResolver.current().identity().name());
+      LivePointHistory history = sampler.of(brokers.current().identity().name());
       response.setContentType(MediaType.TEXT_EVENT_STREAM_VALUE);
       response.setHeader(HttpHeaders.CACHE_CONTROL, "no-store, no-transform");
       response.setHeader(BUFFERING, "no");

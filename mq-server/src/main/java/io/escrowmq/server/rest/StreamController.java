@@ -29,7 +29,7 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 @RequiresRole(Role.LOOK)
 @RequestMapping("/api/v1/streams")
-record StreamController(BrokerResolver doors, RestCaller caller, TimeSource time) {
+record StreamController(BrokerResolver brokers, RestCaller caller, TimeSource time) {
 
   /**
    * Stream applications, sorted by name.
@@ -97,7 +97,7 @@ record StreamController(BrokerResolver doors, RestCaller caller, TimeSource time
   @MergedBy(StreamResponses.ListMerge.class)
   Applications list() {
     List<StreamApplicationSnapshot> parts =
-        StreamApplicationSnapshot.all(doors.current(), time.nowMs());
+        StreamApplicationSnapshot.all(brokers.current(), time.nowMs());
     return new Applications(
         parts.stream().map(StreamApplicationSnapshot::summary).toList(), List.of());
   }
@@ -135,7 +135,7 @@ record StreamController(BrokerResolver doors, RestCaller caller, TimeSource time
       caller.recordReason(request.reason());
       tasks = desk().resume(name, task, Boolean.TRUE.equals(request.skip()));
     }
-    String broker = doors.current().identity().name();
+    String broker = brokers.current().identity().name();
     return new Resumed(
         applied,
         tasks.stream()
@@ -201,7 +201,7 @@ record StreamController(BrokerResolver doors, RestCaller caller, TimeSource time
   }
 
   private StreamApplicationSnapshot part(String name) {
-    return StreamApplicationSnapshot.of(doors.current(), name, time.nowMs())
+    return StreamApplicationSnapshot.of(brokers.current(), name, time.nowMs())
         .orElseThrow(() -> notFound(name));
   }
 
@@ -214,6 +214,6 @@ record StreamController(BrokerResolver doors, RestCaller caller, TimeSource time
   }
 
   private StreamDesk desk() {
-    return doors.current().operations().streamAdmin();
+    return brokers.current().operations().streamAdmin();
   }
 }

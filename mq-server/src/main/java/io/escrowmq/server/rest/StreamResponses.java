@@ -163,8 +163,7 @@ record StreamResponses(Map<String, BrokerResponse> responses) {
       if (!preview.silent().isEmpty()) {
         SilentBroker silent = preview.silent().getFirst();
         return BrokerResponse.of(
-            new ApiException(
-                HttpStatus.SERVICE_UNAVAILABLE,
+            ApiException.unavailable(
                 "NOT_SERVING",
                 "Nothing was reset, because broker "
                     + silent.broker()

@@ -46,7 +46,7 @@ import org.springframework.web.bind.annotation.RestController;
 @RequestMapping("/api/v1/topics")
 final class TopicController {
 
-  private final BrokerResolver brokerResolver;
+  private final BrokerResolver brokers;
 
   /** The system topics that are recognized by their full name. */
   private final Set<String> systemTopics;
@@ -55,9 +55,9 @@ final class TopicController {
   private final RetentionPolicy storeRetention;
   private final TimeSource time;
 
-  TopicController(BrokerResolver brokerResolver, EscrowSettings settings, TimeSource time) {
+  TopicController(BrokerResolver brokers, EscrowSettings settings, TimeSource time) {
     this.time = time;
-    this.brokerResolver = brokerResolver;
+    this.brokers = brokers;
     this.systemTopics =
         Set.of(
             AuditTrail.QUEUE.topic(),
@@ -70,7 +70,7 @@ final class TopicController {
   }
 
   private TopicRetentionAdmin retention() {
-    return new TopicRetentionAdmin(storeRetention, brokerResolver.archiveTier());
+    return new TopicRetentionAdmin(storeRetention, brokers.archiveTier());
   }
 
   /** The resulting topic, or the result of a preview. */
@@ -171,7 +171,7 @@ final class TopicController {
   Topics list(TopicQuery query) {
     boolean system = Objects.requireNonNullElse(query.system(), query.limit() == null);
     List<TopicConfig> all =
-        brokerResolver.current().topics().list().stream()
+        brokers.current().topics().list().stream()
             .filter(topic -> system || !isSystem(topic.name()))
             .toList();
     if (query.limit() == null) {
@@ -204,12 +204,12 @@ final class TopicController {
    * Returns the views with message counts and groups, unless the response covers several brokers.
    */
   private List<TopicView> views(List<TopicConfig> topics) {
-    if (!brokerResolver.targetsOneBroker()) {
+    if (!brokers.targetsOneBroker()) {
       return topics.stream().map(this::view).toList();
     }
     Map<String, List<String>> readers =
         TopicConsumerGroups.of(
-            brokerResolver.current().operations().groups(),
+            brokers.current().operations().groups(),
             topics.stream().map(TopicConfig::name).collect(Collectors.toSet()));
     return topics.stream()
         .map(topic ->
@@ -221,7 +221,7 @@ final class TopicController {
     long messages = 0;
     for (int queue = fromQueue; queue < queues(topic); queue++) {
       QueueId id = new QueueId(topic.name(), queue);
-      messages += messagesIn(id, brokerResolver.current().offsets().bounds(id));
+      messages += messagesIn(id, brokers.current().offsets().bounds(id));
     }
     return messages;
   }
@@ -233,11 +233,11 @@ final class TopicController {
   /** Describes a topic, its queues and their offsets. */
   @GetMapping("/{name}")
   TopicDetails describe(@PathVariable String name) {
-    TopicConfig topic = existing(name);
+    TopicConfig topic = brokers.topic(name);
     List<QueueView> queues = new ArrayList<>();
     long messages = 0;
     for (int queue = 0; queue < queues(topic); queue++) {
-      QueueBounds bounds = brokerResolver.current().offsets().bounds(new QueueId(name, queue));
+      QueueBounds bounds = brokers.current().offsets().bounds(new QueueId(name, queue));
       long stored = messagesIn(new QueueId(name, queue), bounds);
       queues.add(new QueueView(queue, bounds.min(), bounds.max(), stored));
       messages += stored;
@@ -246,8 +246,8 @@ final class TopicController {
         view(topic),
         messages,
         queues,
-        TopicReader.perSecond(brokerResolver.current(), Flow.Kind.SENT, name, ""),
-        TopicReader.of(brokerResolver.current(), name, time.nowMs()),
+        TopicReader.perSecond(brokers.current(), Flow.Kind.SENT, name, ""),
+        TopicReader.of(brokers.current(), name, time.nowMs()),
         report().sizeBytes(name).stream().boxed().findFirst().orElse(null));
   }
 
@@ -273,7 +273,7 @@ final class TopicController {
           "Change it with PUT /api/v1/topics/" + name + ".");
     }
     TopicConfig created = request.applyTo(TopicConfig.of(name, defaultQueues));
-    brokerResolver.current().topics().createOrUpdate(created);
+    brokers.current().topics().createOrUpdate(created);
     return ResponseEntity.created(URI.create("/api/v1/topics/" + name)).body(view(created));
   }
 
@@ -372,7 +372,7 @@ final class TopicController {
     } else if (before.isPresent()) {
       requireConfirmation(before.get(), requested, request, options);
     }
-    brokerResolver.current().topics().createOrUpdate(requested);
+    brokers.current().topics().createOrUpdate(requested);
     return ResponseEntity.status(before.isPresent() ? HttpStatus.OK : HttpStatus.CREATED)
         .body(view(requested, note, null, null));
   }
@@ -406,12 +406,12 @@ final class TopicController {
   }
 
   private RetentionReport report() {
-    return brokerResolver.current().operations().retention();
+    return brokers.current().operations().retention();
   }
 
   /** Returns the loss that results from removing the given queue and all higher queues. */
   private TopicLoss loss(TopicConfig topic, int fromQueue, @Nullable String note) {
-    TopicBacklog topicBacklog = TopicBacklog.of(brokerResolver.current(), topic.name());
+    TopicBacklog topicBacklog = TopicBacklog.of(brokers.current(), topic.name());
     long messages = messages(topic, fromQueue);
     // The backlog counts offsets. A compacted topic can have more offsets than messages, so its
     // backlog is capped at the number of messages.
@@ -419,7 +419,7 @@ final class TopicController {
     return new TopicLoss(
         messages,
         TopicAttributes.compaction(topic).isPresent() ? Math.min(unread, messages) : unread,
-        brokerResolver.current().operations().groups().consuming(topic.name()),
+        brokers.current().operations().groups().consuming(topic.name()),
         note,
         null);
   }
@@ -432,7 +432,7 @@ final class TopicController {
     if (requested >= topic.readQueues()) {
       return 0;
     }
-    TopicBacklog topicBacklog = TopicBacklog.of(brokerResolver.current(), topic.name());
+    TopicBacklog topicBacklog = TopicBacklog.of(brokers.current(), topic.name());
     for (int number = topic.readQueues() - 1; number >= requested; number--) {
       if (topicBacklog.inQueue(number) > 0) {
         return number + 1;
@@ -458,22 +458,18 @@ final class TopicController {
   @AnsweredBy(AnsweredBy.RouteTarget.EACH_BROKER)
   @MergedBy(TopicChangeMerge.class)
   ResponseEntity<TopicLoss> delete(@PathVariable String name, ChangeOptions options) {
-    TopicConfig topic = existing(name);
+    TopicConfig topic = brokers.topic(name);
     if (options.isPreview()) {
       return ResponseEntity.ok(loss(topic, 0, null));
     }
     if (options.expected() != null) {
       MessageLossGuard.require(options.expected(), loss(topic, 0, null));
     }
-    brokerResolver.current().topics().delete(name);
+    brokers.current().topics().delete(name);
     return ResponseEntity.noContent().build();
   }
 
-  private TopicConfig existing(String name) {
-    return find(name).orElseThrow(() -> NotFoundErrors.topic(name));
-  }
-
   private Optional<TopicConfig> find(String name) {
-    return brokerResolver.current().topics().configured(name);
+    return brokers.current().topics().configured(name);
   }
 }

@@ -11,7 +11,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import org.springframework.http.HttpStatus;
 import org.springframework.http.ResponseEntity;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
@@ -93,8 +92,7 @@ record TransactionWriteController(BrokerResolver brokers, TimeSource time) {
         throw refused;
       }
       if (e.getCause() instanceof TimeoutException) {
-        throw new ApiException(
-            HttpStatus.SERVICE_UNAVAILABLE,
+        throw ApiException.unavailable(
             "OUTCOME_UNKNOWN",
             "The store did not respond within " + timeout.toSeconds() + " s",
             "Repeat the request: it is idempotent, and returns the same response as the"

@@ -7,12 +7,7 @@ import io.escrowmq.spi.protocol.security.Principal;
 import io.escrowmq.spi.protocol.security.Secret;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.tx.RandomBytesSource;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -92,12 +87,11 @@ public final class LoginSessionStore {
   public synchronized Opened open(Principal user, SessionCredentials credentials) {
     long now = time.nanos();
     sessions.values().removeIf(storedSession -> isExpired(storedSession, now));
-    List<String> own = new ArrayList<>();
-    sessions.forEach((hash, storedSession) -> {
-      if (storedSession.isOf(user.name())) {
-        own.add(hash);
-      }
-    });
+    List<String> own =
+        sessions.entrySet().stream()
+            .filter(it -> it.getValue().isOf(user.name()))
+            .map(Map.Entry::getKey)
+            .toList();
     if (own.size() >= MAX_SESSIONS_PER_USER) {
       sessions.remove(own.getFirst());
     } else if (sessions.size() >= MAX_SESSIONS) {
@@ -105,7 +99,7 @@ public final class LoginSessionStore {
     }
     String id = token();
     LoginSession session = new LoginSession(user, credentials, token());
-    sessions.put(hash(id), new StoredSession(session, now, now));
+    sessions.put(LoginTokenEncoder.sha256(id), new StoredSession(session, now, now));
     return new Opened(id, session);
   }
 
@@ -116,7 +110,7 @@ public final class LoginSessionStore {
    *     LoginSession#verify}
    */
   public synchronized Optional<LoginSession> use(String id, Authority authority) {
-    String hash = hash(id);
+    String hash = LoginTokenEncoder.sha256(id);
     StoredSession storedSession = sessions.get(hash);
     if (storedSession == null) {
       return Optional.empty();
@@ -137,7 +131,7 @@ public final class LoginSessionStore {
 
   /** Ends a session. Does nothing if the session has already ended. */
   public synchronized void end(String id) {
-    sessions.remove(hash(id));
+    sessions.remove(LoginTokenEncoder.sha256(id));
   }
 
   public synchronized void endAllOf(String user) {
@@ -150,17 +144,6 @@ public final class LoginSessionStore {
   }
 
   private String token() {
-    return Base64.getUrlEncoder().withoutPadding().encodeToString(random.bytes(RANDOM_BYTES));
-  }
-
-  private static String hash(String id) {
-    try {
-      byte[] digest =
-          MessageDigest.getInstance("SHA-256").digest(id.getBytes(StandardCharsets.UTF_8));
-      return Base64.getEncoder().encodeToString(digest);
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException(
-          "SHA-256 is not available, although every Java platform must provide it", e);
-    }
+    return LoginTokenEncoder.encode(random.bytes(RANDOM_BYTES));
   }
 }

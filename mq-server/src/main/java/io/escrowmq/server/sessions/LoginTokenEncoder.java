@@ -1,4 +1,4 @@
-package io.escrowmq.server.login;
+package io.escrowmq.server.sessions;
 
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -6,12 +6,12 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
 
 /** Encodes random values and hashes for URLs and cookies. */
-final class LoginTokenEncoder {
+public final class LoginTokenEncoder {
 
   private LoginTokenEncoder() {}
 
   /** Returns the SHA-256 hash of the text, as RFC 7636 encodes a code challenge. */
-  static String sha256(String text) {
+  public static String sha256(String text) {
     try {
       return encode(
           MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8)));
@@ -20,7 +20,8 @@ final class LoginTokenEncoder {
     }
   }
 
-  static String encode(byte[] bytes) {
+  /** Returns the bytes in URL-safe Base64 without padding. */
+  public static String encode(byte[] bytes) {
     return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
   }
 }

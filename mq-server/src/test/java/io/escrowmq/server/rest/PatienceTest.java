@@ -19,7 +19,7 @@ final class PatienceTest {
     assertThatExceptionOfType(ApiException.class)
         .isThrownBy(() -> TransactionWriteController.await(late, Duration.ofMillis(1)))
         .satisfies(e -> {
-          assertThat(e.status()).isEqualTo(HttpStatus.SERVICE_UNAVAILABLE);
+          assertThat(e.statusCode()).isEqualTo(HttpStatus.SERVICE_UNAVAILABLE.value());
           assertThat(e.code()).isEqualTo("OUTCOME_UNKNOWN");
           assertThat(e.hint()).contains("Repeat");
         });

@@ -118,7 +118,34 @@ record DecisionsController(BrokerResolver brokers, RestCaller caller, TimeSource
       @Nullable List<ManyDecisions.Refusal> refused,
       @Nullable List<String> left,
       boolean complete,
-      @Nullable String nextCursor) {}
+      @Nullable String nextCursor) {
+
+    static Result ofPreview(
+        List<FoundTransactions.Kind> kinds, List<String> handles, @Nullable String cursor) {
+      return new Result(
+          false, handles.size(), kinds, handles, null, null, null, null, cursor == null, cursor);
+    }
+
+    static Result ofDecision(
+        long count,
+        long repeated,
+        long proposed,
+        List<ManyDecisions.Refusal> refused,
+        List<String> left) {
+      boolean complete = left.isEmpty();
+      return new Result(
+          true,
+          count,
+          null,
+          null,
+          repeated,
+          proposed,
+          refused,
+          complete ? null : left,
+          complete,
+          null);
+    }
+  }
 
   /**
    * Decides several transactions manually, each independently of the others. With {@code preview},
@@ -175,17 +202,7 @@ record DecisionsController(BrokerResolver brokers, RestCaller caller, TimeSource
                 request.cursor(),
                 MAX_PREVIEWED,
                 expired);
-    return new Result(
-        false,
-        found.entries().size(),
-        found.kinds(),
-        found.handles(),
-        null,
-        null,
-        null,
-        null,
-        found.nextCursor() == null,
-        found.nextCursor());
+    return Result.ofPreview(found.kinds(), found.handles(), found.nextCursor());
   }
 
   private static List<String> handles(Wish request, int max) {

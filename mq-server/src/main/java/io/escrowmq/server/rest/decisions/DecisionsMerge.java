@@ -21,26 +21,22 @@ public final class DecisionsMerge implements MergeFunction {
 
   @Override
   public BrokerResponse merge(ScatterGather request) {
-    Wish decisionRequest = request.body(Wish.class);
-    if (Boolean.TRUE.equals(decisionRequest.preview()) && decisionRequest.all() != null) {
+    Wish decision = request.body(Wish.class);
+    if (Boolean.TRUE.equals(decision.preview()) && decision.all() != null) {
       return MergeFunction.ConcatenatedPages.page(
           request.brokers(),
-          decisionRequest.cursor(),
+          decision.cursor(),
           (broker, cursor) ->
               request
                   .withBody(
-                      withHandles(
-                          decisionRequest,
-                          decisionRequest.handles(),
-                          cursor.isEmpty() ? null : cursor))
+                      withHandles(decision, decision.handles(), cursor.isEmpty() ? null : cursor))
                   .send(broker));
     }
-    List<String> unknown = new ArrayList<>(orEmpty(decisionRequest.handles()));
+    List<String> unknown = new ArrayList<>(orEmpty(decision.handles()));
     List<BrokerResponse> responses = new ArrayList<>();
     List<Result> parts = new ArrayList<>();
     for (String broker : request.brokers()) {
-      BrokerResponse response =
-          request.withBody(withHandles(decisionRequest, unknown, null)).send(broker);
+      BrokerResponse response = request.withBody(withHandles(decision, unknown, null)).send(broker);
       if (!response.ok()) {
         return response;
       }
@@ -64,38 +60,21 @@ public final class DecisionsMerge implements MergeFunction {
   }
 
   private static Wish withHandles(
-      Wish decisionRequest, @Nullable List<String> handles, @Nullable String cursor) {
+      Wish it, @Nullable List<String> handles, @Nullable String cursor) {
     return new Wish(
-        decisionRequest.decision(),
-        decisionRequest.all(),
-        handles,
-        decisionRequest.preview(),
-        decisionRequest.reason(),
-        decisionRequest.operator(),
-        cursor);
+        it.decision(), it.all(), handles, it.preview(), it.reason(), it.operator(), cursor);
   }
 
   /** Adds up the results; {@code unknown} are the handles that no broker has recognized. */
   private static Result sum(List<Result> parts, List<String> unknown) {
-    long count = total(parts, Result::count);
+
     if (!parts.getLast().applied()) {
-      return new Result(
-          false,
-          count,
-          concat(parts, Result::kinds),
-          concat(parts, Result::handles),
-          null,
-          null,
-          null,
-          null,
-          true,
-          null);
+      return Result.ofPreview(concat(parts, Result::kinds), concat(parts, Result::handles), null);
     }
     List<ManyDecisions.Refusal> refused = concat(parts, Result::refused);
     refused.removeIf(it -> it.code().equals(NOT_FOUND));
     List<String> left = concat(parts, Result::left);
-    boolean complete = left.isEmpty();
-    if (complete) {
+    if (left.isEmpty()) {
       unknown.forEach(it ->
           refused.add(new ManyDecisions.Refusal(it, NOT_FOUND, "There is no transaction " + it)));
     } else {
@@ -103,17 +82,7 @@ public final class DecisionsMerge implements MergeFunction {
     }
     long repeated = total(parts, Result::repeated);
     long proposed = total(parts, Result::proposed);
-    return new Result(
-        true,
-        count,
-        null,
-        null,
-        repeated,
-        proposed,
-        refused,
-        complete ? null : left,
-        complete,
-        null);
+    return Result.ofDecision(total(parts, Result::count), repeated, proposed, refused, left);
   }
 
   private static long total(List<Result> parts, Function<Result, @Nullable Long> metric) {

@@ -74,16 +74,7 @@ final class ManyDecisions {
   }
 
   DecisionsController.Result result() {
-    return new DecisionsController.Result(
-        true,
-        done,
-        null,
-        null,
-        repeated,
-        proposed,
-        refused,
-        remaining.isEmpty() ? null : List.copyOf(remaining),
-        remaining.isEmpty(),
-        null);
+    return DecisionsController.Result.ofDecision(
+        done, repeated, proposed, refused, List.copyOf(remaining));
   }
 }

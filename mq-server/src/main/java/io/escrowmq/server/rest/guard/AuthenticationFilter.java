@@ -75,8 +75,7 @@ final class AuthenticationFilter extends OncePerRequestFilter {
       HttpServletRequest request, HttpServletResponse response, String path) {
     RunningServer running = lifecycle.node().orElse(null);
     if (running == null) {
-      throw new ApiException(
-          HttpStatus.SERVICE_UNAVAILABLE,
+      throw ApiException.unavailable(
           "NOT_SERVING",
           "The server is not ready, and cannot authenticate requests yet",
           "Try again when the server is ready.");

@@ -26,7 +26,6 @@ import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import org.springframework.http.HttpStatus;
 import org.springframework.stereotype.Component;
 
 /**
@@ -198,8 +197,7 @@ final class JobChangeService {
             .filter(it -> !it.instances().isEmpty())
             .isPresent()) {
       if (time.steadyMs() > deadlineMs) {
-        throw new ApiException(
-            HttpStatus.SERVICE_UNAVAILABLE,
+        throw ApiException.unavailable(
             "JOB_STOPPING",
             "Job " + name + " is still stopping",
             "Repeat the request; the job stays paused until then.");

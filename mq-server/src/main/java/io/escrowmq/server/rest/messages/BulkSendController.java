@@ -6,14 +6,13 @@ import io.escrowmq.http.api.JsonRequests;
 import io.escrowmq.http.api.MessageFields;
 import io.escrowmq.http.api.UserPropertiesMapper;
 import io.escrowmq.server.rest.BrokerResolver;
-import io.escrowmq.server.rest.NotFoundErrors;
 import io.escrowmq.server.rest.RequiresRole;
 import io.escrowmq.server.rest.RestCaller;
 import io.escrowmq.spi.protocol.BrokerException;
-import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.ManualSends;
 import io.escrowmq.spi.protocol.SendRequest;
 import io.escrowmq.spi.protocol.SendServices.SendKey;
+import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.http.Statuses;
 import io.escrowmq.spi.protocol.messages.PlainMessage;
 import io.escrowmq.spi.protocol.security.Role;
@@ -100,10 +99,7 @@ record BulkSendController(BrokerResolver brokers, RestCaller caller, TimeSource 
   BulkSent send(@PathVariable String name, @RequestBody BulkSend input) {
     List<@Nullable BulkMessage> messages = Objects.requireNonNullElse(input.messages(), List.of());
     SendKey key = firstKey(input, messages.size());
-    BrokerServices broker = brokers.current();
-    if (broker.topics().configured(name).isEmpty()) {
-      throw NotFoundErrors.topic(name);
-    }
+    TopicConfig _ = brokers.topic(name);
     List<SendRequest> requests = new ArrayList<>();
     BulkFailure invalid = null;
     try {
@@ -116,7 +112,7 @@ record BulkSendController(BrokerResolver brokers, RestCaller caller, TimeSource 
     if (requests.isEmpty()) {
       return new BulkSent(0, 0, 0, invalid);
     }
-    ManualSends.Result result = broker.sending().manual().sendAll(requests, key);
+    ManualSends.Result result = brokers.current().sending().manual().sendAll(requests, key);
     return new BulkSent(
         result.stored(),
         result.repeated(),

@@ -1,10 +1,11 @@
 package io.escrowmq.server.rest.messages;
 
+import static io.escrowmq.broker.runtime.BrokerExceptions.await;
+
 import io.escrowmq.server.rest.ApiException;
 import io.escrowmq.server.rest.BrokerResolver;
 import io.escrowmq.server.rest.ForApplications;
 import io.escrowmq.server.rest.RestCaller;
-import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.Delivery;
 import io.escrowmq.spi.protocol.PopAnswer;
@@ -16,8 +17,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
@@ -201,16 +200,5 @@ record ConsumeController(BrokerResolver brokers, RestCaller caller) {
           "'%s' must be from %s to %s, not %s".formatted(name, min, max, value));
     }
     return Objects.requireNonNullElse(value, defaultValue);
-  }
-
-  private static <T> T await(CompletionStage<T> stage) {
-    try {
-      return stage.toCompletableFuture().join();
-    } catch (CompletionException e) {
-      if (e.getCause() instanceof BrokerException refused) {
-        throw refused;
-      }
-      throw e;
-    }
   }
 }

@@ -168,7 +168,7 @@ record DeadLetterController(BrokerResolver brokers, TimeSource time) {
   @GetMapping("/{group}")
   Letters list(@PathVariable String group, DeadLetterQuery query) {
     BrokerServices broker = brokers.current();
-    List<QueueId> queues = DeadLetterQueues.of(broker, group);
+    List<QueueId> queues = DeadLetterQueues.of(brokers, group);
     NewestFirstReader.Page<LetterView> page =
         queues.isEmpty()
             ? new NewestFirstReader.Page<>(List.of(), 0, Optional.empty())
@@ -253,7 +253,7 @@ record DeadLetterController(BrokerResolver brokers, TimeSource time) {
     NewestFirstReader.Page<DeadLetterSample> page =
         new NewestFirstReader<>(broker.offsets(), time, query.filter(), DeadLetterSample::of)
             .read(
-                DeadLetterQueues.of(broker, group),
+                DeadLetterQueues.of(brokers, group),
                 query.timeRange(),
                 BrowseCursor.parse(query.cursor()),
                 Integer.MAX_VALUE);

@@ -1,11 +1,11 @@
 package io.escrowmq.server.rest.messages;
 
 import io.escrowmq.broker.settings.TopicNames;
-import io.escrowmq.server.rest.NotFoundErrors;
-import io.escrowmq.spi.protocol.BrokerServices;
+import io.escrowmq.server.rest.BrokerResolver;
 import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.storage.QueueId;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 
 /** Finds the queues that hold the dead letters of a group. */
@@ -24,16 +24,12 @@ final class DeadLetterQueues {
    * Returns the dead-letter queues of a group; none if the group never had dead letters. Rejects
    * the request if the group does not exist.
    */
-  static List<QueueId> of(BrokerServices broker, String group) {
-    return broker
-        .topics()
-        .configured(TopicNames.deadLetterOf(group))
-        .map(DeadLetterQueues::of)
-        .orElseGet(() -> {
-          if (broker.topics().configured(TopicNames.retryOf(group)).isEmpty()) {
-            throw NotFoundErrors.group(group);
-          }
-          return List.of();
-        });
+  static List<QueueId> of(BrokerResolver brokers, String group) {
+    Optional<TopicConfig> topic =
+        brokers.current().topics().configured(TopicNames.deadLetterOf(group));
+    if (topic.isEmpty()) {
+      brokers.requireGroup(group);
+    }
+    return topic.map(DeadLetterQueues::of).orElse(List.of());
   }
 }

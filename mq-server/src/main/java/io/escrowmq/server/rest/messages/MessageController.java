@@ -57,17 +57,9 @@ record MessageController(BrokerResolver brokers, TimeSource time) {
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Instant backTo,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String note) {
 
-    Messages(
-        List<MessageView> messages,
-        boolean complete,
-        @Nullable String nextCursor,
-        @Nullable Long scanned,
-        @Nullable Instant backTo) {
-      this(messages, complete, nextCursor, scanned, backTo, null);
-    }
-
-    Messages(List<MessageView> messages, boolean complete, @Nullable String nextCursor) {
-      this(messages, complete, nextCursor, null, null);
+    /** Creates a page that is complete unless there is a cursor. */
+    Messages(List<MessageView> messages, @Nullable String nextCursor) {
+      this(messages, nextCursor == null, nextCursor, null, null, null);
     }
   }
 
@@ -113,13 +105,10 @@ record MessageController(BrokerResolver brokers, TimeSource time) {
               + " three");
     }
     if (request.id() != null) {
-      Optional<Message> message = byId(request.id(), request.topic());
-      return new Messages(
-          List.of(
-              MessageView.withBody(
-                  message.orElseThrow(() -> NotFoundErrors.message("the id " + request.id())))),
-          true,
-          null);
+      Message message =
+          byId(request.id(), request.topic())
+              .orElseThrow(() -> NotFoundErrors.message("the id " + request.id()));
+      return new Messages(List.of(MessageView.withBody(message)), null);
     }
     if (request.key() != null) {
       return withArchiveNote(byKey(request), request.topic());
@@ -127,7 +116,8 @@ record MessageController(BrokerResolver brokers, TimeSource time) {
     if (request.topic() == null) {
       throw invalid("The request needs a 'topic' or an 'id'");
     }
-    return new TopicBrowser(brokers.current(), time).browse(request.topic(), request);
+    return new TopicBrowser(brokers.current(), time)
+        .browse(brokers.topic(request.topic()), request);
   }
 
   /**
@@ -154,8 +144,7 @@ record MessageController(BrokerResolver brokers, TimeSource time) {
             .continuation()
             .map(bytes -> Base64.getUrlEncoder().encodeToString(bytes.toArray()))
             .orElse(null);
-    return new Messages(
-        answer.messages().stream().map(MessageView::withBody).toList(), next == null, next);
+    return new Messages(answer.messages().stream().map(MessageView::withBody).toList(), next);
   }
 
   private Optional<Message> byId(String id, @Nullable String topic) {

@@ -121,7 +121,7 @@ record ResendController(BrokerResolver brokers, RestCaller caller) {
             broker,
             broker.operations().messageAdmin().deadLetters(),
             group,
-            DeadLetterQueues.of(broker, group),
+            DeadLetterQueues.of(brokers, group),
             body);
     caller.recordReason(body.reason());
     List<Place> places = body.messages();
@@ -153,9 +153,9 @@ record ResendController(BrokerResolver brokers, RestCaller caller) {
       return desk.target(group);
     }
 
-    /** Returns the offsets of the dead letters that were already resent. */
-    Set<Long> resent(QueueId queue, List<Long> offsets) {
-      return desk.resends(queue, offsets).keySet();
+    /** Returns how many of the dead letters at these offsets were already resent. */
+    int countResent(QueueId queue, List<Long> offsets) {
+      return desk.resends(queue, offsets).size();
     }
   }
 
@@ -168,8 +168,7 @@ record ResendController(BrokerResolver brokers, RestCaller caller) {
                     Letter::queue, Collectors.mapping(Letter::offset, Collectors.toList())));
     long alreadyResent =
         offsets.entrySet().stream()
-            .mapToLong(
-                it -> request.resent(request.queues().get(it.getKey()), it.getValue()).size())
+            .mapToLong(it -> request.countResent(request.queues().get(it.getKey()), it.getValue()))
             .sum();
     boolean again = request.body().includesResent();
     long count = again ? deadLetters.size() : deadLetters.size() - alreadyResent;
@@ -269,7 +268,7 @@ record ResendController(BrokerResolver brokers, RestCaller caller) {
       List<Long> offsets = batch.get().offsets();
       deadLetters += offsets.size();
       if (!request.body().includesResent()) {
-        alreadyResent += request.resent(batch.get().queue(), offsets).size();
+        alreadyResent += request.countResent(batch.get().queue(), offsets);
       }
       topics.addAll(batch.get().topics());
       batch = scanner.next();

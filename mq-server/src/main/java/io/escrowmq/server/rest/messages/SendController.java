@@ -3,23 +3,21 @@ package io.escrowmq.server.rest.messages;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.http.api.UserPropertiesMapper;
 import io.escrowmq.server.rest.BrokerResolver;
-import io.escrowmq.server.rest.NotFoundErrors;
 import io.escrowmq.server.rest.RequiresRole;
 import io.escrowmq.server.rest.RestCaller;
 import io.escrowmq.server.rest.TimeParameters;
-import io.escrowmq.spi.protocol.BrokerException;
-import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.SendReceipt;
 import io.escrowmq.spi.protocol.SendRequest;
+import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.messages.PlainMessage;
 import io.escrowmq.spi.protocol.security.Role;
 import io.escrowmq.spi.storage.TimeSource;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpStatus;
 import org.springframework.web.bind.annotation.PostMapping;
@@ -74,13 +72,11 @@ record SendController(BrokerResolver brokers, RestCaller caller, TimeSource time
     if (input.keys() != null && input.keys().contains(null)) {
       throw MessageRequestValidator.invalid("'keys' must not contain null");
     }
-    BrokerServices broker = brokers.current();
-    if (broker.topics().configured(topic).isEmpty()) {
-      throw NotFoundErrors.topic(topic);
-    }
+
+    TopicConfig _ = brokers.topic(topic);
+    PlainMessage message = caller.traceHeaders().applyTo(message(topic, input.body(), input));
     SendReceipt receipt =
-        receipt(
-            broker, request(caller.traceHeaders().applyTo(message(topic, input.body(), input))));
+        BrokerExceptions.await(brokers.current().sending().sendByHand(request(message)));
     boolean visible = receipt.recallHandle().isEmpty();
     return new Sent(
         topic, receipt.queue(), visible ? receipt.queueOffset() : null, receipt.uniqueKey());
@@ -101,16 +97,5 @@ record SendController(BrokerResolver brokers, RestCaller caller, TimeSource time
         caller.identity(),
         new InetSocketAddress(caller.address(), 0),
         time.nowMs());
-  }
-
-  private static SendReceipt receipt(BrokerServices broker, SendRequest request) {
-    try {
-      return broker.sending().sendByHand(request).toCompletableFuture().join();
-    } catch (CompletionException e) {
-      if (e.getCause() instanceof BrokerException refused) {
-        throw refused;
-      }
-      throw e;
-    }
   }
 }

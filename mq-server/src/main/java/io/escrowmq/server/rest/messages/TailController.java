@@ -1,7 +1,6 @@
 package io.escrowmq.server.rest.messages;
 
 import io.escrowmq.server.rest.BrokerResolver;
-import io.escrowmq.server.rest.NotFoundErrors;
 import io.escrowmq.server.rest.RequiresRole;
 import io.escrowmq.server.rest.TimeParameters;
 import io.escrowmq.spi.protocol.BrokerServices;
@@ -77,8 +76,7 @@ record TailController(BrokerResolver brokers, TimeSource time) {
   @PostMapping("/api/v1/topics/{name}/tail")
   TailPage tail(@PathVariable String name, @RequestBody TailRequest input) {
     BrokerServices broker = brokers.current();
-    TopicConfig topic =
-        broker.topics().configured(name).orElseThrow(() -> NotFoundErrors.topic(name));
+    TopicConfig topic = brokers.topic(name);
     int limit = MessageRequestValidator.limit(input.limit());
     List<QueueId> queues = TopicBrowser.queues(topic, input.queue());
     return new OldestFirstReader(broker.offsets(), limit)

@@ -19,9 +19,7 @@ import org.jspecify.annotations.Nullable;
 /** Browses a topic without a key: lists the newest messages, or the messages from an offset on. */
 record TopicBrowser(BrokerServices broker, TimeSource time) {
 
-  Messages browse(String name, MessageQuery query) {
-    TopicConfig topic =
-        broker.topics().configured(name).orElseThrow(() -> NotFoundErrors.topic(name));
+  Messages browse(TopicConfig topic, MessageQuery query) {
     int limit = MessageRequestValidator.limit(query.limit());
     Optional<SearchText> search = SearchText.of(query.search());
     if (query.offset() != null) {
@@ -45,13 +43,14 @@ record TopicBrowser(BrokerServices broker, TimeSource time) {
                 limit);
     String next = page.next().map(BrowseCursor::text).orElse(null);
     return search.isEmpty()
-        ? new Messages(page.found(), next == null, next)
+        ? new Messages(page.found(), next)
         : new Messages(
             page.found(),
             next == null,
             next,
             page.scanned(),
-            page.next().map(it -> Instant.ofEpochMilli(it.timeMs())).orElse(null));
+            page.next().map(it -> Instant.ofEpochMilli(it.timeMs())).orElse(null),
+            null);
   }
 
   private Messages from(TopicConfig topic, MessageQuery query, long offset, int limit) {
@@ -69,7 +68,6 @@ record TopicBrowser(BrokerServices broker, TimeSource time) {
         seen.isEmpty() || seen.getLast().queueOffset() + 1 >= offsets.bounds(queue).max();
     return new Messages(
         seen.stream().filter(Withheld::isShown).map(MessageView::inList).toList(),
-        complete,
         complete ? null : BrowseCursor.of(seen.getLast()).text());
   }
 

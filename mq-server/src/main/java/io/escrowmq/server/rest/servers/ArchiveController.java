@@ -178,8 +178,7 @@ record ArchiveController(BrokerResolver brokers, RestCaller caller) {
     } catch (ArchiveException e) {
       throw e.reason() == ArchiveException.Reason.REFUSED
           ? ApiException.conflict("ARCHIVE_NOT_TAKEN", e.getMessage(), e.remedy())
-          : new ApiException(
-              HttpStatus.SERVICE_UNAVAILABLE, "ARCHIVE_UNREACHABLE", e.getMessage(), e.remedy());
+          : ApiException.unavailable("ARCHIVE_UNREACHABLE", e.getMessage(), e.remedy());
     }
   }
 }

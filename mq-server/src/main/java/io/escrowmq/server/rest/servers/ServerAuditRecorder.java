@@ -16,21 +16,21 @@ import org.springframework.stereotype.Component;
  * does not prevent a backup.
  */
 @Component
-record ServerAuditRecorder(BrokerResolver brokerResolver, RestCaller caller) {
+record ServerAuditRecorder(BrokerResolver brokers, RestCaller caller) {
 
   private static final Logger log = LoggerFactory.getLogger(ServerAuditRecorder.class);
 
   /** Records an action of the current request's caller, for example {@code backup.begin}. */
   void write(String action, String subject, Map<String, ?> details) {
-    List<BrokerServices> brokers = brokerResolver.local();
-    if (brokers.isEmpty()) {
+    List<BrokerServices> local = brokers.local();
+    if (local.isEmpty()) {
       log.info(
           "{} {} by {}: not written to the audit log, because this server has no broker",
           action,
           subject,
-          callerIdentity());
+          caller.identity());
     }
-    for (BrokerServices broker : brokers) {
+    for (BrokerServices broker : local) {
       try {
         broker.operations().auditLog().note(action, subject, details);
       } catch (BrokerException e) {
@@ -38,13 +38,9 @@ record ServerAuditRecorder(BrokerResolver brokerResolver, RestCaller caller) {
             "could not write {} {} by {} to the audit log: {}",
             action,
             subject,
-            callerIdentity(),
+            caller.identity(),
             e.getMessage());
       }
     }
-  }
-
-  private String callerIdentity() {
-    return caller.identity();
   }
 }
