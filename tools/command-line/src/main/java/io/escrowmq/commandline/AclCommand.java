@@ -4,7 +4,9 @@ import io.escrowmq.commandline.common.CliException;
 import io.escrowmq.commandline.common.ExitCode;
 import io.escrowmq.commandline.common.ParentCommand;
 import io.escrowmq.commandline.rest.AdminApiClient;
+import io.escrowmq.commandline.rest.ReasonOption;
 import io.escrowmq.commandline.text.ConsoleTable;
+import io.escrowmq.commandline.text.JsonText;
 import io.escrowmq.commandline.text.RestFields;
 import io.escrowmq.spi.protocol.security.ResourcePattern;
 import java.util.ArrayList;
@@ -83,15 +85,15 @@ final class AclCommand extends ParentCommand {
   }
 
   @Command(name = "show", description = "Shows a user's access control list.")
-  int show(@Mixin AdminApiClient adminApiClient, @Parameters(paramLabel = "USER") String user) {
-    return print(adminApiClient, adminApiClient.get(path(user)));
+  int show(@Mixin AdminApiClient api, @Parameters(paramLabel = "USER") String user) {
+    return print(api, api.get(path(user)));
   }
 
   @Command(
       name = "allow",
       description = "Allows actions on a resource, replacing an earlier denial.")
-  int allow(@Mixin AdminApiClient adminApiClient, @Mixin PermissionOptions permissionOptions) {
-    return decide(adminApiClient, permissionOptions, "ALLOW");
+  int allow(@Mixin AdminApiClient api, @Mixin PermissionOptions permissionOptions) {
+    return decide(api, permissionOptions, "ALLOW");
   }
 
   @Command(
@@ -99,17 +101,17 @@ final class AclCommand extends ParentCommand {
       description =
           "Denies actions on a resource. Anything not allowed is denied by default; use"
               + " this for exceptions to a broader entry.")
-  int deny(@Mixin AdminApiClient adminApiClient, @Mixin PermissionOptions permissionOptions) {
-    return decide(adminApiClient, permissionOptions, "DENY");
+  int deny(@Mixin AdminApiClient api, @Mixin PermissionOptions permissionOptions) {
+    return decide(api, permissionOptions, "DENY");
   }
 
   @Command(name = "remove", description = "Removes a user's entries for exactly this resource.")
   int remove(
-      @Mixin AdminApiClient adminApiClient,
+      @Mixin AdminApiClient api,
       @Parameters(index = "0", paramLabel = "USER") String user,
       @Parameters(index = "1", paramLabel = "RESOURCE") String resource,
       @Mixin ReasonOption reasonOption) {
-    JsonNode before = adminApiClient.get(path(user)).path("entries");
+    JsonNode before = api.get(path(user)).path("entries");
     List<Object> left = new ArrayList<>();
     before.forEach(entry -> {
       if (!isAbout(entry, resource)) {
@@ -122,14 +124,14 @@ final class AclCommand extends ParentCommand {
           "user " + user + " has no ACL entry for " + resource,
           "List the user's entries with './mq acl show " + user + "'.");
     }
-    return put(adminApiClient, user, left, reasonOption);
+    return put(api, user, left, reasonOption);
   }
 
   private static int decide(
-      AdminApiClient adminApiClient, PermissionOptions permissionOptions, String decision) {
-    JsonNode before = adminApiClient.get(path(permissionOptions.user)).path("entries");
+      AdminApiClient api, PermissionOptions permissionOptions, String decision) {
+    JsonNode before = api.get(path(permissionOptions.user)).path("entries");
     return put(
-        adminApiClient,
+        api,
         permissionOptions.user,
         mergeEntries(before, permissionOptions, decision),
         permissionOptions.reasonOption);
@@ -186,20 +188,19 @@ final class AclCommand extends ParentCommand {
   }
 
   private static List<String> addresses(JsonNode entry) {
-    return entry.path("addresses").valueStream().map(JsonNode::asString).toList();
+    return JsonText.list(entry.path("addresses"));
   }
 
-  private static int put(
-      AdminApiClient adminApiClient, String user, List<Object> entries, ReasonOption why) {
+  private static int put(AdminApiClient api, String user, List<Object> entries, ReasonOption why) {
     Map<String, Object> body = RestFields.of("entries", entries, "reason", why.text);
-    return print(adminApiClient, adminApiClient.send("PUT", path(user), body));
+    return print(api, api.send("PUT", path(user), body));
   }
 
-  static int print(AdminApiClient adminApiClient, JsonNode rights) {
+  static int print(AdminApiClient api, JsonNode rights) {
     if (rights.path("entries").isEmpty() && rights.path("defaults").isEmpty()) {
-      return adminApiClient.print(rights, "no access control list");
+      return api.print(rights, "no access control list");
     }
-    return adminApiClient.print(
+    return api.print(
         rights,
         new ConsoleTable("RESOURCE", "DECISION", "ACTIONS", "FROM")
             .rows(rights.path("entries"), entry -> cells(entry, ""))
@@ -207,12 +208,12 @@ final class AclCommand extends ParentCommand {
   }
 
   private static List<?> cells(JsonNode entry, String note) {
-    List<String> actions = entry.path("actions").valueStream().map(JsonNode::asString).toList();
+
     List<String> from = addresses(entry);
     return List.of(
         entry.path("resource").asString(),
         entry.path("decision").asString().toLowerCase(Locale.ROOT) + note,
-        String.join(", ", actions),
+        JsonText.joined(entry.path("actions")),
         from.isEmpty() ? "everywhere" : String.join(", ", from));
   }
 

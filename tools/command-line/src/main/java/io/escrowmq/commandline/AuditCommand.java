@@ -5,6 +5,7 @@ import io.escrowmq.commandline.rest.AdminApiClient;
 import io.escrowmq.commandline.rest.OutputOption;
 import io.escrowmq.commandline.rest.PagedQueries;
 import io.escrowmq.commandline.text.ConsoleTable;
+import io.escrowmq.commandline.text.JsonText;
 import io.escrowmq.commandline.text.RestFields;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -25,7 +26,7 @@ final class AuditCommand implements Callable<Integer> {
   private static final int MAX_PAGE = 500;
   private static final int MAX_CHANGE_LENGTH = 80;
 
-  @Mixin private AdminApiClient adminApiClient = new AdminApiClient();
+  @Mixin private AdminApiClient api = new AdminApiClient();
   @Mixin private FilterOptions filterOptions = new FilterOptions();
 
   @Option(
@@ -70,8 +71,7 @@ final class AuditCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     Map<String, Object> query = filterOptions.query();
-    JsonNode answer =
-        PagedQueries.fetchAll(adminApiClient, PATH, query, "entries", limit, MAX_PAGE);
+    JsonNode answer = PagedQueries.fetchAll(api, PATH, query, "entries", limit, MAX_PAGE);
     JsonNode found = answer.path("entries");
     ConsoleTable table =
         new ConsoleTable("AT", "USER", "FROM", "ACTION", "SUBJECT", "CHANGE", "REASON");
@@ -85,7 +85,7 @@ final class AuditCommand implements Callable<Integer> {
           change(it.path("before"), it.path("after")),
           it.path("reason").asString(""));
     }
-    return adminApiClient.print(
+    return api.print(
         found,
         out -> {
           table.print(out);
@@ -111,14 +111,14 @@ final class AuditCommand implements Callable<Integer> {
   }
 
   private static String plain(JsonNode value) {
-    return value.isMissingNode() ? "-" : value.isString() ? value.asString() : value.toString();
+    return value.isMissingNode() ? "-" : JsonText.plain(value);
   }
 
   @Command(
       name = "export",
       description = "Exports all matching changes as CSV, for spreadsheets and archives.")
   int export(
-      @Mixin AdminApiClient server,
+      @Mixin AdminApiClient api,
       @Mixin FilterOptions filterOptions,
       @Option(
               names = "--bom",
@@ -130,7 +130,7 @@ final class AuditCommand implements Callable<Integer> {
     if (bom) {
       query.put("bom", true);
     }
-    var _ = outputOption.write(server, PATH + "/export", query);
+    var _ = outputOption.write(api, PATH + "/export", query);
     return ExitCode.OK;
   }
 }

@@ -27,7 +27,7 @@ final class BackupCommand implements Callable<Integer> {
   private static final long MIN_POLL_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
   private static final long MAX_POLL_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  @Mixin private AdminApiClient adminApiClient = new AdminApiClient();
+  @Mixin private AdminApiClient api = new AdminApiClient();
 
   @Option(
       names = "--to",
@@ -54,7 +54,7 @@ final class BackupCommand implements Callable<Integer> {
     long start = time.nanos();
     JsonNode backup =
         awaitFinished(
-            adminApiClient.send(
+            api.send(
                 "POST",
                 PATH,
                 RestFields.of(
@@ -64,7 +64,7 @@ final class BackupCommand implements Callable<Integer> {
       throw new CliException(
           ExitCode.FAILED, problem.path("detail").asString(), problem.path("hint").asString());
     }
-    return adminApiClient.print(
+    return api.print(
         backup,
         String.format(
             Locale.ROOT,
@@ -87,11 +87,11 @@ final class BackupCommand implements Callable<Integer> {
     while (backup.path("state").asString().equals("RUNNING")) {
       LockSupport.parkNanos(pause);
       pause = Math.min(2 * pause, MAX_POLL_INTERVAL_NANOS);
-      backup = adminApiClient.get(path);
+      backup = api.get(path);
       String progress = progress(backup);
       boolean worthwhile = pause == MAX_POLL_INTERVAL_NANOS && backup.has("step");
-      if (worthwhile && !adminApiClient.json && !progress.equals(shown)) {
-        adminApiClient.err().println(progress);
+      if (worthwhile && !api.json && !progress.equals(shown)) {
+        api.err().println(progress);
         shown = progress;
       }
     }

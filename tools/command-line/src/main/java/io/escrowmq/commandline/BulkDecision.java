@@ -1,10 +1,11 @@
 package io.escrowmq.commandline;
 
 import io.escrowmq.commandline.common.CliException;
-import io.escrowmq.commandline.common.ConfirmationPrompt;
+import io.escrowmq.commandline.common.ConfirmationOption;
 import io.escrowmq.commandline.common.ExitCode;
 import io.escrowmq.commandline.rest.AdminApiClient;
 import io.escrowmq.commandline.text.ConsoleTable;
+import io.escrowmq.commandline.text.JsonText;
 import io.escrowmq.commandline.text.RestFields;
 import io.escrowmq.commandline.text.TerminalText;
 import java.io.PrintWriter;
@@ -58,8 +59,7 @@ final class BulkDecision {
   @Option(names = "--preview", description = "Only show the matching transactions")
   boolean preview;
 
-  @Option(names = "--yes", description = "Do not ask for confirmation")
-  boolean yes;
+  @Mixin ConfirmationOption confirmation = new ConfirmationOption();
 
   /**
    * Returns the handle if exactly one transaction is to be decided; null for several or for a
@@ -70,36 +70,29 @@ final class BulkDecision {
   }
 
   /** Applies or previews a commit, rollback or rearm. */
-  int decide(
-      AdminApiClient adminApiClient,
-      TransactionCommand.ManualActionOptions options,
-      String decision) {
+  int decide(AdminApiClient api, TransactionCommand.ManualActionOptions options, String decision) {
     if (all == (handles != null && !handles.isEmpty())) {
-      throw new CliException(
-          ExitCode.USAGE,
+      throw CliException.usage(
           "specify either transaction handles or --all",
           "Pass one or more handles, or --all, but not both.");
     }
     if (preview) {
-      ObjectNode found = findMatching(adminApiClient, decision);
-      return printPreview(adminApiClient, found, "would " + decision + " " + transactions(found));
+      ObjectNode found = findMatching(api, decision);
+      return printPreview(api, found, "would " + decision + " " + transactions(found));
     }
-    Map<String, Object> body = options.requestBody(adminApiClient);
-    ObjectNode found = findMatching(adminApiClient, decision);
+    Map<String, Object> body = options.requestBody(api);
+    ObjectNode found = findMatching(api, decision);
     if (found.path("handles").isEmpty()) {
-      return printPreview(adminApiClient, found, "nothing to " + decision);
+      return printPreview(api, found, "nothing to " + decision);
     }
-    if (!adminApiClient.json) {
-      kinds(found).print(adminApiClient.out());
+    if (!api.json) {
+      kinds(found).print(api.out());
     }
-    if (!yes) {
-      ConfirmationPrompt.require(
-          capital(decision) + " " + transactions(found) + "?", "nothing was done");
-    }
-    return printResult(adminApiClient, decision, send(adminApiClient, body, decision, found));
+    confirmation.require(capital(decision) + " " + transactions(found) + "?", "nothing was done");
+    return printResult(api, decision, send(api, body, decision, found));
   }
 
-  private ObjectNode findMatching(AdminApiClient adminApiClient, String decision) {
+  private ObjectNode findMatching(AdminApiClient api, String decision) {
     ObjectNode sum = JSON.createObjectNode();
     ArrayNode kinds = sum.putArray("kinds");
     Set<String> found = new LinkedHashSet<>();
@@ -119,9 +112,9 @@ final class BulkDecision {
             "handles", named.subList(at, Math.min(named.size(), at + MAX_HANDLES_PER_PREVIEW)));
         at += MAX_HANDLES_PER_PREVIEW;
       }
-      JsonNode answer = adminApiClient.send("POST", PATH, request);
+      JsonNode answer = api.send("POST", PATH, request);
       answer.path("kinds").forEach(kinds::add);
-      answer.path("handles").forEach(it -> found.add(it.asString()));
+      found.addAll(JsonText.list(answer.path("handles")));
       cursor = answer.path("nextCursor").asString(null);
       more = all ? cursor != null : at < named.size();
     } while (more);
@@ -133,9 +126,8 @@ final class BulkDecision {
   }
 
   private static ObjectNode send(
-      AdminApiClient adminApiClient, Map<String, Object> body, String decision, ObjectNode found) {
-    List<String> left = new ArrayList<>();
-    found.path("handles").forEach(it -> left.add(it.asString()));
+      AdminApiClient api, Map<String, Object> body, String decision, ObjectNode found) {
+    List<String> left = new ArrayList<>(JsonText.list(found.path("handles")));
     ObjectNode sum = JSON.createObjectNode();
     ArrayNode refused = sum.putArray("refused");
     while (!left.isEmpty()) {
@@ -145,14 +137,14 @@ final class BulkDecision {
       request.put("handles", List.copyOf(some));
       JsonNode answer;
       try {
-        answer = adminApiClient.send("POST", PATH, request);
+        answer = api.send("POST", PATH, request);
       } catch (CliException e) {
         if (sum.path("count").asLong() > 0) {
           String text =
               ("%s transactions are done and %s remain: run the command again; decisions"
                       + " that were already made are kept")
                   .formatted(sum.path("count"), left.size());
-          adminApiClient.out().println(text);
+          api.out().println(text);
         }
         throw e;
       }
@@ -161,16 +153,14 @@ final class BulkDecision {
       }
       answer.path("refused").forEach(refused::add);
       some.clear();
-      List<String> again = new ArrayList<>();
-      answer.path("left").forEach(it -> again.add(it.asString()));
-      left.addAll(0, again);
+      left.addAll(0, JsonText.list(answer.path("left")));
     }
     return sum;
   }
 
-  private static int printResult(AdminApiClient adminApiClient, String decision, ObjectNode sum) {
+  private static int printResult(AdminApiClient api, String decision, ObjectNode sum) {
     JsonNode refused = sum.path("refused");
-    adminApiClient.print(
+    api.print(
         sum,
         out -> {
           out.println(decision + ": " + transactions(sum));
@@ -207,8 +197,8 @@ final class BulkDecision {
     }
   }
 
-  private static int printPreview(AdminApiClient adminApiClient, ObjectNode found, String text) {
-    return adminApiClient.print(
+  private static int printPreview(AdminApiClient api, ObjectNode found, String text) {
+    return api.print(
         found,
         out -> {
           if (!found.path("kinds").isEmpty()) {

@@ -1,6 +1,8 @@
 package io.escrowmq.commandline;
 
+import io.escrowmq.commandline.common.ConfirmationOption;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options of a command that makes an irreversible change. */
@@ -12,6 +14,5 @@ final class ChangeOptions {
   @Option(names = "--reason", paramLabel = "TEXT", description = "Why")
   @Nullable String reason;
 
-  @Option(names = "--yes", description = "Do not ask for confirmation")
-  boolean yes;
+  @Mixin ConfirmationOption confirmation = new ConfirmationOption();
 }

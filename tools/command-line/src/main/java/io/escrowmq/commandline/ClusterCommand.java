@@ -21,8 +21,8 @@ import tools.jackson.databind.JsonNode;
 final class ClusterCommand extends ParentCommand {
 
   @Command(name = "info", description = "Shows the server's identity, addresses and health.")
-  int info(@Mixin AdminApiClient adminApiClient) {
-    JsonNode answer = adminApiClient.get("/api/v1/cluster");
+  int info(@Mixin AdminApiClient api) {
+    JsonNode answer = api.get("/api/v1/cluster");
     ConsoleTable table = new ConsoleTable("cluster", answer.path("cluster").asString());
     for (String fact : List.of("broker", "advertised", "version", "storage")) {
       table.row(fact, answer.path(fact).asString());
@@ -48,6 +48,6 @@ final class ClusterCommand extends ParentCommand {
     }
     answer.path("endpoints").forEachEntry((role, address) -> table.row(role, address.asString()));
     answer.path("statistics").forEachEntry((name, value) -> table.row(name, value.asLong()));
-    return adminApiClient.print(answer, table);
+    return api.print(answer, table);
   }
 }

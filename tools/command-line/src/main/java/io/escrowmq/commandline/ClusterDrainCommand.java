@@ -3,6 +3,7 @@ package io.escrowmq.commandline;
 import io.escrowmq.commandline.common.ExitCode;
 import io.escrowmq.commandline.rest.AdminApiClient;
 import io.escrowmq.commandline.rest.OperationPoller;
+import io.escrowmq.commandline.text.JsonText;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,21 +26,21 @@ final class ClusterDrainCommand implements Callable<Integer> {
 
   private static final String PATH = "/api/v1/cluster/drain";
 
-  @Mixin private AdminApiClient adminApiClient = new AdminApiClient();
+  @Mixin private AdminApiClient api = new AdminApiClient();
 
   @Option(names = "--undo", description = "Lets the server take shards again, without a restart.")
   private boolean undo;
 
   @Override
   public Integer call() {
-    JsonNode begun = adminApiClient.send(undo ? "DELETE" : "POST", PATH, null);
+    JsonNode begun = api.send(undo ? "DELETE" : "POST", PATH, null);
     JsonNode answer =
         undo
             ? begun
             : OperationPoller.until(
-                ClusterDrainCommand::mayStop, begun, adminApiClient, ClusterStatusCommand.PATH);
+                ClusterDrainCommand::mayStop, begun, api, ClusterStatusCommand.PATH);
     boolean done = undo || mayStop(answer);
-    adminApiClient.print(answer, out -> printResult(answer, done, out));
+    api.print(answer, out -> printResult(answer, done, out));
     return done ? ExitCode.OK : ExitCode.FAILED;
   }
 
@@ -53,7 +54,7 @@ final class ClusterDrainCommand implements Callable<Integer> {
       List<Integer> left = servedHere(answer);
       String why = left.isEmpty() ? "" : ": no other server takes shard " + left;
       out.println("Do not stop " + server + " yet" + why + ".");
-      ClusterStatusCommand.printProblems(answer, out);
+      JsonText.printProblems(answer.path("troubles"), out);
     }
   }
 

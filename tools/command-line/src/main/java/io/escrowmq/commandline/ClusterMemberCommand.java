@@ -4,6 +4,7 @@ import io.escrowmq.commandline.common.ExitCode;
 import io.escrowmq.commandline.common.ParentCommand;
 import io.escrowmq.commandline.rest.AdminApiClient;
 import io.escrowmq.commandline.rest.OperationPoller;
+import io.escrowmq.commandline.rest.ReasonOption;
 import io.escrowmq.commandline.text.ConsoleTable;
 import io.escrowmq.spi.storage.OwnCommand;
 import java.util.List;
@@ -26,12 +27,12 @@ final class ClusterMemberCommand extends ParentCommand {
       "The member's address in escrowmq.storage.raft.members, for example d.bank:9870";
 
   @Command(name = "list", description = "Lists the members and whether they vote.")
-  int list(@Mixin AdminApiClient adminApiClient) {
-    JsonNode answer = adminApiClient.get(PATH);
+  int list(@Mixin AdminApiClient api) {
+    JsonNode answer = api.get(PATH);
     if (answer.path("members").isEmpty()) {
-      return adminApiClient.print(answer, "There are no members: this store is not replicated.");
+      return api.print(answer, "There are no members: this store is not replicated.");
     }
-    return adminApiClient.print(
+    return api.print(
         answer,
         new ConsoleTable("MEMBER", "SERVER", "STATE")
             .rows(answer.path("members"), ClusterMemberCommand::cells));
@@ -53,7 +54,7 @@ final class ClusterMemberCommand extends ParentCommand {
               + " escrowmq.storage.raft.members, and waits until it has caught up and votes."
               + " A server with escrowmq.storage.raft.standby=true is added without a vote.")
   int add(
-      @Mixin AdminApiClient adminApiClient,
+      @Mixin AdminApiClient api,
       @Parameters(paramLabel = "HOST:PORT", description = ADDRESS) String member,
       @Option(
               names = "--standby",
@@ -62,12 +63,12 @@ final class ClusterMemberCommand extends ParentCommand {
           boolean standby,
       @Mixin ReasonOption reasonOption) {
     JsonNode begun =
-        adminApiClient.send(
+        api.send(
             "POST",
             PATH + reasonOption.query(),
             standby ? Map.of("member", member, "standby", true) : Map.of("member", member));
     return finish(
-        adminApiClient,
+        api,
         begun,
         member,
         List.of("VOTES", "STANDBY"),
@@ -83,13 +84,13 @@ final class ClusterMemberCommand extends ParentCommand {
           "Removes a member, whether running or lost, and waits until the others have taken"
               + " over. A removed server that is still running may then be stopped.")
   int remove(
-      @Mixin AdminApiClient adminApiClient,
+      @Mixin AdminApiClient api,
       @Parameters(paramLabel = "HOST:PORT", description = ADDRESS) String member,
       @Mixin ReasonOption reasonOption) {
     String path = PATH + "/" + AdminApiClient.encode(member) + reasonOption.query();
-    JsonNode begun = adminApiClient.send("DELETE", path, null);
+    JsonNode begun = api.send("DELETE", path, null);
     return finish(
-        adminApiClient,
+        api,
         begun,
         member,
         List.of(""),
@@ -99,17 +100,16 @@ final class ClusterMemberCommand extends ParentCommand {
 
   /** Waits until the member reaches the expected state, and reports the result. */
   private static int finish(
-      AdminApiClient adminApiClient,
+      AdminApiClient api,
       JsonNode begun,
       String member,
       List<String> wanted,
       String success,
       String halfway) {
     JsonNode answer =
-        OperationPoller.until(
-            it -> wanted.contains(state(it, member)), begun, adminApiClient, PATH);
+        OperationPoller.until(it -> wanted.contains(state(it, member)), begun, api, PATH);
     boolean done = wanted.contains(state(answer, member));
-    adminApiClient.print(
+    api.print(
         answer,
         done
             ? success

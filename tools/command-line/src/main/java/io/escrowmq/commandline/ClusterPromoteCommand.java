@@ -1,6 +1,6 @@
 package io.escrowmq.commandline;
 
-import io.escrowmq.commandline.common.ConfirmationPrompt;
+import io.escrowmq.commandline.common.ConfirmationOption;
 import io.escrowmq.commandline.common.ExitCode;
 import io.escrowmq.commandline.text.ConsoleTable;
 import io.escrowmq.commandline.text.OptionParsing;
@@ -13,6 +13,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -37,8 +38,7 @@ final class ClusterPromoteCommand implements Callable<Integer> {
   @Option(names = "--preview", description = "Only show the time of each shard's newest message")
   private boolean preview;
 
-  @Option(names = "--yes", description = "Do not ask for confirmation")
-  private boolean yes;
+  @Mixin private ConfirmationOption confirmation = new ConfirmationOption();
 
   @Override
   public Integer call() {
@@ -57,11 +57,9 @@ final class ClusterPromoteCommand implements Callable<Integer> {
     if (preview) {
       return ExitCode.OK;
     }
-    if (!yes) {
-      ConfirmationPrompt.require(
-          "promote this standby? Later messages and decisions are lost, and it cannot return to the old cluster.",
-          "the standby was not promoted");
-    }
+    confirmation.require(
+        "promote this standby? Later messages and decisions are lost, and it cannot return to the old cluster.",
+        "the standby was not promoted");
     var _ = promote(store, false);
     out.println(
         "Promoted. Remove escrowmq.storage.raft.standby, set escrowmq.storage.raft.members and"

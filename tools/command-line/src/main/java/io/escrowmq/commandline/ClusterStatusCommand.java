@@ -3,6 +3,7 @@ package io.escrowmq.commandline;
 import io.escrowmq.commandline.common.ExitCode;
 import io.escrowmq.commandline.rest.AdminApiClient;
 import io.escrowmq.commandline.text.ConsoleTable;
+import io.escrowmq.commandline.text.JsonText;
 import io.escrowmq.spi.storage.OwnCommand;
 import java.io.PrintWriter;
 import java.util.List;
@@ -23,12 +24,12 @@ final class ClusterStatusCommand implements Callable<Integer> {
 
   private static final String UNKNOWN = "?";
 
-  @Mixin private AdminApiClient adminApiClient = new AdminApiClient();
+  @Mixin private AdminApiClient api = new AdminApiClient();
 
   @Override
   public Integer call() {
-    JsonNode answer = adminApiClient.get(PATH);
-    adminApiClient.print(answer, out -> print(answer, out));
+    JsonNode answer = api.get(PATH);
+    api.print(answer, out -> print(answer, out));
     return answer.path("well").asBoolean() ? ExitCode.OK : ExitCode.FAILED;
   }
 
@@ -56,7 +57,7 @@ final class ClusterStatusCommand implements Callable<Integer> {
           answer.path("server").asString());
     }
     printFormat(answer.path("format"), out);
-    printProblems(answer, out);
+    JsonText.printProblems(answer.path("troubles"), out);
     if (answer.path("well").asBoolean()) {
       out.println(allIsWell(answer.path("shards")));
     }
@@ -66,7 +67,7 @@ final class ClusterStatusCommand implements Callable<Integer> {
     if (!format.isObject()) {
       return;
     }
-    List<String> members = format.path("waitingFor").valueStream().map(JsonNode::asString).toList();
+    List<String> members = JsonText.list(format.path("waitingFor"));
     out.printf("The members write log format %s.%n", format.path("written").asInt());
     if (!members.isEmpty()) {
       out.printf(
@@ -93,13 +94,6 @@ final class ClusterStatusCommand implements Callable<Integer> {
             == 1
         ? "All is well. The store has one member, so it has no failover."
         : "All is well: any one server may be stopped.";
-  }
-
-  /** Prints each problem and its remedy. */
-  static void printProblems(JsonNode answer, PrintWriter out) {
-    for (JsonNode trouble : answer.path("troubles")) {
-      out.printf("%s%n  %s%n", trouble.path("text").asString(), trouble.path("remedy").asString());
-    }
   }
 
   private static String role(JsonNode replica) {

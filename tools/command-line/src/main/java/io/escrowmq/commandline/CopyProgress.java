@@ -38,15 +38,11 @@ public final class CopyProgress implements StorageCopy.Progress {
     this.terminal = terminal;
   }
 
-  /** Whether the process is attached to a terminal. */
-  public static boolean isTerminal() {
-    return TerminalText.isTerminal();
-  }
-
   /** Runs a copy with a progress display, and translates a failure into a command error. */
   static <T> T of(CommandSpec command, Function<StorageCopy.Progress, T> copy) {
     CopyProgress progress =
-        new CopyProgress(command.commandLine().getErr(), TimeSource.system(), isTerminal());
+        new CopyProgress(
+            command.commandLine().getErr(), TimeSource.system(), TerminalText.isTerminal());
     try {
       return copy.apply(progress);
     } catch (StorageCopyException e) {

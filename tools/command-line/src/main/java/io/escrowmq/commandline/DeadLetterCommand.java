@@ -1,15 +1,14 @@
 package io.escrowmq.commandline;
 
 import io.escrowmq.commandline.common.CliException;
-import io.escrowmq.commandline.common.ConfirmationPrompt;
-import io.escrowmq.commandline.common.ExitCode;
+import io.escrowmq.commandline.common.ConfirmationOption;
 import io.escrowmq.commandline.common.ParentCommand;
 import io.escrowmq.commandline.rest.AdminApiClient;
 import io.escrowmq.commandline.rest.PagedQueries;
 import io.escrowmq.commandline.text.ConsoleTable;
+import io.escrowmq.commandline.text.JsonText;
 import io.escrowmq.commandline.text.RestFields;
 import java.io.PrintWriter;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
@@ -60,9 +59,9 @@ final class DeadLetterCommand extends ParentCommand {
   }
 
   @Command(name = "list", description = "Lists the groups that have dead letters.")
-  int list(@Mixin AdminApiClient adminApiClient) {
-    JsonNode answer = adminApiClient.get(PATH);
-    return adminApiClient.print(
+  int list(@Mixin AdminApiClient api) {
+    JsonNode answer = api.get(PATH);
+    return api.print(
         answer,
         new ConsoleTable("GROUP", "MESSAGES", "NEWEST")
             .rows(answer.path("groups"), "group", "messages", "newestAt"));
@@ -72,7 +71,7 @@ final class DeadLetterCommand extends ParentCommand {
       name = "show",
       description = "Shows the dead letters of a group, newest first, with their reasons.")
   int show(
-      @Mixin AdminApiClient adminApiClient,
+      @Mixin AdminApiClient api,
       @Mixin FilterOptions filterOptions,
       @Parameters(paramLabel = "GROUP") String group,
       @Option(
@@ -83,11 +82,11 @@ final class DeadLetterCommand extends ParentCommand {
           int limit) {
     JsonNode answer =
         PagedQueries.fetchAll(
-            adminApiClient, path(group), filterOptions.query(), "deadLetters", limit, MAX_PAGE);
-    return adminApiClient.print(
+            api, path(group), filterOptions.query(), "deadLetters", limit, MAX_PAGE);
+    return api.print(
         answer,
         out -> {
-          printCauses(adminApiClient.get(path(group) + "/reasons", filterOptions.query()), out);
+          printCauses(api.get(path(group) + "/reasons", filterOptions.query()), out);
           new ConsoleTable(
                   "LETTER", "DIED", "TOPIC", "FAILED", "REASON", "KEYS", "SENT AGAIN", "BODY")
               .rows(answer.path("deadLetters"), DeadLetterCommand::cells)
@@ -135,8 +134,7 @@ final class DeadLetterCommand extends ParentCommand {
     @Option(names = "--preview", description = "Only show what would be done")
     boolean preview;
 
-    @Option(names = "--yes", description = "Do not ask for confirmation")
-    boolean yes;
+    @Mixin ConfirmationOption confirmation = new ConfirmationOption();
   }
 
   @Command(
@@ -147,7 +145,7 @@ final class DeadLetterCommand extends ParentCommand {
             + " gRPC), every group of the topic receives them."
       })
   int resend(
-      @Mixin AdminApiClient adminApiClient,
+      @Mixin AdminApiClient api,
       @Mixin FilterOptions filterOptions,
       @Mixin ResendOptions resendOptions,
       @Parameters(paramLabel = "GROUP") String group,
@@ -158,8 +156,7 @@ final class DeadLetterCommand extends ParentCommand {
           @Nullable List<String> letters) {
     boolean named = letters != null && !letters.isEmpty();
     if (named == resendOptions.all) {
-      throw new CliException(
-          ExitCode.USAGE,
+      throw CliException.usage(
           "specify either dead letters or --all",
           "Pass one or more dead letters, like 0-17, or --all, but not both.");
     }
@@ -171,27 +168,27 @@ final class DeadLetterCommand extends ParentCommand {
       body.put("all", filterOptions.query());
     }
     body.put("preview", true);
-    JsonNode preview = adminApiClient.send("POST", path(group) + "/resends", body);
+    JsonNode preview = api.send("POST", path(group) + "/resends", body);
     String what = described(preview, group);
     if (resendOptions.preview) {
-      return adminApiClient.print(preview, "would send " + what);
+      return api.print(preview, "would send " + what);
     }
-    if (resendOptions.all && !resendOptions.yes) {
-      ConfirmationPrompt.require("Send " + what + "?", "nothing was sent");
+    if (resendOptions.all) {
+      resendOptions.confirmation.require("Send " + what + "?", "nothing was sent");
     }
     body.remove("preview");
-    JsonNode answer = sendAll(adminApiClient, group, body, preview);
-    return adminApiClient.print(answer, "sent " + described(answer, group));
+    JsonNode answer = sendAll(api, group, body, preview);
+    return api.print(answer, "sent " + described(answer, group));
   }
 
   /** Resends no more than the previewed dead letters, in as many requests as necessary. */
   private static JsonNode sendAll(
-      AdminApiClient adminApiClient, String group, Map<String, Object> body, JsonNode preview) {
+      AdminApiClient api, String group, Map<String, Object> body, JsonNode preview) {
     body.put("expected", preview.path("count").asLong());
     long sent = 0;
     ObjectNode answer;
     do {
-      answer = (ObjectNode) adminApiClient.send("POST", path(group) + "/resends", body);
+      answer = (ObjectNode) api.send("POST", path(group) + "/resends", body);
       sent += answer.path("count").asLong();
       answer.path("nextCursor").stringValueOpt().ifPresent(next -> body.put("cursor", next));
     } while (!answer.path("complete").asBoolean(true));
@@ -204,20 +201,17 @@ final class DeadLetterCommand extends ParentCommand {
     if (preview.path("to").asString().equals("GROUP")) {
       return letters + " again to group " + group;
     }
-    List<String> others = new ArrayList<>();
-    preview.path("groups").forEach(it -> others.add(it.asString()));
+    String others = JsonText.joined(preview.path("groups"));
     return letters
         + " again to every group of the topic"
-        + (others.isEmpty() ? "" : ": also " + String.join(", ", others));
+        + (others.isEmpty() ? "" : ": also " + others);
   }
 
   private static Map<String, Object> parsePosition(String letter) {
     Matcher matcher = POSITION_PATTERN.matcher(letter);
     if (!matcher.matches()) {
-      throw new CliException(
-          ExitCode.USAGE,
-          letter + " does not identify a dead letter",
-          "Use the form QUEUE-OFFSET, like 0-17.");
+      throw CliException.usage(
+          letter + " does not identify a dead letter", "Use the form QUEUE-OFFSET, like 0-17.");
     }
     return Map.of(
         "queue", Integer.valueOf(matcher.group(1)), "offset", Long.valueOf(matcher.group(2)));

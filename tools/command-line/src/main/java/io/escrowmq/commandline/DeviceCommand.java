@@ -1,8 +1,8 @@
 package io.escrowmq.commandline;
 
-import io.escrowmq.commandline.common.ConfirmationPrompt;
 import io.escrowmq.commandline.common.ParentCommand;
 import io.escrowmq.commandline.rest.AdminApiClient;
+import io.escrowmq.commandline.rest.LimitOption;
 import io.escrowmq.commandline.rest.PagedQueries;
 import io.escrowmq.commandline.text.ConsoleTable;
 import io.escrowmq.commandline.text.RestFields;
@@ -37,12 +37,7 @@ final class DeviceCommand extends ParentCommand {
         description = "Only connected, or only disconnected, sessions")
     @Nullable Boolean connected;
 
-    @Option(
-        names = "--limit",
-        paramLabel = "N",
-        defaultValue = "100",
-        description = "Maximum number of sessions (${DEFAULT-VALUE})")
-    int limit;
+    @Mixin LimitOption limit = new LimitOption();
   }
 
   /** The options that identify one session. */
@@ -63,21 +58,16 @@ final class DeviceCommand extends ParentCommand {
   }
 
   @Command(name = "list", description = "Lists connected and disconnected sessions.")
-  int list(@Mixin AdminApiClient adminApiClient, @Mixin FilterOptions filterOptions) {
+  int list(@Mixin AdminApiClient api, @Mixin FilterOptions filterOptions) {
     Map<String, Object> query =
         RestFields.of("clientId", filterOptions.id, "connected", filterOptions.connected);
-    JsonNode answer =
-        PagedQueries.fetchAll(
-            adminApiClient, PATH, query, "devices", filterOptions.limit, MAX_PAGE);
-    return adminApiClient.print(
+    JsonNode answer = filterOptions.limit.fetch(api, PATH, query, "devices", MAX_PAGE);
+    return PagedQueries.print(
+        api,
         answer,
-        out -> {
-          new ConsoleTable(
-                  "CLIENT ID", "USER", "STATE", "SINCE", "FILTERS", "UNACKNOWLEDGED", "BEHIND")
-              .rows(answer.path("devices"), DeviceCommand::cells)
-              .print(out);
-          PagedQueries.printMoreHint(out, answer);
-        });
+        new ConsoleTable(
+                "CLIENT ID", "USER", "STATE", "SINCE", "FILTERS", "UNACKNOWLEDGED", "BEHIND")
+            .rows(answer.path("devices"), DeviceCommand::cells));
   }
 
   private static List<?> cells(JsonNode device) {
@@ -96,9 +86,9 @@ final class DeviceCommand extends ParentCommand {
   }
 
   @Command(name = "show", description = "Shows a session, its filters and its pending messages.")
-  int show(@Mixin AdminApiClient adminApiClient, @Mixin SessionOptions sessionOptions) {
-    JsonNode device = adminApiClient.get(SESSION, sessionOptions.query());
-    return adminApiClient.print(
+  int show(@Mixin AdminApiClient api, @Mixin SessionOptions sessionOptions) {
+    JsonNode device = api.get(SESSION, sessionOptions.query());
+    return api.print(
         device,
         out -> {
           new ConsoleTable(
@@ -124,10 +114,10 @@ final class DeviceCommand extends ParentCommand {
         "First shows what would be lost and asks for confirmation."
       })
   int end(
-      @Mixin AdminApiClient adminApiClient,
+      @Mixin AdminApiClient api,
       @Mixin ChangeOptions changeOptions,
       @Mixin SessionOptions sessionOptions) {
-    JsonNode device = adminApiClient.get(SESSION, sessionOptions.query());
+    JsonNode device = api.get(SESSION, sessionOptions.query());
     String what =
         "the session %s with %s filters and up to %s pending messages"
             .formatted(
@@ -135,50 +125,32 @@ final class DeviceCommand extends ParentCommand {
                 device.path("filters").size(),
                 device.path("unacknowledged").asLong() + device.path("behind").asLong());
     if (changeOptions.preview) {
-      return adminApiClient.print(device, "would end " + what);
+      return api.print(device, "would end " + what);
     }
-    if (!changeOptions.yes) {
-      ConfirmationPrompt.require("end " + what + "?", sessionOptions.id + " was not ended");
-    }
+    changeOptions.confirmation.require("end " + what + "?", sessionOptions.id + " was not ended");
     Map<String, Object> query = sessionOptions.query();
     query.putAll(RestFields.of("reason", changeOptions.reason));
-    adminApiClient.send("DELETE", SESSION + AdminApiClient.queryString(query), null);
-    return adminApiClient.done("ended " + what);
+    api.send("DELETE", SESSION + AdminApiClient.queryString(query), null);
+    return api.done("ended " + what);
   }
 
   @Command(name = "list-retained", description = "Lists the paths that have a retained message.")
   int listRetained(
-      @Mixin AdminApiClient adminApiClient,
+      @Mixin AdminApiClient api,
       @Parameters(
               paramLabel = "FILTER",
               arity = "0..1",
               defaultValue = "#",
               description = "A path or an MQTT topic filter (${DEFAULT-VALUE})")
           String filter,
-      @Option(
-              names = "--limit",
-              paramLabel = "N",
-              defaultValue = "100",
-              description = "Maximum number of messages (${DEFAULT-VALUE})")
-          int limit) {
+      @Mixin LimitOption limit) {
     JsonNode answer =
-        PagedQueries.fetchAll(
-            adminApiClient, RETAINED, RestFields.of("filter", filter), "messages", limit, MAX_PAGE);
-    return adminApiClient.print(
+        limit.fetch(api, RETAINED, RestFields.of("filter", filter), "messages", MAX_PAGE);
+    return PagedQueries.print(
+        api,
         answer,
-        out -> {
-          new ConsoleTable("PATH", "USER", "BYTES", "SINCE")
-              .rows(
-                  answer.path("messages"),
-                  it ->
-                      List.of(
-                          it.path("path").asString(),
-                          it.path("user").asString("-"),
-                          it.path("sizeBytes").asLong(),
-                          it.path("since").asString()))
-              .print(out);
-          PagedQueries.printMoreHint(out, answer);
-        });
+        new ConsoleTable("PATH", "USER", "BYTES", "SINCE")
+            .rows(answer.path("messages"), "path", "user?", "sizeBytes", "since"));
   }
 
   @Command(
@@ -188,23 +160,21 @@ final class DeviceCommand extends ParentCommand {
         "First shows their number and asks for confirmation."
       })
   int deleteRetained(
-      @Mixin AdminApiClient adminApiClient,
+      @Mixin AdminApiClient api,
       @Mixin ChangeOptions changeOptions,
       @Parameters(paramLabel = "FILTER", description = "A path or an MQTT topic filter")
           String filter) {
-    if (changeOptions.preview || !changeOptions.yes) {
-      JsonNode found = adminApiClient.get(RETAINED, RestFields.of("filter", filter, "limit", 1));
+    if (changeOptions.preview || changeOptions.confirmation.prompts()) {
+      JsonNode found = api.get(RETAINED, RestFields.of("filter", filter, "limit", 1));
       String what = retainedCount(found.path("total").asLong(), filter);
       if (changeOptions.preview) {
-        return adminApiClient.print(found, "would delete " + what);
+        return api.print(found, "would delete " + what);
       }
-      ConfirmationPrompt.require("delete " + what + "?", "nothing was deleted");
+      changeOptions.confirmation.require("delete " + what + "?", "nothing was deleted");
     }
     Map<String, Object> query = RestFields.of("filter", filter, "reason", changeOptions.reason);
-    JsonNode answer =
-        adminApiClient.send("DELETE", RETAINED + AdminApiClient.queryString(query), null);
-    return adminApiClient.print(
-        answer, "deleted " + retainedCount(answer.path("deleted").asLong(), filter));
+    JsonNode answer = api.send("DELETE", RETAINED + AdminApiClient.queryString(query), null);
+    return api.print(answer, "deleted " + retainedCount(answer.path("deleted").asLong(), filter));
   }
 
   private static String retainedCount(long count, String filter) {

@@ -56,7 +56,7 @@ final class DoctorCommand implements Callable<Integer> {
    */
   private static final Duration CLOCK_TOLERANCE = Duration.ofSeconds(5);
 
-  @Mixin private AdminApiClient adminApiClient;
+  @Mixin private AdminApiClient api;
 
   @Option(
       names = "--config",
@@ -67,7 +67,7 @@ final class DoctorCommand implements Callable<Integer> {
   private final TimeSource time;
   private final Disk disk;
   private final String account;
-  private final HostNameDiagnostics names;
+
   private final List<DoctorFinding> findings = new ArrayList<>();
 
   /** Creates the command for this machine. */
@@ -75,19 +75,9 @@ final class DoctorCommand implements Callable<Integer> {
     this(TimeSource.system(), Disk.real(), System.getProperty("user.name"));
   }
 
-  /** Creates the command with another clock, disk and account. */
+  /** Creates the command with another clock and disk, for the account that would start a server. */
   DoctorCommand(TimeSource time, Disk disk, String account) {
-    this(time, disk, account, HostNameDiagnostics.ofThisMachine());
-  }
 
-  /**
-   * For tests.
-   *
-   * @param account the account that would start a server
-   * @param names resolves host names
-   */
-  DoctorCommand(TimeSource time, Disk disk, String account, HostNameDiagnostics names) {
-    this.names = names;
     this.time = time;
     this.disk = disk;
     this.account = account;
@@ -98,9 +88,9 @@ final class DoctorCommand implements Callable<Integer> {
     checkJava();
     SettingsReport report = checkSettings();
     findings.addAll(CertificateChecks.of(report, Instant.ofEpochMilli(time.nowMs())));
-    DataDirectoryChecks directory = new DataDirectoryChecks(adminApiClient.data, disk, time);
+    DataDirectoryChecks directory = new DataDirectoryChecks(api.data, disk, time);
     findings.addAll(directory.space());
-    if (!checkServer() && !adminApiClient.namesServer()) {
+    if (!checkServer() && !api.namesServer()) {
       directory.owner(account).ifPresent(findings::add);
       directory.store(report.settings().storage().type()).ifPresent(findings::add);
       ports(report).forEach((role, port) -> checkPort(role, port, report.settings().bindAddress()));
@@ -138,7 +128,8 @@ final class DoctorCommand implements Callable<Integer> {
     if (report.problems().isEmpty()) {
       findings.add(
           DoctorFinding.good("settings", report.set().size() + " are set, the rest by default"));
-      for (NodeStartException trouble : names.findProblems(report.settings())) {
+      for (NodeStartException trouble :
+          HostNameDiagnostics.ofThisMachine().findProblems(report.settings())) {
         findings.add(
             DoctorFinding.bad(
                 "host names", trouble.where() + ": " + trouble.why(), trouble.remedy()));
@@ -152,16 +143,15 @@ final class DoctorCommand implements Callable<Integer> {
     try {
       Instant before = Instant.ofEpochMilli(time.nowMs());
       Optional<String> date =
-          adminApiClient
-              .download(
+          api.download(
                   "/api/v1/cluster",
                   Map.of(),
                   body -> body.transferTo(OutputStream.nullOutputStream()))
               .firstValue("Date");
       date.ifPresent(text -> checkClock(text, before, Instant.ofEpochMilli(time.nowMs())));
-      JsonNode cluster = adminApiClient.get("/api/v1/cluster");
+      JsonNode cluster = api.get("/api/v1/cluster");
       JsonNode health = cluster.path("health");
-      String value = adminApiClient.base() + " " + health.path("reason").asString("");
+      String value = api.base() + " " + health.path("reason").asString("");
       boolean canSend = health.path("canSend").asBoolean();
       findings.add(DoctorFinding.of("server", canSend, value, health.path("remedy").asString("")));
       checkHealth(canSend ? "" : health.path("reason").asString(""));
@@ -169,12 +159,12 @@ final class DoctorCommand implements Callable<Integer> {
       return true;
     } catch (CliException e) {
       boolean silent = e.exitCode() == ExitCode.NO_CONNECTION;
-      boolean expected = adminApiClient.namesServer() || adminApiClient.isAnnounced();
+      boolean expected = api.namesServer() || api.isAnnounced();
       findings.add(
           silent && !expected
               ? DoctorFinding.good("server", "none is running")
               : DoctorFinding.bad("server", String.valueOf(e.getMessage()), e.hint()));
-      return !silent || adminApiClient.base().startsWith("https:");
+      return !silent || api.base().startsWith("https:");
     }
   }
 
@@ -184,7 +174,7 @@ final class DoctorCommand implements Callable<Integer> {
    * @param known a problem that was already reported
    */
   private void checkHealth(String known) {
-    for (JsonNode trouble : adminApiClient.get("/api/v1/cluster/status").path("troubles")) {
+    for (JsonNode trouble : api.get("/api/v1/cluster/status").path("troubles")) {
       String text = trouble.path("text").asString("");
       if (!text.equals(known)) {
         findings.add(DoctorFinding.bad("health", text, trouble.path("remedy").asString("")));
@@ -248,13 +238,12 @@ final class DoctorCommand implements Callable<Integer> {
   }
 
   private void print() {
-    if (adminApiClient.json) {
-      adminApiClient.print(new JsonMapper().valueToTree(Map.of("findings", findings)));
+    if (api.json) {
+      api.print(new JsonMapper().valueToTree(Map.of("findings", findings)));
       return;
     }
     for (DoctorFinding finding : findings) {
-      adminApiClient
-          .out()
+      api.out()
           .printf(
               Locale.ROOT,
               "%-4s %-20s %s%n",
@@ -262,7 +251,7 @@ final class DoctorCommand implements Callable<Integer> {
               finding.what(),
               finding.value());
       if (!finding.advice().isEmpty()) {
-        adminApiClient.out().printf(Locale.ROOT, "     %-20s %s%n", "", finding.advice());
+        api.out().printf(Locale.ROOT, "     %-20s %s%n", "", finding.advice());
       }
     }
   }

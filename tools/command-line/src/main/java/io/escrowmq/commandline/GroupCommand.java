@@ -1,6 +1,5 @@
 package io.escrowmq.commandline;
 
-import io.escrowmq.commandline.common.ConfirmationPrompt;
 import io.escrowmq.commandline.common.ParentCommand;
 import io.escrowmq.commandline.rest.AdminApiClient;
 import io.escrowmq.commandline.text.ConsoleTable;
@@ -20,9 +19,9 @@ import tools.jackson.databind.JsonNode;
 final class GroupCommand extends ParentCommand {
 
   @Command(name = "list", description = "Lists all groups.")
-  int list(@Mixin AdminApiClient adminApiClient) {
-    JsonNode answer = adminApiClient.get("/api/v1/groups");
-    return adminApiClient.print(
+  int list(@Mixin AdminApiClient api) {
+    JsonNode answer = api.get("/api/v1/groups");
+    return api.print(
         answer,
         new ConsoleTable("GROUP", "MEMBERS", "LAG")
             .rows(
@@ -35,18 +34,17 @@ final class GroupCommand extends ParentCommand {
   }
 
   @Command(name = "create", description = "Creates a group; exit code 4 if it exists.")
-  int create(@Mixin AdminApiClient adminApiClient, @Parameters(paramLabel = "GROUP") String group) {
-    JsonNode answer = adminApiClient.send("POST", "/api/v1/groups", RestFields.of("name", group));
-    return adminApiClient.print(answer, "created " + group);
+  int create(@Mixin AdminApiClient api, @Parameters(paramLabel = "GROUP") String group) {
+    JsonNode answer = api.send("POST", "/api/v1/groups", RestFields.of("name", group));
+    return api.print(answer, "created " + group);
   }
 
   @Command(
       name = "describe",
       description = "Shows a group, its members and its offset in each queue.")
-  int describe(
-      @Mixin AdminApiClient adminApiClient, @Parameters(paramLabel = "GROUP") String group) {
-    JsonNode answer = adminApiClient.get(path(group));
-    return adminApiClient.print(
+  int describe(@Mixin AdminApiClient api, @Parameters(paramLabel = "GROUP") String group) {
+    JsonNode answer = api.get(path(group));
+    return api.print(
         answer,
         out -> {
           out.println(
@@ -102,7 +100,7 @@ final class GroupCommand extends ParentCommand {
         "First shows how many and asks for confirmation."
       })
   int reset(
-      @Mixin AdminApiClient adminApiClient,
+      @Mixin AdminApiClient api,
       @Mixin ChangeOptions changeOptions,
       @Parameters(index = "0", paramLabel = "GROUP") String group,
       @Parameters(index = "1", paramLabel = "TOPIC") String topic,
@@ -113,25 +111,23 @@ final class GroupCommand extends ParentCommand {
             "topic", topic, "to", to, "at", resetTarget.at, "reason", changeOptions.reason);
     String path = path(group) + "/offset-resets";
     body.put("preview", true);
-    JsonNode preview = adminApiClient.send("POST", path, body);
+    JsonNode preview = api.send("POST", path, body);
     if (changeOptions.preview) {
-      return printReset(adminApiClient, preview, group + " would get", topic);
+      return printReset(api, preview, group + " would get", topic);
     }
-    if (!changeOptions.yes) {
+    if (changeOptions.confirmation.prompts()) {
       String question =
           "%s gets %s messages of %s again and skips %s unread ones: continue?"
               .formatted(group, preview.path("again"), topic, preview.path("skipped"));
-      ConfirmationPrompt.require(question, group + " was not moved");
+      changeOptions.confirmation.require(question, group + " was not moved");
       body.put("expected", preview.path("skipped").asLong());
     }
     body.put("preview", false);
-    return printReset(
-        adminApiClient, adminApiClient.send("POST", path, body), group + " gets", topic);
+    return printReset(api, api.send("POST", path, body), group + " gets", topic);
   }
 
-  private static int printReset(
-      AdminApiClient adminApiClient, JsonNode answer, String begin, String topic) {
-    return adminApiClient.print(
+  private static int printReset(AdminApiClient api, JsonNode answer, String begin, String topic) {
+    return api.print(
         answer,
         out -> {
           out.println(
@@ -150,23 +146,23 @@ final class GroupCommand extends ParentCommand {
         "First shows what would be lost and asks for confirmation."
       })
   int delete(
-      @Mixin AdminApiClient adminApiClient,
+      @Mixin AdminApiClient api,
       @Mixin ChangeOptions changeOptions,
       @Parameters(paramLabel = "GROUP") String group) {
-    JsonNode loss = adminApiClient.send("DELETE", path(group) + "?preview=true", null);
+    JsonNode loss = api.send("DELETE", path(group) + "?preview=true", null);
     String what =
         "%s with %s dead letters and %s messages that wait for another attempt"
             .formatted(group, loss.path("deadLetters"), loss.path("waitingForRetry"));
     if (changeOptions.preview) {
-      return adminApiClient.print(loss, "would delete " + what);
+      return api.print(loss, "would delete " + what);
     }
     Map<String, Object> query = RestFields.of("reason", changeOptions.reason);
-    if (!changeOptions.yes) {
-      ConfirmationPrompt.require("delete " + what + "?", group + " was not deleted");
+    if (changeOptions.confirmation.prompts()) {
+      changeOptions.confirmation.require("delete " + what + "?", group + " was not deleted");
       query.put("expected", loss.path("messages").asLong());
     }
-    adminApiClient.send("DELETE", path(group) + AdminApiClient.queryString(query), null);
-    return adminApiClient.done("deleted " + what);
+    api.send("DELETE", path(group) + AdminApiClient.queryString(query), null);
+    return api.done("deleted " + what);
   }
 
   private static String path(String group) {

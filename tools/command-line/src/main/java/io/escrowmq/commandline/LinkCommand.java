@@ -1,12 +1,13 @@
 package io.escrowmq.commandline;
 
 import io.escrowmq.commandline.common.CliException;
-import io.escrowmq.commandline.common.ConfirmationPrompt;
 import io.escrowmq.commandline.common.ExitCode;
 import io.escrowmq.commandline.common.ParentCommand;
 import io.escrowmq.commandline.common.SecretOptions;
 import io.escrowmq.commandline.rest.AdminApiClient;
+import io.escrowmq.commandline.rest.ReasonOption;
 import io.escrowmq.commandline.text.ConsoleTable;
+import io.escrowmq.commandline.text.JsonText;
 import io.escrowmq.commandline.text.RestFields;
 import io.escrowmq.spi.storage.OwnCommand;
 import java.io.PrintWriter;
@@ -112,12 +113,7 @@ final class LinkCommand extends ParentCommand {
       api.err()
           .println("mq: this server has no authentication, so every site may copy every topic");
     }
-    String created =
-        response
-            .path("createdTopics")
-            .valueStream()
-            .map(JsonNode::asString)
-            .collect(Collectors.joining(", "));
+    String created = JsonText.joined(response.path("createdTopics"));
     return api.print(
         response, "allowed " + site + (created.isEmpty() ? "" : "; created the topics " + created));
   }
@@ -231,8 +227,7 @@ final class LinkCommand extends ParentCommand {
           "List the stopped queues with './mq link show " + selector.site + "'.");
     }
     if (stopped.size() > 1) {
-      throw new CliException(
-          ExitCode.USAGE,
+      throw CliException.usage(
           "several stopped queues have this topic and number",
           "Add --direction or --source-broker.");
     }
@@ -240,10 +235,8 @@ final class LinkCommand extends ParentCommand {
     if (change.preview) {
       return api.print(queue, "would skip " + message(queue));
     }
-    if (!change.yes) {
-      ConfirmationPrompt.require(
-          "skip " + message(queue) + "? The message will never be copied.", "nothing was skipped");
-    }
+    change.confirmation.require(
+        "skip " + message(queue) + "? The message will never be copied.", "nothing was skipped");
     Map<String, Object> body = RestFields.of("reason", change.reason);
     List.of("direction", "sourceBroker", "topic", "queue", "position")
         .forEach(field -> body.put(field, queue.path(field)));
@@ -294,9 +287,7 @@ final class LinkCommand extends ParentCommand {
     if (change.preview) {
       return api.print(api.get(path(site)), "would remove " + removed);
     }
-    if (!change.yes) {
-      ConfirmationPrompt.require("remove " + removed + "?", site + " was not removed");
-    }
+    change.confirmation.require("remove " + removed + "?", site + " was not removed");
     api.send(
         "DELETE",
         path(site)
@@ -342,11 +333,11 @@ final class LinkCommand extends ParentCommand {
   }
 
   private static String oldest(JsonNode it) {
-    return it.path("oldestAgeMs").asLong() == 0 ? "-" : StreamsCommand.age(it.path("oldestAgeMs"));
+    return it.path("oldestAgeMs").asLong() == 0 ? "-" : JsonText.age(it.path("oldestAgeMs"));
   }
 
   private static String size(JsonNode bytes) {
-    return bytes.asLong() < 0 ? "-" : StreamsCommand.size(bytes);
+    return bytes.asLong() < 0 ? "-" : JsonText.size(bytes);
   }
 
   private static String path(String site) {

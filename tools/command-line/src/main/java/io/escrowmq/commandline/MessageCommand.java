@@ -9,13 +9,13 @@ import io.escrowmq.commandline.messages.TailCommand;
 import io.escrowmq.commandline.rest.AdminApiClient;
 import io.escrowmq.commandline.rest.PagedQueries;
 import io.escrowmq.commandline.text.ConsoleTable;
+import io.escrowmq.commandline.text.JsonText;
 import io.escrowmq.commandline.text.RestFields;
 import io.escrowmq.commandline.text.TerminalText;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -40,7 +40,7 @@ final class MessageCommand extends ParentCommand {
       name = "get",
       description = "Finds visible messages by key or id; exit code 3 if there is none.")
   int get(
-      @Mixin AdminApiClient adminApiClient,
+      @Mixin AdminApiClient api,
       @Option(names = "--topic", paramLabel = "TOPIC") @Nullable String topic,
       @Option(
               names = "--key",
@@ -52,12 +52,11 @@ final class MessageCommand extends ParentCommand {
       @Option(names = "--limit", paramLabel = "N", description = "Maximum number of messages")
           @Nullable Integer limit) {
     JsonNode answer =
-        adminApiClient.get(
-            PATH, RestFields.of("topic", topic, "key", key, "id", id, "limit", limit));
+        api.get(PATH, RestFields.of("topic", topic, "key", key, "id", id, "limit", limit));
     if (answer.path("messages").isEmpty()) {
       throw notFound(topic, key);
     }
-    return adminApiClient.print(
+    return api.print(
         answer,
         out -> {
           answer.path("messages").forEach(message -> print(message, out));
@@ -114,7 +113,7 @@ final class MessageCommand extends ParentCommand {
       name = "browse",
       description = "Lists the newest messages of a topic, or the messages at an offset.")
   int browse(
-      @Mixin AdminApiClient adminApiClient,
+      @Mixin AdminApiClient api,
       @Mixin BrowseOptions browseOptions,
       @Parameters(paramLabel = "TOPIC") String topic,
       @Option(
@@ -128,9 +127,9 @@ final class MessageCommand extends ParentCommand {
     query.put("limit", limit);
     JsonNode answer =
         browseOptions.search == null
-            ? adminApiClient.get(PATH, query)
-            : PagedQueries.fetchAll(adminApiClient, PATH, query, "messages", limit, MAX_PAGE_SIZE);
-    return adminApiClient.print(
+            ? api.get(PATH, query)
+            : PagedQueries.fetchAll(api, PATH, query, "messages", limit, MAX_PAGE_SIZE);
+    return api.print(
         answer,
         out -> {
           table(answer.path("messages")).print(out);
@@ -146,15 +145,15 @@ final class MessageCommand extends ParentCommand {
 
   @Command(name = "show", description = "Shows a message, its history and its state in each group.")
   int show(
-      @Mixin AdminApiClient adminApiClient,
+      @Mixin AdminApiClient api,
       @Parameters(paramLabel = "TOPIC") String topic,
       @Parameters(paramLabel = "QUEUE") int queue,
       @Parameters(paramLabel = "OFFSET") long offset) {
     String path = PATH + "/" + AdminApiClient.encode(topic) + "/" + queue + "/" + offset;
-    ObjectNode message = (ObjectNode) adminApiClient.get(path);
-    JsonNode life = adminApiClient.get(path + "/life");
+    ObjectNode message = (ObjectNode) api.get(path);
+    JsonNode life = api.get(path + "/life");
     message.set("life", life);
-    return adminApiClient.print(
+    return api.print(
         message,
         out -> {
           facts(message).row("  body", message.path("bodyBytes") + " bytes").print(out);
@@ -185,7 +184,7 @@ final class MessageCommand extends ParentCommand {
   }
 
   static String words(JsonNode list) {
-    return list.valueStream().map(JsonNode::asString).collect(Collectors.joining(" "));
+    return String.join(" ", JsonText.list(list));
   }
 
   /** Shortens a body to fit a table cell. */

@@ -17,11 +17,11 @@ final class OperatorOption {
   @Nullable String operator;
 
   /** Returns the name to send; empty if credentials identify the user. */
-  Optional<String> name(AdminApiClient adminApiClient) {
+  Optional<String> name(AdminApiClient api) {
     if (operator != null) {
       return Optional.of(operator);
     }
-    if (adminApiClient.namesUser()) {
+    if (api.namesUser()) {
       return Optional.empty();
     }
     String host = System.getenv(HOSTNAME);

@@ -3,6 +3,7 @@ package io.escrowmq.commandline;
 import io.escrowmq.commandline.common.ParentCommand;
 import io.escrowmq.commandline.common.ScriptPrinter;
 import io.escrowmq.commandline.rest.AdminApiClient;
+import io.escrowmq.commandline.rest.LimitOption;
 import io.escrowmq.commandline.rest.PagedQueries;
 import io.escrowmq.commandline.text.ConsoleTable;
 import io.escrowmq.commandline.text.RestFields;
@@ -45,12 +46,7 @@ final class SagaCommand extends ParentCommand {
             "The key with which the saga was started; also lists ended sagas. Fastest with --saga")
     @Nullable String key;
 
-    @Option(
-        names = "--limit",
-        paramLabel = "N",
-        defaultValue = "100",
-        description = "Maximum number of sagas (${DEFAULT-VALUE})")
-    int limit;
+    @Mixin LimitOption limit = new LimitOption();
   }
 
   /** The options for a manual reply to one step. */
@@ -78,20 +74,16 @@ final class SagaCommand extends ParentCommand {
       name = "list",
       description =
           "Lists sagas; by default the open ones, starting with those that need an operator.")
-  int list(@Mixin AdminApiClient adminApiClient, @Mixin FilterOptions filterOptions) {
+  int list(@Mixin AdminApiClient api, @Mixin FilterOptions filterOptions) {
     Map<String, Object> query =
         RestFields.of(
             "status", filterOptions.status, "saga", filterOptions.saga, "key", filterOptions.key);
-    JsonNode answer =
-        PagedQueries.fetchAll(adminApiClient, PATH, query, "sagas", filterOptions.limit, MAX_PAGE);
-    return adminApiClient.print(
+    JsonNode answer = filterOptions.limit.fetch(api, PATH, query, "sagas", MAX_PAGE);
+    return PagedQueries.print(
+        api,
         answer,
-        out -> {
-          new ConsoleTable("ID", "SAGA", "KEY", "STATUS", "STARTED", "AT")
-              .rows(answer.path("sagas"), SagaCommand::cells)
-              .print(out);
-          PagedQueries.printMoreHint(out, answer);
-        });
+        new ConsoleTable("ID", "SAGA", "KEY", "STATUS", "STARTED", "AT")
+            .rows(answer.path("sagas"), SagaCommand::cells));
   }
 
   private static List<?> cells(JsonNode saga) {
@@ -111,10 +103,10 @@ final class SagaCommand extends ParentCommand {
   }
 
   @Command(name = "show", description = "Shows a saga with its commands, replies and history.")
-  int show(@Mixin AdminApiClient adminApiClient, @Parameters(paramLabel = "ID") String id) {
-    JsonNode answer = adminApiClient.get(path(id, ""));
+  int show(@Mixin AdminApiClient api, @Parameters(paramLabel = "ID") String id) {
+    JsonNode answer = api.get(path(id, ""));
     JsonNode saga = answer.path("saga");
-    return adminApiClient.print(
+    return api.print(
         answer,
         out -> {
           facts(saga, answer.path("proposal")).print(out);
@@ -181,10 +173,10 @@ final class SagaCommand extends ParentCommand {
       description =
           "Immediately resends the requests that are waiting for a reply, also for a parked saga.")
   int retry(
-      @Mixin AdminApiClient adminApiClient,
+      @Mixin AdminApiClient api,
       @Mixin TransactionCommand.ManualActionOptions options,
       @Parameters(paramLabel = "ID") String id) {
-    return postAction(adminApiClient, id, "/retry", options.requestBody(adminApiClient));
+    return postAction(api, id, "/retry", options.requestBody(api));
   }
 
   @Command(
@@ -193,10 +185,10 @@ final class SagaCommand extends ParentCommand {
           "Undoes a saga as if its time limit had expired. A pivot that was already sent is"
               + " queried first, and may report that it is done.")
   int turnBack(
-      @Mixin AdminApiClient adminApiClient,
+      @Mixin AdminApiClient api,
       @Mixin TransactionCommand.ManualActionOptions options,
       @Parameters(paramLabel = "ID") String id) {
-    return postAction(adminApiClient, id, "/turn-back", options.requestBody(adminApiClient));
+    return postAction(api, id, "/turn-back", options.requestBody(api));
   }
 
   @Command(
@@ -205,22 +197,22 @@ final class SagaCommand extends ParentCommand {
           "Replies on behalf of a step whose service cannot reply. First bring that service"
               + " into the matching state.")
   int answer(
-      @Mixin AdminApiClient adminApiClient,
+      @Mixin AdminApiClient api,
       @Mixin TransactionCommand.ManualActionOptions options,
       @Mixin ReplyOptions reply,
       @Parameters(paramLabel = "ID") String id) {
-    Map<String, Object> body = options.requestBody(adminApiClient);
+    Map<String, Object> body = options.requestBody(api);
     body.putAll(
         RestFields.of("step", reply.step, "outcome", reply.outcome, "answer", reply.answer));
-    return postAction(adminApiClient, id, "/answer", body);
+    return postAction(api, id, "/answer", body);
   }
 
   @Command(name = "withdraw", description = "Withdraws the proposed action on a saga.")
   int withdraw(
-      @Mixin AdminApiClient adminApiClient,
+      @Mixin AdminApiClient api,
       @Mixin TransactionCommand.ManualActionOptions options,
       @Parameters(paramLabel = "ID") String id) {
-    return postAction(adminApiClient, id, "/withdraw", options.requestBody(adminApiClient));
+    return postAction(api, id, "/withdraw", options.requestBody(api));
   }
 
   @Command(
@@ -236,9 +228,9 @@ final class SagaCommand extends ParentCommand {
   }
 
   private static int postAction(
-      AdminApiClient adminApiClient, String id, String what, Map<String, Object> body) {
-    JsonNode answer = adminApiClient.send("POST", path(id, what), body);
-    return adminApiClient.print(
+      AdminApiClient api, String id, String what, Map<String, Object> body) {
+    JsonNode answer = api.send("POST", path(id, what), body);
+    return api.print(
         answer,
         answer.has("proposal")
             ? "proposed: another operator must request the same action before "

@@ -1,7 +1,6 @@
 package io.escrowmq.commandline;
 
 import io.escrowmq.commandline.common.CliException;
-import io.escrowmq.commandline.common.ExitCode;
 import io.escrowmq.commandline.common.ParentCommand;
 import io.escrowmq.commandline.common.ScriptPrinter;
 import io.escrowmq.storage.jdbc.database.SchemaManager;
@@ -91,8 +90,7 @@ final class StorageCommand extends ParentCommand {
     public Integer call() {
       Path java = Path.of(System.getProperty("java.home"), "bin", "java");
       Path jar = Path.of(System.getProperty("java.class.path")).resolveSibling("storage-check.jar");
-      throw new CliException(
-          ExitCode.USAGE,
+      throw CliException.usage(
           "the storage check is a separate program",
           "Run it with the same options: " + java + " -jar " + jar);
     }

@@ -1,19 +1,20 @@
 package io.escrowmq.commandline;
 
+import static io.escrowmq.commandline.text.JsonText.age;
+import static io.escrowmq.commandline.text.JsonText.joined;
+import static io.escrowmq.commandline.text.JsonText.size;
+
 import io.escrowmq.commandline.common.CliException;
-import io.escrowmq.commandline.common.ConfirmationPrompt;
 import io.escrowmq.commandline.common.ExitCode;
 import io.escrowmq.commandline.common.ParentCommand;
 import io.escrowmq.commandline.rest.AdminApiClient;
+import io.escrowmq.commandline.rest.ReasonOption;
 import io.escrowmq.commandline.text.ConsoleTable;
 import io.escrowmq.commandline.text.RestFields;
 import io.escrowmq.commandline.text.TerminalText;
 import java.io.PrintWriter;
-import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -42,9 +43,9 @@ final class StreamsCommand extends ParentCommand {
   }
 
   @Command(name = "list", description = "Lists all applications with their state.")
-  int list(@Mixin AdminApiClient adminApiClient) {
-    JsonNode answer = adminApiClient.get(PATH);
-    adminApiClient.print(
+  int list(@Mixin AdminApiClient api) {
+    JsonNode answer = api.get(PATH);
+    api.print(
         answer,
         new ConsoleTable(
                 "APPLICATION", "STATE", "INSTANCES", "PARKED", "LAG", "OLDEST", "ROWS", "SIZE")
@@ -60,7 +61,7 @@ final class StreamsCommand extends ParentCommand {
                         age(it.path("lagMs")),
                         it.path("stateRows"),
                         size(it.path("stateBytes")))));
-    return reportSilentBrokers(adminApiClient, answer);
+    return reportSilentBrokers(api, answer);
   }
 
   @Command(
@@ -69,16 +70,16 @@ final class StreamsCommand extends ParentCommand {
           "Shows an application: its parked tasks and their causes, its steps, its state and"
               + " its tasks.")
   int show(
-      @Mixin AdminApiClient adminApiClient,
+      @Mixin AdminApiClient api,
       @Option(names = "--mermaid", description = "Print only the steps, as a Mermaid diagram")
           boolean mermaid,
       @Parameters(paramLabel = "APP") String name) {
-    JsonNode answer = adminApiClient.get(path(name));
+    JsonNode answer = api.get(path(name));
     if (mermaid) {
-      printLines(adminApiClient.out(), answer.path("drawing"), 0);
+      printLines(api.out(), answer.path("drawing"), 0);
       return ExitCode.OK;
     }
-    adminApiClient.print(
+    api.print(
         answer,
         out -> {
           facts(answer).print(out);
@@ -111,7 +112,7 @@ final class StreamsCommand extends ParentCommand {
               .rows(answer.path("tasks"), StreamsCommand::task)
               .print(out);
         });
-    return reportSilentBrokers(adminApiClient, answer);
+    return reportSilentBrokers(api, answer);
   }
 
   /** Prints lines with control characters replaced, because clients supply these texts. */
@@ -206,27 +207,27 @@ final class StreamsCommand extends ParentCommand {
         "Applies to all brokers, unless --broker names one."
       })
   int resume(
-      @Mixin AdminApiClient adminApiClient,
+      @Mixin AdminApiClient api,
       @Mixin ResumeOptions resumeOptions,
       @Mixin ReasonOption reasonOption,
       @Parameters(paramLabel = "APP") String name) {
     Map<String, Object> body =
         RestFields.of(
             "task", resumeOptions.task, "skip", resumeOptions.skip, "reason", reasonOption.text);
-    JsonNode answer = adminApiClient.send("POST", path(name) + "/resume", body);
+    JsonNode answer = api.send("POST", path(name) + "/resume", body);
     if (answer.path("tasks").isEmpty()) {
-      adminApiClient.print(
+      api.print(
           answer,
           "nothing to resume: "
               + (resumeOptions.task == null ? "no task is" : resumeOptions.task + " is not")
               + " parked");
     } else {
-      adminApiClient.print(
+      api.print(
           answer,
           new ConsoleTable("RESUMED", "BROKER", resumeOptions.skip ? "SKIPS" : "TRIES AGAIN")
               .rows(answer.path("tasks"), "name", "broker", "origin?"));
     }
-    return reportSilentBrokers(adminApiClient, answer);
+    return reportSilentBrokers(api, answer);
   }
 
   @Command(
@@ -238,32 +239,28 @@ final class StreamsCommand extends ParentCommand {
         "Stop its instances first. Shows what would be lost and asks for confirmation."
       })
   int reset(
-      @Mixin AdminApiClient adminApiClient,
+      @Mixin AdminApiClient api,
       @Mixin ChangeOptions changeOptions,
       @Parameters(paramLabel = "APP") String name) {
-    if (adminApiClient.broker().isPresent()) {
-      throw new CliException(
-          ExitCode.USAGE,
+    if (api.broker().isPresent()) {
+      throw CliException.usage(
           "an application must be reset on all brokers, because a partly reset application"
               + " cannot start",
           "Omit --broker, and use no context that names a broker.");
     }
     String path = path(name) + "/reset";
-    JsonNode preview = adminApiClient.send("POST", path, RestFields.of("preview", true));
+    JsonNode preview = api.send("POST", path, RestFields.of("preview", true));
     if (changeOptions.preview) {
-      return adminApiClient.print(preview, "would forget " + loss(name, preview));
+      return api.print(preview, "would forget " + loss(name, preview));
     }
-    if (!changeOptions.yes) {
-      ConfirmationPrompt.require(
-          "forget "
-              + loss(name, preview)
-              + "? At its next start it reprocesses all messages that its inputs still have,"
-              + " and writes the results again.",
-          name + " was not reset");
-    }
-    JsonNode answer =
-        adminApiClient.send("POST", path, RestFields.of("reason", changeOptions.reason));
-    return adminApiClient.print(answer, "forgot " + loss(name, answer));
+    changeOptions.confirmation.require(
+        "forget "
+            + loss(name, preview)
+            + "? At its next start it reprocesses all messages that its inputs still have,"
+            + " and writes the results again.",
+        name + " was not reset");
+    JsonNode answer = api.send("POST", path, RestFields.of("reason", changeOptions.reason));
+    return api.print(answer, "forgot " + loss(name, answer));
   }
 
   private static String loss(String name, JsonNode answer) {
@@ -276,46 +273,14 @@ final class StreamsCommand extends ParentCommand {
   }
 
   /** Reports the brokers that did not respond, and returns the exit code. */
-  private static int reportSilentBrokers(AdminApiClient adminApiClient, JsonNode answer) {
+  private static int reportSilentBrokers(AdminApiClient api, JsonNode answer) {
     for (JsonNode it : answer.path("silent")) {
-      adminApiClient
-          .err()
+      api.err()
           .println(
               "mq: broker %s is left out: %s"
                   .formatted(it.path("broker").asString(), it.path("detail").asString()));
     }
     return answer.path("silent").isEmpty() ? ExitCode.OK : ExitCode.INCOMPLETE;
-  }
-
-  private static String joined(JsonNode texts) {
-    return texts.valueStream().map(JsonNode::asString).collect(Collectors.joining(", "));
-  }
-
-  /** Formats an age in its two largest units. */
-  static String age(JsonNode ms) {
-    if (!ms.isNumber()) {
-      return "-";
-    }
-    Duration it = Duration.ofMillis(ms.asLong());
-    if (it.toHours() > 0) {
-      return it.toDays() > 0
-          ? it.toDays() + "d " + it.toHoursPart() + "h"
-          : it.toHours() + "h " + it.toMinutesPart() + "m";
-    }
-    if (it.toMinutes() > 0) {
-      return it.toMinutes() + "m " + it.toSecondsPart() + "s";
-    }
-    return it.toSeconds() > 0 ? it.toSeconds() + "s" : it.toMillis() + "ms";
-  }
-
-  /** Formats a size in the units of the settings, where a KB has 1,024 bytes. */
-  static String size(JsonNode bytes) {
-    long size = bytes.asLong();
-    int power = Math.min(4, (63 - Long.numberOfLeadingZeros(Math.max(1, size))) / 10);
-    return power == 0
-        ? size + " B"
-        : String.format(
-            Locale.ROOT, "%.1f %sB", size / Math.pow(1024, power), "KMGT".charAt(power - 1));
   }
 
   private static String path(String name) {

@@ -1,9 +1,10 @@
 package io.escrowmq.commandline;
 
-import io.escrowmq.commandline.common.ConfirmationPrompt;
+import io.escrowmq.commandline.common.ConfirmationOption;
 import io.escrowmq.commandline.common.ParentCommand;
 import io.escrowmq.commandline.rest.AdminApiClient;
 import io.escrowmq.commandline.text.ConsoleTable;
+import io.escrowmq.commandline.text.JsonText;
 import io.escrowmq.commandline.text.RestFields;
 import io.escrowmq.commandline.topics.RetentionOptions;
 import io.escrowmq.commandline.topics.RetentionText;
@@ -11,7 +12,6 @@ import io.escrowmq.commandline.topics.TopicUpdateCommand;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Locale;
-import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -25,9 +25,9 @@ final class TopicCommand extends ParentCommand {
   private static final String PATH = "/api/v1/topics";
 
   @Command(name = "list", description = "Lists all topics.")
-  int list(@Mixin AdminApiClient adminApiClient) {
-    JsonNode answer = adminApiClient.get(PATH);
-    return adminApiClient.print(
+  int list(@Mixin AdminApiClient api) {
+    JsonNode answer = api.get(PATH);
+    return api.print(
         answer,
         new ConsoleTable("TOPIC", "READ QUEUES", "WRITE QUEUES", "PERMISSION", "RETENTION")
             .rows(answer.path("topics"), TopicCommand::cells));
@@ -44,18 +44,18 @@ final class TopicCommand extends ParentCommand {
 
   @Command(name = "create", description = "Creates a topic; exit code 4 if it exists.")
   int create(
-      @Mixin AdminApiClient adminApiClient,
+      @Mixin AdminApiClient api,
       @Parameters(paramLabel = "TOPIC") String topic,
       @Option(names = "--queues", paramLabel = "N", description = "Number of queues")
           @Nullable Integer queues,
       @Mixin RetentionOptions retention) {
     JsonNode answer =
-        adminApiClient.send(
+        api.send(
             "POST",
             PATH,
             RestFields.of("name", topic, "queues", queues, "retention", retention.fields()));
     String line = "created " + topic + " with " + answer.path("writeQueues").asInt() + " queues";
-    return adminApiClient.print(
+    return api.print(
         answer,
         retention.fields() == null
             ? line
@@ -66,10 +66,9 @@ final class TopicCommand extends ParentCommand {
       name = "describe",
       aliases = "show",
       description = "Shows a topic, its retention, its queues and its consumer groups.")
-  int describe(
-      @Mixin AdminApiClient adminApiClient, @Parameters(paramLabel = "TOPIC") String topic) {
-    JsonNode answer = adminApiClient.get(PATH + "/" + AdminApiClient.encode(topic));
-    return adminApiClient.print(
+  int describe(@Mixin AdminApiClient api, @Parameters(paramLabel = "TOPIC") String topic) {
+    JsonNode answer = api.get(PATH + "/" + AdminApiClient.encode(topic));
+    return api.print(
         answer,
         out -> {
           out.println(
@@ -106,26 +105,26 @@ final class TopicCommand extends ParentCommand {
 
   @Command(name = "delete", description = "Deletes a topic and its messages.")
   int delete(
-      @Mixin AdminApiClient adminApiClient,
+      @Mixin AdminApiClient api,
       @Parameters(paramLabel = "TOPIC") String topic,
-      @Option(names = "--yes", description = "Do not ask for confirmation") boolean yes) {
+      @Mixin ConfirmationOption confirmation) {
     String path = PATH + "/" + AdminApiClient.encode(topic);
-    JsonNode loss = adminApiClient.send("DELETE", path + "?preview=true", null);
-    if (!yes) {
-      ConfirmationPrompt.require(
-          "delete " + topic + described(loss) + "?", topic + " was not deleted");
+    JsonNode loss = api.send("DELETE", path + "?preview=true", null);
+    if (confirmation.prompts()) {
+      confirmation.require("delete " + topic + described(loss) + "?", topic + " was not deleted");
       path += "?expected=" + loss.path("unread").asLong();
     }
-    adminApiClient.send("DELETE", path, null);
-    return adminApiClient.done(
-        "deleted " + topic + " (" + loss.path("messages").asLong() + " messages)");
+    api.send("DELETE", path, null);
+    return api.done("deleted " + topic + " (" + loss.path("messages").asLong() + " messages)");
   }
 
   private static String described(JsonNode loss) {
-    StringJoiner groups = new StringJoiner(", ", "; consumers: ", "").setEmptyValue("");
-    loss.path("groups").forEach(group -> groups.add(group.asString()));
+    String groups = JsonText.joined(loss.path("groups"));
     return " and its %s messages, %s of them unread%s"
-        .formatted(loss.path("messages"), loss.path("unread"), groups);
+        .formatted(
+            loss.path("messages"),
+            loss.path("unread"),
+            groups.isEmpty() ? "" : "; consumers: " + groups);
   }
 
   private static String permission(JsonNode topic) {

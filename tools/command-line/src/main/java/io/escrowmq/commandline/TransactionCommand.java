@@ -1,9 +1,12 @@
 package io.escrowmq.commandline;
 
+import static io.escrowmq.commandline.text.JsonText.plain;
+
 import io.escrowmq.commandline.common.CliException;
 import io.escrowmq.commandline.common.ExitCode;
 import io.escrowmq.commandline.common.ParentCommand;
 import io.escrowmq.commandline.rest.AdminApiClient;
+import io.escrowmq.commandline.rest.LimitOption;
 import io.escrowmq.commandline.rest.OutputOption;
 import io.escrowmq.commandline.rest.PagedQueries;
 import io.escrowmq.commandline.text.ConsoleTable;
@@ -40,15 +43,12 @@ final class TransactionCommand extends ParentCommand {
 
     @Mixin OperatorOption operatorOption = new OperatorOption();
 
-    Map<String, Object> requestBody(AdminApiClient adminApiClient) {
+    Map<String, Object> requestBody(AdminApiClient api) {
       if (reason == null) {
-        throw new CliException(
-            ExitCode.USAGE,
-            "why?",
-            "Give a reason with --reason TEXT; it becomes part of the audit record.");
+        throw CliException.usage(
+            "why?", "Give a reason with --reason TEXT; it becomes part of the audit record.");
       }
-      return RestFields.of(
-          "reason", reason, "operator", operatorOption.name(adminApiClient).orElse(null));
+      return RestFields.of("reason", reason, "operator", operatorOption.name(api).orElse(null));
     }
   }
 
@@ -87,25 +87,13 @@ final class TransactionCommand extends ParentCommand {
 
   @Command(name = "list", description = "Lists transactions; by default the undecided ones.")
   int list(
-      @Mixin AdminApiClient adminApiClient,
-      @Mixin FilterOptions filterOptions,
-      @Option(
-              names = "--limit",
-              paramLabel = "N",
-              defaultValue = "100",
-              description = "Maximum number of transactions (${DEFAULT-VALUE})")
-          int limit) {
-    JsonNode answer =
-        PagedQueries.fetchAll(
-            adminApiClient, PATH, filterOptions.query(), "transactions", limit, MAX_PAGE);
-    return adminApiClient.print(
+      @Mixin AdminApiClient api, @Mixin FilterOptions filterOptions, @Mixin LimitOption limit) {
+    JsonNode answer = limit.fetch(api, PATH, filterOptions.query(), "transactions", MAX_PAGE);
+    return PagedQueries.print(
+        api,
         answer,
-        out -> {
-          new ConsoleTable("HANDLE", "STATE", "SINCE", "ASKED", "GROUP", "TOPIC", "KEY", "KEYS")
-              .rows(answer.path("transactions"), TransactionCommand::cells)
-              .print(out);
-          PagedQueries.printMoreHint(out, answer);
-        });
+        new ConsoleTable("HANDLE", "STATE", "SINCE", "ASKED", "GROUP", "TOPIC", "KEY", "KEYS")
+            .rows(answer.path("transactions"), TransactionCommand::cells));
   }
 
   private static List<?> cells(JsonNode transaction) {
@@ -121,9 +109,9 @@ final class TransactionCommand extends ParentCommand {
   }
 
   @Command(name = "show", description = "Shows a transaction and its history.")
-  int show(@Mixin AdminApiClient adminApiClient, @Parameters(paramLabel = "HANDLE") String handle) {
-    JsonNode answer = adminApiClient.get(path(handle, ""));
-    return adminApiClient.print(
+  int show(@Mixin AdminApiClient api, @Parameters(paramLabel = "HANDLE") String handle) {
+    JsonNode answer = api.get(path(handle, ""));
+    return api.print(
         answer,
         out -> {
           facts(handle, answer).print(out);
@@ -182,50 +170,42 @@ final class TransactionCommand extends ParentCommand {
 
   @Command(name = "commit", description = "Makes the messages of undecided transactions visible.")
   int commit(
-      @Mixin AdminApiClient adminApiClient,
-      @Mixin ManualActionOptions options,
-      @Mixin BulkDecision which) {
-    return decide(adminApiClient, options, which, "commit");
+      @Mixin AdminApiClient api, @Mixin ManualActionOptions options, @Mixin BulkDecision which) {
+    return decide(api, options, which, "commit");
   }
 
   @Command(name = "rollback", description = "Discards the messages of undecided transactions.")
   int rollback(
-      @Mixin AdminApiClient adminApiClient,
-      @Mixin ManualActionOptions options,
-      @Mixin BulkDecision which) {
-    return decide(adminApiClient, options, which, "rollback");
+      @Mixin AdminApiClient api, @Mixin ManualActionOptions options, @Mixin BulkDecision which) {
+    return decide(api, options, which, "rollback");
   }
 
   @Command(name = "rearm", description = "Resumes the check-backs of parked transactions.")
   int rearm(
-      @Mixin AdminApiClient adminApiClient,
-      @Mixin ManualActionOptions options,
-      @Mixin BulkDecision which) {
+      @Mixin AdminApiClient api, @Mixin ManualActionOptions options, @Mixin BulkDecision which) {
     String handle = which.single();
     if (handle == null) {
-      return which.decide(adminApiClient, options, "rearm");
+      return which.decide(api, options, "rearm");
     }
-    JsonNode answer =
-        adminApiClient.send("POST", path(handle, "/rearm"), options.requestBody(adminApiClient));
-    return adminApiClient.print(answer, "producers are asked about " + handle + " again");
+    JsonNode answer = api.send("POST", path(handle, "/rearm"), options.requestBody(api));
+    return api.print(answer, "producers are asked about " + handle + " again");
   }
 
   @Command(name = "withdraw", description = "Withdraws the proposed decision about a transaction.")
   int withdraw(
-      @Mixin AdminApiClient adminApiClient,
+      @Mixin AdminApiClient api,
       @Mixin ManualActionOptions options,
       @Parameters(paramLabel = "HANDLE") String handle) {
-    JsonNode answer =
-        adminApiClient.send("POST", path(handle, "/withdraw"), options.requestBody(adminApiClient));
-    return adminApiClient.print(answer, "the proposed decision about " + handle + " is withdrawn");
+    JsonNode answer = api.send("POST", path(handle, "/withdraw"), options.requestBody(api));
+    return api.print(answer, "the proposed decision about " + handle + " is withdrawn");
   }
 
   @Command(
       name = "proposals",
       description = "Lists the decisions that are waiting for a second operator.")
-  int proposals(@Mixin AdminApiClient adminApiClient) {
-    JsonNode answer = adminApiClient.get(PATH + "/proposals");
-    return adminApiClient.print(
+  int proposals(@Mixin AdminApiClient api) {
+    JsonNode answer = api.get(PATH + "/proposals");
+    return api.print(
         answer,
         new ConsoleTable("HANDLE", "DECISION", "BY", "UNTIL", "REASON")
             .rows(answer.path("proposals"), "handle", "decision*", "operator", "until", "reason"));
@@ -235,29 +215,17 @@ final class TransactionCommand extends ParentCommand {
       name = "conflicts",
       description = "Lists requests that contradicted the recorded decision, newest first.")
   int conflicts(
-      @Mixin AdminApiClient adminApiClient,
+      @Mixin AdminApiClient api,
       @Option(
               names = "--from",
               paramLabel = "TIME",
               description = "Start time, for example 2026-11-23T00:00:00Z")
           @Nullable String from,
       @Option(names = "--to", paramLabel = "TIME", description = "Exclusive") @Nullable String to,
-      @Option(
-              names = "--limit",
-              paramLabel = "N",
-              defaultValue = "100",
-              description = "Maximum number of conflicts (${DEFAULT-VALUE})")
-          int limit) {
+      @Mixin LimitOption limit) {
     Map<String, Object> query = RestFields.of("from", from, "to", to);
-    JsonNode answer =
-        PagedQueries.fetchAll(
-            adminApiClient, PATH + "/conflicts", query, "events", limit, MAX_PAGE);
-    return adminApiClient.print(
-        answer,
-        out -> {
-          events(answer).print(out);
-          PagedQueries.printMoreHint(out, answer);
-        });
+    JsonNode answer = limit.fetch(api, PATH + "/conflicts", query, "events", MAX_PAGE);
+    return PagedQueries.print(api, answer, events(answer));
   }
 
   /** The byte-order mark and the destination of an export. */
@@ -277,7 +245,7 @@ final class TransactionCommand extends ParentCommand {
           "Exports every decision of a day or a time range, as CSV or JSON; exit code 7 if"
               + " the server no longer has all of them, after writing those that remain.")
   int export(
-      @Mixin AdminApiClient adminApiClient,
+      @Mixin AdminApiClient api,
       @Option(names = "--day", paramLabel = "DATE", description = "The day, for example 2026-11-23")
           @Nullable String day,
       @Option(
@@ -303,12 +271,12 @@ final class TransactionCommand extends ParentCommand {
             "zone", zone,
             "from", from,
             "to", to,
-            "format", adminApiClient.json ? "json" : "csv",
+            "format", api.json ? "json" : "csv",
             "bom", exportOptions.bom ? true : null);
     boolean whole =
         exportOptions
             .outputOption
-            .write(adminApiClient, PATH + "/export", query)
+            .write(api, PATH + "/export", query)
             .firstValue(TRAIL_COMPLETE)
             .map(Boolean::parseBoolean)
             .orElse(true);
@@ -324,17 +292,14 @@ final class TransactionCommand extends ParentCommand {
   }
 
   private static int decide(
-      AdminApiClient adminApiClient,
-      ManualActionOptions options,
-      BulkDecision which,
-      String decision) {
+      AdminApiClient api, ManualActionOptions options, BulkDecision which, String decision) {
     String handle = which.single();
     if (handle == null) {
-      return which.decide(adminApiClient, options, decision);
+      return which.decide(api, options, decision);
     }
-    Map<String, Object> body = options.requestBody(adminApiClient);
+    Map<String, Object> body = options.requestBody(api);
     body.put("decision", decision);
-    JsonNode answer = adminApiClient.send("POST", path(handle, "/decision"), body);
+    JsonNode answer = api.send("POST", path(handle, "/decision"), body);
     String text =
         switch (answer.path("outcome").asString()) {
           case "proposed" ->
@@ -344,7 +309,7 @@ final class TransactionCommand extends ParentCommand {
           case "repeated" -> handle + " had this decision already: " + decision;
           default -> handle + " is decided: " + decision;
         };
-    return adminApiClient.print(answer, text);
+    return api.print(answer, text);
   }
 
   private static ConsoleTable events(JsonNode answer) {
@@ -367,10 +332,6 @@ final class TransactionCommand extends ParentCommand {
     return requested.isEmpty()
         ? event.path("decision").asString("")
         : requested + " (is " + event.path("recorded").asString("open") + ")";
-  }
-
-  private static String plain(JsonNode value) {
-    return value.isString() ? value.asString() : value.toString();
   }
 
   private static String path(String handle, String what) {

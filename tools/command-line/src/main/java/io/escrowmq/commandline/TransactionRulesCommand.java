@@ -112,9 +112,9 @@ final class TransactionRulesCommand extends ParentCommand {
   @Command(
       name = "list",
       description = "Lists the cluster's rules and the overrides of groups and topics.")
-  int list(@Mixin AdminApiClient adminApiClient) {
-    JsonNode answer = adminApiClient.get(PATH);
-    return adminApiClient.print(
+  int list(@Mixin AdminApiClient api) {
+    JsonNode answer = api.get(PATH);
+    return api.print(
         answer,
         new ConsoleTable("OF", "NAME", "RULES")
             .row("cluster", "", text(answer.path("cluster")))
@@ -131,40 +131,39 @@ final class TransactionRulesCommand extends ParentCommand {
       name = "show",
       description = "Shows the effective rules for a group's messages on a topic.")
   int show(
-      @Mixin AdminApiClient adminApiClient,
+      @Mixin AdminApiClient api,
       @Option(names = "--group", paramLabel = "GROUP") @Nullable String group,
       @Option(names = "--topic", paramLabel = "TOPIC") @Nullable String topic) {
     Map<String, Object> query = RestFields.of("group", group, "topic", topic);
-    return printRules(adminApiClient, adminApiClient.get(PATH + "/effective", query));
+    return printRules(api, api.get(PATH + "/effective", query));
   }
 
   @Command(
       name = "set",
       description = "Sets the rules of a group or topic, replacing its previous rules.")
   int set(
-      @Mixin AdminApiClient adminApiClient,
+      @Mixin AdminApiClient api,
       @ArgGroup(multiplicity = "1") ScopeOptions scopeOptions,
       @Mixin RuleOptions ruleOptions,
       @Mixin OperatorOption operatorOption) {
     Map<String, Object> rules = ruleOptions.rules();
-    operatorOption.name(adminApiClient).ifPresent(name -> rules.put("operator", name));
-    return printRules(adminApiClient, adminApiClient.send("PUT", scopeOptions.path(), rules));
+    operatorOption.name(api).ifPresent(name -> rules.put("operator", name));
+    return printRules(api, api.send("PUT", scopeOptions.path(), rules));
   }
 
   @Command(name = "remove", description = "Removes the rules of a group or topic.")
   int remove(
-      @Mixin AdminApiClient adminApiClient,
+      @Mixin AdminApiClient api,
       @ArgGroup(multiplicity = "1") ScopeOptions scopeOptions,
       @Mixin OperatorOption operatorOption) {
     String query =
         AdminApiClient.queryString(
-            RestFields.of("operator", operatorOption.name(adminApiClient).orElse(null)));
-    return printRules(
-        adminApiClient, adminApiClient.send("DELETE", scopeOptions.path() + query, null));
+            RestFields.of("operator", operatorOption.name(api).orElse(null)));
+    return printRules(api, api.send("DELETE", scopeOptions.path() + query, null));
   }
 
-  private static int printRules(AdminApiClient adminApiClient, JsonNode rules) {
-    return adminApiClient.print(rules, text(rules));
+  private static int printRules(AdminApiClient api, JsonNode rules) {
+    return api.print(rules, text(rules));
   }
 
   private static String text(JsonNode rules) {

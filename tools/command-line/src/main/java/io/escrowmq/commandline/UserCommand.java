@@ -1,11 +1,12 @@
 package io.escrowmq.commandline;
 
 import io.escrowmq.commandline.common.CliException;
-import io.escrowmq.commandline.common.ConfirmationPrompt;
+import io.escrowmq.commandline.common.ConfirmationOption;
 import io.escrowmq.commandline.common.ExitCode;
 import io.escrowmq.commandline.common.ParentCommand;
 import io.escrowmq.commandline.common.SecretOptions;
 import io.escrowmq.commandline.rest.AdminApiClient;
+import io.escrowmq.commandline.rest.ReasonOption;
 import io.escrowmq.commandline.text.ConsoleTable;
 import io.escrowmq.commandline.text.EncryptionKeyReport;
 import io.escrowmq.commandline.text.RestFields;
@@ -88,11 +89,11 @@ final class UserCommand extends ParentCommand {
 
   @Command(name = "list", description = "Lists all users.")
   int list(
-      @Mixin AdminApiClient adminApiClient,
+      @Mixin AdminApiClient api,
       @Option(names = "--search", paramLabel = "TEXT", description = "Part of the name")
           @Nullable String search) {
-    JsonNode answer = adminApiClient.get(PATH, RestFields.of("search", search));
-    return adminApiClient.print(
+    JsonNode answer = api.get(PATH, RestFields.of("search", search));
+    return api.print(
         answer,
         new ConsoleTable("USER", "TYPE", "ENABLED", "ROLES")
             .rows(
@@ -106,16 +107,16 @@ final class UserCommand extends ParentCommand {
   }
 
   @Command(name = "show", description = "Shows a user and the user's permissions.")
-  int show(@Mixin AdminApiClient adminApiClient, @Parameters(paramLabel = "USER") String name) {
-    ObjectNode user = (ObjectNode) adminApiClient.get(path(name));
-    JsonNode rights = adminApiClient.get(path(name) + "/rights");
-    if (adminApiClient.json) {
+  int show(@Mixin AdminApiClient api, @Parameters(paramLabel = "USER") String name) {
+    ObjectNode user = (ObjectNode) api.get(path(name));
+    JsonNode rights = api.get(path(name) + "/rights");
+    if (api.json) {
       user.set("rights", rights);
-      adminApiClient.print(user);
+      api.print(user);
       return ExitCode.OK;
     }
-    adminApiClient.out().println(text(user));
-    return AclCommand.print(adminApiClient, rights);
+    api.out().println(text(user));
+    return AclCommand.print(api, rights);
   }
 
   @Command(
@@ -124,23 +125,21 @@ final class UserCommand extends ParentCommand {
           "Creates or changes a user. A new user needs a secret, which is prompted for"
               + " unless --secret-file is given.")
   int set(
-      @Mixin AdminApiClient adminApiClient,
+      @Mixin AdminApiClient api,
       @Parameters(paramLabel = "USER") String name,
       @Mixin UserOptions userOptions) {
     Map<String, Object> body = userOptions.requestBody();
     if (userOptions.noSecret) {
       if (userOptions.secret.isRequested()) {
-        throw new CliException(
-            ExitCode.USAGE,
-            "--no-secret contradicts a new secret",
-            "Pass only one of the options.");
+        throw CliException.usage(
+            "--no-secret contradicts a new secret", "Pass only one of the options.");
       }
       body.put("secretHash", Secret.NONE.reveal());
-    } else if (userOptions.secret.isRequested() || isNew(adminApiClient, name)) {
+    } else if (userOptions.secret.isRequested() || isNew(api, name)) {
       body.put("secret", userOptions.secret.read(name));
     }
-    JsonNode user = adminApiClient.send("PUT", path(name), body);
-    return adminApiClient.print(user, text(user));
+    JsonNode user = api.send("PUT", path(name), body);
+    return api.print(user, text(user));
   }
 
   @Command(
@@ -148,15 +147,15 @@ final class UserCommand extends ParentCommand {
       description =
           "Shows the server's keys for users' secrets, and which keys the store uses; exit code 1"
               + " if the server lacks a key or cannot use its key file.")
-  int keys(@Mixin AdminApiClient adminApiClient) {
-    var report = new EncryptionKeyReport(adminApiClient.get(EncryptionKeyReport.PATH));
-    adminApiClient.print(report.response(), report::print);
+  int keys(@Mixin AdminApiClient api) {
+    var report = new EncryptionKeyReport(api.get(EncryptionKeyReport.PATH));
+    api.print(report.response(), report::print);
     return report.isWell() ? ExitCode.OK : ExitCode.FAILED;
   }
 
-  private static boolean isNew(AdminApiClient adminApiClient, String name) {
+  private static boolean isNew(AdminApiClient api, String name) {
     try {
-      JsonNode _ = adminApiClient.get(path(name));
+      JsonNode _ = api.get(path(name));
       return false;
     } catch (CliException e) {
       if (e.exitCode() == ExitCode.NOT_FOUND) {
@@ -172,16 +171,14 @@ final class UserCommand extends ParentCommand {
           "Removes a user and the user's permissions. The user's running clients are rejected"
               + " from then on.")
   int remove(
-      @Mixin AdminApiClient adminApiClient,
+      @Mixin AdminApiClient api,
       @Parameters(paramLabel = "USER") String name,
-      @Option(names = "--yes", description = "Do not ask for confirmation") boolean yes,
+      @Mixin ConfirmationOption confirmation,
       @Mixin ReasonOption reasonOption) {
-    if (!yes) {
-      ConfirmationPrompt.require(
-          "remove user " + name + " and the user's permissions?", name + " was not removed");
-    }
-    adminApiClient.send("DELETE", path(name) + reasonOption.query(), null);
-    return adminApiClient.done("removed " + name);
+    confirmation.require(
+        "remove user " + name + " and the user's permissions?", name + " was not removed");
+    api.send("DELETE", path(name) + reasonOption.query(), null);
+    return api.done("removed " + name);
   }
 
   private static String text(JsonNode user) {

@@ -5,23 +5,21 @@ import io.escrowmq.commandline.common.ExitCode;
 import io.escrowmq.commandline.mosquitto.MosquittoFiles;
 import io.escrowmq.commandline.mosquitto.MosquittoImporter;
 import io.escrowmq.commandline.rest.AdminApiClient;
+import io.escrowmq.commandline.rest.ReasonOption;
 import io.escrowmq.commandline.text.RestFields;
 import io.escrowmq.server.files.TextFileReader;
 import io.escrowmq.spi.protocol.security.Acl;
 import io.escrowmq.spi.protocol.security.User;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import tools.jackson.databind.JsonNode;
 
 @Command(
     name = "import",
@@ -34,7 +32,7 @@ final class UserImportCommand implements Callable<Integer> {
   private static final int MAX_SHOWN = 20;
   private static final int USERS_PER_PROGRESS_LINE = 250;
 
-  @Mixin private final AdminApiClient adminApiClient = new AdminApiClient();
+  @Mixin private final AdminApiClient api = new AdminApiClient();
   @Mixin private final ReasonOption reasonOption = new ReasonOption();
 
   @Option(names = "--mosquitto-passwords", paramLabel = "FILE", description = "The password_file")
@@ -62,7 +60,7 @@ final class UserImportCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     MosquittoFiles files = read();
-    MosquittoImporter importer = new MosquittoImporter(files, new RestUserApi());
+    MosquittoImporter importer = new MosquittoImporter(files, api, reasonOption);
     refuseIfAny(
         importer.operators(),
         "these users are operators of the server",
@@ -85,11 +83,11 @@ final class UserImportCommand implements Callable<Integer> {
     int patterns = files.entries().getOrDefault(Acl.ALL_DEVICES, Set.of()).size();
     int rules = files.entries().values().stream().mapToInt(Set::size).sum() - patterns;
     if (acl == null) {
-      err()
+      api.err()
           .println(
               "mq: without --mosquitto-acl, new users may do nothing; see ./mq acl allow --help");
     }
-    return adminApiClient.print(
+    return api.print(
         RestFields.of("users", users, "rules", rules, "patterns", patterns, "dryRun", dryRun),
         "%s %s users, %s rules and %s patterns"
             .formatted(dryRun ? "would import" : "imported", users, rules, patterns));
@@ -97,10 +95,8 @@ final class UserImportCommand implements Callable<Integer> {
 
   private MosquittoFiles read() {
     if (passwords == null && acl == null) {
-      throw new CliException(
-          ExitCode.USAGE,
-          "no file to import",
-          "Pass --mosquitto-passwords, --mosquitto-acl or both.");
+      throw CliException.usage(
+          "no file to import", "Pass --mosquitto-passwords, --mosquitto-acl or both.");
     }
     MosquittoFiles files = new MosquittoFiles(skipped, skipAnonymous);
     if (passwords != null) {
@@ -111,9 +107,8 @@ final class UserImportCommand implements Callable<Integer> {
     }
     List<String> problems = files.problems();
     if (!problems.isEmpty()) {
-      problems.stream().limit(MAX_SHOWN).forEach(err()::println);
-      throw new CliException(
-          ExitCode.USAGE,
+      problems.stream().limit(MAX_SHOWN).forEach(api.err()::println);
+      throw CliException.usage(
           "nothing was imported; lines with a problem: " + problems.size(),
           "Correct these lines, and repeat the command.");
     }
@@ -124,13 +119,13 @@ final class UserImportCommand implements Callable<Integer> {
     try (var in = Files.newInputStream(file)) {
       byte[] bytes = in.readNBytes((int) MAX_FILE_BYTES + 1);
       if (bytes.length > MAX_FILE_BYTES) {
-        throw new CliException(
-            ExitCode.USAGE, file + " is larger than 16 MiB", "Check that this is the right file.");
+        throw CliException.usage(
+            file + " is larger than 16 MiB", "Check that this is the right file.");
       }
       return TextFileReader.decode(bytes);
     } catch (IOException e) {
-      throw new CliException(
-          ExitCode.USAGE, "cannot read " + file + " (" + e + ")", "Specify a readable text file.");
+      throw CliException.usage(
+          "cannot read " + file + " (" + e + ")", "Specify a readable text file.");
     }
   }
 
@@ -147,40 +142,7 @@ final class UserImportCommand implements Callable<Integer> {
 
   private void reportProgress() {
     if (++imported % USERS_PER_PROGRESS_LINE == 0) {
-      err().println(imported + " users imported");
-    }
-  }
-
-  private PrintWriter err() {
-    return adminApiClient.err();
-  }
-
-  private final class RestUserApi implements MosquittoImporter.UserApi {
-
-    @Override
-    public JsonNode users() {
-      return adminApiClient.get(UserCommand.PATH).path("users");
-    }
-
-    @Override
-    public void putUser(String user, Map<String, Object> attributes) {
-      put(UserCommand.path(user), attributes);
-    }
-
-    @Override
-    public JsonNode entries(String user) {
-      return adminApiClient.get(UserCommand.path(user) + "/rights").path("entries");
-    }
-
-    @Override
-    public void putEntries(String user, List<Object> entries) {
-      put(UserCommand.path(user) + "/rights", Map.of("entries", entries));
-    }
-
-    private void put(String path, Map<String, Object> fields) {
-      Map<String, Object> body = RestFields.of("reason", reasonOption.text);
-      body.putAll(fields);
-      JsonNode _ = adminApiClient.send("PUT", path, body);
+      api.err().println(imported + " users imported");
     }
   }
 }

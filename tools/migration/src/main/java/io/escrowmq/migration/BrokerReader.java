@@ -3,6 +3,8 @@ package io.escrowmq.migration;
 import com.alibaba.fastjson2.JSON;
 import com.alibaba.fastjson2.JSONObject;
 import com.alibaba.fastjson2.JSONReader;
+import io.escrowmq.commandline.common.CliException;
+import io.escrowmq.commandline.common.ExitCode;
 import io.escrowmq.migration.SourceSnapshot.PendingCounts;
 import io.escrowmq.migration.SourceSnapshot.Position;
 import io.escrowmq.spi.protocol.GroupConfig;
@@ -230,8 +232,8 @@ record BrokerReader(SourceCluster cluster) {
       return response;
     }
     boolean permission = response.getCode() == ResponseCode.NO_PERMISSION;
-    throw new MigrationException(
-        permission ? MigrationException.Reason.NO_PERMISSION : MigrationException.Reason.FAILED,
+    throw new CliException(
+        permission ? ExitCode.NO_PERMISSION : ExitCode.FAILED,
         "broker %s did not return its consumer offsets: code %s: %s"
             .formatted(broker.address(), response.getCode(), response.getRemark()),
         permission

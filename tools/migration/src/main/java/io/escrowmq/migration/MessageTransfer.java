@@ -1,6 +1,7 @@
 package io.escrowmq.migration;
 
-import io.escrowmq.migration.MigrationException.Reason;
+import io.escrowmq.commandline.common.CliException;
+import io.escrowmq.commandline.common.ExitCode;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageFormat;
@@ -16,6 +17,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -133,7 +135,7 @@ final class MessageTransfer {
     record.put(message.bytes()).flip();
     record.putInt(MessageFormat.QUEUE, queue.queue());
     Message.stamp(record, message.queueOffset(), 0, timeMs);
-    QueueProgress before = progressOf(queue);
+    QueueProgress before = Objects.requireNonNull(progress.get(queue), queue::toString);
     Bytes after = chainedDigest.next(before.chain(), record);
     QueueProgress now =
         before.copied(message.queueOffset() + 1, before.bytes() + message.size(), after);
@@ -142,14 +144,6 @@ final class MessageTransfer {
     batch.add(new Mutation.Restore.Visible(queue, Message.wrap(record)));
     batchBytes += message.size();
     copied++;
-  }
-
-  private QueueProgress progressOf(QueueId queue) {
-    QueueProgress found = progress.get(queue);
-    if (found == null) {
-      throw new IllegalStateException(queue + " has no progress record");
-    }
-    return found;
   }
 
   private void send() {
@@ -178,8 +172,8 @@ final class MessageTransfer {
               && (!(pendingBatch.mutations().get(i) instanceof Mutation.Restore.Visible visible)
                   || outcome.queueOffset() == visible.message().queueOffset());
       if (!asWanted) {
-        throw new MigrationException(
-            Reason.FAILED,
+        throw new CliException(
+            ExitCode.FAILED,
             "the target returned the unexpected outcome "
                 + outcome
                 + " to "

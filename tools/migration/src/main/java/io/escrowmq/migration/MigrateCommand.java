@@ -5,7 +5,7 @@ import io.escrowmq.commandline.StoreOption;
 import io.escrowmq.commandline.common.CliException;
 import io.escrowmq.commandline.common.ExitCode;
 import io.escrowmq.commandline.text.OptionParsing;
-import io.escrowmq.migration.MigrationException.Reason;
+import io.escrowmq.commandline.text.TerminalText;
 import io.escrowmq.node.StorageCopy.StoreLocation;
 import io.escrowmq.node.StorageCopyException;
 import io.escrowmq.spi.storage.StorageContext;
@@ -93,7 +93,7 @@ final class MigrateCommand implements Callable<Integer> {
     PrintWriter out = spec.commandLine().getOut();
     MigrationPrinter text = new MigrationPrinter(out);
     CopyProgress progress =
-        new CopyProgress(spec.commandLine().getErr(), time, CopyProgress.isTerminal());
+        new CopyProgress(spec.commandLine().getErr(), time, TerminalText.isTerminal());
     try (SourceCluster source = SourceCluster.connect(settings)) {
       MigrationJob migrationJob =
           new MigrationJob(source, target, filters, StorageContext.system(), follow);
@@ -107,8 +107,6 @@ final class MigrateCommand implements Callable<Integer> {
       progress.end();
       text.result(result);
       return end(result, (time.nanos() - start) / 1e9);
-    } catch (MigrationException e) {
-      throw new CliException(exitCode(e.reason()), String.valueOf(e.getMessage()), e.remedy());
     } catch (StorageCopyException e) {
       throw new CliException(ExitCode.CONFLICT, String.valueOf(e.getMessage()), e.remedy());
     } catch (StorageException e) {
@@ -153,14 +151,5 @@ final class MigrateCommand implements Callable<Integer> {
     }
     out.println("start the server on " + to + " when you switch over");
     return ExitCode.OK;
-  }
-
-  private static int exitCode(Reason reason) {
-    return switch (reason) {
-      case UNREACHABLE -> ExitCode.NO_CONNECTION;
-      case NO_PERMISSION -> ExitCode.NO_PERMISSION;
-      case NOT_POSSIBLE -> ExitCode.CONFLICT;
-      case FAILED -> ExitCode.FAILED;
-    };
   }
 }

@@ -3,7 +3,8 @@ package io.escrowmq.migration;
 import io.escrowmq.broker.InitialStateRows;
 import io.escrowmq.broker.links.MigratedQueue;
 import io.escrowmq.commandline.StoreOption;
-import io.escrowmq.migration.MigrationException.Reason;
+import io.escrowmq.commandline.common.CliException;
+import io.escrowmq.commandline.common.ExitCode;
 import io.escrowmq.node.OfflineStore;
 import io.escrowmq.node.StorageCopy;
 import io.escrowmq.node.StorageCopy.StoreLocation;
@@ -24,14 +25,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
 
 /**
  * Copies a running cluster into the store of a new server. A migration may be repeated: each run
@@ -146,8 +143,8 @@ record MigrationJob(
 
   private static void requireNoObstacles(List<String> obstacles) {
     if (!obstacles.isEmpty()) {
-      throw new MigrationException(
-          Reason.NOT_POSSIBLE,
+      throw new CliException(
+          ExitCode.CONFLICT,
           "nothing was copied: " + obstacles.size() + " obstacles, listed above",
           "Resolve them, or exclude the affected topics.");
     }
@@ -159,39 +156,22 @@ record MigrationJob(
     Map<SourceQueue, QueueBounds> bounds =
         queryAll(
             candidates.stream().flatMap(it -> it.mappings().stream()).toList(),
-            MigrationPlanner.Candidate.QueueMapping::source,
-            queueMapping ->
+            MigrationPlanner.QueueMapping::source,
+            mapping ->
                 new QueueBounds(
-                    source.minOffset(queueMapping.broker(), queueMapping.source()),
-                    source.maxOffset(queueMapping.broker(), queueMapping.source())));
+                    source.minOffset(mapping.broker(), mapping.source()),
+                    source.maxOffset(mapping.broker(), mapping.source())));
     return planner.plan(
         candidates, queue -> Objects.requireNonNull(bounds.get(queue), queue::toString));
   }
 
   private static <T, K, V> Map<K, V> queryAll(
       List<T> about, Function<T, K> key, Function<T, V> query) {
-    Map<K, V> answers = new ConcurrentHashMap<>();
-    Semaphore permits = new Semaphore(MAX_CONCURRENT_REQUESTS);
-    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-      List<CompletableFuture<Void>> asked = new ArrayList<>();
-      for (T one : about) {
-        asked.add(
-            CompletableFuture.runAsync(
-                () -> {
-                  permits.acquireUninterruptibly();
-                  try {
-                    answers.put(key.apply(one), query.apply(one));
-                  } finally {
-                    permits.release();
-                  }
-                },
-                threads));
-      }
-      CompletableFuture.allOf(asked.toArray(CompletableFuture<?>[]::new)).join();
-      return answers;
-    } catch (CompletionException e) {
-      throw e.getCause() instanceof RuntimeException cause ? cause : e;
-    }
+    return about.stream()
+        .gather(
+            Gatherers.mapConcurrent(
+                MAX_CONCURRENT_REQUESTS, it -> Map.entry(key.apply(it), query.apply(it))))
+        .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
   }
 
   /**
@@ -200,8 +180,8 @@ record MigrationJob(
    */
   private void requireSameMode(TargetStore target) {
     if (!follow && target.storage().tables().names().contains(MigratedQueue.TABLE)) {
-      throw new MigrationException(
-          Reason.NOT_POSSIBLE,
+      throw new CliException(
+          ExitCode.CONFLICT,
           to.name() + " was prepared for a link by an earlier run",
           "Add --follow again, or migrate into a new store.");
     }

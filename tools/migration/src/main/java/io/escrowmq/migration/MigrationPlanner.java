@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -23,8 +24,6 @@ import java.util.function.Function;
  * requests itself. Single-use and not thread-safe.
  */
 final class MigrationPlanner {
-
-  private static final int READABLE = TopicConfig.READ;
 
   private final SourceSnapshot source;
   private final SourceNames names;
@@ -42,11 +41,10 @@ final class MigrationPlanner {
   record Filters(NameFilter topics, NameFilter groups, MessageScope scope) {}
 
   /** A topic and its source queues, before their bounds are known. */
-  record Candidate(TopicConfig config, Kind kind, List<Candidate.QueueMapping> mappings) {
+  record Candidate(TopicConfig config, Kind kind, List<QueueMapping> mappings) {}
 
-    /** A source queue and its target queue. */
-    record QueueMapping(QueueId target, SourceQueue source, SourceBroker broker) {}
-  }
+  /** A source queue and its target queue. */
+  record QueueMapping(QueueId target, SourceQueue source, SourceBroker broker) {}
 
   MigrationPlanner(SourceSnapshot source, Filters filters, Iterable<QueueProgress> earlier) {
     this.source = source;
@@ -92,38 +90,34 @@ final class MigrationPlanner {
   private Candidate candidate(String topic, Kind kind) {
     List<BrokerSnapshot> hosts =
         source.brokers().stream().filter(it -> it.topics().containsKey(topic)).toList();
-    Map<Integer, Candidate.QueueMapping> queueMappings = new TreeMap<>();
-    List<Candidate.QueueMapping> added = new ArrayList<>();
+    Map<Integer, QueueMapping> mappings = new TreeMap<>();
+    List<QueueMapping> added = new ArrayList<>();
     for (BrokerSnapshot broker : hosts) {
       TopicConfig config = config(broker, topic);
       for (int number = 0; number < queues(config); number++) {
         SourceQueue queue = new SourceQueue(broker.broker().name(), topic, number);
         QueueProgress progress = known.get(queue);
         if (progress == null) {
-          added.add(new Candidate.QueueMapping(new QueueId(topic, 0), queue, broker.broker()));
+          added.add(new QueueMapping(new QueueId(topic, 0), queue, broker.broker()));
         } else {
-          queueMappings.put(
+          mappings.put(
               progress.target().queue(),
-              new Candidate.QueueMapping(progress.target(), queue, broker.broker()));
+              new QueueMapping(progress.target(), queue, broker.broker()));
         }
       }
     }
-    for (Candidate.QueueMapping queueMapping : added) {
-      int number = nextFree(topic, queueMappings);
-      queueMappings.put(
-          number,
-          new Candidate.QueueMapping(
-              new QueueId(topic, number), queueMapping.source(), queueMapping.broker()));
+    for (QueueMapping mapping : added) {
+      int number = nextFree(topic, mappings);
+      mappings.put(
+          number, new QueueMapping(new QueueId(topic, number), mapping.source(), mapping.broker()));
     }
-    queueMappings
-        .values()
-        .forEach(queueMapping -> targets.put(queueMapping.source(), queueMapping.target()));
-    int last = queueMappings.keySet().stream().mapToInt(Integer::intValue).max().orElse(-1);
-    return new Candidate(merged(topic, hosts, last + 1), kind, List.copyOf(queueMappings.values()));
+    mappings.values().forEach(mapping -> targets.put(mapping.source(), mapping.target()));
+    int last = mappings.keySet().stream().mapToInt(Integer::intValue).max().orElse(-1);
+    return new Candidate(merged(topic, hosts, last + 1), kind, List.copyOf(mappings.values()));
   }
 
-  private int nextFree(String topic, Map<Integer, Candidate.QueueMapping> queueMappings) {
-    int free = queueMappings.keySet().stream().mapToInt(Integer::intValue).max().orElse(-1);
+  private int nextFree(String topic, Map<Integer, QueueMapping> mappings) {
+    int free = mappings.keySet().stream().mapToInt(Integer::intValue).max().orElse(-1);
     for (QueueProgress progress : known.values()) {
       if (progress.target().topic().equals(topic)) {
         free = Math.max(free, progress.target().queue());
@@ -166,11 +160,7 @@ final class MigrationPlanner {
   }
 
   private static TopicConfig config(BrokerSnapshot broker, String topic) {
-    TopicConfig config = broker.topics().get(topic);
-    if (config == null) {
-      throw new IllegalStateException(broker.broker() + " does not have " + topic);
-    }
-    return config;
+    return Objects.requireNonNull(broker.topics().get(topic), topic);
   }
 
   private static int queues(TopicConfig config) {
@@ -182,8 +172,8 @@ final class MigrationPlanner {
     List<MigrationPlan.Topic> topics = new ArrayList<>();
     for (Candidate candidate : candidates) {
       List<Queue> queues = new ArrayList<>();
-      for (Candidate.QueueMapping queueMapping : candidate.mappings()) {
-        queues.add(queue(candidate, queueMapping, bounds.apply(queueMapping.source())));
+      for (QueueMapping mapping : candidate.mappings()) {
+        queues.add(queue(candidate, mapping, bounds.apply(mapping.source())));
       }
       MigrationPlan.Topic topic = new MigrationPlan.Topic(candidate.config(), queues);
       check(topic);
@@ -197,13 +187,11 @@ final class MigrationPlanner {
     return new MigrationPlan(topics, groups, offsets, notes, obstacles);
   }
 
-  private Queue queue(
-      Candidate candidate, Candidate.QueueMapping queueMapping, QueueBounds bounds) {
-    QueueProgress progress = known.get(queueMapping.source());
+  private Queue queue(Candidate candidate, QueueMapping mapping, QueueBounds bounds) {
+    QueueProgress progress = known.get(mapping.source());
     long from;
     if (progress == null) {
-      from =
-          Math.clamp(first(candidate, queueMapping.source(), bounds), bounds.min(), bounds.max());
+      from = Math.clamp(first(candidate, mapping.source(), bounds), bounds.min(), bounds.max());
     } else {
       from = progress.next();
       if (from < bounds.min() || from > bounds.max()) {
@@ -215,12 +203,11 @@ final class MigrationPlanner {
                 : ": it was emptied or replaced by another queue. Migrate into a new store.";
         obstacles.add(
             "queue %s has offsets %s to %s now, and was copied up to %s%s"
-                .formatted(queueMapping.source(), bounds.min(), bounds.max(), from, change));
+                .formatted(mapping.source(), bounds.min(), bounds.max(), from, change));
         from = bounds.max();
       }
     }
-    return new Queue(
-        queueMapping.target(), queueMapping.source(), queueMapping.broker(), from, bounds.max());
+    return new Queue(mapping.target(), mapping.source(), mapping.broker(), from, bounds.max());
   }
 
   private long first(Candidate candidate, SourceQueue queue, QueueBounds bounds) {
@@ -274,7 +261,7 @@ final class MigrationPlanner {
     String name = topic.config().name();
     String leaveOut =
         " Or leave it out: --topics '!" + name + "' (for a retry topic, use --groups).";
-    if ((topic.config().permission() & READABLE) == 0) {
+    if (!topic.config().readable()) {
       obstacles.add(
           ("topic %s has %s messages to copy and is not readable. Set its permission to 6"
                   + " (read and write) at the source (mqadmin updateTopicPerm).%s")

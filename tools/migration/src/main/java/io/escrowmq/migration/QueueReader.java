@@ -1,6 +1,7 @@
 package io.escrowmq.migration;
 
-import io.escrowmq.migration.MigrationException.Reason;
+import io.escrowmq.commandline.common.CliException;
+import io.escrowmq.commandline.common.ExitCode;
 import io.escrowmq.spi.storage.Message;
 import java.util.ArrayDeque;
 import java.util.Comparator;
@@ -108,9 +109,9 @@ final class QueueReader {
     }
   }
 
-  private MigrationException gap(String what) {
-    return new MigrationException(
-        Reason.FAILED,
+  private CliException gap(String what) {
+    return new CliException(
+        ExitCode.FAILED,
         "queue " + queue.source() + " returned no message at offset " + next + ": " + what,
         "If the source's retention has removed it, increase the retention"
             + " (fileReservedTime) and run again; if messages of this queue were copied before"

@@ -1,6 +1,7 @@
 package io.escrowmq.migration;
 
-import io.escrowmq.migration.MigrationException.Reason;
+import io.escrowmq.commandline.common.CliException;
+import io.escrowmq.commandline.common.ExitCode;
 import io.escrowmq.spi.storage.Message;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -94,8 +95,8 @@ final class SourceCluster implements AutoCloseable {
             .sorted(Comparator.comparing(SourceBroker::name))
             .toList();
     if (brokers.isEmpty()) {
-      throw new MigrationException(
-          Reason.NOT_POSSIBLE,
+      throw new CliException(
+          ExitCode.CONFLICT,
           "the name server " + settings.nameServers() + " has no registered broker",
           "Start the cluster's brokers, or specify the name server that they register with.");
     }
@@ -109,8 +110,8 @@ final class SourceCluster implements AutoCloseable {
     Map<Long, String> addresses = broker.getBrokerAddrs();
     String address = addresses.get(MixAll.MASTER_ID);
     if (address == null) {
-      throw new MigrationException(
-          Reason.NOT_POSSIBLE,
+      throw new CliException(
+          ExitCode.CONFLICT,
           "broker " + broker.getBrokerName() + " has no master now, only " + addresses,
           "Wait until the broker has a master, or promote one of these replicas.");
     }
@@ -171,8 +172,8 @@ final class SourceCluster implements AutoCloseable {
     while (rest.remaining() > Integer.BYTES) {
       int size = rest.getInt(rest.position());
       if (size < Integer.BYTES || size > rest.remaining()) {
-        throw new MigrationException(
-            Reason.FAILED,
+        throw new CliException(
+            ExitCode.FAILED,
             "a pull of " + queue + " returned a record with the invalid size of " + size + " bytes",
             "Check the source's store, or exclude the topic with --topics '!"
                 + queue.topic()
@@ -236,15 +237,15 @@ final class SourceCluster implements AutoCloseable {
   private void pause(String description) {
     try {
       if (closed.await(RETRY_BACKOFF_MS, TimeUnit.MILLISECONDS)) {
-        throw new MigrationException(
-            Reason.FAILED, description + ": the client was closed", "Run again.");
+        throw new CliException(
+            ExitCode.FAILED, description + ": the client was closed", "Run again.");
       }
     } catch (InterruptedException e) {
       throw interrupted(description, e);
     }
   }
 
-  private MigrationException rejected(String description, String address, MQBrokerException e) {
+  private CliException rejected(String description, String address, MQBrokerException e) {
     String text = String.valueOf(e.getErrorMessage());
     boolean permission =
         e.getResponseCode() == ResponseCode.NO_PERMISSION || text.contains("AclException");
@@ -253,21 +254,21 @@ final class SourceCluster implements AutoCloseable {
         "%s: %s rejected the request with code %s: %s"
             .formatted(description, peer, e.getResponseCode(), text);
     return permission
-        ? new MigrationException(
-            Reason.NO_PERMISSION,
+        ? new CliException(
+            ExitCode.NO_PERMISSION,
             message,
             "Pass --access-key and the secret of a user who may read every topic and the"
                 + " brokers' configuration (an administrator of the cluster).",
             e)
-        : new MigrationException(
-            Reason.FAILED, message, "Look for the cause in the broker's log, then run again.", e);
+        : new CliException(
+            ExitCode.FAILED, message, "Look for the cause in the broker's log, then run again.", e);
   }
 
-  private MigrationException unreachable(String description, String address, RemotingException e) {
+  private CliException unreachable(String description, String address, RemotingException e) {
     boolean nameServer = address.equals(ANY_NAME_SERVER);
     String peer = nameServer ? "the name server " + settings.nameServers() : "broker " + address;
-    return new MigrationException(
-        Reason.UNREACHABLE,
+    return new CliException(
+        ExitCode.NO_CONNECTION,
         description + ": no answer from " + peer + ": " + e.getMessage(),
         nameServer
             ? "Check the address after --from and that the name server runs (its port is 9876 by"
@@ -278,10 +279,10 @@ final class SourceCluster implements AutoCloseable {
         e);
   }
 
-  private static MigrationException interrupted(String description, InterruptedException e) {
+  private static CliException interrupted(String description, InterruptedException e) {
     Thread.currentThread().interrupt();
-    return new MigrationException(
-        Reason.FAILED, description + " was interrupted", "Run again to resume.", e);
+    return new CliException(
+        ExitCode.FAILED, description + " was interrupted", "Run again to resume.", e);
   }
 
   private static MessageQueue clientQueue(SourceQueue queue) {

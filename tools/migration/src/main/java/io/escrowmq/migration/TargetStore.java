@@ -1,6 +1,7 @@
 package io.escrowmq.migration;
 
-import io.escrowmq.migration.MigrationException.Reason;
+import io.escrowmq.commandline.common.CliException;
+import io.escrowmq.commandline.common.ExitCode;
 import io.escrowmq.node.OfflineStore;
 import io.escrowmq.node.StorageCopy.StoreLocation;
 import io.escrowmq.spi.storage.Bytes;
@@ -181,8 +182,8 @@ record TargetStore(Storage storage, StoreLocation location) implements AutoClose
       return batch.join();
     } catch (CompletionException e) {
       if (e.getCause() instanceof StorageException cause) {
-        throw new MigrationException(
-            Reason.FAILED,
+        throw new CliException(
+            ExitCode.FAILED,
             location.name() + ": " + cause.getMessage(),
             cause.remedy() + " Then run again; the migration resumes where it stopped.",
             cause);
@@ -196,8 +197,8 @@ record TargetStore(Storage storage, StoreLocation location) implements AutoClose
     storage.maintenance().checkpoint();
   }
 
-  private MigrationException notUsable(String what, String remedy) {
-    return new MigrationException(Reason.NOT_POSSIBLE, location.name() + " " + what, remedy);
+  private CliException notUsable(String what, String remedy) {
+    return new CliException(ExitCode.CONFLICT, location.name() + " " + what, remedy);
   }
 
   @Override

@@ -72,7 +72,7 @@ final class ContainerImage {
    * @param scratch a folder for the layers
    */
   static void write(
-      InstallationLayout installationLayout,
+      InstallationLayout layout,
       @Nullable Path base,
       Map<String, Path> system,
       Path scratch,
@@ -90,17 +90,16 @@ final class ContainerImage {
         empty,
         AbsoluteUnixPath.get(DATA),
         FilePermissions.fromOctalString("700"),
-        installationLayout.tree().time(),
+        layout.tree().time(),
         USER);
     FileEntriesLayer.Builder programs = FileEntriesLayer.builder().setName("programs");
-    add(programs, installationLayout.folder(), HOME);
+    add(programs, layout.folder(), HOME);
     try {
       JibContainerBuilder image = base == null ? Jib.fromScratch() : Jib.from(TarImage.at(base));
-      describe(image, installationLayout)
+      describe(image, layout)
           .setFileEntriesLayers(machine.build(), programs.build())
           .containerize(
-              Containerizer.to(
-                      TarImage.at(target).named("escrowmq:" + installationLayout.tree().version()))
+              Containerizer.to(TarImage.at(target).named("escrowmq:" + layout.tree().version()))
                   .setOfflineMode(true)
                   .setToolName("escrowmq")
                   .setBaseImageLayersCache(scratch.resolve("base-layers"))
@@ -117,10 +116,10 @@ final class ContainerImage {
   }
 
   private static JibContainerBuilder describe(
-      JibContainerBuilder image, InstallationLayout installationLayout) {
+      JibContainerBuilder image, InstallationLayout layout) {
     return image
         .setPlatforms(Set.of(new Platform(JavaRuntimeBuilder.architecture(), "linux")))
-        .setCreationTime(installationLayout.tree().time())
+        .setCreationTime(layout.tree().time())
         .setEntrypoint(COMMAND)
         .setUser(USER)
         .setWorkingDirectory(AbsoluteUnixPath.get(DATA))
@@ -136,7 +135,7 @@ final class ContainerImage {
         .addEnvironmentVariable("MQ_COMMAND", CLIENT)
         .addEnvironmentVariable("ESCROWMQ_DATA_DIR", DATA + "/data")
         .addLabel("org.opencontainers.image.title", "EscrowMQ")
-        .addLabel("org.opencontainers.image.version", installationLayout.tree().version())
+        .addLabel("org.opencontainers.image.version", layout.tree().version())
         .addLabel("org.opencontainers.image.licenses", "Apache-2.0");
   }
 

@@ -28,12 +28,12 @@ final class DebianPackage {
   private static final String UNIT = "systemd/escrowmq.service";
   private static final String DATA_DIR = "#escrowmq.data-dir: ./data";
 
-  private final InstallationLayout installationLayout;
+  private final InstallationLayout layout;
   private final List<DataProducer> files = new ArrayList<>();
   private final List<DataProducer> settings = new ArrayList<>();
 
-  private DebianPackage(InstallationLayout installationLayout) {
-    this.installationLayout = installationLayout;
+  private DebianPackage(InstallationLayout layout) {
+    this.layout = layout;
   }
 
   /** Returns the version in Debian's form, in which a snapshot sorts before its release. */
@@ -45,9 +45,8 @@ final class DebianPackage {
    * Writes the package. The scratch folder receives the files that differ from those in the
    * archive.
    */
-  static void write(InstallationLayout installationLayout, Path scratch, Path target)
-      throws IOException {
-    DebianPackage debian = new DebianPackage(installationLayout);
+  static void write(InstallationLayout layout, Path scratch, Path target) throws IOException {
+    DebianPackage debian = new DebianPackage(layout);
     Files.createDirectories(scratch);
     debian.addFiles(scratch);
     // Relative links work under any root.
@@ -60,8 +59,8 @@ final class DebianPackage {
   }
 
   private void addFiles(Path scratch) throws IOException {
-    for (Path path : installationLayout.files()) {
-      Path source = installationLayout.folder().resolve(path);
+    for (Path path : layout.files()) {
+      Path source = layout.folder().resolve(path);
       if (path.endsWith("escrowmq.yaml")) {
         settings.add(file(ownDataDirectory(source, scratch), SETTINGS + "/escrowmq.yaml", "640"));
       } else if (path.startsWith("conf")) {
@@ -105,7 +104,7 @@ final class DebianPackage {
   }
 
   private void write(Path target) throws IOException {
-    SourceTree tree = installationLayout.tree();
+    SourceTree tree = layout.tree();
     File control = tree.folder().resolve("tools/packaging/src/main/deb").toFile();
     DebMaker maker = new DebMaker(new WarningsOnlyConsole(), files, settings);
     maker.setDeb(target.toFile());

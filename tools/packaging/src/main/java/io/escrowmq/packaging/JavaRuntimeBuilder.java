@@ -76,8 +76,8 @@ record JavaRuntimeBuilder(Path scratch) {
    *
    * @param runtime the result of {@link #link}
    */
-  Path startCache(InstallationLayout installationLayout, Path runtime) throws IOException {
-    for (Path folder : List.of(installationLayout.folder(), runtime)) {
+  Path startCache(InstallationLayout layout, Path runtime) throws IOException {
+    for (Path folder : List.of(layout.folder(), runtime)) {
       try (Stream<Path> all = Files.walk(folder)) {
         for (Path file : all.filter(Files::isRegularFile).toList()) {
           Files.setLastModifiedTime(
@@ -86,7 +86,7 @@ record JavaRuntimeBuilder(Path scratch) {
       }
     }
     Path cache = scratch.resolve("mq-server.aot");
-    Path lib = installationLayout.folder().resolve("lib");
+    Path lib = layout.folder().resolve("lib");
     String script =
         "ROOT=$1 JAVA_HOME=$2 SERVER_JAR=$3 START_CACHE=$4; . \"$1/mq.sh\"; prepare_start_cache"
             + " \"$4.log\"";
@@ -112,14 +112,14 @@ record JavaRuntimeBuilder(Path scratch) {
    *
    * @throws IOException if this machine is not a Linux with glibc
    */
-  Map<String, Path> systemLibraries(InstallationLayout installationLayout) throws IOException {
+  Map<String, Path> systemLibraries(InstallationLayout layout) throws IOException {
     if (!Files.exists(Path.of("/usr/bin/ldd"))) {
       throw new IOException(
           "an image without a base needs this machine's C library, which cannot be located"
               + " because ldd is missing: specify a base image with --base, or skip the image"
               + " with --no-image");
     }
-    Path rocksdb = rocksdb(installationLayout.folder().resolve("lib/lib"));
+    Path rocksdb = rocksdb(layout.folder().resolve("lib/lib"));
     Path jvm = Path.of(System.getProperty("java.home"), "lib", "server", "libjvm.so");
     Map<String, Path> found = new TreeMap<>();
     for (Path user : List.of(rocksdb, jvm)) {

@@ -69,30 +69,29 @@ public final class Packages implements Callable<Integer> {
     Path dist = target.resolve("dist");
     FileUtils.deleteDirectory(dist.toFile());
     Files.createDirectories(dist);
-    InstallationLayout installationLayout =
-        InstallationLayout.create(sources, scratch.resolve("escrowmq"));
+    InstallationLayout layout = InstallationLayout.create(sources, scratch.resolve("escrowmq"));
     String name = "escrowmq-" + sources.version();
     List<Path> written = new ArrayList<>();
     written.add(dist.resolve(name + ".tar.gz"));
-    TarArchive.write(installationLayout, name, written.getLast());
+    TarArchive.write(layout, name, written.getLast());
     written.add(dist.resolve("escrowmq_" + DebianPackage.version(sources) + "_all.deb"));
-    DebianPackage.write(installationLayout, scratch.resolve("deb"), written.getLast());
+    DebianPackage.write(layout, scratch.resolve("deb"), written.getLast());
     if (!noImage) {
       written.add(dist.resolve(name + "-image.tar"));
       JavaRuntimeBuilder runtime = new JavaRuntimeBuilder(scratch.resolve("image"));
       Map<String, Path> system = new TreeMap<>();
       Path java = runtime.link();
       system.put(ContainerImage.RUNTIME, java);
-      system.put(ContainerImage.START_CACHE, runtime.startCache(installationLayout, java));
+      system.put(ContainerImage.START_CACHE, runtime.startCache(layout, java));
       if (base == null) {
-        system.putAll(runtime.systemLibraries(installationLayout));
+        system.putAll(runtime.systemLibraries(layout));
       }
-      ContainerImage.write(installationLayout, base, system, scratch, written.getLast());
+      ContainerImage.write(layout, base, system, scratch, written.getLast());
     }
     written.add(dist.resolve(name + "-chart.tgz"));
     HelmChart.write(sources, written.getLast());
     written.add(dist.resolve(name + "-" + BillOfMaterials.FILE));
-    Files.copy(installationLayout.folder().resolve(BillOfMaterials.FILE), written.getLast());
+    Files.copy(layout.folder().resolve(BillOfMaterials.FILE), written.getLast());
     Files.write(dist.resolve("SHA256SUMS"), sums(written));
     FileUtils.deleteDirectory(scratch.toFile());
     for (Path file : written) {

@@ -25,8 +25,7 @@ final class TarArchive {
   private TarArchive() {}
 
   /** Writes the archive, which contains one top-level folder with the given name. */
-  static void write(InstallationLayout installationLayout, String name, Path target)
-      throws IOException {
+  static void write(InstallationLayout layout, String name, Path target) throws IOException {
     GzipParameters gzip = new GzipParameters();
     // Compression is off, because different zlib versions produce different output, and the
     // contents are mostly jars, which are already compressed.
@@ -35,12 +34,12 @@ final class TarArchive {
         TarArchiveOutputStream tar =
             new TarArchiveOutputStream(new GzipCompressorOutputStream(file, gzip))) {
       tar.setLongFileMode(TarArchiveOutputStream.LONGFILE_POSIX);
-      for (Path path : installationLayout.files()) {
-        Path source = installationLayout.folder().resolve(path);
+      for (Path path : layout.files()) {
+        Path source = layout.folder().resolve(path);
         TarArchiveEntry entry = new TarArchiveEntry(name + "/" + path);
         entry.setSize(Files.size(source));
         entry.setMode(mode(path));
-        entry.setModTime(Date.from(installationLayout.tree().time()));
+        entry.setModTime(Date.from(layout.tree().time()));
         entry.setIds(0, 0);
         entry.setNames("root", "root");
         tar.putArchiveEntry(entry);

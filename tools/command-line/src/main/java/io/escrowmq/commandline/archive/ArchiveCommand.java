@@ -4,10 +4,11 @@ import io.escrowmq.archive.ArchiveOptions;
 import io.escrowmq.archive.bucket.Bucket;
 import io.escrowmq.archive.offline.BackupRepository;
 import io.escrowmq.archive.offline.BucketAccessCheck;
-import io.escrowmq.commandline.common.ConfirmationPrompt;
+import io.escrowmq.commandline.common.ConfirmationOption;
 import io.escrowmq.commandline.common.ExitCode;
 import io.escrowmq.commandline.common.ParentCommand;
 import io.escrowmq.commandline.rest.AdminApiClient;
+import io.escrowmq.commandline.rest.ReasonOption;
 import io.escrowmq.commandline.text.ConsoleTable;
 import io.escrowmq.commandline.text.RestFields;
 import io.escrowmq.spi.storage.OwnCommand;
@@ -15,7 +16,6 @@ import io.escrowmq.spi.storage.TimeSource;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -135,18 +135,12 @@ public final class ArchiveCommand extends ParentCommand {
           "Lets a restored or copied store upload and delete objects. The original store must never run again.")
   int take(
       @Mixin AdminApiClient api,
-      @Option(names = "--reason", paramLabel = "TEXT", description = "Recorded in the audit log")
-          @Nullable String reason,
-      @Option(names = "--yes", description = "Do not ask for confirmation") boolean yes) {
-    if (!yes) {
-      ConfirmationPrompt.require(
-          "This store will delete objects that the original store still lists. Is the original gone for good?",
-          "the archive was not taken over");
-    }
-    api.send(
-        "POST",
-        ArchiveQueries.PATH + "/take" + AdminApiClient.queryString(RestFields.of("reason", reason)),
-        null);
+      @Mixin ReasonOption reason,
+      @Mixin ConfirmationOption confirmation) {
+    confirmation.require(
+        "This store will delete objects that the original store still lists. Is the original gone for good?",
+        "the archive was not taken over");
+    api.send("POST", ArchiveQueries.PATH + "/take" + reason.query(), null);
     return api.done(
         OwnCommand.in(
             "this store owns the archive; './mq archive verify' shows archived messages that the store lacks"));
@@ -160,16 +154,13 @@ public final class ArchiveCommand extends ParentCommand {
       @Mixin AdminApiClient api,
       @Parameters(arity = "1..*", paramLabel = "TOPIC", description = "The topics")
           List<String> topics,
-      @Option(names = "--reason", paramLabel = "TEXT", description = "Recorded in the audit log")
-          @Nullable String reason,
-      @Option(names = "--yes", description = "Do not ask for confirmation") boolean yes) {
+      @Mixin ReasonOption reason,
+      @Mixin ConfirmationOption confirmation) {
     String names = String.join(", ", topics);
-    if (!yes) {
-      ConfirmationPrompt.require(
-          "Give up the archived messages of " + names + "?", "nothing was dropped");
-    }
-    String query = AdminApiClient.queryString(RestFields.of("reason", reason));
-    topics.forEach(topic -> api.send("DELETE", ArchiveQueries.topicPath(topic) + query, null));
+    confirmation.require("Give up the archived messages of " + names + "?", "nothing was dropped");
+
+    topics.forEach(
+        topic -> api.send("DELETE", ArchiveQueries.topicPath(topic) + reason.query(), null));
     return api.done(
         "no longer archived: "
             + names

@@ -2,7 +2,6 @@ package io.escrowmq.commandline.archive;
 
 import io.escrowmq.archive.ArchiveOptions;
 import io.escrowmq.commandline.common.CliException;
-import io.escrowmq.commandline.common.ExitCode;
 import io.escrowmq.commandline.machine.InstalledDefaults;
 import io.escrowmq.server.settings.ArchiveOptionsFactory;
 import io.escrowmq.server.settings.ArchiveSettings;
@@ -60,8 +59,7 @@ public final class BucketOptions {
     return ArchiveOptionsFactory.from(CommandSettingsBinder.bind(values))
         .orElseThrow(() ->
             report.problems().isEmpty()
-                ? new CliException(
-                    ExitCode.USAGE,
+                ? CliException.usage(
                     "no archive is configured",
                     "Name the server's settings with --config FILE, or the bucket with --set archive.url=URL.")
                 : report.problems().getFirst());

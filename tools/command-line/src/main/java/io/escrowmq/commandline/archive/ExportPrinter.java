@@ -1,23 +1,19 @@
 package io.escrowmq.commandline.archive;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.escrowmq.archive.offline.ArchiveSearch;
 import io.escrowmq.codec.CompressionFormat;
 import io.escrowmq.commandline.common.CliException;
 import io.escrowmq.commandline.common.ExitCode;
+import io.escrowmq.commandline.text.BodyDecoder;
 import io.escrowmq.commandline.text.ProgressBar;
 import io.escrowmq.commandline.text.TerminalText;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageFormat;
 import io.escrowmq.spi.storage.MessageProperties;
 import io.escrowmq.spi.storage.TimeSource;
-import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.time.Instant;
-import java.util.Base64;
 import java.util.HexFormat;
 import java.util.Optional;
 import tools.jackson.core.json.JsonWriteFeature;
@@ -71,7 +67,7 @@ final class ExportPrinter implements ArchiveSearch.Listener {
   private static void putBody(ObjectNode line, Message message) {
     ByteBuffer body = message.body();
     if ((message.systemFlag() & MessageFormat.FLAG_COMPRESSED) != 0) {
-      Optional<ByteBuffer> plain = decompress(message.body());
+      Optional<ByteBuffer> plain = BodyDecoder.inflate(body, CompressionFormat.MAX_BODY_BYTES);
       if (plain.isEmpty()) {
         line.put(
             "packed",
@@ -79,23 +75,10 @@ final class ExportPrinter implements ArchiveSearch.Listener {
       }
       body = plain.orElse(body);
     }
-    try {
-      line.put("body", UTF_8.newDecoder().decode(body.duplicate()).toString());
-    } catch (CharacterCodingException _) {
-      line.put("bodyBase64", UTF_8.decode(Base64.getEncoder().encode(body)).toString());
-    }
-  }
-
-  /** Returns empty for another format, an invalid stream or an oversized body. */
-  private static Optional<ByteBuffer> decompress(ByteBuffer body) {
-    try {
-      return Optional.of(
-              ByteBuffer.wrap(
-                  CompressionFormat.ZLIB.prefix(body, CompressionFormat.MAX_BODY_BYTES + 1)))
-          .filter(plain -> plain.remaining() <= CompressionFormat.MAX_BODY_BYTES);
-    } catch (IOException _) {
-      return Optional.empty();
-    }
+    Optional<String> text = BodyDecoder.text(body);
+    line.put(
+        text.isPresent() ? "body" : "bodyBase64",
+        text.isPresent() ? text.get() : BodyDecoder.base64(body));
   }
 
   @Override

@@ -17,6 +17,12 @@ public final class CliException extends RuntimeException {
     this(exitCode, message, hint, 0, "");
   }
 
+  /** Creates an exception with the failure that caused it. */
+  public CliException(int exitCode, String message, String hint, Throwable cause) {
+    this(exitCode, message, hint);
+    initCause(cause);
+  }
+
   private CliException(
       int exitCode, String message, String hint, int httpStatus, String errorCode) {
     super(OwnCommand.in(message));
@@ -24,6 +30,11 @@ public final class CliException extends RuntimeException {
     this.hint = OwnCommand.in(hint);
     this.httpStatus = httpStatus;
     this.errorCode = errorCode;
+  }
+
+  /** Returns the exception for invalid options or input. */
+  public static CliException usage(String message, String hint) {
+    return new CliException(ExitCode.USAGE, message, hint);
   }
 
   /** Returns the exception for a server's error response. */

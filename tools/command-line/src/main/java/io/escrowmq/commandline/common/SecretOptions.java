@@ -34,16 +34,14 @@ public final class SecretOptions {
     }
     Console console = System.console();
     if (console == null || !console.isTerminal()) {
-      throw new CliException(
-          ExitCode.USAGE,
+      throw CliException.usage(
           "there is no terminal on which to prompt for the secret of " + user,
           "Pass the secret in a file: --secret-file FILE.");
     }
     char[] first = console.readPassword("New secret of %s: ", user);
     char[] again = console.readPassword("Again: ");
     if (first == null || !Arrays.equals(first, again)) {
-      throw new CliException(
-          ExitCode.USAGE, "the two secrets do not match; nothing was changed", "Try again.");
+      throw CliException.usage("the two secrets do not match; nothing was changed", "Try again.");
     }
     return new String(first);
   }
@@ -52,15 +50,13 @@ public final class SecretOptions {
     try {
       String secret = TextFileReader.firstLine(file);
       if (secret.isEmpty()) {
-        throw new CliException(
-            ExitCode.USAGE, file + " is empty", "Put the secret on the first line of the file.");
+        throw CliException.usage(
+            file + " is empty", "Put the secret on the first line of the file.");
       }
       return secret;
     } catch (IOException e) {
-      throw new CliException(
-          ExitCode.USAGE,
-          "cannot read a secret from " + file + " (" + e + ")",
-          "Specify a readable text file.");
+      throw CliException.usage(
+          "cannot read a secret from " + file + " (" + e + ")", "Specify a readable text file.");
     }
   }
 }

@@ -43,8 +43,7 @@ public final class ContextCommand extends ParentCommand {
   int set(@Parameters(paramLabel = "NAME") String name, @Mixin ContextOptions options)
       throws IOException {
     if (!name.matches("\\w[\\w.-]{0,63}")) {
-      throw new CliException(
-          ExitCode.USAGE,
+      throw CliException.usage(
           "'" + name + "' cannot be the name of a context",
           "Use up to 64 letters, digits, dots, hyphens and underscores.");
     }
@@ -161,8 +160,7 @@ public final class ContextCommand extends ParentCommand {
   private ContextFile file() {
     return ContextFile.in(environment())
         .orElseThrow(() ->
-            new CliException(
-                ExitCode.USAGE,
+            CliException.usage(
                 "there is no folder for the contexts",
                 "Set HOME or XDG_CONFIG_HOME to an absolute path."));
   }

@@ -2,7 +2,6 @@ package io.escrowmq.commandline.context;
 
 import io.escrowmq.commandline.common.CliException;
 import io.escrowmq.commandline.common.CommandEnvironment;
-import io.escrowmq.commandline.common.ExitCode;
 import io.escrowmq.server.files.OwnerOnlyPermissions;
 import io.escrowmq.server.files.TextFileReader;
 import java.io.IOException;
@@ -96,16 +95,14 @@ public record ContextFile(Path path) {
     if (saved.contexts().stream().anyMatch(context -> context.secret() != null)
         && OwnerOnlyPermissions.permissionsOfOthers(path).stream()
             .anyMatch(READ_BY_OTHERS::contains)) {
-      throw new CliException(
-          ExitCode.USAGE,
+      throw CliException.usage(
           path + " holds a secret, and other accounts can read it",
           "Run 'chmod 600 " + path + "', and change the secret if others may have seen it.");
     }
   }
 
   private CliException unusable(String reason) {
-    return new CliException(
-        ExitCode.USAGE,
+    return CliException.usage(
         "cannot read the contexts in " + path + ": " + reason,
         "Correct or delete the file. A command with --server does not read it.");
   }

@@ -1,7 +1,7 @@
 package io.escrowmq.commandline.context;
 
-import io.escrowmq.commandline.common.CliException;
-import io.escrowmq.commandline.common.ExitCode;
+import static io.escrowmq.commandline.common.CliException.usage;
+
 import io.escrowmq.commandline.common.SecretPrompt;
 import io.escrowmq.commandline.machine.PinningTrustManager;
 import java.io.IOException;
@@ -139,9 +139,5 @@ final class ContextOptions {
       return null;
     }
     return file.toString().isEmpty() ? "" : file.toAbsolutePath().normalize().toString();
-  }
-
-  private static CliException usage(String message, String hint) {
-    return new CliException(ExitCode.USAGE, message, hint);
   }
 }

@@ -2,7 +2,6 @@ package io.escrowmq.commandline.context;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.escrowmq.commandline.common.CliException;
-import io.escrowmq.commandline.common.ExitCode;
 import io.escrowmq.server.files.OwnerOnlyPermissions;
 import io.escrowmq.server.files.TextFileReader;
 import java.io.IOException;
@@ -37,8 +36,7 @@ public record ServerContext(
   private String read(String path) {
     Path file = Path.of(path);
     if (OwnerOnlyPermissions.isWorldReadable(file)) {
-      throw new CliException(
-          ExitCode.USAGE,
+      throw CliException.usage(
           "every account of this machine can read " + file + ", the secret of context " + name,
           "Run: chmod o-r " + file);
     }
@@ -46,13 +44,11 @@ public record ServerContext(
     try {
       String line = TextFileReader.firstLine(file);
       if (line.isEmpty()) {
-        throw new CliException(
-            ExitCode.USAGE, file + ", the secret of context " + name + ", is empty", hint);
+        throw CliException.usage(file + ", the secret of context " + name + ", is empty", hint);
       }
       return line;
     } catch (IOException e) {
-      throw new CliException(
-          ExitCode.USAGE, "cannot read the secret of context " + name + " (" + e + ")", hint);
+      throw CliException.usage("cannot read the secret of context " + name + " (" + e + ")", hint);
     }
   }
 

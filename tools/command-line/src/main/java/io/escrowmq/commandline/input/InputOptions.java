@@ -1,7 +1,6 @@
 package io.escrowmq.commandline.input;
 
 import io.escrowmq.commandline.common.CliException;
-import io.escrowmq.commandline.common.ExitCode;
 import java.nio.charset.Charset;
 import java.nio.file.Path;
 import java.util.Locale;
@@ -111,8 +110,7 @@ public final class InputOptions {
 
   private static void require(boolean applies, String option, String formats, Format chosen) {
     if (!applies) {
-      throw new CliException(
-          ExitCode.USAGE,
+      throw CliException.usage(
           option + " does not apply to the format " + chosen,
           "Omit the option, or add --format " + formats + ".");
     }
@@ -121,7 +119,7 @@ public final class InputOptions {
   Optional<String> keySeparator() {
     Optional<String> text = Optional.ofNullable(keySeparator).map(it -> it.replace("\\t", "\t"));
     if (text.filter(String::isEmpty).isPresent()) {
-      throw new CliException(ExitCode.USAGE, "--key-separator is empty", "Use a text such as ':'.");
+      throw CliException.usage("--key-separator is empty", "Use a text such as ':'.");
     }
     return text;
   }
@@ -129,8 +127,8 @@ public final class InputOptions {
   Optional<Character> separator() {
     Optional<String> text = Optional.ofNullable(separator).map(it -> it.replace("\\t", "\t"));
     if (text.filter(it -> !it.matches("[^\"\r\n]") || it.length() != 1).isPresent()) {
-      throw new CliException(
-          ExitCode.USAGE, "--separator must be one character", "Use for example ';' or '\\t'.");
+      throw CliException.usage(
+          "--separator must be one character", "Use for example ';' or '\\t'.");
     }
     return text.map(it -> it.charAt(0));
   }

@@ -4,13 +4,13 @@ import io.escrowmq.commandline.common.CliException;
 import io.escrowmq.commandline.common.ExitCode;
 import io.escrowmq.commandline.rest.AdminApiClient;
 import io.escrowmq.commandline.rest.SavedSessions;
+import io.escrowmq.commandline.text.JsonText;
 import io.escrowmq.server.files.TextFileReader;
 import java.io.Console;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -32,7 +32,7 @@ public final class LoginCommand implements Callable<Integer> {
   static final String SESSION = "/api/v1/session";
   private static final String FLOW_COOKIE = "escrowmq_login";
 
-  @Mixin AdminApiClient server = new AdminApiClient();
+  @Mixin AdminApiClient api = new AdminApiClient();
 
   @Option(
       names = "--user",
@@ -55,76 +55,65 @@ public final class LoginCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     if (user == null ? secretFile != null : port != 0) {
-      throw new CliException(
-          ExitCode.USAGE,
+      throw CliException.usage(
           "--secret-file needs --user, and --port cannot be combined with --user",
           "Use --user for a password, or neither --user nor --secret-file for a browser.");
     }
     AdminApiClient.Reply reply = user == null ? inBrowser() : withPassword(user);
     JsonNode session = reply.body();
     if (!session.path("asked").asBoolean(false)) {
-      return server.print(session, server.base() + " does not authenticate users: nothing to do");
+      return api.print(session, api.base() + " does not authenticate users: nothing to do");
     }
-    server
-        .sessions()
+    api.sessions()
         .save(
-            server.base(),
+            api.base(),
             new SavedSessions.Session(
                 reply.cookie(SavedSessions.COOKIE), session.path("csrf").asString()));
-    if (server.hasOwnCredentials()) {
-      server
-          .err()
+    if (api.hasOwnCredentials()) {
+      api.err()
           .println("mq: the session is unused while a token, MQ_USER or the context names a user");
     }
-    String roles =
-        session
-            .path("roles")
-            .valueStream()
-            .map(JsonNode::asString)
-            .collect(Collectors.joining(", "));
-    return server.print(
+    String roles = JsonText.joined(session.path("roles"));
+    return api.print(
         ((ObjectNode) session).without("csrf"),
         "Logged in at %s as %s; roles: %s"
             .formatted(
-                server.base(), session.path("user").asString(), roles.isEmpty() ? "none" : roles));
+                api.base(), session.path("user").asString(), roles.isEmpty() ? "none" : roles));
   }
 
   private AdminApiClient.Reply withPassword(String name) {
-    return server.exchange("POST", SESSION, Map.of("user", name, "secret", secret(name)), Map.of());
+    return api.exchange("POST", SESSION, Map.of("user", name, "secret", secret(name)), Map.of());
   }
 
   private AdminApiClient.Reply inBrowser() {
-    if (!server
-        .exchange("GET", SESSION + "/methods", null, Map.of())
+    if (!api.exchange("GET", SESSION + "/methods", null, Map.of())
         .body()
         .path("oidc")
         .asBoolean()) {
-      throw new CliException(
-          ExitCode.USAGE,
-          server.base() + " has no OpenID provider",
+      throw CliException.usage(
+          api.base() + " has no OpenID provider",
           "Log in with a password: './mq login --user NAME'.");
     }
     try (RedirectListener listener = RedirectListener.open(port)) {
       String redirectUri = listener.uri();
       AdminApiClient.Reply started =
-          server.exchange(
+          api.exchange(
               "POST", SESSION + "/oidc/start", Map.of("redirectUri", redirectUri), Map.of());
       String url = started.body().path("url").asString();
-      server.err().println("Open this address in a browser, and log in:");
-      server.err().println("  " + url);
-      server
-          .err()
+      api.err().println("Open this address in a browser, and log in:");
+      api.err().println("  " + url);
+      api.err()
           .println(
               "If the browser runs on another machine, it then fails to open "
                   + redirectUri
                   + ": paste its whole address here.");
       ProviderResponse response =
-          listener.await(ProviderResponse.parse(url).state(), server.environment().in());
+          listener.await(ProviderResponse.parse(url).state(), api.environment().in());
       if (response.code().isEmpty()) {
         throw new CliException(
             ExitCode.NO_PERMISSION, "the provider refused the login: " + response.error(), "");
       }
-      return server.exchange(
+      return api.exchange(
           "POST",
           SESSION + "/oidc/finish",
           Map.of("redirectUri", redirectUri, "state", response.state(), "code", response.code()),
@@ -138,8 +127,7 @@ public final class LoginCommand implements Callable<Integer> {
       try {
         return TextFileReader.firstLine(secretFile);
       } catch (IOException e) {
-        throw new CliException(
-            ExitCode.USAGE,
+        throw CliException.usage(
             "cannot read a password from " + secretFile + " (" + e + ")",
             "Specify a readable text file.");
       }
@@ -150,8 +138,7 @@ public final class LoginCommand implements Callable<Integer> {
             ? console.readPassword("Password of %s: ", name)
             : null;
     if (typed == null) {
-      throw new CliException(
-          ExitCode.USAGE,
+      throw CliException.usage(
           "no password was typed on a terminal",
           "Pass the password in a file: --secret-file FILE.");
     }

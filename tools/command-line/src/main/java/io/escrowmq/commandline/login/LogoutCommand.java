@@ -13,24 +13,24 @@ import picocli.CommandLine.Mixin;
 @Command(name = "logout", description = "Ends the session of 'login', and deletes its file.")
 public final class LogoutCommand implements Callable<Integer> {
 
-  @Mixin AdminApiClient server = new AdminApiClient();
+  @Mixin AdminApiClient api = new AdminApiClient();
 
   @Override
   public Integer call() {
-    SavedSessions sessions = server.sessions();
-    Optional<SavedSessions.Session> session = sessions.find(server.base());
+    SavedSessions sessions = api.sessions();
+    Optional<SavedSessions.Session> session = sessions.find(api.base());
     if (session.isEmpty()) {
-      return server.done("Not logged in at " + server.base());
+      return api.done("Not logged in at " + api.base());
     }
-    sessions.remove(server.base()); // also if the server is down
+    sessions.remove(api.base()); // also if the server is down
     try {
-      var _ = server.exchange("DELETE", LoginCommand.SESSION, null, session.get().headers());
+      var _ = api.exchange("DELETE", LoginCommand.SESSION, null, session.get().headers());
     } catch (CliException e) {
       if (e.exitCode() != ExitCode.NO_PERMISSION) {
         throw e;
       }
-      return server.done("The session at " + server.base() + " had already ended");
+      return api.done("The session at " + api.base() + " had already ended");
     }
-    return server.done("Logged out at " + server.base());
+    return api.done("Logged out at " + api.base());
   }
 }

@@ -41,8 +41,7 @@ final class RedirectListener implements AutoCloseable {
     try {
       return new RedirectListener(new ServerSocket(port, 0, InetAddress.ofLiteral("127.0.0.1")));
     } catch (IOException | IllegalArgumentException e) {
-      throw new CliException(
-          ExitCode.USAGE,
+      throw CliException.usage(
           "cannot listen on port " + port + " of 127.0.0.1 (" + e + ")",
           "Choose a free port with --port, or omit the option.");
     }

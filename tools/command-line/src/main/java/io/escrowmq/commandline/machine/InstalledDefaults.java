@@ -51,8 +51,7 @@ public record InstalledDefaults(@Nullable Path config) implements IDefaultValueP
               : "Specify the server's settings file.");
     }
     if (file != null && !file.toString().matches(".*\\.(ya?ml|properties)")) {
-      throw new CliException(
-          ExitCode.USAGE,
+      throw CliException.usage(
           file + " has an unsupported file name extension",
           "The file name must end in .yaml, .yml or .properties.");
     }

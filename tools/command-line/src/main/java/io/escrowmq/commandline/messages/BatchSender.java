@@ -20,7 +20,7 @@ final class BatchSender {
   private static final int MAX_MESSAGES = 1_000;
   private static final int MAX_CHARACTERS = 1 << 20;
 
-  private final AdminApiClient client;
+  private final AdminApiClient api;
   private final RequestRetrier retrier;
   private final String path;
   private final SendLedger ledger;
@@ -29,12 +29,12 @@ final class BatchSender {
   private int characters;
 
   BatchSender(
-      AdminApiClient client,
+      AdminApiClient api,
       RequestRetrier retrier,
       String topic,
       SendLedger ledger,
       ProgressBar progress) {
-    this.client = client;
+    this.api = api;
     this.retrier = retrier;
     this.path = "/api/v1/topics/" + AdminApiClient.encode(topic) + "/messages";
     this.ledger = ledger;
@@ -95,7 +95,7 @@ final class BatchSender {
   }
 
   private JsonNode post() {
-    return client.send(
+    return api.send(
         "POST",
         path,
         RestFields.of(
@@ -106,6 +106,6 @@ final class BatchSender {
 
   private void notice(String line) {
     progress.endIfShown();
-    client.err().println(line);
+    api.err().println(line);
   }
 }

@@ -33,7 +33,7 @@ final class BulkInputSender {
   private static final int KIB = 1024;
 
   private final SendCommand options;
-  private final AdminApiClient client;
+  private final AdminApiClient api;
   private final Optional<Path> file;
   private final ResumeToken start;
   private final SendLedger ledger;
@@ -41,7 +41,7 @@ final class BulkInputSender {
 
   BulkInputSender(SendCommand options) {
     this.options = options;
-    this.client = options.client;
+    this.api = options.api;
     this.file = options.input.file();
     this.start = start(options);
     this.ledger = new SendLedger(start);
@@ -50,8 +50,7 @@ final class BulkInputSender {
   private static ResumeToken start(SendCommand options) {
     String key = options.idempotencyKey;
     if (key != null && !key.matches(ResumeToken.KEY)) {
-      throw new CliException(
-          ExitCode.USAGE,
+      throw CliException.usage(
           "'" + key + "' cannot be an idempotency key",
           "Use up to 200 letters, digits, dots, hyphens and underscores.");
     }
@@ -60,8 +59,8 @@ final class BulkInputSender {
     }
     ResumeToken token = ResumeToken.parse(options.resume);
     if (key != null && !key.equals(token.key())) {
-      throw new CliException(
-          ExitCode.USAGE, "--resume belongs to another idempotency key", "Omit --idempotency-key.");
+      throw CliException.usage(
+          "--resume belongs to another idempotency key", "Omit --idempotency-key.");
     }
     return token;
   }
@@ -80,18 +79,18 @@ final class BulkInputSender {
   }
 
   private void send() {
-    new BatchSender(client, options.retrier, options.topic, ledger, progress("")).checkTopic();
+    new BatchSender(api, options.retrier, options.topic, ledger, progress("")).checkTopic();
     if (file.filter(Files::isRegularFile).isPresent()) {
       checkFile(file.get());
     }
-    boolean typed = file.isEmpty() && client.environment().isTerminal(StandardStream.IN);
+    boolean typed = file.isEmpty() && api.environment().isTerminal(StandardStream.IN);
     if (typed) {
-      client.err().println("Type one message on each line; Ctrl-D ends.");
+      api.err().println("Type one message on each line; Ctrl-D ends.");
     }
     ProgressBar progress = progress("messages");
     BatchSender sender =
         new BatchSender(
-            client, options.retrier, options.topic, ledger, typed ? noProgress() : progress);
+            api, options.retrier, options.topic, ledger, typed ? noProgress() : progress);
     try {
       read(sender::add, sender::flush, _ -> {});
       sender.flush();
@@ -119,14 +118,14 @@ final class BulkInputSender {
   }
 
   private int print() {
-    OutputStream out = new BufferedOutputStream(client.environment().out());
+    OutputStream out = new BufferedOutputStream(api.environment().out());
     long count =
         read(
             message -> write(out, TerminalText.escape(message.json()) + "\n", false),
             () -> write(out, "", true),
             _ -> {});
     write(out, "", true);
-    client.err().println("would send " + summary(count - start.stored()));
+    api.err().println("would send " + summary(count - start.stored()));
     return ExitCode.OK;
   }
 
@@ -152,7 +151,7 @@ final class BulkInputSender {
   private long read(Consumer<PendingMessage> target, Runnable flush, LongConsumer bytesRead) {
     String name = file.map(Path::toString).orElse("standard input");
     try (InputStream source =
-        file.isPresent() ? new FileInputStream(file.get().toFile()) : client.environment().in()) {
+        file.isPresent() ? new FileInputStream(file.get().toFile()) : api.environment().in()) {
       WatchedInput in = new WatchedInput(source, flush);
       MessageReader reader = new MessageReader(in, options.input, options.topic, options.metadata);
       return readAll(
@@ -163,19 +162,17 @@ final class BulkInputSender {
           });
     } catch (InputException e) {
       flush.run();
-      throw new CliException(ExitCode.USAGE, name + ", " + e.getMessage(), e.hint());
+      throw CliException.usage(name + ", " + e.getMessage(), e.hint());
     } catch (IOException | UncheckedIOException e) {
-      throw new CliException(
-          ExitCode.USAGE,
-          "cannot read " + name + ": " + e.getMessage(),
-          "Check the path and its permissions.");
+      throw CliException.usage(
+          "cannot read " + name + ": " + e.getMessage(), "Check the path and its permissions.");
     }
   }
 
   private long readAll(MessageReader reader, Consumer<PendingMessage> target) {
     CRC32C checksum = new CRC32C();
     checksum.update(options.topic.getBytes(UTF_8));
-    checksum.update(client.broker().orElse("").getBytes(UTF_8));
+    checksum.update(api.broker().orElse("").getBytes(UTF_8));
     long count = 0;
     for (Optional<InputMessage> next = reader.next(); next.isPresent(); next = reader.next()) {
       InputMessage message = next.get();
@@ -203,10 +200,7 @@ final class BulkInputSender {
 
   private ProgressBar progress(String name) {
     return new ProgressBar(
-        client.rawErr(),
-        TimeSource.system(),
-        client.environment().isTerminal(StandardStream.ERR),
-        name);
+        api.rawErr(), TimeSource.system(), api.environment().isTerminal(StandardStream.ERR), name);
   }
 
   /**
@@ -228,7 +222,7 @@ final class BulkInputSender {
 
   private void reportSuccess(SendLedger.Outcome outcome) {
     int _ =
-        client.print(
+        api.print(
             outcome.fields(options.topic, true),
             "sent "
                 + summary(outcome.token().stored())
@@ -239,7 +233,7 @@ final class BulkInputSender {
 
   private void reportInterruption() {
     CliException interrupted = withStatement(new CliException(ExitCode.FAILED, "interrupted", ""));
-    client.err().println("\nmq: interrupted\n    " + interrupted.hint());
+    api.err().println("\nmq: interrupted\n    " + interrupted.hint());
   }
 
   /** Adds to a failure which messages were and were not sent. */
@@ -248,8 +242,8 @@ final class BulkInputSender {
     if (outcome.isEmpty()) {
       return failure;
     }
-    if (client.json) {
-      client.print(outcome.get().fields(options.topic, false));
+    if (api.json) {
+      api.print(outcome.get().fields(options.topic, false));
     }
     String statement = String.join("\n    ", outcome.get().statement());
     return new CliException(

@@ -29,7 +29,7 @@ public final class ConsumeCommand implements Callable<Integer> {
   private static final int MAX_BATCH_SIZE = 256;
   private static final int TARGET_BATCH_BYTES = 8 << 20;
 
-  @Mixin private AdminApiClient client = new AdminApiClient();
+  @Mixin private AdminApiClient api = new AdminApiClient();
   @Mixin private ReadOptions options = new ReadOptions();
   @Mixin private RequestRetrier retrier = new RequestRetrier();
 
@@ -66,9 +66,9 @@ public final class ConsumeCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    try (MessageOutput output = options.open(client, topic)) {
-      new ReadLoop(client, options)
-          .run((broker, max) -> read(output, broker, max), () -> client.err().println(summary()));
+    try (MessageOutput output = options.open(api, topic)) {
+      new ReadLoop(api, options)
+          .run((broker, max) -> read(output, broker, max), () -> api.err().println(summary()));
     } catch (CliException e) {
       throw consumed == 0
           ? e
@@ -126,7 +126,7 @@ public final class ConsumeCommand implements Callable<Integer> {
    */
   private String release(String broker, Map<String, Object> receipts) {
     try {
-      JsonNode _ = client.send("POST", path("release", broker), receipts);
+      JsonNode _ = api.send("POST", path("release", broker), receipts);
       return "at once";
     } catch (CliException e) {
       return "when their lease ends (releasing them failed: " + e.getMessage() + ")";
@@ -146,8 +146,7 @@ public final class ConsumeCommand implements Callable<Integer> {
     }
     long late = outcomes.valueStream().filter(it -> !it.asString().equals("DONE")).count();
     if (late > 0) {
-      client
-          .err()
+      api.err()
           .println(
               "mq: %s messages were written after their lease had ended, so the group gets them again; raise --lease"
                   .formatted(late));
@@ -155,8 +154,7 @@ public final class ConsumeCommand implements Callable<Integer> {
   }
 
   private JsonNode post(String action, String broker, Map<String, Object> request) {
-    return retrier.call(
-        () -> client.send("POST", path(action, broker), request), client.err()::println);
+    return retrier.call(() -> api.send("POST", path(action, broker), request), api.err()::println);
   }
 
   private String path(String action, String broker) {

@@ -2,16 +2,13 @@ package io.escrowmq.commandline.messages;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.escrowmq.commandline.text.BodyDecoder;
 import io.escrowmq.commandline.text.TerminalText;
-import java.io.ByteArrayInputStream;
-import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.zip.InflaterInputStream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
@@ -48,51 +45,27 @@ record MessageFormatter(String topic, Format format, boolean terminal) {
   private record Body(ByteBuffer bytes, String packed) {
 
     static Body of(JsonNode message) {
-      byte[] stored = Base64.getDecoder().decode(message.path("bodyBase64").asString());
+      ByteBuffer stored =
+          ByteBuffer.wrap(Base64.getDecoder().decode(message.path("bodyBase64").asString()));
       String packed = message.path("packed").asString("");
-      return (packed.equals("zlib") ? inflate(stored) : Optional.<byte[]>empty())
-          .map(plain -> new Body(ByteBuffer.wrap(plain), ""))
-          .orElseGet(() -> new Body(ByteBuffer.wrap(stored), packed));
-    }
-
-    private static Optional<byte[]> inflate(byte[] stored) {
-      try (InflaterInputStream in = new InflaterInputStream(new ByteArrayInputStream(stored))) {
-        // An empty result counts as a failure, because it may mean that the data needs a preset
-        // dictionary.
-        return Optional.of(in.readNBytes(MAX_BODY_BYTES + 1))
-            .filter(plain -> plain.length > 0 && plain.length <= MAX_BODY_BYTES);
-      } catch (IOException _) {
-        return Optional.empty(); // not zlib after all: the stored bytes are written
-      }
+      Optional<ByteBuffer> plain =
+          packed.equals("zlib") ? BodyDecoder.inflate(stored, MAX_BODY_BYTES) : Optional.empty();
+      return plain.map(it -> new Body(it, "")).orElse(new Body(stored, packed));
     }
 
     /** Returns the body if it is UTF-8 whose only control characters are tabs and line breaks. */
     Optional<String> text() {
-      try {
-        return Optional.of(UTF_8.newDecoder().decode(bytes.duplicate()).toString())
-            .filter(text -> packed.isEmpty() && text.chars().noneMatch(Body::isBinary));
-      } catch (CharacterCodingException _) {
-        return Optional.empty();
-      }
+      return BodyDecoder.text(bytes)
+          .filter(text -> packed.isEmpty() && text.chars().noneMatch(Body::isBinary));
     }
 
     private static boolean isBinary(int character) {
       return Character.isISOControl(character) && "\t\r\n".indexOf(character) < 0;
     }
 
-    String base64() {
-      return Base64.getEncoder().encodeToString(copy(0));
-    }
-
-    /** Returns the bytes, followed by a number of zero bytes. */
-    byte[] copy(int extra) {
-      byte[] copy = new byte[bytes.remaining() + extra];
-      bytes.get(0, copy, 0, bytes.remaining());
-      return copy;
-    }
-
     String readable() {
-      return text().orElseGet(() -> "(" + (packed + " base64) ").stripLeading() + base64());
+      return text()
+          .orElseGet(() -> "(" + (packed + " base64) ").stripLeading() + BodyDecoder.base64(bytes));
     }
   }
 
@@ -105,9 +78,10 @@ record MessageFormatter(String topic, Format format, boolean terminal) {
   byte[] format(JsonNode message, String broker) {
     Body body = Body.of(message);
     if (format == Format.BODY && !terminal) {
-      byte[] line = body.copy(1);
-      line[line.length - 1] = '\n';
-      return line;
+      return ByteBuffer.allocate(body.bytes().remaining() + 1)
+          .put(body.bytes())
+          .put((byte) '\n')
+          .array();
     }
     String line =
         switch (format) {
@@ -136,7 +110,8 @@ record MessageFormatter(String topic, Format format, boolean terminal) {
     }
     body.text()
         .ifPresentOrElse(
-            text -> line.put("body", text), () -> line.put("bodyBase64", body.base64()));
+            text -> line.put("body", text),
+            () -> line.put("bodyBase64", BodyDecoder.base64(body.bytes())));
     return JSON.writeValueAsString(line);
   }
 

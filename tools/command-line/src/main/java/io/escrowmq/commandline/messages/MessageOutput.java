@@ -48,8 +48,8 @@ final class MessageOutput implements Closeable {
       }
       return new MessageOutput(out, formatter, regular, true);
     } catch (IOException e) {
-      throw new CliException(
-          ExitCode.USAGE, "cannot write " + e.getMessage(), "Check the path and its permissions.");
+      throw CliException.usage(
+          "cannot write " + e.getMessage(), "Check the path and its permissions.");
     }
   }
 

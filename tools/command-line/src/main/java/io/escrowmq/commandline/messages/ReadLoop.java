@@ -39,15 +39,15 @@ final class ReadLoop {
    */
   record Batch(int messages, boolean atEnd) {}
 
-  private final AdminApiClient client;
+  private final AdminApiClient api;
   private final ReadOptions options;
   private final CountDownLatch ended = new CountDownLatch(1);
   private List<String> brokers = List.of("");
   private volatile boolean stopping;
   private long count;
 
-  ReadLoop(AdminApiClient client, ReadOptions options) {
-    this.client = client;
+  ReadLoop(AdminApiClient api, ReadOptions options) {
+    this.api = api;
     this.options = options;
   }
 
@@ -63,7 +63,7 @@ final class ReadLoop {
    */
   void run(BatchReader reader, Runnable atStop) throws IOException {
     try (ShutdownHook _ = new ShutdownHook(this::stop);
-        AdminApiClient.Connection _ = client.keepConnection()) {
+        AdminApiClient.Connection _ = api.keepConnection()) {
       try {
         loop(reader);
         atStop.run();
@@ -123,7 +123,7 @@ final class ReadLoop {
    */
   private List<String> allBrokers(CliException refusal) {
     try {
-      JsonNode all = client.get("/api/v1/cluster").path("brokers");
+      JsonNode all = api.get("/api/v1/cluster").path("brokers");
       return all.valueStream().map(broker -> broker.path("name").asString()).toList();
     } catch (CliException e) {
       refusal.addSuppressed(e);

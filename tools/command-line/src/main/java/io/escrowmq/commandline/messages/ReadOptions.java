@@ -3,7 +3,6 @@ package io.escrowmq.commandline.messages;
 import io.escrowmq.commandline.common.CliException;
 import io.escrowmq.commandline.common.CommandEnvironment;
 import io.escrowmq.commandline.common.CommandEnvironment.StandardStream;
-import io.escrowmq.commandline.common.ExitCode;
 import io.escrowmq.commandline.messages.MessageFormatter.Format;
 import io.escrowmq.commandline.rest.AdminApiClient;
 import io.escrowmq.commandline.text.DurationConverter;
@@ -43,14 +42,13 @@ final class ReadOptions {
   @Nullable String idleTimeout;
 
   /** Checks the options, and opens the output. */
-  MessageOutput open(AdminApiClient client, String topic) {
+  MessageOutput open(AdminApiClient api, String topic) {
     if (limit < 1) {
-      throw new CliException(ExitCode.USAGE, "--limit is " + limit, "Use at least 1.");
+      throw CliException.usage("--limit is " + limit, "Use at least 1.");
     }
-    CommandEnvironment environment = client.environment();
+    CommandEnvironment environment = api.environment();
     boolean terminal = file == null && environment.isTerminal(StandardStream.OUT);
-    MessageFormatter formatter =
-        new MessageFormatter(topic, format(client.json, terminal), terminal);
+    MessageFormatter formatter = new MessageFormatter(topic, format(api.json, terminal), terminal);
     return file == null
         ? MessageOutput.toStandardOutput(environment.out(), formatter)
         : MessageOutput.toFile(file, formatter);
@@ -61,8 +59,7 @@ final class ReadOptions {
       return terminal && !json ? Format.TEXT : Format.JSONL;
     }
     if (json && format != Format.JSONL) {
-      throw new CliException(
-          ExitCode.USAGE, "--json contradicts --format " + format, "Use one of them.");
+      throw CliException.usage("--json contradicts --format " + format, "Use one of them.");
     }
     return format;
   }

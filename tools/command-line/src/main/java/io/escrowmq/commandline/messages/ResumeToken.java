@@ -1,7 +1,6 @@
 package io.escrowmq.commandline.messages;
 
 import io.escrowmq.commandline.common.CliException;
-import io.escrowmq.commandline.common.ExitCode;
 import java.util.HexFormat;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -28,8 +27,7 @@ record ResumeToken(String key, long stored, long uncertain, long checksum) {
   static ResumeToken parse(String text) {
     Matcher parts = TEXT.matcher(text);
     if (!parts.matches()) {
-      throw new CliException(
-          ExitCode.USAGE,
+      throw CliException.usage(
           "'" + text + "' is not a value of --resume",
           "Copy the whole value from the output of the run that stopped.");
     }

@@ -1,7 +1,6 @@
 package io.escrowmq.commandline.messages;
 
 import io.escrowmq.commandline.common.CliException;
-import io.escrowmq.commandline.common.ExitCode;
 import io.escrowmq.commandline.input.InputOptions;
 import io.escrowmq.commandline.input.MetadataOptions;
 import io.escrowmq.commandline.rest.AdminApiClient;
@@ -32,7 +31,7 @@ import tools.jackson.databind.JsonNode;
     })
 public final class SendCommand implements Callable<Integer> {
 
-  @Mixin AdminApiClient client = new AdminApiClient();
+  @Mixin AdminApiClient api = new AdminApiClient();
   @Mixin MetadataOptions metadata = new MetadataOptions();
   @Mixin InputOptions input = new InputOptions();
   @Mixin RequestRetrier retrier = new RequestRetrier();
@@ -67,13 +66,12 @@ public final class SendCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     if (body == null) {
-      try (AdminApiClient.Connection _ = client.keepConnection()) {
+      try (AdminApiClient.Connection _ = api.keepConnection()) {
         return new BulkInputSender(this).run();
       }
     }
     if (input.isGiven() || dryRun || resume != null || idempotencyKey != null) {
-      throw new CliException(
-          ExitCode.USAGE,
+      throw CliException.usage(
           "BODY cannot be combined with the options for files and standard input",
           "Omit BODY. Name a file with --file FILE.");
     }
@@ -95,12 +93,12 @@ public final class SendCommand implements Callable<Integer> {
             metadata.allProperties(),
             "deliverAt",
             metadata.deliverAt);
-    JsonNode answer = client.send("POST", "/api/v1/messages", request);
+    JsonNode answer = api.send("POST", "/api/v1/messages", request);
     String where =
         answer.path("offset").isMissingNode()
             ? "waits for its time"
             : "offset " + answer.path("offset").asLong();
-    return client.print(
+    return api.print(
         answer,
         "sent to %s, queue %s, %s, id %s"
             .formatted(

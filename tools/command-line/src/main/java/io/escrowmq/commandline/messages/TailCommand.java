@@ -61,8 +61,7 @@ public final class TailCommand implements Callable<Integer> {
       long given =
           Stream.of(from, last, offset).filter(Objects::nonNull).count() + (fromBeginning ? 1 : 0);
       if (given > 1 || (given == 0 && exitAtEnd)) {
-        throw new CliException(
-            ExitCode.USAGE,
+        throw CliException.usage(
             given > 1
                 ? "there are several places to start"
                 : "--exit-at-end needs a place to start",
@@ -72,13 +71,13 @@ public final class TailCommand implements Callable<Integer> {
         return given == 0 ? RestFields.of("last", 0) : RestFields.of("from", from, "last", last);
       }
       if (queue == null) {
-        throw new CliException(ExitCode.USAGE, "--offset needs a queue", "Add --queue N.");
+        throw CliException.usage("--offset needs a queue", "Add --queue N.");
       }
       return RestFields.of("offsets", Map.of(queue, offset));
     }
   }
 
-  @Mixin private AdminApiClient client = new AdminApiClient();
+  @Mixin private AdminApiClient api = new AdminApiClient();
   @Mixin private StartOptions start = new StartOptions();
   @Mixin private ReadOptions options = new ReadOptions();
   @Mixin private RequestRetrier retrier = new RequestRetrier();
@@ -94,10 +93,9 @@ public final class TailCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     Map<String, Object> first = start.fields(options.exitAtEnd);
-    try (MessageOutput output = options.open(client, topic)) {
+    try (MessageOutput output = options.open(api, topic)) {
       try {
-        new ReadLoop(client, options)
-            .run((broker, max) -> read(output, first, broker, max), () -> {});
+        new ReadLoop(api, options).run((broker, max) -> read(output, first, broker, max), () -> {});
       } catch (IOException e) {
         // A reader such as head ends the command by closing its pipe.
         if (!output.isStream()) {
@@ -114,11 +112,11 @@ public final class TailCommand implements Callable<Integer> {
         RestFields.of("queue", start.queue, "limit", Math.min(max, MAX_PAGE_SIZE));
     request.putAll(offsets.containsKey(broker) ? Map.of("offsets", offsets.get(broker)) : first);
     String path = ReadLoop.at("/api/v1/topics/" + AdminApiClient.encode(topic) + "/tail", broker);
-    JsonNode page = retrier.call(() -> client.send("POST", path, request), client.err()::println);
+    JsonNode page = retrier.call(() -> api.send("POST", path, request), api.err()::println);
     if (offsets.isEmpty()
         && !options.exitAtEnd
-        && client.environment().isTerminal(StandardStream.ERR)) {
-      client.err().println("following " + topic + "; Ctrl-C stops");
+        && api.environment().isTerminal(StandardStream.ERR)) {
+      api.err().println("following " + topic + "; Ctrl-C stops");
     }
     offsets.put(broker, page.path("offsets"));
     page.path("jumps").forEach(jump -> warn(jump, broker));
@@ -130,8 +128,7 @@ public final class TailCommand implements Callable<Integer> {
   private void warn(JsonNode jump, String broker) {
     boolean deleted = jump.path("from").asLong() < jump.path("to").asLong();
     incomplete |= deleted;
-    client
-        .err()
+    api.err()
         .println(
             "mq: queue %s%s has no offset %s, because %s; continuing at %s"
                 .formatted(

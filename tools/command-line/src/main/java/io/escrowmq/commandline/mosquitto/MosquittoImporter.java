@@ -1,5 +1,7 @@
 package io.escrowmq.commandline.mosquitto;
 
+import io.escrowmq.commandline.rest.AdminApiClient;
+import io.escrowmq.commandline.rest.ReasonOption;
 import io.escrowmq.commandline.text.RestFields;
 import io.escrowmq.spi.protocol.security.Acl;
 import io.escrowmq.spi.protocol.security.Action;
@@ -17,34 +19,22 @@ import tools.jackson.databind.JsonNode;
 /** Writes the users and entries of Mosquitto's files to a server. Repeatable. Not thread-safe. */
 public final class MosquittoImporter {
 
+  private static final String USERS = "/api/v1/users";
   private static final String PATH_ENTRY = "Path:";
 
-  /** The server's routes for users. */
-  public interface UserApi {
-    /** Returns the array of all users. */
-    JsonNode users();
-
-    /** Creates or changes a user. */
-    void putUser(String user, Map<String, Object> attributes);
-
-    /** Returns the array of a user's entries. */
-    JsonNode entries(String user);
-
-    /** Replaces a user's entries. */
-    void putEntries(String user, List<Object> entries);
-  }
-
   private final MosquittoFiles files;
-  private final UserApi server;
+  private final AdminApiClient api;
+  private final ReasonOption reason;
   private final Map<String, JsonNode> existing;
 
   /** Reads the server's users. */
-  public MosquittoImporter(MosquittoFiles files, UserApi server) {
+  public MosquittoImporter(MosquittoFiles files, AdminApiClient api, ReasonOption reason) {
     this.files = files;
-    this.server = server;
+    this.api = api;
+    this.reason = reason;
     this.existing =
-        server
-            .users()
+        api.get(USERS)
+            .path("users")
             .valueStream()
             .collect(Collectors.toMap(user -> user.path("name").asString(), user -> user));
   }
@@ -89,8 +79,9 @@ public final class MosquittoImporter {
       Secret secret = files.secrets().get(user);
       if (secret != null || !existing.containsKey(user)) {
         Secret stored = secret == null ? Secret.NONE : secret;
-        server.putUser(
-            user, RestFields.of(stored.isHashed() ? "secretHash" : "secret", stored.reveal()));
+        put(
+            path(user),
+            RestFields.of(stored.isHashed() ? "secretHash" : "secret", stored.reveal()));
       }
       replacePathEntries(user, existing.containsKey(user));
       progress.run();
@@ -104,8 +95,8 @@ public final class MosquittoImporter {
         .filter(entry -> entry.decision() == PolicyEntry.Decision.DENY)
         .forEach(entry -> entries.add(fieldsOf(entry)));
     if (!entries.isEmpty()) {
-      server.entries(Acl.ALL_DEVICES).forEach(entries::add);
-      server.putEntries(Acl.ALL_DEVICES, entries);
+      storedEntries(Acl.ALL_DEVICES).forEach(entries::add);
+      putEntries(Acl.ALL_DEVICES, entries);
     }
   }
 
@@ -118,19 +109,36 @@ public final class MosquittoImporter {
     }
     List<Object> entries = new ArrayList<>();
     if (mayHaveEntries) {
-      server
-          .entries(user)
+      storedEntries(user)
           .valueStream()
           .filter(entry -> !entry.path("resource").asString().startsWith(PATH_ENTRY))
           .forEach(entries::add);
     }
     imported.forEach(entry -> entries.add(fieldsOf(entry)));
-    server.putEntries(user, entries);
+    putEntries(user, entries);
   }
 
   private static Map<String, Object> fieldsOf(PolicyEntry entry) {
     List<String> actions = entry.actions().stream().map(Action::label).sorted().toList();
     return RestFields.of(
         "resource", entry.resources().text(), "actions", actions, "decision", entry.decision());
+  }
+
+  private JsonNode storedEntries(String user) {
+    return api.get(path(user) + "/rights").path("entries");
+  }
+
+  private void putEntries(String user, List<Object> entries) {
+    put(path(user) + "/rights", Map.of("entries", entries));
+  }
+
+  private void put(String path, Map<String, Object> fields) {
+    Map<String, Object> body = RestFields.of("reason", reason.text);
+    body.putAll(fields);
+    JsonNode _ = api.send("PUT", path, body);
+  }
+
+  private static String path(String user) {
+    return USERS + "/" + AdminApiClient.encode(user);
   }
 }

@@ -2,7 +2,9 @@ package io.escrowmq.commandline.quotas;
 
 import io.escrowmq.commandline.common.ParentCommand;
 import io.escrowmq.commandline.rest.AdminApiClient;
+import io.escrowmq.commandline.rest.LimitOption;
 import io.escrowmq.commandline.rest.PagedQueries;
+import io.escrowmq.commandline.rest.ReasonOption;
 import io.escrowmq.commandline.text.ConsoleTable;
 import io.escrowmq.commandline.text.RestFields;
 import io.escrowmq.server.files.SizeParser;
@@ -179,35 +181,26 @@ public final class QuotaCommand extends ParentCommand {
               paramLabel = "TEXT",
               description = "Only names that contain this text")
           @Nullable String search,
-      @Option(
-              names = "--limit",
-              paramLabel = "N",
-              defaultValue = "100",
-              description = "Maximum number of rows (default: ${DEFAULT-VALUE})")
-          int limit) {
+      @Mixin LimitOption limit) {
     JsonNode answer =
-        PagedQueries.fetchAll(
-            api, PATH + "/usage", RestFields.of("search", search), "usage", limit, MAX_PAGE);
+        limit.fetch(api, PATH + "/usage", RestFields.of("search", search), "usage", MAX_PAGE);
     if (answer.path("usage").isEmpty()) {
       return api.print(answer, "No user or topic with a quota is active.");
     }
-    return api.print(
+    return PagedQueries.print(
+        api,
         answer,
-        out -> {
-          new ConsoleTable("TYPE", "NAME", "QUOTA", "LIMIT", "NOW", "DELAYED", "REFUSED", "BROKER")
-              .rows(
-                  answer.path("usage"),
-                  "type",
-                  "name",
-                  "quota",
-                  "limit",
-                  "current",
-                  "delayed",
-                  "refused",
-                  "broker?")
-              .print(out);
-          PagedQueries.printMoreHint(out, answer);
-        });
+        new ConsoleTable("TYPE", "NAME", "QUOTA", "LIMIT", "NOW", "DELAYED", "REFUSED", "BROKER")
+            .rows(
+                answer.path("usage"),
+                "type",
+                "name",
+                "quota",
+                "limit",
+                "current",
+                "delayed",
+                "refused",
+                "broker?"));
   }
 
   @Command(
@@ -218,11 +211,7 @@ public final class QuotaCommand extends ParentCommand {
       @Mixin AdminApiClient api,
       @ArgGroup(multiplicity = "1") EntityOptions target,
       @Mixin LimitOptions options,
-      @Option(
-              names = "--reason",
-              paramLabel = "TEXT",
-              description = "The reason, for the audit log")
-          @Nullable String reason) {
+      @Mixin ReasonOption reason) {
     QuotaEntity entity = entityOf(target);
     if (options.fields().isEmpty()) {
       throw usageError("Name at least one limit, for example --messages-in 1000.");
@@ -241,11 +230,7 @@ public final class QuotaCommand extends ParentCommand {
   int delete(
       @Mixin AdminApiClient api,
       @ArgGroup(multiplicity = "1") EntityOptions target,
-      @Option(
-              names = "--reason",
-              paramLabel = "TEXT",
-              description = "The reason, for the audit log")
-          @Nullable String reason) {
+      @Mixin ReasonOption reason) {
     QuotaEntity entity = entityOf(target);
     JsonNode _ = api.send("DELETE", path(entity, reason), null);
     return api.done("Deleted the quota of " + entity.text() + ".");
@@ -273,13 +258,13 @@ public final class QuotaCommand extends ParentCommand {
     return limits;
   }
 
-  private static String path(QuotaEntity entity, @Nullable String reason) {
+  private static String path(QuotaEntity entity, ReasonOption reason) {
     String type = entity.type().label() + "s";
     return PATH
         + (entity.isDefault()
             ? "/defaults/" + type
             : "/" + type + "/" + AdminApiClient.encode(entity.name()))
-        + AdminApiClient.queryString(RestFields.of("reason", reason));
+        + reason.query();
   }
 
   private static ConsoleTable table() {

@@ -322,8 +322,7 @@ public final class AdminApiClient {
     try {
       request = HttpRequest.newBuilder(URI.create(base + path + named)).timeout(REQUEST_TIMEOUT);
     } catch (IllegalArgumentException e) {
-      throw new CliException(
-          ExitCode.USAGE,
+      throw CliException.usage(
           base + " is not a valid server address (" + e.getMessage() + ")",
           base.contains("_")
               ? "Host names must not contain an underscore: use another name of the host, or"
@@ -353,10 +352,8 @@ public final class AdminApiClient {
         client.sslContext(PinningTrustManager.of(known));
       }
     } catch (IOException | GeneralSecurityException e) {
-      throw new CliException(
-          ExitCode.USAGE,
-          "cannot read certificates from " + file + " (" + e + ")",
-          "Pass a PEM file with --ca.");
+      throw CliException.usage(
+          "cannot read certificates from " + file + " (" + e + ")", "Pass a PEM file with --ca.");
     }
     return client.build();
   }

@@ -3,7 +3,6 @@ package io.escrowmq.commandline.rest;
 import io.escrowmq.commandline.common.CliException;
 import io.escrowmq.commandline.common.CommandEnvironment;
 import io.escrowmq.commandline.common.CommandEnvironment.StandardStream;
-import io.escrowmq.commandline.common.ExitCode;
 import io.escrowmq.commandline.context.ContextCommand;
 import io.escrowmq.commandline.context.ContextFile;
 import io.escrowmq.commandline.context.SavedContexts;
@@ -41,8 +40,7 @@ final class ContextOption {
     boolean namesServer =
         options.hasMatchedOption("--server") || options.hasMatchedOption("--data");
     if (name != null && namesServer) {
-      throw new CliException(
-          ExitCode.USAGE,
+      throw CliException.usage(
           "--context cannot be combined with --server or --data",
           "Use one of them: a context's secret is sent only to that context's server.");
     }

@@ -21,13 +21,13 @@ public final class OperationPoller {
    * @return the last response, which may not satisfy the condition after five minutes
    */
   public static JsonNode until(
-      Predicate<JsonNode> isDone, JsonNode begun, AdminApiClient adminApiClient, String path) {
+      Predicate<JsonNode> isDone, JsonNode begun, AdminApiClient api, String path) {
     TimeSource time = TimeSource.system();
     long since = time.nanos();
     JsonNode answer = begun;
     while (!isDone.test(answer) && time.nanos() - since < TIMEOUT.toNanos()) {
       LockSupport.parkNanos(POLL_INTERVAL_NANOS);
-      answer = adminApiClient.get(path);
+      answer = api.get(path);
     }
     return answer;
   }

@@ -29,18 +29,16 @@ public final class OutputOption {
    *
    * @return the response headers
    */
-  public HttpHeaders write(AdminApiClient adminApiClient, String path, Map<String, Object> query)
+  public HttpHeaders write(AdminApiClient api, String path, Map<String, Object> query)
       throws IOException {
     if (file == null) {
-      return adminApiClient.download(
-          path,
-          query,
-          body -> new InputStreamReader(body, UTF_8).transferTo(adminApiClient.exportOut()));
+      return api.download(
+          path, query, body -> new InputStreamReader(body, UTF_8).transferTo(api.exportOut()));
     }
     Path part = file.resolveSibling(file.getFileName() + ".part");
     HttpHeaders headers;
     try (OutputStream out = Files.newOutputStream(part)) {
-      headers = adminApiClient.download(path, query, body -> body.transferTo(out));
+      headers = api.download(path, query, body -> body.transferTo(out));
     } catch (CliException e) {
       Files.deleteIfExists(part);
       throw e;

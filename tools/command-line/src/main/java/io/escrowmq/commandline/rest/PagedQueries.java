@@ -1,5 +1,6 @@
 package io.escrowmq.commandline.rest;
 
+import io.escrowmq.commandline.text.ConsoleTable;
 import io.escrowmq.spi.storage.TimeSource;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -37,7 +38,7 @@ public final class PagedQueries {
    * @return the last response, with the entries of all pages
    */
   public static ObjectNode fetchAll(
-      AdminApiClient adminApiClient,
+      AdminApiClient api,
       String path,
       Map<String, Object> query,
       String list,
@@ -52,7 +53,7 @@ public final class PagedQueries {
     boolean timedOut;
     do {
       request.put("limit", Math.clamp(limit - found.size(), 1, maxPage));
-      answer = (ObjectNode) adminApiClient.get(path, request);
+      answer = (ObjectNode) api.get(path, request);
       answer.path(list).forEach(found::add);
       scanned += answer.path(SCANNED).asLong(0);
       request.put("cursor", answer.path(NEXT).asString(""));
@@ -60,6 +61,16 @@ public final class PagedQueries {
     } while (found.size() < limit && answer.hasNonNull(NEXT) && !timedOut);
     answer.set(list, found);
     return answer.has(SCANNED) ? answer.put(SCANNED, scanned) : answer;
+  }
+
+  /** Prints the entries of a list as a table, followed by a hint if the list has more entries. */
+  public static int print(AdminApiClient api, JsonNode answer, ConsoleTable table) {
+    return api.print(
+        answer,
+        out -> {
+          table.print(out);
+          printMoreHint(out, answer);
+        });
   }
 
   /** Prints a hint if there are more entries. */

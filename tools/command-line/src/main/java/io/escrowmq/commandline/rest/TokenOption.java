@@ -2,7 +2,6 @@ package io.escrowmq.commandline.rest;
 
 import io.escrowmq.commandline.common.CliException;
 import io.escrowmq.commandline.common.CommandEnvironment;
-import io.escrowmq.commandline.common.ExitCode;
 import io.escrowmq.server.files.TextFileReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -53,8 +52,7 @@ final class TokenOption {
             .filter(name -> environment.variable(name).isPresent())
             .toList();
     if (sources.size() > 1) {
-      throw new CliException(
-          ExitCode.USAGE,
+      throw CliException.usage(
           String.join(" and ", sources) + " are set, and may name different people",
           "Unset all but one of them.");
     }
@@ -78,8 +76,7 @@ final class TokenOption {
       pipedToken = Files.isRegularFile(file) ? null : header;
       return header;
     } catch (IOException e) {
-      throw new CliException(
-          ExitCode.USAGE,
+      throw CliException.usage(
           "cannot read a token from " + file + " (" + e + ")",
           "Specify a readable text file that contains only the access token.");
     }
@@ -88,8 +85,7 @@ final class TokenOption {
   private static String bearer(String source, String text) {
     String token = TextFileReader.strip(text).replaceFirst("(?i)^Bearer +", "");
     if (!TOKEN.matcher(token).matches()) {
-      throw new CliException(
-          ExitCode.USAGE,
+      throw CliException.usage(
           source + (token.isEmpty() ? " is empty" : " contains something other than one token"),
           "Supply only the value of access_token, on one line, without JSON or quotation marks.");
     }

@@ -3,7 +3,6 @@ package io.escrowmq.commandline.sql;
 import static java.util.Objects.requireNonNull;
 
 import io.escrowmq.commandline.common.CliException;
-import io.escrowmq.commandline.common.ExitCode;
 import io.escrowmq.commandline.rest.AdminApiClient;
 import io.escrowmq.commandline.text.TerminalText;
 import io.escrowmq.server.files.TextFileReader;
@@ -40,10 +39,8 @@ final class ScriptOptions {
    */
   int withScript(AdminApiClient api, @Nullable String file, ToIntFunction<String> action) {
     if ((file == null) == (text == null)) {
-      throw new CliException(
-          ExitCode.USAGE,
-          "exactly one script is required",
-          "Pass a file, - for standard input, or -e TEXT.");
+      throw CliException.usage(
+          "exactly one script is required", "Pass a file, - for standard input, or -e TEXT.");
     }
     String script = file == null ? requireNonNull(text) : read(api, file);
     try {
@@ -75,13 +72,12 @@ final class ScriptOptions {
         file.equals("-") ? api.environment().in() : Files.newInputStream(Path.of(file))) {
       byte[] bytes = in.readNBytes(MAX_FILE_BYTES + 1);
       if (bytes.length > MAX_FILE_BYTES) {
-        throw new CliException(
-            ExitCode.USAGE, file + " is larger than 64 KiB", "Split the script into several jobs.");
+        throw CliException.usage(
+            file + " is larger than 64 KiB", "Split the script into several jobs.");
       }
       return TextFileReader.decode(bytes);
     } catch (IOException e) {
-      throw new CliException(
-          ExitCode.USAGE,
+      throw CliException.usage(
           "cannot read "
               + file
               + ": "

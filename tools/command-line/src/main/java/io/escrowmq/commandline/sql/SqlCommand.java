@@ -1,9 +1,13 @@
 package io.escrowmq.commandline.sql;
 
-import io.escrowmq.commandline.common.ConfirmationPrompt;
+import static io.escrowmq.commandline.text.JsonText.joined;
+
+import io.escrowmq.commandline.common.ConfirmationOption;
 import io.escrowmq.commandline.common.ParentCommand;
 import io.escrowmq.commandline.rest.AdminApiClient;
+import io.escrowmq.commandline.rest.ReasonOption;
 import io.escrowmq.commandline.text.ConsoleTable;
+import io.escrowmq.commandline.text.JsonText;
 import io.escrowmq.commandline.text.RestFields;
 import io.escrowmq.commandline.text.TerminalText;
 import java.io.PrintWriter;
@@ -30,15 +34,10 @@ public final class SqlCommand extends ParentCommand {
     @Parameters(index = "0", paramLabel = "NAME", description = "The job")
     String name = "";
 
-    @Option(names = "--reason", paramLabel = "TEXT", description = "The reason, for the audit log")
-    @Nullable String reason;
+    @Mixin ReasonOption reason = new ReasonOption();
 
     String path(String action) {
-      return JOBS
-          + "/"
-          + AdminApiClient.encode(name)
-          + action
-          + AdminApiClient.queryString(RestFields.of("reason", reason));
+      return JOBS + "/" + AdminApiClient.encode(name) + action + reason.query();
     }
   }
 
@@ -64,8 +63,7 @@ public final class SqlCommand extends ParentCommand {
         description = "Delete the job's state and positions; results may be produced again")
     boolean reset;
 
-    @Option(names = "--yes", description = "Do not ask before state is deleted")
-    boolean yes;
+    @Mixin ConfirmationOption confirmation = new ConfirmationOption();
 
     Map<String, Object> body(String script, boolean onlyPreview) {
       return RestFields.of(
@@ -129,24 +127,23 @@ public final class SqlCommand extends ParentCommand {
         api,
         file,
         script -> {
-          if (!options.preview && !options.yes) {
-            confirmLoss(api.send("PUT", job.path(""), options.body(script, true)), options.reset);
+          if (!options.preview && options.confirmation.prompts()) {
+            confirmLoss(api.send("PUT", job.path(""), options.body(script, true)), options);
           }
           JsonNode answer = api.send("PUT", job.path(""), options.body(script, options.preview));
           return api.print(answer, out -> printChange(out, answer));
         });
   }
 
-  private static void confirmLoss(JsonNode preview, boolean reset) {
+  private static void confirmLoss(JsonNode preview, ApplyOptions options) {
     JsonNode dropped = preview.path("droppedState");
-    if (reset || !dropped.isEmpty()) {
+    if (options.reset || !dropped.isEmpty()) {
       String loss =
-          reset
+          options.reset
               ? "all state and positions of job " + preview.path("name").asString()
-              : "the state " + join(dropped);
-      List<String> warnings =
-          preview.path("warnings").valueStream().map(JsonNode::asString).toList();
-      ConfirmationPrompt.require(
+              : "the state " + joined(dropped);
+      List<String> warnings = JsonText.list(preview.path("warnings"));
+      options.confirmation.require(
           warnings.stream().map(it -> "warning: " + it + "\n").collect(Collectors.joining())
               + "Delete "
               + loss
@@ -172,10 +169,10 @@ public final class SqlCommand extends ParentCommand {
             + ", "
             + outcome
             + ".");
-    printField(out, "state kept", join(change.path("keptState")));
-    printField(out, "state new", join(change.path("newState")));
-    printField(out, "state dropped", join(change.path("droppedState")));
-    printField(out, "grows for ever", join(change.path("unboundedState")));
+    printField(out, "state kept", joined(change.path("keptState")));
+    printField(out, "state new", joined(change.path("newState")));
+    printField(out, "state dropped", joined(change.path("droppedState")));
+    printField(out, "grows for ever", joined(change.path("unboundedState")));
     printField(out, "messages to read", change.path("waiting").asString());
     change.path("warnings").forEach(it -> out.println("warning: " + it.asString()));
   }
@@ -223,8 +220,8 @@ public final class SqlCommand extends ParentCommand {
     List.of("error", "version", "owner", "from", "lag")
         .forEach(member -> printField(out, member, job.path(member).asString("")));
     printField(out, "applied", job.path("appliedAt").asString());
-    printField(out, "reads", join(job.path("inputs")));
-    printField(out, "writes", join(job.path("outputs")));
+    printField(out, "reads", joined(job.path("inputs")));
+    printField(out, "writes", joined(job.path("outputs")));
     printProblems(out, job);
     out.println();
     if (!job.path("deliveries").isEmpty()) {
@@ -237,7 +234,7 @@ public final class SqlCommand extends ParentCommand {
 
   private static void printProblems(PrintWriter out, JsonNode job) {
     String name = job.path("name").asString();
-    printField(out, "missing topics", join(job.path("missingTopics")));
+    printField(out, "missing topics", joined(job.path("missingTopics")));
     if (job.path("failed").asLong(0) > 0) {
       printField(
           out, "failed rows", job.path("failed") + "; a trial run of the script shows the causes");
@@ -288,14 +285,10 @@ public final class SqlCommand extends ParentCommand {
       description =
           "Deletes a job with its state, consumer groups and dead letters. Its topics are kept.")
   int delete(
-      @Mixin AdminApiClient api,
-      @Mixin JobOptions job,
-      @Option(names = "--yes", description = "Do not ask for confirmation") boolean yes) {
-    if (!yes) {
-      ConfirmationPrompt.require(
-          "Delete job " + job.name + " with its state and dead letters?",
-          "job " + job.name + " was not deleted");
-    }
+      @Mixin AdminApiClient api, @Mixin JobOptions job, @Mixin ConfirmationOption confirmation) {
+    confirmation.require(
+        "Delete job " + job.name + " with its state and dead letters?",
+        "job " + job.name + " was not deleted");
     api.send("DELETE", job.path(""), null);
     return api.done("Job " + job.name + " deleted.");
   }
@@ -304,9 +297,5 @@ public final class SqlCommand extends ParentCommand {
     if (!value.isEmpty()) {
       out.println("%-18s%s".formatted(label + ":", value));
     }
-  }
-
-  private static String join(JsonNode names) {
-    return names.valueStream().map(JsonNode::asString).collect(Collectors.joining(", "));
   }
 }

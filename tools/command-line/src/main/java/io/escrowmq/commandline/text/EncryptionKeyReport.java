@@ -2,7 +2,6 @@ package io.escrowmq.commandline.text;
 
 import java.io.PrintWriter;
 import java.util.Locale;
-import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 
 /** Presents a server's response about the keys that encrypt users' secrets. */
@@ -42,21 +41,12 @@ public record EncryptionKeyReport(JsonNode response) {
           key.path("line").asString("-"),
           users == 0 && state.equals("readable") ? "unused" : state,
           users,
-          users == 0 ? "-" : brokers(key));
+          users == 0 ? "-" : JsonText.joined(key.path("brokers")));
     }
     table.print(out);
     if (unencryptedUsers() > 0) {
       out.printf("The store has unencrypted secrets.%n  %s%n", ENCRYPT_ADVICE);
     }
-    for (JsonNode problem : response.path("problems")) {
-      out.printf("%s%n  %s%n", problem.path("text").asString(), problem.path("remedy").asString());
-    }
-  }
-
-  private static String brokers(JsonNode key) {
-    return key.path("brokers")
-        .valueStream()
-        .map(JsonNode::asString)
-        .collect(Collectors.joining(", "));
+    JsonText.printProblems(response.path("problems"), out);
   }
 }

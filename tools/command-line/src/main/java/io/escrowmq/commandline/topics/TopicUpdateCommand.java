@@ -1,9 +1,10 @@
 package io.escrowmq.commandline.topics;
 
 import io.escrowmq.commandline.common.CliException;
-import io.escrowmq.commandline.common.ConfirmationPrompt;
+import io.escrowmq.commandline.common.ConfirmationOption;
 import io.escrowmq.commandline.common.ExitCode;
 import io.escrowmq.commandline.rest.AdminApiClient;
+import io.escrowmq.commandline.rest.ReasonOption;
 import io.escrowmq.commandline.text.RestFields;
 import java.io.PrintWriter;
 import java.util.Map;
@@ -23,7 +24,7 @@ import tools.jackson.databind.JsonNode;
             + " shows a preview and asks for confirmation.")
 public final class TopicUpdateCommand implements Callable<Integer> {
 
-  @Mixin AdminApiClient adminApiClient = new AdminApiClient();
+  @Mixin AdminApiClient api = new AdminApiClient();
 
   @Parameters(paramLabel = "TOPIC")
   String topic = "";
@@ -38,34 +39,32 @@ public final class TopicUpdateCommand implements Callable<Integer> {
       description = "Only show what would be deleted")
   boolean dryRun;
 
-  @Option(names = "--reason", paramLabel = "TEXT", description = "The reason, for the audit log")
-  @Nullable String reason;
+  @Mixin ReasonOption reason = new ReasonOption();
 
-  @Option(names = "--yes", description = "Do not ask for confirmation")
-  boolean yes;
+  @Mixin ConfirmationOption confirmation = new ConfirmationOption();
 
   @Override
   public Integer call() {
     Map<String, Object> change = RestFields.of("queues", queues, "retention", retention.fields());
     if (change.isEmpty()) {
-      throw new CliException(
-          ExitCode.USAGE,
+      throw CliException.usage(
           "no change was given",
           "Pass --queues, --retention, --retention-size, --compact or another option of --help.");
     }
     String path = "/api/v1/topics/" + AdminApiClient.encode(topic);
     requireTopic();
-    JsonNode loss = adminApiClient.send("PUT", path + "?preview=true", change);
+    JsonNode loss = api.send("PUT", path + "?preview=true", change);
     if (dryRun) {
-      return adminApiClient.print(loss, out -> RetentionText.preview(loss, out));
+      return api.print(loss, out -> RetentionText.preview(loss, out));
     }
     boolean confirm = loss.path("retention").path("needsConfirmation").asBoolean(false);
     if (confirm) {
       confirm(loss);
     }
-    String query = AdminApiClient.queryString(RestFields.of("confirm", confirm, "reason", reason));
-    JsonNode answer = adminApiClient.send("PUT", path + query, change);
-    return adminApiClient.print(
+    String query =
+        AdminApiClient.queryString(RestFields.of("confirm", confirm, "reason", reason.text));
+    JsonNode answer = api.send("PUT", path + query, change);
+    return api.print(
         answer,
         out -> {
           out.println(
@@ -83,7 +82,7 @@ public final class TopicUpdateCommand implements Callable<Integer> {
    * topic for a misspelt name.
    */
   private void requireTopic() {
-    JsonNode found = adminApiClient.get("/api/v1/topics", RestFields.of("search", topic));
+    JsonNode found = api.get("/api/v1/topics", RestFields.of("search", topic));
     if (found
         .path("topics")
         .valueStream()
@@ -96,11 +95,9 @@ public final class TopicUpdateCommand implements Callable<Integer> {
   }
 
   private void confirm(JsonNode loss) {
-    PrintWriter out = adminApiClient.json ? adminApiClient.err() : adminApiClient.out();
+    PrintWriter out = api.json ? api.err() : api.out();
     RetentionText.preview(loss, out);
     out.flush();
-    if (!yes) {
-      ConfirmationPrompt.require("change " + topic + "?", topic + " was not changed");
-    }
+    confirmation.require("change " + topic + "?", topic + " was not changed");
   }
 }

@@ -1,6 +1,5 @@
 package io.escrowmq.storage.check;
 
-import io.escrowmq.commandline.common.CliException;
 import io.escrowmq.commandline.common.ExitCode;
 import io.escrowmq.commandline.text.OptionParsing;
 import io.escrowmq.server.files.DurationParser;
@@ -101,16 +100,14 @@ final class CheckCommand implements Callable<Integer> {
                     duration("--time-limit", timeLimit),
                     duration("--measure", measure)));
     CommandLine line = spec.commandLine();
-    try (CheckSqlSession checkSqlSession = CheckSqlSession.connect(target, time)) {
-      CheckedSchema schema = CheckedSchema.find(checkSqlSession);
+    try (CheckSqlSession session = CheckSqlSession.connect(target, time)) {
+      CheckedSchema schema = CheckedSchema.find(session);
       if (clean) {
         line.getOut().println(CheckRun.clean(schema, line.getErr()));
         return ExitCode.OK;
       }
       CheckReport report = new CheckReport(line.getOut(), line.getErr(), reportFile, target);
       return new CheckRun(schema, plan, report).run() ? ExitCode.OK : ExitCode.FAILED;
-    } catch (CheckFailure e) {
-      throw new CliException(e.exitCode(), String.valueOf(e.getMessage()), e.remedy());
     }
   }
 

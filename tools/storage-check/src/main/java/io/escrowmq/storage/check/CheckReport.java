@@ -1,5 +1,6 @@
 package io.escrowmq.storage.check;
 
+import io.escrowmq.commandline.common.CliException;
 import io.escrowmq.commandline.common.ExitCode;
 import io.escrowmq.storage.check.CheckResult.Verdict;
 import java.io.IOException;
@@ -52,7 +53,7 @@ final class CheckReport {
    * Creates the file up front, so that a check does not run for an hour and then fail to save its
    * report.
    *
-   * @throws CheckFailure if the file cannot be written
+   * @throws CliException if the file cannot be written
    */
   synchronized void begin(Instant now) {
     if (file == null) {
@@ -214,7 +215,7 @@ final class CheckReport {
     try {
       Files.write(Objects.requireNonNull(file), text.getBytes(StandardCharsets.UTF_8));
     } catch (IOException e) {
-      throw new CheckFailure(
+      throw new CliException(
           ExitCode.FAILED,
           "the report cannot be written: " + e,
           "Name another file with --report.",

@@ -1,8 +1,8 @@
 package io.escrowmq.storage.check;
 
+import io.escrowmq.commandline.common.CliException;
 import io.escrowmq.commandline.common.ExitCode;
 import io.escrowmq.spi.storage.Mishap;
-import io.escrowmq.spi.storage.OwnCommand;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.storage.jdbc.database.DatabaseProduct;
@@ -67,7 +67,7 @@ final class CheckRun {
   /**
    * Removes the tables that a killed check left, and describes the schema's state.
    *
-   * @throws CheckFailure if the schema's contents do not come from a check, or if a check is still
+   * @throws CliException if the schema's contents do not come from a check, or if a check is still
    *     running there
    */
   static String clean(CheckedSchema schema, PrintWriter progress) {
@@ -86,7 +86,7 @@ final class CheckRun {
   /**
    * Runs the check and reports it. Returns true if it passed.
    *
-   * @throws CheckFailure if the check cannot start
+   * @throws CliException if the check cannot start
    */
   boolean run() {
     requireTemporaryFolder();
@@ -94,8 +94,8 @@ final class CheckRun {
     Thread hook = Thread.ofPlatform().name("check-signal").unstarted(() -> onSignal(ended));
     Runtime.getRuntime().addShutdownHook(hook);
     try (SchemaClaim claim = SchemaClaim.take(schema);
-        OutputCapture outputCapture = OutputCapture.begin()) {
-      return run(claim, outputCapture);
+        OutputCapture output = OutputCapture.begin()) {
+      return run(claim, output);
     } finally {
       // The hook stays registered: it cannot be removed during shutdown, and from here on it
       // returns immediately.
@@ -103,16 +103,16 @@ final class CheckRun {
     }
   }
 
-  private boolean run(SchemaClaim claim, OutputCapture outputCapture) {
+  private boolean run(SchemaClaim claim, OutputCapture output) {
     StoreTables tables;
-    ContractKitRunner contractKitRunner;
+    ContractKitRunner kit;
     List<ContractKitRunner.Case> cases;
     try {
       report.begin(Instant.ofEpochMilli(time.nowMs()));
       describe();
       tables = new StoreTables(schema, claim);
-      contractKitRunner = new ContractKitRunner();
-      cases = contractKitRunner.cases(plan.suites());
+      kit = new ContractKitRunner();
+      cases = kit.cases(plan.suites());
     } catch (RuntimeException e) {
       claim.release();
       throw e;
@@ -124,8 +124,8 @@ final class CheckRun {
             .name("check-tests")
             .uncaughtExceptionHandler((_, failure) -> onUncaughtFailure(failure, stores))
             .start(() -> {
-              try (contractKitRunner) {
-                work(contractKitRunner, cases, tables, stores, outputCapture);
+              try (kit) {
+                work(kit, cases, tables, stores, output);
               }
             });
     watch(tests, stores);
@@ -138,7 +138,7 @@ final class CheckRun {
     try {
       Files.delete(Files.createTempDirectory("storage-check"));
     } catch (IOException e) {
-      throw new CheckFailure(
+      throw new CliException(
           ExitCode.FAILED,
           "the tests need a temporary folder: " + e,
           "Specify a folder that this account can write to:"
@@ -148,19 +148,19 @@ final class CheckRun {
   }
 
   private void describe() {
-    CheckSqlSession checkSqlSession = schema.database();
-    CheckTarget target = checkSqlSession.target();
+    CheckSqlSession session = schema.database();
+    CheckTarget target = session.target();
     report.fact(
         "database",
-        checkSqlSession.run(
+        session.run(
             "report its product and version", handle -> DatabaseProduct.of(handle).description()));
-    report.fact("dialect", checkSqlSession.dialect());
+    report.fact("dialect", session.dialect());
     report.fact("URL", target.toString());
     if (!target.shownSettings().isEmpty()) {
       report.fact("settings", target.shownSettings());
     }
     String driver =
-        checkSqlSession.run(
+        session.run(
             "name its driver",
             handle -> {
               DatabaseMetaData about = handle.getConnection().getMetaData();
@@ -173,7 +173,7 @@ final class CheckRun {
     long[] trips = new long[ROUND_TRIPS];
     for (int i = 0; i < trips.length; i++) {
       long began = time.nanos();
-      checkSqlSession.execute("select 1");
+      session.execute("select 1");
       trips[i] = time.nanos() - began;
     }
     Arrays.sort(trips);
@@ -181,15 +181,15 @@ final class CheckRun {
   }
 
   private void work(
-      ContractKitRunner contractKitRunner,
+      ContractKitRunner kit,
       List<ContractKitRunner.Case> cases,
       StoreTables tables,
       CheckedStorageProvider stores,
-      OutputCapture outputCapture) {
+      OutputCapture output) {
     report.fact("survives", survives(tables.make()));
     for (String suite : plan.suites()) {
       if (suite.equals(SuiteNames.RATES)) {
-        measure(tables, stores, outputCapture, !cases.isEmpty());
+        measure(tables, stores, output, !cases.isEmpty());
         continue;
       }
       List<ContractKitRunner.Case> own =
@@ -198,20 +198,16 @@ final class CheckRun {
         activity =
             "test %s of %s, %s".formatted(cases.indexOf(test) + 1, cases.size(), test.title());
         long began = time.nanos();
-        CheckResult result = contractKitRunner.run(test, tables, stores);
+        CheckResult result = kit.run(test, tables, stores);
         requireRunning(stores);
-        report.add(
-            suite, test.title(), result.withNotes(outputCapture.take()), time.nanos() - began);
+        report.add(suite, test.title(), result.withNotes(output.take()), time.nanos() - began);
       }
       report.suite(suite, own.size());
     }
   }
 
   private void measure(
-      StoreTables tables,
-      CheckedStorageProvider stores,
-      OutputCapture outputCapture,
-      boolean used) {
+      StoreTables tables, CheckedStorageProvider stores, OutputCapture output, boolean used) {
     activity = "measuring rates";
     long began = time.nanos();
     if (used) {
@@ -224,13 +220,12 @@ final class CheckRun {
     CheckResult result = CheckResult.PASSED;
     try {
       rates = new ThroughputBenchmark(schema.database(), stores, plan.measure()).measure();
-    } catch (CheckFailure | StorageException | CompletionException | IllegalStateException e) {
+    } catch (CliException | StorageException | CompletionException | IllegalStateException e) {
       result = CheckResult.failed(e);
     }
     requireRunning(stores);
     String title = SuiteNames.RATES + ": what is acknowledged under load is stored";
-    report.add(
-        SuiteNames.RATES, title, result.withNotes(outputCapture.take()), time.nanos() - began);
+    report.add(SuiteNames.RATES, title, result.withNotes(output.take()), time.nanos() - began);
     report.suite(SuiteNames.RATES, 1);
     if (!rates.isEmpty()) {
       report.rates(rates);
@@ -267,14 +262,14 @@ final class CheckRun {
           "Stopped at "
               + activity
               + ": "
-              + (failure instanceof CheckFailure known
+              + (failure instanceof CliException known
                   ? explained(known)
                   : CheckResult.failed(failure).details()));
     }
   }
 
-  private static String explained(CheckFailure failure) {
-    return OwnCommand.in(failure.getMessage() + "\n    " + failure.remedy());
+  private static String explained(CliException failure) {
+    return failure.getMessage() + "\n    " + failure.hint();
   }
 
   /** Returns when the tests have ended or were abandoned. */
@@ -344,7 +339,7 @@ final class CheckRun {
       stores.closeAll();
       remove(schema, claim, tables);
       return state(schema);
-    } catch (CheckFailure e) {
+    } catch (CliException e) {
       problems.add("Not cleaned up: " + explained(e));
       return e.exitCode() == ExitCode.CONFLICT
           ? "Left in " + schema + ": objects that now belong to a server or to another check."

@@ -1,5 +1,6 @@
 package io.escrowmq.storage.check;
 
+import io.escrowmq.commandline.common.CliException;
 import io.escrowmq.commandline.common.ExitCode;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.TimeSource;
@@ -37,51 +38,50 @@ final class CheckSqlSession implements AutoCloseable {
   private static final int UNKNOWN_DATABASE_CODE = 1049;
 
   private final CheckTarget target;
-  private final ConnectionFactory connectionFactory;
+  private final ConnectionFactory connections;
   private final TimeSource time;
   private @Nullable Handle handle;
 
-  private CheckSqlSession(
-      CheckTarget target, ConnectionFactory connectionFactory, TimeSource time) {
+  private CheckSqlSession(CheckTarget target, ConnectionFactory connections, TimeSource time) {
     this.target = target;
-    this.connectionFactory = connectionFactory;
+    this.connections = connections;
     this.time = time;
   }
 
   /**
    * Connects, without waiting for an unavailable database.
    *
-   * @throws CheckFailure if the database is unreachable, or the engine does not support it
+   * @throws CliException if the database is unreachable, or the engine does not support it
    */
   static CheckSqlSession connect(CheckTarget target, TimeSource time) {
-    ConnectionFactory connectionFactory = new ConnectionFactory(target.options());
-    try (Handle first = connectionFactory.open("check")) {
-      connectionFactory.dialect().requireSupported(first);
+    ConnectionFactory connections = new ConnectionFactory(target.options());
+    try (Handle first = connections.open("check")) {
+      connections.dialect().requireSupported(first);
     } catch (SQLException | JdbiException e) {
       throw unreachable(target, SqlFailure.unwrap(e));
     } catch (StorageException e) {
-      throw new CheckFailure(ExitCode.FAILED, String.valueOf(e.getMessage()), e.remedy(), e);
+      throw new CliException(ExitCode.FAILED, String.valueOf(e.getMessage()), e.remedy(), e);
     }
-    return new CheckSqlSession(target, connectionFactory, time);
+    return new CheckSqlSession(target, connections, time);
   }
 
-  private static CheckFailure unreachable(CheckTarget target, SQLException e) {
+  private static CliException unreachable(CheckTarget target, SQLException e) {
     String message =
         "cannot connect to " + target + ": " + target.maskSecrets(SqlFailure.firstLine(e));
     if ("3D000".equals(e.getSQLState()) || e.getErrorCode() == UNKNOWN_DATABASE_CODE) {
-      return new CheckFailure(
+      return new CliException(
           ExitCode.NOT_FOUND, message, "Create the database, or correct its name in --url.", e);
     }
     // PostgreSQL's driver reports 08004 if the server requests a password and none is configured.
     if (isDenied(e) || (!target.isMariaDb() && "08004".equals(e.getSQLState()))) {
-      return new CheckFailure(
+      return new CliException(
           ExitCode.NO_PERMISSION,
           message,
           "Check --user and --password-file, that the database exists, and that this user"
               + " may connect to it from this machine.",
           e);
     }
-    return new CheckFailure(
+    return new CliException(
         ExitCode.NO_CONNECTION,
         message,
         "Check the host and port, and that the database accepts writes.",
@@ -97,7 +97,7 @@ final class CheckSqlSession implements AutoCloseable {
 
   /** Returns an additional session, for another thread. */
   CheckSqlSession another() {
-    return new CheckSqlSession(target, connectionFactory, time);
+    return new CheckSqlSession(target, connections, time);
   }
 
   CheckTarget target() {
@@ -110,7 +110,7 @@ final class CheckSqlSession implements AutoCloseable {
 
   /** Returns the name of the engine's dialect for this database. */
   String dialect() {
-    return connectionFactory.dialect().vendor();
+    return connections.dialect().vendor();
   }
 
   /** Executes a single statement, such as DDL. */
@@ -138,7 +138,7 @@ final class CheckSqlSession implements AutoCloseable {
    * Executes statements in auto-commit mode.
    *
    * @param purpose their purpose, worded to follow "the database failed to"
-   * @throws CheckFailure if the database rejects them, or keeps failing for too long
+   * @throws CliException if the database rejects them, or keeps failing for too long
    */
   synchronized <T> T run(String purpose, HandleCallback<T, SQLException> work) {
     long began = time.nanos();
@@ -161,24 +161,24 @@ final class CheckSqlSession implements AutoCloseable {
     }
   }
 
-  private CheckFailure failed(String purpose, SQLException e) {
+  private CliException failed(String purpose, SQLException e) {
     String message =
         "the database failed to " + purpose + ": " + target.maskSecrets(SqlFailure.firstLine(e));
     return isDenied(e)
-        ? new CheckFailure(
+        ? new CliException(
             ExitCode.NO_PERMISSION,
             message,
             target.isMariaDb()
                 ? "Give the user all rights in this database: grant all on DATABASE.* to USER;"
                 : "Make the user the owner of the schema: alter schema SCHEMA owner to USER;",
             e)
-        : new CheckFailure(ExitCode.FAILED, message, "See the database's log for the cause.", e);
+        : new CliException(ExitCode.FAILED, message, "See the database's log for the cause.", e);
   }
 
   private Handle handle() throws SQLException {
     if (handle == null) {
-      handle = connectionFactory.open("check");
-      connectionFactory.dialect().prepareWriter(handle);
+      handle = connections.open("check");
+      connections.dialect().prepareWriter(handle);
       handle.getConnection().setNetworkTimeout(Runnable::run, NETWORK_TIMEOUT_MS);
     }
     return handle;

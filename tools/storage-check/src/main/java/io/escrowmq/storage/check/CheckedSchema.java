@@ -1,5 +1,6 @@
 package io.escrowmq.storage.check;
 
+import io.escrowmq.commandline.common.CliException;
 import io.escrowmq.commandline.common.ExitCode;
 import java.util.Collection;
 import java.util.List;
@@ -36,20 +37,19 @@ record CheckedSchema(CheckSqlSession database, String name) {
   /**
    * Queries the current schema of the database's sessions.
    *
-   * @throws CheckFailure if that is not the schema of the URL
+   * @throws CliException if that is not the schema of the URL
    */
-  static CheckedSchema find(CheckSqlSession checkSqlSession) {
-    CheckTarget target = checkSqlSession.target();
+  static CheckedSchema find(CheckSqlSession session) {
+    CheckTarget target = session.target();
     String query = target.isMariaDb() ? "select database()" : "select current_schema()";
     Optional<String> current =
-        checkSqlSession.run(
+        session.run(
             "name its schema", handle -> handle.select(query).mapTo(String.class).findFirst());
     if (target.isMariaDb()) {
       return new CheckedSchema(
-          checkSqlSession,
+          session,
           current.orElseThrow(() ->
-              new CheckFailure(
-                  ExitCode.USAGE,
+              CliException.usage(
                   "the URL names no database",
                   "Name an empty one, as in jdbc:mysql://db:3306/mq_check.")));
     }
@@ -59,27 +59,27 @@ record CheckedSchema(CheckSqlSession database, String name) {
             ? typed.substring(1, typed.length() - 1)
             : typed.toLowerCase(Locale.ROOT);
     if (current.isEmpty()) {
-      throw unusable(checkSqlSession, name);
+      throw unusable(session, name);
     }
     if (!current.get().equals(name)) {
-      throw new CheckFailure(
+      throw new CliException(
           ExitCode.CONFLICT,
           "the URL names the schema " + name + ", but its sessions are in " + current.get(),
           "Remove any other setting of search_path, for example in a parameter of the URL"
               + " or in a connection pooler.");
     }
-    return new CheckedSchema(checkSqlSession, name);
+    return new CheckedSchema(session, name);
   }
 
-  private static CheckFailure unusable(CheckSqlSession checkSqlSession, String name) {
+  private static CliException unusable(CheckSqlSession session, String name) {
     String query = "select count(*) > 0 from pg_catalog.pg_namespace where nspname = ?";
-    return checkSqlSession.run(
+    return session.run(
             "list its schemas", handle -> handle.select(query, name).mapTo(boolean.class).one())
-        ? new CheckFailure(
+        ? new CliException(
             ExitCode.NO_PERMISSION,
             "the user may not use the schema " + name,
             "Make the user its owner: alter schema " + name + " owner to USER;")
-        : new CheckFailure(
+        : new CliException(
             ExitCode.NOT_FOUND,
             "the schema " + name + " does not exist",
             "Create it: create schema " + name + " authorization USER;");

@@ -89,7 +89,7 @@ final class ContractKitRunner implements AutoCloseable {
    * Runs a test. A test with two stores runs twice, so that each store is in the checked schema
    * once.
    *
-   * @throws CheckFailure if the tables cannot be emptied
+   * @throws CliException if the tables cannot be emptied
    */
   CheckResult run(Case test, StoreTables tables, CheckedStorageProvider stores) {
     String reason = LEFT_OUT.get(test.method());

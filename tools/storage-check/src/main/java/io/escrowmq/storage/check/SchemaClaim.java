@@ -1,5 +1,6 @@
 package io.escrowmq.storage.check;
 
+import io.escrowmq.commandline.common.CliException;
 import io.escrowmq.commandline.common.ExitCode;
 import io.escrowmq.spi.storage.TimeSource;
 import java.time.Instant;
@@ -48,7 +49,7 @@ final class SchemaClaim implements AutoCloseable {
   /**
    * Claims an empty schema.
    *
-   * @throws CheckFailure if the schema is not empty, in which case it is left unchanged
+   * @throws CliException if the schema is not empty, in which case it is left unchanged
    */
   static SchemaClaim take(CheckedSchema schema) {
     requireEmpty(schema, schema.everything());
@@ -58,7 +59,7 @@ final class SchemaClaim implements AutoCloseable {
           .create(
               TABLE,
               "id integer not null primary key, holder varchar(200) not null, beat bigint not null");
-    } catch (CheckFailure e) {
+    } catch (CliException e) {
       // Another check may have created the table first.
       requireEmpty(schema, schema.tables());
       throw e;
@@ -70,7 +71,7 @@ final class SchemaClaim implements AutoCloseable {
       others.remove(TABLE);
       requireEmpty(schema, others);
       claim.begin();
-    } catch (CheckFailure e) {
+    } catch (CliException e) {
       claim.release();
       throw e;
     }
@@ -80,7 +81,7 @@ final class SchemaClaim implements AutoCloseable {
   /**
    * Takes over the schema of a killed check, which takes a few seconds.
    *
-   * @throws CheckFailure if that check is still running
+   * @throws CliException if that check is still running
    */
   static SchemaClaim inherit(CheckedSchema schema) {
     Optional<Row> seen = read(schema);
@@ -89,7 +90,7 @@ final class SchemaClaim implements AutoCloseable {
       LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(HEARTBEAT_INTERVAL_MS));
       Optional<Row> now = read(schema);
       if (!now.equals(seen)) {
-        throw new CheckFailure(
+        throw new CliException(
             ExitCode.CONFLICT,
             "a check is running in " + schema + named(now),
             "It removes its tables itself when it ends, or when you stop it with Ctrl-C.");
@@ -102,13 +103,13 @@ final class SchemaClaim implements AutoCloseable {
 
   static void requireEmpty(CheckedSchema schema, SortedSet<String> found) {
     if (found.contains(TABLE) && isClaim(schema)) {
-      throw new CheckFailure(
+      throw new CliException(
           ExitCode.CONFLICT,
           schema + " is taken by another check" + named(read(schema)),
           "Wait until it has ended. If it was killed, run this command once with --clean.");
     }
     if (!found.isEmpty()) {
-      throw new CheckFailure(
+      throw new CliException(
           ExitCode.CONFLICT,
           schema + " is not empty: it has " + CheckedSchema.abbreviated(found),
           "Nothing was changed. Create an empty schema (on MySQL and MariaDB, an empty database) for"
@@ -166,7 +167,7 @@ final class SchemaClaim implements AutoCloseable {
               handle ->
                   handle.execute(
                       "update " + TABLE + " set beat = beat + 1 where holder = ?", holder));
-    } catch (CheckFailure e) {
+    } catch (CliException e) {
       LOG.warn(
           "the heartbeat failed, so other checks may assume that this one was killed: {}",
           e.getMessage());
@@ -176,12 +177,12 @@ final class SchemaClaim implements AutoCloseable {
   /**
    * Verifies the claim. Must be called before anything is deleted.
    *
-   * @throws CheckFailure if this check missed its heartbeats for so long that another check took
+   * @throws CliException if this check missed its heartbeats for so long that another check took
    *     over the schema
    */
   void require() {
     if (!read(schema).map(Row::holder).equals(Optional.of(holder))) {
-      throw new CheckFailure(
+      throw new CliException(
           ExitCode.CONFLICT,
           "another check has taken " + schema + " from this one",
           "Use --clean only after a check was killed.");

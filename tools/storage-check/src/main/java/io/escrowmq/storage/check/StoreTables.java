@@ -1,5 +1,6 @@
 package io.escrowmq.storage.check;
 
+import io.escrowmq.commandline.common.CliException;
 import io.escrowmq.commandline.common.ExitCode;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Durability;
@@ -48,7 +49,7 @@ final class StoreTables {
   private static final Pattern INSERT = Pattern.compile("insert (?:ignore )?into (\\w+)");
 
   private final CheckedSchema schema;
-  private final CheckSqlSession checkSqlSession;
+  private final CheckSqlSession session;
   private final SchemaClaim claim;
   private final List<String> views = new ArrayList<>();
   private final List<String> contents = new ArrayList<>();
@@ -59,10 +60,10 @@ final class StoreTables {
 
   StoreTables(CheckedSchema schema, SchemaClaim claim) {
     this.schema = schema;
-    this.checkSqlSession = schema.database();
+    this.session = schema.database();
     this.claim = claim;
     for (String statement :
-        SchemaManager.script(checkSqlSession.dialect()).replaceAll("--.*", "").split(";", -1)) {
+        SchemaManager.script(session.dialect()).replaceAll("--.*", "").split(";", -1)) {
       Matcher create = CREATE.matcher(statement.strip());
       Matcher insert = INSERT.matcher(statement.strip());
       if (create.lookingAt() && !VERSIONS.contains(create.group(2))) {
@@ -83,7 +84,7 @@ final class StoreTables {
     }
     drop();
     StorageSettings settings =
-        StorageSettings.defaults(Path.of("")).withOptions(checkSqlSession.target().forRates());
+        StorageSettings.defaults(Path.of("")).withOptions(session.target().forRates());
     Set<Mishap> survives;
     try (Storage storage = new JdbcStorageProvider().open(settings, StorageContext.system())) {
       CopyMark.set(
@@ -93,7 +94,7 @@ final class StoreTables {
       mark = storage.tables().scan(CopyMark.TABLE, Bytes.EMPTY, Optional.empty(), 10);
       survives = storage.survives(Durability.DURABLE);
     } catch (StorageException e) {
-      throw new CheckFailure(
+      throw new CliException(
           ExitCode.FAILED, "the engine does not start: " + e.getMessage(), e.remedy(), e);
     }
     asMade = withPartitions();
@@ -108,7 +109,7 @@ final class StoreTables {
     }
     claim.require();
     boolean _ =
-        checkSqlSession.inTransaction(
+        session.inTransaction(
             "empty the tables",
             handle -> {
               requireNoServer(handle);
@@ -130,7 +131,7 @@ final class StoreTables {
 
   /** Adds the marker that keeps servers out. Called before the store is closed. */
   void keepServersOut() {
-    boolean _ = checkSqlSession.inTransaction("mark the store", this::addMark);
+    boolean _ = session.inTransaction("mark the store", this::addMark);
   }
 
   /** Returns false if a test has left its own marker, which has the same effect. */
@@ -157,14 +158,13 @@ final class StoreTables {
     // a row.
     String delete = "delete from mq_row where table_name = ? and version = 0";
     int _ =
-        checkSqlSession.run(
-            "remove the store's mark", handle -> handle.execute(delete, CopyMark.TABLE));
+        session.run("remove the store's mark", handle -> handle.execute(delete, CopyMark.TABLE));
   }
 
   /** Whether a server has taken over this store. */
   boolean belongToServer() {
     return schema.tables().contains("mq_row")
-        && checkSqlSession.run("read mq_row", handle -> has(handle, ServerSecret.TABLE));
+        && session.run("read mq_row", handle -> has(handle, ServerSecret.TABLE));
   }
 
   private void requireNoServer(Handle handle) {
@@ -173,8 +173,8 @@ final class StoreTables {
     }
   }
 
-  CheckFailure takenByServer() {
-    return new CheckFailure(
+  CliException takenByServer() {
+    return new CliException(
         ExitCode.CONFLICT,
         "a server was started on " + schema + ", so the engine's tables there stay as they are",
         "They may hold test data. Move that server to a schema of its own, and give the next check"
@@ -203,11 +203,11 @@ final class StoreTables {
     Set<String> there = schema.tables();
     views.stream()
         .filter(there::contains)
-        .forEach(view -> checkSqlSession.execute("drop view if exists " + view));
+        .forEach(view -> session.execute("drop view if exists " + view));
     // The version table is dropped last, because no server creates its own tables here while it
     // exists.
     Stream.concat(contents.stream(), VERSIONS.stream())
         .filter(there::contains)
-        .forEach(table -> checkSqlSession.execute("drop table if exists " + table));
+        .forEach(table -> session.execute("drop table if exists " + table));
   }
 }

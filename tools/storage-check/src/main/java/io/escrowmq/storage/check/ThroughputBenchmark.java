@@ -46,7 +46,7 @@ final class ThroughputBenchmark {
   private static final int QUEUES = 8;
   private static final int TIMEOUT_SECONDS = 120;
 
-  private final CheckSqlSession checkSqlSession;
+  private final CheckSqlSession session;
   private final CheckedStorageProvider stores;
   private final TimeSource time;
   private final long roundNs;
@@ -73,20 +73,19 @@ final class ThroughputBenchmark {
   }
 
   /** Creates a benchmark that measures each workload for the given time. */
-  ThroughputBenchmark(
-      CheckSqlSession checkSqlSession, CheckedStorageProvider stores, Duration each) {
-    this.checkSqlSession = checkSqlSession;
+  ThroughputBenchmark(CheckSqlSession session, CheckedStorageProvider stores, Duration each) {
+    this.session = session;
     this.stores = stores;
-    this.time = checkSqlSession.time();
+    this.time = session.time();
     this.roundNs = each.toNanos() / ROUNDS;
   }
 
   /** Measures on empty tables. Fails if the store lacks messages that it acknowledged. */
   List<Rate> measure() {
-    String body = checkSqlSession.target().isMariaDb() ? "varbinary(" + BODY_BYTES + ")" : "bytea";
-    checkSqlSession.create(TABLE, "id bigint not null primary key, body " + body + " not null");
+    String body = session.target().isMariaDb() ? "varbinary(" + BODY_BYTES + ")" : "bytea";
+    session.create(TABLE, "id bigint not null primary key, body " + body + " not null");
     StorageSettings settings =
-        StorageSettings.defaults(Path.of("")).withOptions(checkSqlSession.target().forRates());
+        StorageSettings.defaults(Path.of("")).withOptions(session.target().forRates());
     try (Storage storage = stores.open(settings, StorageContext.system())) {
       Load bareSingle = new Load(began -> insert(1, began));
       Load single = new Load(began -> write(1, began, () -> append(storage)));
@@ -148,7 +147,7 @@ final class ThroughputBenchmark {
     long count = 0;
     while (shouldContinue(began, count)) {
       count +=
-          checkSqlSession.run(
+          session.run(
               "insert into " + TABLE,
               handle -> {
                 List<Object> values = new ArrayList<>();

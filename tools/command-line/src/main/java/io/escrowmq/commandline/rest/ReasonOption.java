@@ -1,17 +1,17 @@
-package io.escrowmq.commandline;
+package io.escrowmq.commandline.rest;
 
-import io.escrowmq.commandline.rest.AdminApiClient;
 import io.escrowmq.commandline.text.RestFields;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-final class ReasonOption {
+/** The reason that an operator gives for a change. */
+public final class ReasonOption {
 
   @Option(names = "--reason", paramLabel = "TEXT", description = "The reason, for the audit log")
-  @Nullable String text;
+  public @Nullable String text;
 
   /** Returns the query string for the reason; empty without a reason. */
-  String query() {
+  public String query() {
     return AdminApiClient.queryString(RestFields.of("reason", text));
   }
 }

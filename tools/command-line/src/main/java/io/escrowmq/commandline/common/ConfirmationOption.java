@@ -1,0 +1,38 @@
+package io.escrowmq.commandline.common;
+
+import java.io.Console;
+import picocli.CommandLine.Option;
+
+/**
+ * The option {@code --yes}, and the prompt that precedes an irreversible action without that
+ * option.
+ */
+public final class ConfirmationOption {
+
+  @Option(names = "--yes", description = "Do not ask for confirmation")
+  private boolean yes;
+
+  /** Whether {@link #require} prompts, because {@code --yes} was not given. */
+  public boolean prompts() {
+    return !yes;
+  }
+
+  /**
+   * Returns if {@code --yes} was given, or if the user answers yes on the terminal. Fails
+   * otherwise, and always if there is no terminal to ask on.
+   *
+   * @param refusal the error message if the user does not confirm
+   */
+  @SuppressWarnings("SystemConsoleNull") // the signature allows null
+  public void require(String question, String refusal) {
+    if (yes) {
+      return;
+    }
+    Console console = System.console();
+    if (console == null
+        || !console.isTerminal()
+        || !"yes".equalsIgnoreCase(console.readLine("%s [yes/no] ", question))) {
+      throw new CliException(ExitCode.FAILED, refusal, "Confirm, or pass --yes.");
+    }
+  }
+}

@@ -1,0 +1,64 @@
+package io.escrowmq.commandline.text;
+
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import tools.jackson.databind.JsonNode;
+
+/** Converts the values of a REST response to text for the output. */
+public final class JsonText {
+
+  private JsonText() {}
+
+  /** Returns the elements of an array as strings; none if the array is missing. */
+  public static List<String> list(JsonNode array) {
+    return array.valueStream().map(JsonNode::asString).toList();
+  }
+
+  /** Returns the elements of an array, separated by commas. */
+  public static String joined(JsonNode array) {
+    return String.join(", ", list(array));
+  }
+
+  /** Returns a string without its quotation marks, and any other value as JSON. */
+  public static String plain(JsonNode value) {
+    return value.isString() ? value.asString() : value.toString();
+  }
+
+  /**
+   * Formats a duration in milliseconds in its two largest units; a dash if the value is missing.
+   */
+  public static String age(JsonNode ms) {
+    if (!ms.isNumber()) {
+      return "-";
+    }
+    Duration it = Duration.ofMillis(ms.asLong());
+    if (it.toHours() > 0) {
+      return it.toDays() > 0
+          ? it.toDays() + "d " + it.toHoursPart() + "h"
+          : it.toHours() + "h " + it.toMinutesPart() + "m";
+    }
+    if (it.toMinutes() > 0) {
+      return it.toMinutes() + "m " + it.toSecondsPart() + "s";
+    }
+    return it.toSeconds() > 0 ? it.toSeconds() + "s" : it.toMillis() + "ms";
+  }
+
+  /** Formats a size in the units of the settings, where a KB has 1,024 bytes. */
+  public static String size(JsonNode bytes) {
+    long size = bytes.asLong();
+    int power = Math.min(4, (63 - Long.numberOfLeadingZeros(Math.max(1, size))) / 10);
+    return power == 0
+        ? size + " B"
+        : String.format(
+            Locale.ROOT, "%.1f %sB", size / Math.pow(1024, power), "KMGT".charAt(power - 1));
+  }
+
+  /** Prints each problem of an array, with its remedy on the next line. */
+  public static void printProblems(JsonNode problems, PrintWriter out) {
+    for (JsonNode problem : problems) {
+      out.printf("%s%n  %s%n", problem.path("text").asString(), problem.path("remedy").asString());
+    }
+  }
+}
