@@ -60,8 +60,9 @@ public final class DataDirectory {
   }
 
   /**
-   * Restricts the directory to its owner. If the directory also contains unrelated files, or its
-   * permissions cannot be changed, only the store and the logs are restricted.
+   * Restricts the data directory to its owner. If the directory also contains files that the server
+   * did not create, or its permissions cannot be changed, only the subdirectories of the store and
+   * the logs are restricted.
    */
   private static void restrictAccess(Path directory, String engine) throws IOException {
     List<String> engines = EscrowNode.engines();

@@ -32,7 +32,10 @@ final class EndpointsFile {
 
   private EndpointsFile() {}
 
-  /** Writes the addresses by role, the process id and the version. */
+  /**
+   * Writes the file with the process id, the version and the address of each listener. A listener's
+   * key is its role, such as {@code http} or {@code nameServer}.
+   */
   static void write(Path directory, Map<String, String> addresses, String version)
       throws IOException {
     Map<String, Object> content = new LinkedHashMap<>(addresses);
@@ -59,7 +62,10 @@ final class EndpointsFile {
     Files.deleteIfExists(directory.resolve(NAME));
   }
 
-  /** Returns the id of another live process that serves the directory, if there is one. */
+  /**
+   * Returns the process id in the directory's endpoints file, if that process is alive and is not
+   * this one.
+   */
   static OptionalLong owner(Path directory) {
     Path file = directory.resolve(NAME);
     if (!Files.isReadable(file)) {

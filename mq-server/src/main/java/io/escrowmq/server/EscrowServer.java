@@ -70,7 +70,7 @@ public class EscrowServer {
     return TimeSource.system();
   }
 
-  /** Returns the application with its failure reporting, for tests. */
+  /** Returns the Spring application without starting it, for tests. */
   static SpringApplication application() {
     return application(NodeEnvironment.ofMachine());
   }

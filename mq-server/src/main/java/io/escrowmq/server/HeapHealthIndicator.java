@@ -63,7 +63,10 @@ final class HeapHealthIndicator implements HealthIndicator, AutoCloseable {
     return Math.max(1, pool.getUsage().getMax() / PERCENT * maxPercent);
   }
 
-  /** Returns the pools that hold long-lived objects. The usual collectors have one. */
+  /**
+   * Returns the heap pools that hold long-lived objects (the old generation). The usual garbage
+   * collectors have one such pool.
+   */
   private static List<MemoryPoolMXBean> pools() {
     return ManagementFactory.getMemoryPoolMXBeans().stream()
         .filter(pool -> pool.getType() == MemoryType.HEAP)

@@ -4,7 +4,10 @@ import com.sun.management.HotSpotDiagnosticMXBean;
 import io.escrowmq.node.NodeStartException;
 import java.lang.management.ManagementFactory;
 
-/** Refuses a heap in which the server cannot run, before the framework runs out of memory. */
+/**
+ * Fails the start with a clear error if the maximum heap is too small. Spring Boot would otherwise
+ * fail later with an OutOfMemoryError.
+ */
 final class HeapSizeCheck {
   private static final long MIN_HEAP_MB = 64;
 

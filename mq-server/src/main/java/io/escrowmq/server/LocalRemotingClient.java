@@ -94,8 +94,8 @@ final class LocalRemotingClient implements AutoCloseable {
     DataInputStream in = new DataInputStream(socket.getInputStream());
     byte[] frame = new byte[in.readInt()];
     in.readFully(frame);
-    // The byte above the length holds the header's serialization type, which is JSON as in the
-    // request.
+    // The frame begins with one byte for the header's serialization type and three for the header's
+    // length. The type is ignored, because the server answers JSON with JSON.
     int length = ByteBuffer.wrap(frame).getInt() & HEADER_LENGTH_MASK;
     return json.readTree(frame, Integer.BYTES, length);
   }

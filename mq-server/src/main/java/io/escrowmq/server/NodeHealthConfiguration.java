@@ -36,7 +36,10 @@ class NodeHealthConfiguration {
     return () -> health(lifecycle, NodeHealthConfiguration::node);
   }
 
-  /** Decides the readiness probe. Unlike the other indicators, stays UP while the store is full. */
+  /**
+   * The indicator behind the readiness probe. Unlike the other indicators, it stays UP while the
+   * store is full, so that consumers can still reach the server.
+   */
   @Bean
   HealthIndicator servingHealthIndicator(NodeLifecycle lifecycle) {
     return () ->

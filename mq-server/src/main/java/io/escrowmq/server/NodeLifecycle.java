@@ -16,9 +16,10 @@ import org.springframework.context.SmartLifecycle;
 import org.springframework.stereotype.Component;
 
 /**
- * Waits for the node after the HTTP listener has started, and stops the node before the listener
- * stops. The health endpoint can therefore report DOWN with a reason while the node recovers its
- * log or finishes accepted work. Thread-safe.
+ * Ties the node (the store, the broker and its protocols) to Spring's lifecycle. Startup waits for
+ * the node after the HTTP listener has started, and shutdown stops the node before the listener.
+ * The health endpoint can therefore report DOWN with a reason while the node recovers its log or
+ * finishes accepted work. Thread-safe.
  */
 @Component
 public final class NodeLifecycle implements SmartLifecycle {

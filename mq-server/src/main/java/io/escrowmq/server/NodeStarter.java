@@ -26,9 +26,9 @@ import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /**
- * Starts the node in parallel with the framework, as soon as the settings are known. Log recovery
- * and framework startup do not wait for each other, except for the {@link WebStartDelay}. If the
- * framework fails to start, the node is closed again.
+ * Starts the node (the store, the broker and its protocols) in parallel with Spring Boot, as soon
+ * as the settings are known. Log recovery and Spring's startup do not wait for each other, except
+ * for the {@link WebStartDelay}. If Spring fails to start, the node is closed again.
  */
 final class NodeStarter
     implements ApplicationContextInitializer<ConfigurableApplicationContext>,
@@ -37,8 +37,9 @@ final class NodeStarter
   private static final Logger log = LoggerFactory.getLogger(NodeStarter.class);
 
   /**
-   * The maximum number of name lookups, one per second. The JVM caches a failed lookup for ten
-   * seconds.
+   * How often the advertised host name is looked up, once per second, before the start continues
+   * anyway. The JVM caches a failed lookup for ten seconds, so only a few of these lookups reach
+   * DNS.
    */
   private static final int MAX_NAME_LOOKUPS = 30;
 
@@ -78,8 +79,9 @@ final class NodeStarter
   }
 
   /**
-   * Whether every shard is served. Also true if the node failed to start or has no replicas that
-   * need an election.
+   * Whether the leader elections of a replicated store are over, so that every shard has a broker.
+   * Also true if there is nothing to wait for: the node failed to start, or its store is not
+   * replicated.
    */
   private boolean isElected() {
     return switch (node.state()) {

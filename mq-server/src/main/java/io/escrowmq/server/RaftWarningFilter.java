@@ -17,10 +17,10 @@ import org.springframework.context.ApplicationContextInitializer;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /**
- * Rate-limits the warnings of the replication library. They are logged because they name the cause
- * when a member stalls. The library repeats them several times a second, for example while a member
- * is down, so each kind is logged at most once per interval. Warnings that duplicate the engine's
- * own log lines are dropped.
+ * Rate-limits the warnings of SOFAJRaft, the Raft library. The warnings are useful, because they
+ * name the cause when a Raft member stalls. But the library repeats them several times a second,
+ * for example while a member is down, so each message format is logged at most once in ten minutes.
+ * Warnings that duplicate the storage engine's own log lines are dropped.
  */
 final class RaftWarningFilter extends TurboFilter
     implements ApplicationContextInitializer<ConfigurableApplicationContext> {

@@ -58,7 +58,8 @@ record ReadyAnnouncer(
   }
 
   /**
-   * Rewrites the endpoints file, because local programs identify the REST API by its certificate.
+   * Writes the REST API's renewed certificate into the endpoints file. The command line client
+   * trusts only the certificate that it finds there.
    */
   @EventListener
   void renewed(CertificateRenewed event) {
@@ -109,7 +110,7 @@ record ReadyAnnouncer(
       WarmUpRequests.toRestApi(addresses.httpHost(), addresses.httpPort(), unauthenticated);
     }
     @Nullable InetSocketAddress nameServer = node.endpoints().get("nameServer");
-    // The name server request uses the remoting protocol.
+    // The name server speaks the remoting protocol, so that protocol's TLS setting applies.
     Map<String, String> remoting = settings.protocols().getOrDefault("remoting", Map.of());
     boolean plain = !"enforced".equals(remoting.get("tls"));
     if (nameServer != null && plain && unauthenticated) {

@@ -79,8 +79,8 @@ final class StartFailureFormatter {
   }
 
   /**
-   * Recognizes a failure of the REST API to start. The framework's cause names the invalid setting,
-   * usually a TLS file.
+   * Returns a readable error if the web server failed to start because of a file or a key, usually
+   * one for TLS. Returns null for any other failure.
    */
   private static @Nullable NodeStartException restApi(Throwable failure) {
     @Nullable Throwable cause = failure.getCause();

@@ -7,7 +7,7 @@ import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
 
 /**
- * Suppresses the framework's own report of a failed start, because {@link EscrowServer#main} prints
+ * Suppresses Spring Boot's own report of a failed start, because {@link EscrowServer#main} prints
  * one. The failure itself still reaches the caller.
  */
 @Order(Ordered.HIGHEST_PRECEDENCE)

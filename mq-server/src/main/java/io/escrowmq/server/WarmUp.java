@@ -59,9 +59,9 @@ public final class WarmUp {
   }
 
   /**
-   * Returns the arguments for a single-member replicated store on this machine. Members of a
-   * replicated store load more than a thousand additional classes, and when all members start at
-   * once, no client is served until those are loaded.
+   * Returns the server arguments for a second warm-up, on a Raft store with one member. That run
+   * adds more than a thousand classes of Raft to the class cache. When all members of a cluster
+   * start at once, no client is served until those classes are loaded.
    */
   static String[] replicated(String... args) throws IOException {
     try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
@@ -100,7 +100,10 @@ public final class WarmUp {
     }
   }
 
-  /** Waits for the address of a broker. With shards, this server must first be elected leader. */
+  /**
+   * Waits until a broker listens, and returns its address. On a replicated store, the broker starts
+   * only after this server has been elected leader.
+   */
   private static InetSocketAddress broker(RunningServer node) throws IOException {
     for (long leftNs = TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MS);
         leftNs > 0;

@@ -5,10 +5,9 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /**
- * Delays the start of the web framework in favor of messaging. When all members of a replicated
- * store start at once, no client is served until they have elected their leaders. The web framework
- * takes a third of the CPU time of a start, so on machines with few processors it waits for the
- * elections.
+ * Delays the start of Spring Boot until a replicated store has elected its leaders, on machines
+ * with few processors. No client is served before the elections end, and Spring Boot, which takes a
+ * third of the CPU time of a start, would slow them down.
  */
 final class WebStartDelay {
 
@@ -16,8 +15,8 @@ final class WebStartDelay {
   private static final long POLL_INTERVAL_MS = 50;
 
   /**
-   * Limits the wait to five seconds, because a member without a majority must still report its
-   * health.
+   * Limits the wait to five seconds. Without a quorum the elections never end, and the health
+   * endpoint must start anyway to report that.
    */
   static final int MAX_POLLS = 100;
 

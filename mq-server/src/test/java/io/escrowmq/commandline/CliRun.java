@@ -3,7 +3,7 @@ package io.escrowmq.commandline;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 
-/** What a command printed and returned. */
+/** The exit code, standard output and standard error of a command. */
 public record CliRun(int code, String out, String err) {
 
   /** Runs a command in this process. */

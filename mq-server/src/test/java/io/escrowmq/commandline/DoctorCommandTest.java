@@ -30,7 +30,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Faults that are made on purpose, each with what the doctor says about it. */
+/**
+ * Provokes faults of the machine and the settings, and checks the findings of {@code mq doctor}.
+ */
 final class DoctorCommandTest {
 
   private static final String ACCOUNT = System.getProperty("user.name");
@@ -172,7 +174,7 @@ final class DoctorCommandTest {
     }
   }
 
-  /** Ports are picked, so that other programs on this machine do not matter. */
+  /** Writes settings with port 0, so that ports in use by other programs do not affect the test. */
   private void settings(String more) throws IOException {
     Files.writeString(
         config,
@@ -239,7 +241,7 @@ final class DoctorCommandTest {
     return answering(server, 200, "{}");
   }
 
-  /** This machine's clock, set wrongly. */
+  /** This machine's clock plus an offset. */
   private record Shifted(Duration by) implements TimeSource {
 
     @Override

@@ -36,7 +36,7 @@ final class StorageCopyCommandTest {
   @BeforeEach
   void fill() {
     try (Storage storage = open("commitlog", directory.resolve("old"))) {
-      // Together: each batch waits for the disk.
+      // Written in one batch, because each batch waits for a sync.
       write(
           storage,
           IntStream.range(0, MESSAGES)
@@ -94,7 +94,10 @@ final class StorageCopyCommandTest {
     }
   }
 
-  /** Servers that replicate are started on it later; here only its files matter. */
+  /**
+   * Checks only the files of the copied shard. ReplicatedStoreServerIT starts servers on such a
+   * copy.
+   */
   @Test
   void aShardOfAReplicatedStoreIsAStoreToo() {
     String cluster = "raft:" + directory.resolve("member");

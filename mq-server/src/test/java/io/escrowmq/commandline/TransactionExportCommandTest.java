@@ -16,7 +16,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What the command makes of a server's word that its trail does not reach back far enough. */
+/**
+ * {@code mq tx export} when the server reports that retention has deleted part of the audit trail.
+ */
 final class TransactionExportCommandTest {
 
   private static final String BODY = "what there is";

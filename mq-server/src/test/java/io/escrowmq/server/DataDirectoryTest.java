@@ -36,7 +36,7 @@ final class DataDirectoryTest {
     assertThat(rights(data)).isEqualTo(CLOSED);
   }
 
-  /** Somebody started it in /var/lib or in a home with public files. */
+  /** The data directory is shared with other files, as /var/lib or a home directory would be. */
   @Test
   void ifOthersHaveFilesThereOnlyTheStoreIsClosed() throws IOException {
     Path shared = open(directory.resolve("shared"));

@@ -27,8 +27,8 @@ final class ConsoleFilter extends OncePerRequestFilter {
   private static final String CACHE_FOREVER = "public, max-age=31536000, immutable";
 
   /**
-   * Forbids resources from other origins, inline scripts, the conversion of text to markup, and
-   * framing.
+   * The Content-Security-Policy. It forbids resources from other origins, inline scripts,
+   * assignments of strings to {@code innerHTML} and the like, and embedding the console in a frame.
    */
   private static final String POLICY =
       "default-src 'self'; base-uri 'none'; form-action 'self'; frame-ancestors 'none';"

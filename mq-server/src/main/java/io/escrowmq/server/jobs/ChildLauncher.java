@@ -12,9 +12,15 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Builds the commands of the worker and the planner from the settings. */
+/**
+ * Starts the two child JVMs for SQL jobs: the worker, which runs jobs, and the planner, which
+ * compiles and tries scripts.
+ */
 record ChildLauncher(JobSettings settings) {
-  /** Relative to the folder of the server's jar: in an installation, and in a source tree. */
+  /**
+   * The possible paths of the child processes' jar, relative to the folder of the server's jar. The
+   * first applies in an installation, the second in a source tree.
+   */
   private static final List<String> WORKER_JARS =
       List.of("worker/job-worker.jar", "../../core/job-worker/target/job-worker.jar");
 

@@ -16,8 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A worker or a planner. This is the only class with which a server starts a process, and the
- * command contains only settings. Thread-safe.
+ * A child JVM for SQL jobs (the worker or the planner), which exchanges JSON lines with the server
+ * over its standard input and output. No other class of a server starts a process. The command line
+ * comes from the settings, never from a request. Thread-safe.
  */
 final class ChildProcess implements AutoCloseable {
   /** The exit status of {@code -XX:+ExitOnOutOfMemoryError}. */
@@ -136,7 +137,10 @@ final class ChildProcess implements AutoCloseable {
     }
   }
 
-  /** Ends the input, which asks the process to exit, and kills the process if it does not. */
+  /**
+   * Closes the process's standard input, which tells the process to exit. Kills the process if it
+   * has not exited after three seconds.
+   */
   @Override
   public void close() {
     if (!writer.isShutdown()) {

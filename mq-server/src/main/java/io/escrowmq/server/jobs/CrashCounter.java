@@ -16,8 +16,8 @@ final class CrashCounter {
   private record WorkerCrash(Set<String> suspects, long atMs) {}
 
   /**
-   * Records a crash, and returns the job to stop, if any. A job is stopped only after a crash in
-   * which it was the only suspect.
+   * Records a crash of the worker, and returns the job to stop, if any. A job is stopped if it was
+   * the only suspect in this crash, and a suspect in {@link #MAX_CRASHES} crashes within an hour.
    *
    * @param suspects the jobs that may have caused the crash
    */
@@ -33,8 +33,9 @@ final class CrashCounter {
   }
 
   /**
-   * Whether the next worker must compute for one job at a time, so that a further crash has only
-   * one suspect.
+   * Whether the next worker must run only one job at a time. That is needed when a job is one crash
+   * away from being stopped but has shared a crash with other jobs: the next crash must identify a
+   * single job.
    */
   boolean needsIsolation() {
     return crashes.stream()

@@ -18,8 +18,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The current destinations, and the rules for their use. If the file becomes invalid, its last
- * valid content stays in force. Thread-safe.
+ * The destinations (web hooks and databases) to which SQL jobs may deliver results, and the check
+ * of which user may use each. The destinations are reloaded from the file {@code
+ * escrowmq.jobs.destinations-file}. If the file becomes invalid, its last valid content stays in
+ * force. Thread-safe.
  */
 public final class DestinationRegistry {
   private static final Logger log = LoggerFactory.getLogger(DestinationRegistry.class);
@@ -38,7 +40,7 @@ public final class DestinationRegistry {
     this.readAtMs = time.steadyMs();
   }
 
-  /** Reads the file and the files with its secrets again. */
+  /** Reloads the destinations file, and the secret files that it names. */
   public synchronized void reload() {
     readAtMs = time.steadyMs();
     try {
@@ -59,13 +61,16 @@ public final class DestinationRegistry {
     }
   }
 
-  /** Returns why the file's present content cannot be used. */
+  /** Returns why the destinations file is invalid; empty if the file is valid. */
   public synchronized Optional<String> error() {
     reloadIfDue();
     return Optional.of(error).filter(it -> !it.isEmpty());
   }
 
-  /** Returns the destination of each table that the job may deliver. */
+  /**
+   * Returns the destinations of the job's delivered tables, by table name. Omits the deliveries
+   * that the job's owner may not make.
+   */
   public synchronized Map<String, JobDestination> allowedFor(StoredJob job) {
     Map<String, JobDestination> allowed = new HashMap<>();
     for (JobDelivery delivery : job.plan().deliveries()) {

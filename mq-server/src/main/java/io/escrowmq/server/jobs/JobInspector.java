@@ -17,7 +17,10 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Derives the status of a job from its row, its stream application and the worker's report. */
+/**
+ * Derives the status of an SQL job from three sources: the stored job, the stream application that
+ * runs its queries, and the last report of the worker process.
+ */
 record JobInspector(BrokerServices broker, DestinationRegistry destinations, StoredJob job) {
 
   private record Diagnosis(JobState state, @Nullable String error) {}

@@ -1,6 +1,6 @@
 package io.escrowmq.server.jobs;
 
-/** The state of a job, from the most to the least urgent. */
+/** The state of an SQL job. The values are ordered from the most to the least urgent. */
 public enum JobState {
   /** A change has not been completed on all brokers. Repeating the change completes it. */
   HALF_APPLIED,

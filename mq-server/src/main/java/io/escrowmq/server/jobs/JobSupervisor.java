@@ -33,9 +33,9 @@ import org.springframework.context.SmartLifecycle;
 import org.springframework.stereotype.Component;
 
 /**
- * Assigns the jobs of this server's brokers to the worker. Every server with a broker runs an
- * instance of every job; the brokers distribute and fence the tasks as for any stream application.
- * Thread-safe.
+ * Polls this server's brokers for SQL jobs, and assigns the jobs to the worker process. Every
+ * server with a broker runs an instance of every job. The brokers distribute a job's tasks among
+ * those instances and fence former owners, as for any stream application. Thread-safe.
  */
 @Component
 public final class JobSupervisor implements SmartLifecycle {
@@ -67,7 +67,7 @@ public final class JobSupervisor implements SmartLifecycle {
     return destinations;
   }
 
-  /** Returns how often a worker has ended unexpectedly. */
+  /** Returns how often the worker process has exited unexpectedly. */
   public long workerExits() {
     return workers.exits();
   }
@@ -103,7 +103,7 @@ public final class JobSupervisor implements SmartLifecycle {
             workers.error());
   }
 
-  /** Returns the status of the jobs that the broker lists for its caller. */
+  /** Returns the status of each job that the user of these broker services may see. */
   public List<JobStatus> statuses(BrokerServices broker) {
     return broker.operations().jobs().list().stream()
         .map(job -> status(broker.identity().name(), job))
@@ -193,7 +193,10 @@ public final class JobSupervisor implements SmartLifecycle {
     poller = started;
   }
 
-  /** Runs before the node stops, because this bean depends on the node's lifecycle. */
+  /**
+   * Stops the child processes. Spring calls this method before it stops the node, because this bean
+   * depends on {@link NodeLifecycle}.
+   */
   @Override
   public void stop() {
     Optional.ofNullable(poller).ifPresent(ScheduledExecutorService::close);

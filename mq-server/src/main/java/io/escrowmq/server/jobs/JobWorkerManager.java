@@ -15,8 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a worker running while there are jobs, and restarts the worker after a crash. Confined to
- * the supervisor's thread, except for {@link #report}, {@link #error} and {@link #exits}.
+ * Keeps the worker process running while there are SQL jobs, and restarts the process after a
+ * crash. Confined to the supervisor's thread, except for {@link #report}, {@link #error} and {@link
+ * #exits}.
  */
 final class JobWorkerManager implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(JobWorkerManager.class);
@@ -46,7 +47,7 @@ final class JobWorkerManager implements AutoCloseable {
   private long lastBusyMs;
 
   /**
-   * Creates a keeper without a worker.
+   * Creates the manager, which starts the worker process only when there is a job.
    *
    * @param failJob receives the name of a job that must no longer run, and the cause
    */
@@ -64,8 +65,8 @@ final class JobWorkerManager implements AutoCloseable {
   }
 
   /**
-   * Why the last worker has ended or could not start, until a worker runs jobs again; otherwise
-   * empty.
+   * Returns why the last worker process exited or could not start. Empty if that has not happened,
+   * or if a new worker is running jobs.
    */
   String error() {
     return error;

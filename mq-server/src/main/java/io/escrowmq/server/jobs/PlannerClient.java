@@ -17,8 +17,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends requests to the planner, one at a time. The process starts on demand, is killed if a
- * request takes too long, and ends when it has been idle. Thread-safe.
+ * Sends requests, one at a time, to the planner: the child process that compiles and tries SQL
+ * scripts. The process starts on demand, is killed if a request takes too long, and ends when it
+ * has been idle. Thread-safe.
  */
 public final class PlannerClient implements AutoCloseable {
   private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
@@ -49,8 +50,8 @@ public final class PlannerClient implements AutoCloseable {
   }
 
   /**
-   * A sequence of requests that share a sample, and therefore need the same process. Not
-   * thread-safe.
+   * A sequence of requests to one planner process. The planner keeps the session's sample messages
+   * in memory, so the session fails if that process ends. Not thread-safe.
    */
   public final class PlannerSession implements AutoCloseable {
     private final long id = lastSessionId.incrementAndGet();

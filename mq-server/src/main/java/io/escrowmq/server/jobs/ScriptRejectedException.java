@@ -4,7 +4,10 @@ import io.escrowmq.http.api.HttpProblemException;
 import io.escrowmq.job.protocol.PlannerResponse;
 import io.escrowmq.spi.storage.OwnCommand;
 
-/** The planner has rejected a script. */
+/**
+ * Thrown when an SQL script does not compile. The message has the line and column, if they are
+ * known.
+ */
 public final class ScriptRejectedException extends HttpProblemException {
   private static final long serialVersionUID = 1L;
 

@@ -20,7 +20,7 @@ final class SuspectJobDelay {
   private long crashMs;
   private long othersStartedMs;
 
-  /** Begins the delay if a crash had only one suspect. */
+  /** Starts to delay a job if it is the only one that may have caused the crash. */
   void onCrash(Set<String> suspects, long nowMs) {
     suspect = suspects.size() == 1 ? suspects.iterator().next() : "";
     crashMs = nowMs;

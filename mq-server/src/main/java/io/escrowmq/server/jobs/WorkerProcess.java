@@ -18,13 +18,16 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 
 /**
- * One worker, from its start to its end. Confined to the supervisor's thread, except for {@link
- * #report}.
+ * One process that runs SQL jobs, with a watchdog that kills the process if it hangs. Confined to
+ * the supervisor's thread, except for {@link #report}.
  */
 final class WorkerProcess implements AutoCloseable {
   private static final Duration MIN_SILENCE_TIMEOUT = Duration.ofMinutes(1);
 
-  /** The statuses after SIGHUP, SIGINT, SIGKILL and SIGTERM, for which no job is responsible. */
+  /**
+   * The exit statuses after SIGHUP, SIGINT, SIGKILL and SIGTERM. Such an exit does not count as a
+   * crash of any job.
+   */
   private static final Set<Integer> SIGNALLED_STATUSES = Set.of(129, 130, 137, 143);
 
   private final Path sliceFile;
@@ -32,8 +35,9 @@ final class WorkerProcess implements AutoCloseable {
   private final ChildProcess process;
 
   /**
-   * The age of each running time slice. An age is a sum of poll intervals, not elapsed time, so
-   * that a pause of the whole machine does not make a job exceed its timeout.
+   * How long each time slice (one uninterrupted computation of a job in the worker) has been
+   * running. The time is a sum of poll intervals and is not read from a clock, so that a pause of
+   * the whole machine does not make a job exceed its timeout.
    */
   private final Map<ActiveSlice, Long> sliceAgesMs = new HashMap<>();
 
@@ -81,7 +85,10 @@ final class WorkerProcess implements AutoCloseable {
     }
   }
 
-  /** Kills a worker that hangs. Returns empty while the worker runs. */
+  /**
+   * Checks the process, and kills it if a job computes for too long or the process has stopped
+   * reporting. Returns the cause if the process has exited or was killed, and empty otherwise.
+   */
   Optional<WorkerExit> poll(long intervalMs) throws IOException {
     boolean alive = process.isAlive();
     List<ActiveSlice> active = TimeSliceFile.read(sliceFile);

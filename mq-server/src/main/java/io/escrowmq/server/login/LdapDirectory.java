@@ -139,7 +139,10 @@ final class LdapDirectory {
     }
   }
 
-  /** The name comes from the entry, because a directory accepts many spellings of a typed name. */
+  /**
+   * Returns the principal for a directory entry. The user name is taken from the entry and not from
+   * the login, because a directory accepts many spellings of one name.
+   */
   private Principal principal(DirContextOperations entry) {
     String account =
         nameAttributes.stream()

@@ -63,7 +63,8 @@ public final class OidcLogin {
   }
 
   /**
-   * Starts a flow. Asks the provider first, so that a browser is not sent to a page that is down.
+   * Starts an authorization code flow. Fetches the provider's discovery document first, so that the
+   * browser is not redirected to a provider that is down.
    *
    * @param redirectUri where the provider sends the code; the provider checks that it is registered
    * @param reauthenticate whether the provider must ask for credentials despite a session of its

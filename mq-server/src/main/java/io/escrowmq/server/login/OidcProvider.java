@@ -41,10 +41,13 @@ import org.springframework.web.client.RestClientException;
 /** Reads the endpoints and the signing keys of the OpenID provider on first use. Thread-safe. */
 final class OidcProvider {
 
-  /** How long known keys are used while the provider is down. */
+  /** How long cached signing keys stay in use while the provider is down. */
   private static final Duration MAX_KEY_AGE = Duration.ofHours(12);
 
-  /** Tokens with unknown keys make the server read the keys at most twice in this time. */
+  /**
+   * A token with an unknown key id makes the server reload the provider's signing keys, at most
+   * twice in this interval.
+   */
   private static final Duration KEY_RELOAD_INTERVAL = Duration.ofSeconds(5);
 
   private final OidcSettings settings;
@@ -56,7 +59,7 @@ final class OidcProvider {
   private volatile @Nullable Discovery discovery;
 
   /**
-   * The provider's description.
+   * The endpoints and signing keys that OpenID discovery has found.
    *
    * @param signatures checks a token's signature, but none of its claims
    */
@@ -93,7 +96,7 @@ final class OidcProvider {
   }
 
   /**
-   * Returns the provider's description, and reads it if it is not known yet.
+   * Returns the provider's endpoints and signing keys, which are fetched on the first call.
    *
    * @throws io.escrowmq.server.rest.ApiException if the provider fails
    */

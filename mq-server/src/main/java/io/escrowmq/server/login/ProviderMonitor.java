@@ -12,7 +12,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.core.NestedExceptionUtils;
 
-/** Counts the failed calls to one provider, and logs them at most once a minute. Thread-safe. */
+/**
+ * Counts the failed calls to an LDAP directory or an OpenID provider, and logs them at most once a
+ * minute. Thread-safe.
+ */
 final class ProviderMonitor {
 
   private static final Logger log = LoggerFactory.getLogger(ProviderMonitor.class);

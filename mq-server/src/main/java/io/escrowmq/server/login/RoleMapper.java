@@ -16,7 +16,7 @@ import org.springframework.http.HttpStatus;
  * Turns the account and the groups of an authenticated person into a principal.
  *
  * @param prefix the prefix of the provider's settings
- * @param comparable returns equal objects for all spellings of a group
+ * @param comparable normalizes a group name, so that different spellings of one group are equal
  */
 record RoleMapper(String prefix, RoleGroups roles, Function<String, Object> comparable) {
 

@@ -9,16 +9,16 @@ import java.util.Map;
 
 /**
  * Collects the metrics of consumer groups: the lag of each group in each topic, with RocketMQ's
- * labels; whether that lag is abandoned; the dead letters that have not been resent; and client ids
- * that several clients share.
+ * labels; whether the group has stopped consuming the topic for days ("abandoned"); the dead
+ * letters that have not been resent; and client ids that several clients share.
  */
 final class ConsumerMetrics {
 
   private static final String GROUP = "consumer_group";
 
   /**
-   * The maximum number of group and topic pairs, largest lag first, that are checked for
-   * abandonment. The limit exists because the check reads messages.
+   * Limits the calls of {@link GroupLags#isAbandoned} in one scrape, because each call reads
+   * messages. The pairs of group and topic with the largest lag are checked first.
    */
   private static final int MAX_ABANDONMENT_CHECKS = 200;
 

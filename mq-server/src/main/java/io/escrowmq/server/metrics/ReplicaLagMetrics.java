@@ -8,8 +8,8 @@ import io.escrowmq.spi.storage.ShardReplicas.Role;
 import io.prometheus.metrics.model.snapshots.Labels;
 
 /**
- * Collects the lag of the other members in the shards that this server leads, so that each lag is
- * reported only once in a cluster.
+ * Collects the replication lag of the followers of each shard that this server leads. Only the
+ * leader reports a follower's lag, so the value appears once in a cluster.
  */
 final class ReplicaLagMetrics {
 

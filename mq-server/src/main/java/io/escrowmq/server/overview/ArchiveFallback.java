@@ -9,8 +9,9 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Keeps monitoring available while archived messages cannot be read. The archive has its own
- * findings and metrics for that condition. Stateless.
+ * Substitutes a fallback value when a monitoring query fails because the archive (tiered storage)
+ * cannot be read. The overview and the metrics thus stay available, and they report the archive's
+ * failure separately. Stateless.
  */
 public final class ArchiveFallback {
 

@@ -30,8 +30,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Inspects a broker once and reports its problems, when they began, and their remedies. Not
- * thread-safe.
+ * Inspects a broker once, and builds the operator's {@link Overview}: one {@link Finding} for each
+ * problem, with its start time and its remedy. Not thread-safe.
  */
 public final class BrokerInspection {
 
@@ -294,8 +294,9 @@ public final class BrokerInspection {
   private record LaggingGroup(String group, Cause cause, long messages) {}
 
   /**
-   * Inspects the consumer groups. The lag of stream applications' groups is skipped, because they
-   * have their own findings with different remedies.
+   * Reports the problems of consumer groups, and returns the number of groups that lag. The lag of
+   * a stream application's group is skipped, because {@link StreamProblem} reports it with other
+   * remedies.
    */
   private long groups(Set<String> streamGroups) {
     GroupLags lags = GroupLags.ofAll(broker);

@@ -46,7 +46,8 @@ public record Finding(
     /** Messages are accepted, but the store is degraded. */
     STORE_DEGRADED(Severity.ACT),
     /**
-     * The store is a restored or copied one, and uploads nothing until it takes the archive over.
+     * The store was restored or copied, and uploads nothing to the archive until an operator
+     * confirms with {@code mq archive take} that the original store is gone.
      */
     ARCHIVE_NOT_TAKEN(Severity.ACT),
     /** Requests to the archive's bucket fail. */
@@ -65,13 +66,13 @@ public record Finding(
     SECRETS_UNREADABLE(Severity.ACT),
     /** The file with the encryption keys has become missing, unreadable or invalid. */
     KEY_FILE_UNUSABLE(Severity.ACT),
-    /** Transactions are parked: they get no more check-backs. */
+    /** Transactions are parked: their check-backs are used up, and an operator must decide them. */
     TRANSACTIONS_PARKED(Severity.ACT),
-    /** Manual decisions wait for a second operator. */
+    /** An operator has proposed commits or rollbacks that a second operator must confirm. */
     DECISIONS_PROPOSED(Severity.ACT),
     /** Transactions are open, and no producer of their group is connected to answer check-backs. */
     TRANSACTIONS_WITHOUT_PRODUCER(Severity.LOOK),
-    /** Sagas are parked: their steps are no longer sent. */
+    /** Sagas are parked: the broker no longer retries their steps, and waits for an operator. */
     SAGAS_PARKED(Severity.ACT),
     /** Steps of sagas have failed ten times or more. */
     SAGAS_FAILING(Severity.LOOK),
@@ -81,7 +82,9 @@ public record Finding(
     SAGA_STEP_SHARED(Severity.ACT),
     /** Saga starts and step replies have waited for more than 10 s. */
     SAGAS_STALLED(Severity.ACT),
-    /** Tasks of a stream application are parked at an event. */
+    /**
+     * Tasks of a stream application have stopped at an event that fails, and wait for an operator.
+     */
     STREAM_PARKED(Severity.ACT),
     /** The last commit of a stream application was rejected, usually because of a limit. */
     STREAM_REFUSED(Severity.ACT),
@@ -137,18 +140,23 @@ public record Finding(
     LINK_GAP(Severity.ACT),
     /** A linked store was wiped or restored, or lost its last writes. */
     LINK_SITE_RESET(Severity.LOOK),
-    /** Two stores use one site name, and one of them is refused. */
+    /**
+     * Two servers with different stores link under the same site name, and one of them is refused.
+     */
     LINK_SITE_TWICE(Severity.ACT),
     /** Messages of a group became dead letters in the last 24 hours and have not been resent. */
     DEAD_LETTERS(Severity.LOOK),
-    /** The database went back in time within the last day, and lost acknowledged writes. */
+    /**
+     * Within the last day, the database lost acknowledged writes, for example in a failover to a
+     * lagging standby.
+     */
     STORE_REWOUND(Severity.ACT),
     /** Messages were deleted before they were read. */
     UNREAD_DELETED(Severity.ACT),
     /** Retention will soon delete messages that a group has not read. */
     UNREAD_EXPIRING(Severity.ACT),
     /**
-     * The clock jumped ahead without the server observing that time pass. Messages are retained
+     * The wall clock jumped ahead. Retention does not count the skipped time, so messages are kept
      * longer by that amount.
      */
     TIME_UNSEEN(Severity.LOOK),

@@ -33,8 +33,9 @@ public final class GroupLags {
   private static final long SLOW_AFTER_MS = 60_000;
 
   /**
-   * The age of an unread message after which its group counts as abandoned. A shorter age applies
-   * if unread messages were already deleted.
+   * A group without consumers counts as abandoned if its oldest unread message is older than this.
+   * {@link #ABANDONED_WITH_LOSS_MS} applies instead if retention has already deleted unread
+   * messages.
    */
   private static final long ABANDONED_AFTER_MS = Duration.ofDays(7).toMillis();
 
@@ -126,11 +127,12 @@ public final class GroupLags {
   }
 
   /**
-   * Returns the reason why the group lags. Reads messages only if the reason cannot be determined
-   * otherwise.
+   * Returns the reason why the group lags. Reads the oldest unread messages only if the group has
+   * members and no pending retries.
    */
   public Cause cause(String group, long nowMs) {
-    // The group of a link has no members, and links have their own findings.
+    // A link to another site keeps its offsets in a group that never has members. LinkInspection
+    // reports the problems of links.
     if (group.startsWith(LinkServices.GROUP_PREFIX) || lag(group) == 0) {
       return Cause.NONE;
     }
@@ -191,8 +193,9 @@ public final class GroupLags {
   }
 
   /**
-   * Whether a group has abandoned one topic: no member subscribes to the topic, and the same age
-   * limits apply as for a whole group.
+   * Whether a group has abandoned one topic: no member subscribes to the topic, and the oldest
+   * unread message there is a week old, or two days old if older unread messages were already
+   * deleted.
    */
   public boolean isAbandoned(GroupTopic groupTopic, long nowMs) {
     boolean subscribed =

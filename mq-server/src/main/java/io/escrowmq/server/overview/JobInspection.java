@@ -9,8 +9,8 @@ import io.escrowmq.spi.protocol.BrokerServices;
 import java.time.Duration;
 
 /**
- * Reports the problems of SQL jobs. Lag and parked tasks are reported for their stream
- * applications.
+ * Reports the problems of SQL jobs. A job runs as a stream application, so {@link StreamProblem}
+ * reports its lag and its stopped tasks.
  */
 record JobInspection(BrokerInspection inspection, long nowMs) {
   private static final Duration TOLERATED_OUTAGE = Duration.ofMinutes(1);

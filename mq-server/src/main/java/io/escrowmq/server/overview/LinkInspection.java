@@ -5,7 +5,10 @@ import io.escrowmq.spi.protocol.links.LinkStatus;
 import java.util.List;
 import java.util.Map;
 
-/** Reports the problems of links, one finding for each site and kind. */
+/**
+ * Reports the problems of links, which replicate topics between sites. Adds at most one finding for
+ * each site and kind of problem.
+ */
 record LinkInspection(BrokerServices broker, BrokerInspection inspection) {
 
   void run() {

@@ -36,8 +36,8 @@ public final class LiveMetricsSampler implements SmartLifecycle {
   private static final double NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /**
-   * After a query of the store, the next query is postponed by this multiple of the query's
-   * duration.
+   * After the store's statistics were queried, the next query is postponed by this multiple of the
+   * query's duration. Sampling thus takes about 2 % of the time of a slow store.
    */
   private static final long STORE_QUERY_BACKOFF_FACTOR = 50;
 
@@ -159,8 +159,8 @@ public final class LiveMetricsSampler implements SmartLifecycle {
   }
 
   /**
-   * Returns the statistics that need the store. In a cluster these are only the broker's own,
-   * because the store is shared.
+   * Queries the number of open transactions and the disk usage. In a cluster, omits the disk usage,
+   * which belongs to the shared store and not to one broker.
    */
   private static Map<String, Long> stored(BrokerServices broker, RunningServer server) {
     try {

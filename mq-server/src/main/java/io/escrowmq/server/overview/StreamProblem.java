@@ -22,7 +22,10 @@ import org.jspecify.annotations.Nullable;
 record StreamProblem(Code code, @Nullable Long count, @Nullable Long sinceMs, String text) {
   private static final long NEAR_RETENTION_PERCENT = 50;
 
-  /** Returns all problems that apply. Each has a different remedy. */
+  /**
+   * Returns all problems of the application on one broker. One problem does not hide another,
+   * because their remedies differ.
+   */
   static List<StreamProblem> of(StreamApplicationSnapshot part, long nowMs) {
     StreamSummary it = part.summary();
     String name = "Stream application " + it.name();

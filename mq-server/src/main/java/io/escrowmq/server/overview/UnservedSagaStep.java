@@ -12,14 +12,18 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * A step for which sagas wait, but to which no service has ever subscribed, usually because its
- * name is misspelled. No group shows lag in this case, because no group exists.
+ * A saga step for which sagas wait, but to which no service has ever subscribed, usually because
+ * the step's name is misspelled. Consumer lag does not reveal this problem, because the step has no
+ * consumer group yet.
  *
  * @param name the step's name, or the topic of the saga's compose requests
  * @param saga the oldest saga that waits for the step
  */
 record UnservedSagaStep(String name, SagaEntry saga) {
-  /** The number of oldest sagas that are scanned per status. Stuck sagas soon become the oldest. */
+  /**
+   * Only this many of the oldest sagas are scanned for each status. That is enough, because stuck
+   * sagas soon become the oldest.
+   */
   private static final int MAX_SCANNED_SAGAS = 100;
 
   private static final Set<StepState> AWAITING_REPLY =

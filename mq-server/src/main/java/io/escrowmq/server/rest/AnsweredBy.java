@@ -29,7 +29,7 @@ public @interface AnsweredBy {
     ONE_BROKER,
     /** Any broker, because all have the same data. */
     ANY_BROKER,
-    /** Every broker, so that they stay consistent. */
+    /** Every broker. Each one stores its own copy of the data, and the copies must stay equal. */
     EACH_BROKER,
     /** The broker of the first shard. */
     FIRST_BROKER

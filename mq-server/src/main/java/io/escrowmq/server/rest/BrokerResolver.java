@@ -57,7 +57,8 @@ public record BrokerResolver(
   }
 
   /**
-   * Returns the broker of the first shard, or the only broker, for routes that this broker handles.
+   * Returns the broker of shard 0, or the only broker, restricted to the caller's permissions. For
+   * routes with {@link AnsweredBy.RouteTarget#FIRST_BROKER}.
    */
   public BrokerServices first() {
     RunningServer server = lifecycle.require();
@@ -100,16 +101,17 @@ public record BrokerResolver(
   }
 
   /**
-   * Whether a consumer group belongs to a stream application. Needs no permission beyond that to
-   * view the group.
+   * Whether a consumer group belongs to a stream application. Skips the permission check, so that a
+   * caller who may view the group needs no further permission.
    */
   boolean isStreamApplication(String group) {
     return !unchecked().streams().inputs(group).isEmpty();
   }
 
   /**
-   * Returns the broker of the current request without permission checks, for the side effects of a
-   * change that the caller is allowed to make.
+   * Returns the broker of the current request without permission checks. Use it only after the
+   * caller's permission was checked, for example to create the topics that an allowed SQL job
+   * writes.
    */
   public BrokerServices unchecked() {
     String name = request.getParameter(BROKER);

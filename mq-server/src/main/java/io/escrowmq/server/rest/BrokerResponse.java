@@ -20,8 +20,9 @@ public record BrokerResponse(int status, String type, String body) {
   }
 
   /**
-   * Returns a successful response with the merged body. Keeps the first {@link OmissionNotice}
-   * found among the successful parts.
+   * Returns a successful response with a body that was merged from the brokers' responses. If a
+   * broker omitted data that the caller may not see, the result carries that broker's {@link
+   * OmissionNotice}.
    */
   public static BrokerResponse merged(Record sum, Collection<BrokerResponse> parts) {
     ObjectNode json = JSON.valueToTree(sum);
@@ -51,7 +52,10 @@ public record BrokerResponse(int status, String type, String body) {
             HttpStatus.valueOf(status), text("code"), detail, text("hint") + moreHint));
   }
 
-  /** Returns a member of a problem response, or the whole body if there is no such member. */
+  /**
+   * Returns a field of a JSON error response, such as {@code detail}, or the whole body if there is
+   * no such field.
+   */
   public String text(String member) {
     try {
       return JSON.readTree(body).path(member).asString(body);

@@ -28,8 +28,8 @@ import org.springframework.web.bind.annotation.RestController;
 record CheckRulesController(BrokerResolver brokers, RestCaller caller) {
 
   /**
-   * Check-back rules. An absent value is inherited from the wider scope. Durations are written like
-   * {@code 30s}.
+   * Check-back rules. For an absent value, the next more general rules apply, and finally those of
+   * the cluster. Durations are written like {@code 30s}.
    *
    * @param operator the operator who makes the change, as name@host, if the server does not
    *     authenticate users

@@ -109,8 +109,9 @@ record ClientView(
   }
 
   /**
-   * Whether the connection uses the first broker name seen for this client. A client has one
-   * connection per name of the broker, and only those of one name are listed.
+   * Whether the connection addresses the first broker name that was seen for this client id. A
+   * broker can be known under several names, and a client connects once for each. Keeping only one
+   * name lists the client once.
    */
   private static boolean isFirstName(
       Map<String, String> names, String clientId, ClientConnection connection) {

@@ -173,8 +173,9 @@ public final class ClusterForwarding extends OncePerRequestFilter {
   }
 
   /**
-   * Returns the content type of a forwarded request, which is always JSON. The original charset is
-   * kept only for paths that end in {@code /messages}.
+   * Returns the content type of a forwarded request, which is always JSON. The client's charset is
+   * kept only for paths that end in {@code /messages}, because only message bodies may use another
+   * charset than UTF-8.
    */
   private static String contentType(HttpServletRequest request) {
     return ContentType.of(request.getHeader(HttpHeaders.CONTENT_TYPE))
@@ -195,7 +196,10 @@ public final class ClusterForwarding extends OncePerRequestFilter {
     }
   }
 
-  /** Runs a merge function. HEAD is forwarded as GET, because merging needs the bodies. */
+  /**
+   * Lets a merge function send the request to the brokers and combine their responses. HEAD is
+   * forwarded as GET, because merging needs the response bodies.
+   */
   private BrokerResponse scatter(
       EscrowCluster cluster, Class<? extends MergeFunction> function, HttpServletRequest original)
       throws IOException {
@@ -317,7 +321,7 @@ public final class ClusterForwarding extends OncePerRequestFilter {
   }
 
   /**
-   * Calls another route of a broker with the credentials of a request.
+   * Posts a body to a path of a broker's REST API, with the credentials of the original request.
    *
    * @throws ApiException if the broker is unavailable or rejects the call
    */

@@ -173,8 +173,8 @@ record GroupWriteController(BrokerResolver brokers, RestCaller caller) {
   }
 
   /**
-   * Checks that the group exists and does not belong to a stream application. Also runs for a
-   * preview, so that no operator is asked to confirm a change that the broker would reject.
+   * Checks that the group exists and does not belong to a stream application. A preview runs this
+   * check too, so that no operator is asked to confirm a change that the broker would reject.
    */
   private void requireGroup(String name) {
     if (brokers.isStreamApplication(name)) {

@@ -34,8 +34,8 @@ final class LiveController {
   private static final Duration KEEP_ALIVE_INTERVAL = Duration.ofSeconds(15);
 
   /**
-   * With the value {@code no}, nginx forwards each event immediately instead of buffering several
-   * kilobytes (source: ngx_http_upstream.c).
+   * The response header that, with the value {@code no}, makes nginx forward each event immediately
+   * instead of buffering several kilobytes (source: ngx_http_upstream.c).
    */
   static final String BUFFERING = "X-Accel-Buffering";
 

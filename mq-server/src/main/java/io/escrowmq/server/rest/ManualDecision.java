@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpStatus;
 
 /**
- * An operator's action on transactions, with its reason. An action that cannot be carried out
- * throws {@link ApiException}.
+ * Commits, rolls back or re-arms transactions on behalf of an operator, whose name and reason go
+ * into the audit record. A refused action throws {@link ApiException}.
  *
  * @param operator the operator's name
  */
@@ -46,8 +46,8 @@ public record ManualDecision(TransactionDesk desk, String operator, String reaso
   }
 
   /**
-   * Decides the transaction. If the four-eyes rule is enabled, proposes or confirms the decision
-   * instead.
+   * Commits or rolls back the transaction. If decisions need two operators (the four-eyes rule),
+   * the first call only proposes the decision, and another operator's call confirms it.
    */
   public TransactionOutcome decide(String handle, Decision decision) {
     Verdict verdict = desk.decide(handle, decision, operator, reason);

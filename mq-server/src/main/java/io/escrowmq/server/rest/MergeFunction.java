@@ -62,7 +62,8 @@ public interface MergeFunction {
     }
 
     /**
-     * Returns the page at a cursor of the whole cluster.
+     * Returns the page at a cluster-wide cursor, which consists of a broker's name and that
+     * broker's own cursor.
      *
      * @param fetch takes a broker and that broker's own cursor, which is empty for its first page
      */
@@ -101,8 +102,9 @@ public interface MergeFunction {
   /** Applies a change on every broker. */
   final class ReplicatedChange implements MergeFunction {
     /**
-     * Merges the brokers' responses. A rejection takes precedence over a success, and a success
-     * over "already exists".
+     * Sends the change to all brokers. Returns an error if any broker rejected the change.
+     * Otherwise returns a success, or, if no broker had anything to change, the 409 or 404 of the
+     * first broker.
      */
     @Override
     public BrokerResponse merge(ScatterGather request) {

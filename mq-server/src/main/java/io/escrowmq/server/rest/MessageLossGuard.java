@@ -15,8 +15,8 @@ final class MessageLossGuard {
   }
 
   /**
-   * Parses the request parameter. Returns null if it is not a number, which the controllers then
-   * reject.
+   * Parses the query parameter {@code expected}. Returns null if the text is not a number; the
+   * controller of each broker then rejects the request.
    */
   static @Nullable Long parse(String text) {
     try {

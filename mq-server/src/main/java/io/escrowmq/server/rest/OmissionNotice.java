@@ -30,7 +30,10 @@ record OmissionNotice(HttpServletRequest current, JsonMapper json)
 
   private static final String REASON = "io.escrowmq.left-out";
 
-  /** Holds the first reason that was recorded for a request. Thread-safe. */
+  /**
+   * Holds the reason why data was omitted from a request's response. Only the first reason is kept.
+   * Thread-safe.
+   */
   static final class Reason {
 
     private volatile @Nullable String text;

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 
 /**
- * The caller of the current request, as authenticated by the package {@code guard}, and the reason
- * that the caller gave.
+ * The user who sent the current request, as authenticated by the package {@code guard}. Also
+ * records the reason that the request gives for a change, for the audit log.
  *
  * @param request a proxy for the current thread's request
  */
@@ -48,7 +48,10 @@ public record RestCaller(HttpServletRequest request) {
         : Caller.NOBODY;
   }
 
-  /** Returns the caller as a consumer's connection, which lasts for the current request. */
+  /**
+   * Returns a {@link ClientConnection} that represents the current request, because the broker's
+   * consume calls require a connection.
+   */
   public ClientConnection connection() {
     Caller caller = current();
     return new RestConnection(

@@ -27,7 +27,10 @@ public record ScatterGather(
     ByteBuffer body,
     BrokerTransport transport) {
 
-  /** Omits null members, because a broker of an earlier release refuses unknown members. */
+  /**
+   * Omits null fields from forwarded bodies. During a rolling upgrade, a broker of an earlier
+   * release would refuse a field that it does not know.
+   */
   private static final JsonMapper JSON =
       JsonMapper.builder()
           .changeDefaultPropertyInclusion(it -> it.withValueInclusion(JsonInclude.Include.NON_NULL))

@@ -23,8 +23,8 @@ import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RestController;
 
 /**
- * Lists stream applications, resumes their tasks and resets them. Each broker responds with its own
- * part; {@link StreamResponses} merges the parts.
+ * Lists stream applications, resumes their stopped tasks and resets them. Each broker knows only
+ * the tasks and the state that it stores; {@link StreamResponses} merges the brokers' responses.
  */
 @RestController
 @RequiresRole(Role.LOOK)
@@ -34,12 +34,13 @@ record StreamController(BrokerResolver brokers, RestCaller caller, TimeSource ti
   /**
    * Stream applications, sorted by name.
    *
-   * @param silent the brokers that did not respond, whose parts are missing from all values
+   * @param silent the brokers that did not respond, whose tasks and state are missing from all
+   *     values
    */
   record Applications(List<StreamSummary> applications, List<SilentBroker> silent) {}
 
   /**
-   * A request to resume parked tasks.
+   * A request to resume parked tasks, which are those that have stopped at a failing event.
    *
    * @param task a task such as {@code payments@3} or {@code @3}; absent for all tasks
    * @param skip true to skip the event if it fails again, or to skip missing messages; otherwise a
@@ -67,8 +68,8 @@ record StreamController(BrokerResolver brokers, RestCaller caller, TimeSource ti
   /**
    * A task that was parked.
    *
-   * @param origin the origin of the event at which the task was parked; absent if the task was
-   *     parked a moment ago, or if its topic is no longer read
+   * @param origin the message or timer at which the task had stopped; absent if the task stopped
+   *     only during this request, or if its topic is no longer read
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   record Freed(String name, String broker, @Nullable String origin) {}

@@ -20,8 +20,9 @@ import java.util.stream.Collectors;
 import org.springframework.http.HttpStatus;
 
 /**
- * The responses of all brokers to one request about stream applications. Each broker has a part of
- * an application and knows no other part. The nested classes are the routes' merge functions.
+ * The responses of all brokers to one request about stream applications. Each broker stores some of
+ * an application's tasks with their state, and knows nothing about the others. The nested classes
+ * are the routes' merge functions.
  */
 record StreamResponses(Map<String, BrokerResponse> responses) {
 
@@ -127,8 +128,8 @@ record StreamResponses(Map<String, BrokerResponse> responses) {
         return preview.failure().get();
       }
       String task = Objects.requireNonNullElse(resume.task(), "");
-      // A skip is rejected if the task may be parked on several brokers. A task that reads a queue
-      // can exist under the same name on each broker, with different events.
+      // A task such as payments@3 can exist on each broker, and be stopped at a different event on
+      // each. The skip is rejected if it could hit more than one of them.
       if (Boolean.TRUE.equals(resume.skip()) && task.indexOf('@') > 0) {
         List<String> candidateBrokers =
             new ArrayList<>(preview.resumedTasks().stream().map(Freed::broker).toList());

@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Changes or deletes a topic on all brokers; previews and limits apply to the summed loss. */
+/**
+ * Changes or deletes a topic on all brokers. A preview reports the messages lost on all brokers
+ * together, and the parameter {@code expected} is compared with that sum.
+ */
 final class TopicChangeMerge implements MergeFunction {
 
   @Override

@@ -201,7 +201,8 @@ final class TopicController {
   }
 
   /**
-   * Returns the views with message counts and groups, unless the response covers several brokers.
+   * Returns the views of the topics. They include message counts and consumer groups only if the
+   * request is about one broker, because this server cannot count for the others.
    */
   private List<TopicView> views(List<TopicConfig> topics) {
     if (!brokers.targetsOneBroker()) {
@@ -378,8 +379,9 @@ final class TopicController {
   }
 
   /**
-   * Rejects an unconfirmed change that can delete messages. Earlier releases applied a value in
-   * {@code attributes} without a confirmation, so such a value needs none.
+   * Rejects a change of the retention that can delete messages, unless the request has {@code
+   * confirm=true}. For compatibility with earlier releases, a retention that is set directly in
+   * {@code attributes} needs no confirmation.
    */
   private void requireConfirmation(
       TopicConfig before, TopicConfig after, TopicWish request, ChangeOptions options) {
@@ -413,8 +415,8 @@ final class TopicController {
   private TopicLoss loss(TopicConfig topic, int fromQueue, @Nullable String note) {
     TopicBacklog topicBacklog = TopicBacklog.of(brokers.current(), topic.name());
     long messages = messages(topic, fromQueue);
-    // The backlog counts offsets. A compacted topic can have more offsets than messages, so its
-    // backlog is capped at the number of messages.
+    // The backlog is a difference of offsets. Compaction leaves offsets without messages, so the
+    // backlog of a compacted topic is capped at its number of messages.
     long unread = IntStream.range(fromQueue, queues(topic)).mapToLong(topicBacklog::inQueue).sum();
     return new TopicLoss(
         messages,

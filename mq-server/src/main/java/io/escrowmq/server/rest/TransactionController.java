@@ -40,7 +40,10 @@ record TransactionController(BrokerResolver brokers, RestCaller caller) {
   /** The maximum number of messages whose contents are included in one response. */
   private static final int MAX_MESSAGES_WITH_CONTENTS = 100;
 
-  /** In lists, a transaction is identified by the keys of this many of its first messages. */
+  /**
+   * A list of transactions shows the message keys of at most this many messages of each
+   * transaction.
+   */
   private static final int MAX_MESSAGES_FOR_KEYS = 3;
 
   /**
@@ -212,7 +215,10 @@ record TransactionController(BrokerResolver brokers, RestCaller caller) {
     return parts.stream().map(it -> MessageOf.of(it, previewBytes)).toList();
   }
 
-  /** Lists requests that contradicted the recorded decision, newest first. */
+  /**
+   * Lists requests that contradicted a transaction's recorded decision, such as a commit after a
+   * rollback, newest first.
+   */
   @GetMapping("/conflicts")
   @MergedBy(MergeFunction.ConcatenatedPages.class)
   Events conflicts(TrailRange range) {

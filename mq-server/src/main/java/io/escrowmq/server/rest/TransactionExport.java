@@ -37,7 +37,8 @@ import tools.jackson.databind.json.JsonMapper;
 record TransactionExport(BrokerResolver brokers, RestCaller caller) {
 
   /**
-   * The header that says whether the trail still reaches back to the start of the requested range.
+   * The response header that is false if retention has already deleted audit records from the
+   * requested time range.
    */
   static final String TRAIL_COMPLETE = "X-EscrowMQ-Trail-Complete";
 

@@ -30,12 +30,16 @@ import org.springframework.web.bind.annotation.RestController;
 record TransactionWriteController(BrokerResolver brokers, TimeSource time) {
 
   /**
-   * The timeout for the store's response. It is shorter than the timeout of a server that forwards
-   * the request.
+   * The timeout for the store's response. It is shorter than {@link
+   * PeerHttpClientProvider#TIMEOUT}, so that the client of a forwarded request gets this server's
+   * error.
    */
   private static final Duration TIMEOUT = Duration.ofSeconds(12);
 
-  /** Names the producer group. The handler refuses a request without the parameter. */
+  /**
+   * The query parameter with the producer group. {@link TransactionHandlers} refuses a request
+   * without it.
+   */
   record GroupQuery(String group) {}
 
   /** Opens a multi-message transaction. */

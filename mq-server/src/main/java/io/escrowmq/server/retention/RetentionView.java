@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * @param defaultAge whether the age is the default rather than the topic's own
  * @param maxSize the size limit on one broker; absent if there is none
  * @param compactionKey absent unless the topic is compacted, as are the next two members
- * @param ignored the attributes without effect that an earlier release has stored, with the remedy
+ * @param ignored the topic's retention attributes that have no effect because their values are
+ *     invalid, each with the remedy
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record RetentionView(

@@ -8,10 +8,11 @@ import io.escrowmq.spi.storage.RetentionPolicy;
 import java.util.Optional;
 
 /**
- * Describes and judges changes of a topic's retention. Stateless.
+ * Describes a topic's retention, previews changes of it, and decides which changes need a
+ * confirmation. Stateless.
  *
  * @param store the retention of topics without their own
- * @param archive replaces that retention for the topics that it selects
+ * @param archive supplies the default retention of archived topics, in place of the store's
  */
 public record TopicRetentionAdmin(RetentionPolicy store, ArchiveTier archive) {
 

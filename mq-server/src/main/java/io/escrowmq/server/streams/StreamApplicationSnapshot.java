@@ -23,7 +23,7 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** A snapshot of one broker's part of a stream application. */
+/** A snapshot of the tasks, the state and the lag that a stream application has on one broker. */
 public final class StreamApplicationSnapshot {
   /**
    * The age of the oldest pending event above which an application counts as behind. Consumer
@@ -42,7 +42,7 @@ public final class StreamApplicationSnapshot {
     this.nowMs = nowMs;
   }
 
-  /** Returns the broker's part of every application, sorted by name. Blocks. */
+  /** Returns a snapshot of every application on the broker, sorted by name. Blocks. */
   public static List<StreamApplicationSnapshot> all(BrokerServices broker, long nowMs) {
     return broker.operations().streamAdmin().list().stream()
         .map(it -> new StreamApplicationSnapshot(broker, it, nowMs))
@@ -50,8 +50,8 @@ public final class StreamApplicationSnapshot {
   }
 
   /**
-   * Returns the broker's part of an application, or empty if the broker does not know the
-   * application. Blocks.
+   * Returns a snapshot of one application, or empty if the broker does not know the application.
+   * Blocks.
    */
   public static Optional<StreamApplicationSnapshot> of(
       BrokerServices broker, String name, long nowMs) {
@@ -67,7 +67,7 @@ public final class StreamApplicationSnapshot {
     return application.name();
   }
 
-  /** Returns the summary of this part. */
+  /** Returns the application's state and metrics on this broker. */
   public StreamSummary summary() {
     Layout layout = application.row().layout();
     StateSize size = application.size();
@@ -101,9 +101,9 @@ public final class StreamApplicationSnapshot {
         size.rows(),
         size.bytes(),
         List.of(brokerName()),
-        // The home brokers, which must each have a part of the application, are reported only once
-        // the layout is complete. While the first instance is starting, some of them do not know
-        // the application yet.
+        // The homes are the brokers that store the application's partitions. A home that does not
+        // know the application indicates an interrupted reset. That is normal while the first
+        // instance is still registering, so the homes are reported only after it has finished.
         layout.complete() ? layout.homes() : List.of());
   }
 
@@ -203,8 +203,8 @@ public final class StreamApplicationSnapshot {
   }
 
   /**
-   * Returns the application's details. They include another broker's partition if this broker holds
-   * unprocessed events for that partition.
+   * Returns the application's steps and tasks. A task whose state is on another broker is included
+   * if this broker holds events that wait for that task.
    */
   public StreamDetails details() {
     Map<TaskName, StreamTask> tasks = new TreeMap<>();

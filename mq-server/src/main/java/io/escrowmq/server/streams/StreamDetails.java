@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  * @param outputs the topics to which the application sends
  * @param description the application's steps, one per line
  * @param drawing the steps as a Mermaid diagram
- * @param tasks the tasks of queues, then the tasks of partitions
- * @param silent the brokers that did not respond, whose parts are missing from all values
+ * @param tasks the tasks that read input queues, then the tasks that process repartitioned keys
+ * @param silent the brokers that did not respond, whose tasks and state are missing from all values
  */
 public record StreamDetails(
     StreamSummary application,
@@ -34,7 +34,8 @@ public record StreamDetails(
       Comparator.comparing(StreamDetails::nameOf).thenComparing(StreamTask::broker);
 
   /**
-   * An application's usage of one broker. The limits apply to each broker separately.
+   * The size of an application's state on one broker, and the application's problems there. The
+   * limits apply to each broker separately.
    *
    * @param refusal the reason why the application's last commit on this broker was rejected, and
    *     the remedy; absent if it was accepted
@@ -62,7 +63,7 @@ public record StreamDetails(
   }
 
   /**
-   * Combines the parts of several brokers.
+   * Combines the details that several brokers report for one application.
    *
    * @param answered the brokers that responded, including those that do not know the application
    */

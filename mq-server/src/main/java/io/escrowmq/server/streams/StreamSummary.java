@@ -13,20 +13,21 @@ import org.jspecify.annotations.Nullable;
  *
  * @param name the application's name, which is also the name of its consumer group
  * @param instances the connected instances
- * @param lag the number of pending events, in the inputs and on the way to the partition of their
- *     key
+ * @param lag the number of unprocessed events, in the input topics and in repartitioning
  * @param lagMs how long the oldest pending event has waited; absent if there is none
  * @param retentionUsedPercent the largest percentage of its retention time that a pending event has
  *     used
- * @param watermarkAgeMs how far event time is behind the clock: in the slowest input queue with
- *     pending events or, if there is none, in the most advanced queue; while the watermark is
- *     stalled, in the slowest queue; absent if no event has set the time
+ * @param watermarkAgeMs how far the watermark is behind the clock; absent before the first event.
+ *     The value comes from the slowest input queue that has pending events, or from the most
+ *     advanced queue if none has any. While the watermark is stalled, it comes from the slowest of
+ *     all queues
  * @param events the number of events processed since the first start, counted once for each task
  *     that they pass
  * @param late the number of events that arrived after their window had closed
  * @param failed the number of events that were skipped or became dead letters
- * @param brokers the brokers that have a part of the application
- * @param homes the brokers that must have a part of the application
+ * @param brokers the brokers that store tasks of the application
+ * @param homes the brokers to which the application's partitions are assigned; if one of them is
+ *     missing from {@code brokers}, a reset was interrupted
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record StreamSummary(
@@ -47,7 +48,7 @@ public record StreamSummary(
     List<String> homes) {
 
   /**
-   * Combines the parts of several brokers.
+   * Combines the summaries that several brokers report for one application.
    *
    * @param answered the brokers that responded, including those that do not know the application
    */
@@ -87,12 +88,13 @@ public record StreamSummary(
     return parts.stream().mapToLong(metric).sum();
   }
 
-  /** The event time of a queue, or of all queues of a broker. */
+  /** How far the watermark of one input queue, or of one broker, is behind the clock. */
   record Clock(boolean hasPendingEvents, @Nullable Long ageMs) {}
 
   /**
-   * Returns the watermark age. Queues with pending events take precedence, because a fully read
-   * queue does not keep a window open for long, however old its event time is.
+   * Returns the oldest watermark age among the queues with pending events, or else the newest among
+   * all queues. A fully read queue is not counted as slow, because an idle queue does not keep a
+   * window open for long.
    */
   static @Nullable Long watermarkAgeMs(List<Clock> clocks) {
     return clocks.stream()

@@ -20,7 +20,7 @@ public record StreamTask(
     String name, String broker, long lag, @Nullable Long lagMs, @Nullable Progress progress) {
 
   /**
-   * The data of a task that only its own broker has.
+   * A task's progress, which only the broker that stores the task knows.
    *
    * @param owner the instance that owns the task; absent if there is none
    * @param watermark the event time of the task's last commit; absent if there is none
@@ -42,7 +42,7 @@ public record StreamTask(
       @Nullable Parked parked) {}
 
   /**
-   * The reason why a task is parked.
+   * The failure at which a task has stopped. The task stays parked until an operator resumes it.
    *
    * @param step the step that failed
    * @param origin the message that caused the event, the timer, or the gap in a queue

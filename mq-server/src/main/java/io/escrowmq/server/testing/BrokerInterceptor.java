@@ -21,8 +21,9 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Wraps a broker in a proxy that writes the timeline, injects planned failures, and records the
- * clients' keep-alive requests. Thread-safe.
+ * Wraps a broker in a proxy for tests. The proxy logs the clients' operations for the test to read,
+ * makes requests fail as the test has planned, and records heartbeats and lock renewals for {@link
+ * KeepAliveReplayer}. Thread-safe.
  *
  * @param timeLine the record of events
  * @param failures the planned failures

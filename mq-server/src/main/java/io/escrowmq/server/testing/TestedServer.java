@@ -64,7 +64,7 @@ record TestedServer(ConfigurableApplicationContext context, TestEnvironment envi
         environment);
   }
 
-  /** Starts an ordinary server, which the test does not control. */
+  /** Starts a server on the machine's clock and without injected failures. */
   static TestedServer startOrdinary(List<String> arguments) {
     return new TestedServer(
         EscrowServer.run(NodeEnvironment.ofMachine(), arguments.toArray(String[]::new)),

@@ -72,7 +72,9 @@ final class CollectorExporter implements SpanExporter {
           exporter
               .export(spans)
               .join(timeout.plus(TIMEOUT_MARGIN).toMillis(), TimeUnit.MILLISECONDS);
-    } catch (RuntimeException e) { // the spans must give up their places in the queue
+    } catch (
+        RuntimeException
+            e) { // counted as a failed export below, which frees the spans' slots in the queue
       result = CompletableResultCode.ofExceptionalFailure(e);
     }
     boolean succeeded = result.isSuccess();

@@ -5,8 +5,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Bounds the number of spans on their way to the collector, and counts what became of each. The
- * SDK's own queue never overflows, so every lost span is counted here. Thread-safe.
+ * Limits the number of spans that wait for export, and counts exported and dropped spans. The limit
+ * keeps the OpenTelemetry SDK's own queue from overflowing, so every lost span is counted here.
+ * Thread-safe.
  */
 public final class SpanCounters {
 
@@ -20,7 +21,10 @@ public final class SpanCounters {
     this.maxQueued = maxQueued;
   }
 
-  /** Reserves a place for a span, or counts the span as dropped and returns false. */
+  /**
+   * Reserves a slot in the export queue for a span, or counts the span as dropped and returns
+   * false.
+   */
   boolean tryQueue() {
     boolean hasRoom = queued.getAndUpdate(count -> Math.min(count + 1, maxQueued)) < maxQueued;
     if (!hasRoom) {

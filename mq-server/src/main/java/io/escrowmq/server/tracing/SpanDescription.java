@@ -70,7 +70,10 @@ record SpanDescription(String name, SpanKind kind, Attributes attributes) {
     };
   }
 
-  /** Spans that measure a wait are internal, so that they do not count as slow requests. */
+  /**
+   * Returns the span kind. Spans that measure a wait, such as the time until a delivery, are
+   * INTERNAL, so that tracing tools do not count them as slow requests.
+   */
   private static SpanKind kindOf(MessageSpan.Step step) {
     return switch (step) {
       case MessageSpan.Held _ -> SpanKind.SERVER;

@@ -27,7 +27,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What the answers of a service mean, and that nothing unclear decides. */
+/**
+ * How the responses to an HTTP check-back map to decisions. An unclear response decides nothing.
+ */
 final class HttpCheckTest {
 
   private static final byte[] SECRET = "a-secret-of-the-service".getBytes(UTF_8);

@@ -72,7 +72,7 @@ final class DurationParserTest {
         .withMessageContaining("72h");
   }
 
-  /** However a duration is written, it is the same; take the units away, and it is none. */
+  /** All spellings of a duration parse to the same value, and a text without units is refused. */
   @Test
   void anySpellingMeansTheSame() {
     Random random = new Random(Seeds.seed("DurationTextTest"));

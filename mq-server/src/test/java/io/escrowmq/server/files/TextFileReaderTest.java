@@ -14,7 +14,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The same text, as editors save it. */
+/** Reads the same text in the encodings and line endings that different editors write. */
 final class TextFileReaderTest {
 
   private static final int ROUNDS = 5_000;
@@ -40,7 +40,7 @@ final class TextFileReaderTest {
     }
   }
 
-  /** Whatever the bytes are, there is a text or an error that says what to do. */
+  /** Any input yields either a text or an error with a remedy. */
   @Test
   void anyBytesAreReadOrRefused() {
     Random random = new Random(Seeds.seed("PlainTextTest bytes"));
@@ -63,7 +63,10 @@ final class TextFileReaderTest {
         .withMessage("line 3 has a character that is not UTF-8; save the file as UTF-8");
   }
 
-  /** By an editor on Linux, by Notepad in its three encodings, by a shell of Windows. */
+  /**
+   * Returns the text as saved by a Linux editor, by Notepad in its three encodings, and by a
+   * Windows shell.
+   */
   private static List<byte[]> saved(String text) throws IOException {
     String lines = text + "\r\n";
     byte[] utf8 = lines.getBytes(StandardCharsets.UTF_8);

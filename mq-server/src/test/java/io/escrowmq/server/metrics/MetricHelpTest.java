@@ -11,7 +11,10 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The engines' figures, which no single server has together. */
+/**
+ * Checks the help texts of the metrics of all storage engines, since one server exposes only one
+ * engine's.
+ */
 final class MetricHelpTest {
 
   private static final Pattern FIGURE =

@@ -1,2 +1,2 @@
-/** What monitoring systems read. */
+/** Tests of the exported metrics. */
 package io.escrowmq.server.metrics;

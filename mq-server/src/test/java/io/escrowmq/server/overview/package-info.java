@@ -1,2 +1,2 @@
-/** Figures and findings for operators, without a server. */
+/** Tests of the overview's calculations that need no server. */
 package io.escrowmq.server.overview;

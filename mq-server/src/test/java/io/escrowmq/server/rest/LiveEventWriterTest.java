@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 final class LiveEventWriterTest {
 
-  /** A proxy would take a connection without them for dead after a minute. */
+  /** Without keep-alive comments, a proxy would close the idle connection after a minute. */
   @Test
   void whereNothingHappensCommentsKeepTheConnection() throws Exception {
     ByteArrayOutputStream out = new ByteArrayOutputStream();

@@ -21,7 +21,7 @@ import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.context.support.GenericWebApplicationContext;
 import org.springframework.web.servlet.mvc.method.annotation.RequestMappingHandlerMapping;
 
-/** Who answers a request where servers share a store, by the annotations of all controllers. */
+/** Checks for every route which server or broker answers it when servers share a store. */
 final class RouteResolverTest {
 
   private static final List<String> ROUTES_WITHOUT_BROKER =
@@ -85,7 +85,7 @@ final class RouteResolverTest {
     var controllers = new ClassPathScanningCandidateComponentProvider(false);
     controllers.addIncludeFilter(new AnnotationTypeFilter(RestController.class));
     for (BeanDefinition controller : controllers.findCandidateComponents("io.escrowmq.server")) {
-      controller.setLazyInit(true); // none of them is made
+      controller.setLazyInit(true); // no controller is instantiated
       CONTEXT.registerBeanDefinition(String.valueOf(controller.getBeanClassName()), controller);
     }
     CONTEXT.registerBean(RequestMappingHandlerMapping.class);
@@ -102,7 +102,7 @@ final class RouteResolverTest {
         .of(new MockHttpServletRequest(method, path));
   }
 
-  /** A new route asks for a broker, unless it says something else and stands here too. */
+  /** By default a route needs the parameter {@code broker}. Every exception must be listed here. */
   @Test
   void theseRoutesNeedNoBroker() {
     List<String> found = new ArrayList<>();

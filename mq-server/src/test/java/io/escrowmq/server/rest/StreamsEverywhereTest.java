@@ -10,7 +10,7 @@ import java.util.function.BiFunction;
 import org.junit.jupiter.api.Test;
 import org.springframework.http.HttpStatus;
 
-/** What brokers that are silent or refuse mean for the others. */
+/** Merging of the stream routes when some brokers do not respond or reject the request. */
 final class StreamsEverywhereTest {
   private static final BrokerResponse SILENT =
       BrokerResponse.of(
@@ -24,7 +24,10 @@ final class StreamsEverywhereTest {
   /** The brokers that were asked to change something, in order. */
   private final List<String> changed = new ArrayList<>();
 
-  /** {@code brokers} answer by their name, and by whether it is a preview. */
+  /**
+   * Runs a merge function. {@code brokers} returns the response for a broker's name and the preview
+   * flag.
+   */
   private BrokerResponse post(
       String what, String wish, BiFunction<String, Boolean, BrokerResponse> brokers) {
     return new ScatterGather(

@@ -14,7 +14,10 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Two brokers with a transaction each, and nobody says which one is meant. */
+/**
+ * Merging of the transaction routes for requests that name no broker. Each of two brokers has one
+ * transaction.
+ */
 final class TransactionsEverywhereTest {
 
   private static final String A = "a".repeat(32);

@@ -1,3 +1,3 @@
-/** Tests of what the REST API does by itself. */
+/** Tests of the parts of the REST API that need no running server. */
 @org.jspecify.annotations.NullMarked
 package io.escrowmq.server.rest;

@@ -31,7 +31,7 @@ final class LoginSessionStoreTest {
       new LoginSessionStore(
           IDLE, time, count -> ByteBuffer.allocate(count).putInt(drawn.incrementAndGet()).array());
 
-  /** Those who may log in. */
+  /** A fake authority with a fixed set of users. */
   private static final class Known implements Authority {
 
     private final Map<String, Principal> principals = new HashMap<>();

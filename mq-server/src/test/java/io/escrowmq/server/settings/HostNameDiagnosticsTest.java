@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.StandardEnvironment;
 
-/** Names that mean something else here than elsewhere. */
+/** Host names that resolve to another address on this machine than on other machines. */
 final class HostNameDiagnosticsTest {
 
   private static final Map<String, Object> CLUSTER =

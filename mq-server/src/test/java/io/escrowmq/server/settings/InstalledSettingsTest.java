@@ -17,8 +17,8 @@ import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.StandardEnvironment;
 
 /**
- * The file with settings that an installation has. Writes it with {@code
- * -Descrowmq.docs.update=true}, else compares it with the code.
+ * Compares the settings file of an installation with the settings in the code. With {@code
+ * -Descrowmq.docs.update=true}, regenerates the file.
  */
 final class InstalledSettingsTest {
 
@@ -81,7 +81,7 @@ final class InstalledSettingsTest {
   private EscrowSettings read(String text) throws IOException {
     Path file = Files.writeString(directory.resolve("escrowmq.yaml"), text);
     StandardEnvironment environment = new StandardEnvironment();
-    // What else this process was started with is no part of the file.
+    // Ignores the system properties and environment variables of the test's JVM.
     environment.getPropertySources().stream()
         .toList()
         .forEach(source -> environment.getPropertySources().remove(source.getName()));
@@ -119,7 +119,7 @@ final class InstalledSettingsTest {
     return text.append(FRAMEWORK).toString();
   }
 
-  /** What groups of settings are called in the file. */
+  /** Returns the heading of the file's section that contains the setting. */
   private static String part(String key) {
     String[] words = key.split("\\.", -1);
     return switch (words.length) {

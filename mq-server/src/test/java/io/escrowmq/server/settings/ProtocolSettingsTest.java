@@ -52,7 +52,7 @@ final class ProtocolSettingsTest {
     assertThat(remoting(file(key, value))).containsExactly(Map.entry(option, meant));
   }
 
-  /** YAML takes the word for a truth value. */
+  /** YAML parses an unquoted {@code off} as the boolean false. */
   @Test
   void offIsAWord() {
     assertThat(remoting(file("tls", false))).containsExactly(Map.entry("tls", "off"));

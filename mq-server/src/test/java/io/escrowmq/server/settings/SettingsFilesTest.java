@@ -71,7 +71,10 @@ final class SettingsFilesTest {
         .isEqualTo(Path.of("größe"));
   }
 
-  /** A guess would be another directory, and an empty store in it. */
+  /**
+   * A wrongly guessed encoding could change the data directory's name, and the server would start
+   * with an empty store.
+   */
   @ParameterizedTest
   @ValueSource(strings = {"größe \u0080", "größe Ã¶"})
   void propertiesInAnUnknownEncodingAreRefused(String letters) {

@@ -62,8 +62,8 @@ final class BulkDecision {
   @Mixin ConfirmationOption confirmation = new ConfirmationOption();
 
   /**
-   * Returns the handle if exactly one transaction is to be decided; null for several or for a
-   * preview.
+   * Returns the handle if the command names exactly one transaction. Returns null for several
+   * handles, for {@code --all} and for {@code --preview}.
    */
   @Nullable String single() {
     return !all && !preview && handles != null && handles.size() == 1 ? handles.getFirst() : null;

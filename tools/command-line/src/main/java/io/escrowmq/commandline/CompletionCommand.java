@@ -33,7 +33,7 @@ final class CompletionCommand implements Callable<Integer> {
     BASH,
     ZSH;
 
-    /** The name that the shell completes. */
+    /** Returns the lower-case name, which the completion script offers as a value. */
     @Override
     public String toString() {
       return name().toLowerCase(Locale.ROOT);
@@ -62,7 +62,8 @@ final class CompletionCommand implements Callable<Integer> {
   }
 
   /**
-   * zsh runs the script in its emulation of bash. The user's options and aliases stay unchanged.
+   * Adapts the bash script for zsh, which runs it in bash emulation. Removes the two lines that
+   * would change the user's shell options and aliases.
    */
   private static String forZsh(String script) {
     return script

@@ -108,8 +108,9 @@ final class ConfigCommand extends ParentCommand {
   }
 
   /**
-   * Whether the key is under a named intake or link but is not a known setting. Such a key may be a
-   * misspelling of {@code password}.
+   * Whether the key begins with {@code escrowmq.intake.NAME} or {@code escrowmq.link.NAME} but is
+   * not a known setting. Its value is hidden, because the key may be a misspelling of {@code
+   * password}.
    */
   private static boolean isUnknownNamedSetting(String setting) {
     String key =

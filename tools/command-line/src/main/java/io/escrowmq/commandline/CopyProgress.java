@@ -21,7 +21,10 @@ import picocli.CommandLine.Model.CommandSpec;
  */
 public final class CopyProgress implements StorageCopy.Progress {
 
-  /** Avoids reading the clock for every message. */
+  /**
+   * The display is refreshed only after this many progress calls, because a refresh reads the clock
+   * and progress is reported for every message.
+   */
   private static final int CALLS_PER_CLOCK_READ = 256;
 
   private final PrintWriter out;

@@ -169,7 +169,7 @@ final class DoctorCommand implements Callable<Integer> {
   }
 
   /**
-   * Adds the other problems, such as those between the servers of a store.
+   * Adds the problems from the cluster's status, such as a lagging replica.
    *
    * @param known a problem that was already reported
    */

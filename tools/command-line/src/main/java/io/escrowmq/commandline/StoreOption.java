@@ -124,7 +124,10 @@ public final class StoreOption {
     }
   }
 
-  /** Returns the next step for the operator after a store was filled. */
+  /**
+   * Returns the message that tells the operator how to start a server on a store that was just
+   * copied or restored.
+   */
   static String advice(StoreLocation target, TargetOptions store) {
     return OfflineStore.isSharded(target)
         ? "start this server on "

@@ -41,7 +41,10 @@ final class TransactionRulesCommand extends ParentCommand {
     }
   }
 
-  /** The rule values. An omitted value is inherited from the wider scope. */
+  /**
+   * The values of check-back rules. For an omitted value, the next more general rules apply, and
+   * finally those of the cluster.
+   */
   static final class RuleOptions {
 
     @Option(

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** What is allowed and denied one after the other adds up. */
+/** Successive {@code acl allow} and {@code acl deny} commands are merged into a user's entries. */
 final class AclCommandTest {
 
   private static final JsonMapper JSON = new JsonMapper();

@@ -20,13 +20,13 @@ import picocli.CommandLine;
 import picocli.CommandLine.MissingParameterException;
 import picocli.CommandLine.ParameterException;
 
-/** Every command that the server suggests is one. */
+/** Checks that every command which an error, a finding or the run book suggests exists. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class SuggestedCommandsTest {
 
   private static final Path TREE = Path.of("..", "..");
 
-  /** What the script does itself, or with another program. */
+  /** The commands that the launcher script runs itself or passes to another program. */
   private static final Set<String> OF_THE_SCRIPT =
       Set.of("server", "migrate", "demo", "test", "install", "package", "bench");
 
@@ -50,14 +50,19 @@ final class SuggestedCommandsTest {
     return pattern.matcher(text).results().map(match -> match.group(1)).toList();
   }
 
-  /** The texts of a source file, with a word where it puts in a value. */
+  /**
+   * Returns a source file without comments, with concatenated strings joined and X in place of each
+   * inserted value.
+   */
   private static String texts(Path source) throws IOException {
     String code = COMMENTS.matcher(Files.readString(source)).replaceAll("");
     String whole = JOINED.matcher(code).replaceAll("");
     return VALUES.matcher(whole).replaceAll(match -> match.group(1).endsWith("\"") ? "X" : "X\"");
   }
 
-  /** The texts of the product's sources. Most of the tree is what builds have made. */
+  /**
+   * Returns {@link #texts} of each main source file. Skips build output, which is most of the tree.
+   */
   private static Map<Path, String> textsBelow(Path folder) throws IOException {
     Map<Path, String> all = new TreeMap<>();
     try (DirectoryStream<Path> entries = Files.newDirectoryStream(folder)) {
@@ -89,7 +94,7 @@ final class SuggestedCommandsTest {
         try {
           cli.parseArgs(words);
         } catch (ParameterException e) {
-          // One that lacks something is named and not written out.
+          // A message may name a command without its required arguments.
           if (!(e instanceof MissingParameterException)) {
             wrong.add(command + ": " + e.getMessage());
           }
@@ -107,7 +112,10 @@ final class SuggestedCommandsTest {
     assertThat(wrong(commands)).isEmpty();
   }
 
-  /** Only that is replaced by what can be typed where the server runs. */
+  /**
+   * Messages must write {@code ./mq}, because only that spelling is replaced with the installed
+   * command's name.
+   */
   @Test
   void commandsAreNamedWithTheirDotAndSlash() {
     Pattern bare =

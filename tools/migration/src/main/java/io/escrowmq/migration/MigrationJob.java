@@ -51,7 +51,8 @@ record MigrationJob(
    * The result of a run.
    *
    * @param copied the messages copied in this run
-   * @param restamped the messages, over all runs, whose store time was raised
+   * @param restamped the messages, over all runs, whose store time was moved forward to keep store
+   *     times ascending
    * @param queues the current progress of each queue, over all runs
    * @param differences the differences between the target and the data read; empty on success
    * @param newMessages the messages that the source received in these queues since this run began
@@ -188,8 +189,9 @@ record MigrationJob(
   }
 
   /**
-   * Returns the topic's configuration in the target. A topic that a link will follow is closed to
-   * sends, so that its offsets stay equal to those of the source.
+   * Returns the topic's configuration in the target. With {@code --follow}, a link keeps copying
+   * the topic after the server has started. The topic is then closed to producers, so that its
+   * offsets stay equal to those of the source.
    */
   private TopicConfig initialConfig(TopicConfig topic) {
     return follow && !MessageOrigin.isRetryOrDeadLetter(topic.name())

@@ -84,8 +84,9 @@ final class MigrationPlanner {
   }
 
   /**
-   * Numbers the queues of the first broker first, then those of the next, which is the order that
-   * clients use.
+   * Maps a topic's queues on all source brokers to the queues of one target topic. The queues of
+   * the first broker get the lowest numbers, then those of the next, which is the order in which
+   * RocketMQ's clients list them. Queues of an earlier run keep their numbers.
    */
   private Candidate candidate(String topic, Kind kind) {
     List<BrokerSnapshot> hosts =

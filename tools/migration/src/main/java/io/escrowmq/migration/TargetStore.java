@@ -90,8 +90,8 @@ record TargetStore(Storage storage, StoreLocation location) implements AutoClose
   private void checkUntouched(TargetState state, boolean unfinished) {
     Map<QueueId, QueueProgress> progress = progress();
     boolean same = storage.escrow().counts().isEmpty() && sameEnds(progress);
-    // The fingerprint is not compared after an unfinished run: the rows are incomplete, and no
-    // server can have opened the store.
+    // A changed digest of the rows shows that a server has used the store. After an unfinished run
+    // the digest is outdated and is not compared; no server can have opened the store then.
     if (!same || !unfinished && !fingerprint().equals(state.fingerprint())) {
       throw notUsable(
           "was used by a server since it was migrated: the server's changes would be mixed"
@@ -123,7 +123,10 @@ record TargetStore(Storage storage, StoreLocation location) implements AutoClose
     }
   }
 
-  /** Lets a server open the store. */
+  /**
+   * Ends the run: records a digest of the store's rows, and removes the marker that keeps servers
+   * from opening the store.
+   */
   void release() {
     TargetState state = state().orElseThrow();
     write(List.of(state.ended(fingerprint()).put()));

@@ -7,7 +7,7 @@ import io.escrowmq.spi.storage.copy.CopyStep;
 import java.util.List;
 import java.util.Optional;
 
-/** A process that migrates and dies without a word in the middle of it. */
+/** A process that starts a migration and halts in the middle of it, as if it was killed. */
 final class HaltedMigration {
 
   static final int STATUS = 77;

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Clusters that take longer to fill or to start. */
+/** Migrations from clusters that are slow to fill or to start. */
 @Tag("campaign")
 final class LargeMigrationIT {
 
@@ -93,7 +93,7 @@ final class LargeMigrationIT {
     }
   }
 
-  /** RocketMQ makes a certificate of its own for tests, which clients do not look at. */
+  /** In its test mode, RocketMQ generates a certificate that clients do not verify. */
   @Test
   void encryptsWhereNothingElseIsServed() throws Exception {
     try (DevRocketMq enforcing =

@@ -29,7 +29,10 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A cluster of two brokers that applications used, moved while it runs, several times at once. */
+/**
+ * Migrates a running RocketMQ cluster of two brokers with realistic data. The tests share that
+ * cluster and run concurrently.
+ */
 @Execution(ExecutionMode.CONCURRENT)
 final class MigrationJobIT {
 
@@ -40,7 +43,7 @@ final class MigrationJobIT {
   private static final int DONE = 6;
   private static final int ARCHIVED = 3;
 
-  /** The official client shares queues out anew every 20 s. */
+  /** A generous timeout, because the official client rebalances queues only every 20 s. */
   private static final Duration SOON = Duration.ofMinutes(2);
 
   @TempDir private static Path folder;
@@ -59,7 +62,7 @@ final class MigrationJobIT {
     old.createTopic("other", 1);
     old.createTopic("mixed", 1);
     old.createTopic("untouched", 3);
-    // Waits first: what is delayed matures while the rest is sent.
+    // The delayed messages are sent first, so that they become due while the others are sent.
     fillMixed();
     List<MessageQueue> queues = old.queues(TOPIC);
     assertThat(queues).hasSize(4);
@@ -103,11 +106,12 @@ final class MigrationJobIT {
     old.producer().send(OldCluster.message("other", "no group knows this"));
   }
 
-  /** The delayed, the timed and the committed message, and the retry, can be pulled. */
+  /** Waits until the delayed, the timed and the committed message, and the retry, can be pulled. */
   private static void awaitMatured() throws Exception {
     try (OldCluster.Member look = old.member("look")) {
       List<MessageQueue> mixed = old.queues("mixed");
-      // The name server hears of them after the answer to whoever gave the message back.
+      // The name server learns of the retry queues only after the broker has answered the send-back
+      // request.
       List<MessageQueue> retries =
           await()
               .atMost(SOON)
@@ -142,7 +146,7 @@ final class MigrationJobIT {
     return Run.migrate(args.toArray(String[]::new));
   }
 
-  /** Of everything, so nobody may add to it meanwhile. */
+  /** Migrates all topics, so no other test may write to the cluster meanwhile. */
   @Test
   @ResourceLock("everything")
   void consumersFindExactlyWhatTheyHaveNotConsumed() throws Exception {
@@ -298,7 +302,8 @@ final class MigrationJobIT {
         .hasStackTraceContaining("Run the same './mq migrate' again");
     Run rest = migrate(data, choice);
     assertThat(rest.exit()).as(rest.toString()).isZero();
-    // Each had written one or two batches of a thousand, and none wrote one twice.
+    // Each halted run had written one or two batches of a thousand messages, and no batch is
+    // written twice.
     assertThat(rest.out())
         .containsPattern("many +8 +" + sent + " +\\d+ +equal")
         .containsPattern("\\D[3-7]\\d{3} messages in this run");

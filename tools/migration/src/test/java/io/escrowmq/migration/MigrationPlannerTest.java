@@ -31,7 +31,7 @@ final class MigrationPlannerTest {
     offsets.put(new Position("TOOLS_CONSUMER", "t", 0), 0L);
     offsets.put(new Position("deleted", "t", 0), 0L);
     MigrationPlan plan = plan(MessageScope.UNCONSUMED, List.of(), broker(A, topic("t", 2)));
-    // The slow group has never committed in queue 1: what it would read there is everything.
+    // The slow group has never committed in queue 1, so all messages of that queue are unconsumed.
     assertThat(plan.queues()).extracting(MigrationPlan.Queue::from).containsExactly(5L, 2L);
     assertThat(plan.messages()).isEqualTo(5 + 8);
     assertThat(plan.offsets()).hasSize(3);

@@ -16,10 +16,10 @@ import org.apache.rocketmq.common.consumer.ConsumeFromWhere;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.remoting.protocol.ResponseCode;
 
-/** A server on a migrated store, and the applications that come over to it. */
+/** A server on a migrated store, with official RocketMQ clients that connect to it. */
 final class NewServer implements AutoCloseable {
 
-  /** The official client's own 3 s are too short beside other builds. */
+  /** The official client's default timeout of 3 s is too short on a busy machine. */
   private static final int CALL_TIMEOUT_MS = 30_000;
 
   private final ServerProcess process;
@@ -39,15 +39,15 @@ final class NewServer implements AutoCloseable {
     return process.nameServer();
   }
 
-  /** Bodies that the group gets, as they come. */
+  /** Starts a consumer, and returns the list to which it adds the messages that it receives. */
   List<MessageExt> consume(String group, String topic) throws Exception {
     List<MessageExt> got = new CopyOnWriteArrayList<>();
     DefaultMQPushConsumer consumer = new DefaultMQPushConsumer(group);
     consumer.setNamesrvAddr(nameServer());
-    // Clients of one name share their connections, also with another server.
+    // Clients with the same instance name would share connections, even those to another server.
     consumer.setInstanceName("new-" + group + "-" + topic + "-" + process.nameServer());
     consumer.setMqClientApiTimeout(CALL_TIMEOUT_MS);
-    // By default it asks again after 30 s if its first question fails.
+    // By default, the consumer retries a failed route lookup only after 30 s.
     consumer.setPollNameServerInterval(1_000);
     consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
     consumer.subscribe(topic, "*");
@@ -89,7 +89,8 @@ final class NewServer implements AutoCloseable {
   }
 
   void stop() {
-    // In the background: each waits three seconds for a thread of its own.
+    // Shuts down in the background, because each consumer waits three seconds for one of its
+    // threads.
     consumers.forEach(consumer -> Thread.ofVirtual().start(consumer::shutdown));
     consumers.clear();
     process.stop();

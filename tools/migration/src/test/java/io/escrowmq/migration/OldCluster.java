@@ -29,13 +29,19 @@ import org.apache.rocketmq.remoting.protocol.route.BrokerData;
 import org.apache.rocketmq.remoting.protocol.subscription.SubscriptionGroupConfig;
 import org.jspecify.annotations.Nullable;
 
-/** A RocketMQ cluster with applications that used it, by the official client. */
+/** The RocketMQ cluster to migrate from, which tests fill through the official client. */
 final class OldCluster implements AutoCloseable {
 
-  /** For each call; the client's own 3 s, and 6 s for topics, are short beside other builds. */
+  /**
+   * The timeout of each call. The client's defaults (3 s, and 6 s for topics) are too short on a
+   * busy machine.
+   */
   private static final int CALL_TIMEOUT_MS = 30_000;
 
-  /** Its brokers register every 10 s, and again if that failed. */
+  /**
+   * A generous timeout, because brokers register with the name server only every 10 s, and a
+   * registration can fail.
+   */
   private static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(3);
 
   private static final String TEMPLATE = "TBW102";
@@ -56,7 +62,9 @@ final class OldCluster implements AutoCloseable {
     this(DevRocketMq.start(home, brokers, CALM), brokers.size(), null, false);
   }
 
-  /** With applications that sign their requests, or that use TLS. */
+  /**
+   * Creates clients that sign their requests with the hook, if there is one, and that may use TLS.
+   */
   OldCluster(DevRocketMq cluster, int brokers, @Nullable RPCHook hook, boolean tls)
       throws Exception {
     this.cluster = cluster;
@@ -115,7 +123,7 @@ final class OldCluster implements AutoCloseable {
     return producer.getDefaultMQProducerImpl().getMqClientFactory();
   }
 
-  /** Its queues, broker by broker. */
+  /** Returns the topic's queues, ordered by broker. */
   List<MessageQueue> queues(String topic) throws Exception {
     List<MessageQueue> queues = new ArrayList<>(producer.fetchPublishMessageQueues(topic));
     queues.sort(Comparator.naturalOrder());
@@ -126,7 +134,7 @@ final class OldCluster implements AutoCloseable {
     return producer.send(message(queue.getTopic(), body), queue);
   }
 
-  /** With its body as key. */
+  /** Returns a message whose key equals its body. */
   static Message message(String topic, String body) {
     return new Message(topic, "tag", key(body), body.getBytes(StandardCharsets.UTF_8));
   }
@@ -162,7 +170,7 @@ final class OldCluster implements AutoCloseable {
     }
   }
 
-  /** A member of a new or known group, which goes where it is told. */
+  /** Starts a pull consumer in a new or existing group. The test chooses its offsets. */
   Member member(String group) throws Exception {
     createGroup(group);
     DefaultMQPullConsumer consumer = new DefaultMQPullConsumer(group);
@@ -196,7 +204,8 @@ final class OldCluster implements AutoCloseable {
 
     @Override
     public void close() {
-      // In the background: it waits three seconds for a thread of its own.
+      // Shuts down in the background, because the consumer waits three seconds for one of its
+      // threads.
       Thread.ofVirtual().start(consumer::shutdown);
     }
   }

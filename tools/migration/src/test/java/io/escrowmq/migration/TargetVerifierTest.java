@@ -24,7 +24,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The comparison notices what it is there for. */
+/** The verification detects a target that differs from the migrated data. */
 final class TargetVerifierTest {
 
   private static final QueueId QUEUE = new QueueId("orders", 0);

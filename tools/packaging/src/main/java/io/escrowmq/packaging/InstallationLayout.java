@@ -100,8 +100,8 @@ record InstallationLayout(Path folder, SourceTree tree) {
   }
 
   /**
-   * Returns the libraries in a program's manifest. The folder may also contain libraries from
-   * earlier builds.
+   * Returns the libraries on the Class-Path of a program's manifest. Listing the build folder
+   * instead could include libraries of earlier builds.
    */
   private static List<String> libraries(Path jar) throws IOException {
     try (JarFile program = new JarFile(jar.toFile())) {

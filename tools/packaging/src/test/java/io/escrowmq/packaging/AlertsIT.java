@@ -20,13 +20,16 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Alerts, and the page that whoever is woken by one reads. */
+/** Checks the Prometheus alerts, the dashboard and the run book. */
 final class AlertsIT {
 
   private static final Path CONF = Commands.tree().resolve("tools/packaging/src/main/dist/conf");
   private static final Pattern METRIC = Pattern.compile("\\b(?:escrowmq|disk|jvm)_[a-z_]+\\b");
 
-  /** Series of single groups, members and servers: they are there once such a thing is. */
+  /**
+   * Matches the metrics of individual groups, members and servers, which exist only while such an
+   * object exists.
+   */
   private static final Pattern OF_SINGLE =
       Pattern.compile(
           "escrowmq_(?:consumer_(?:lag_messages|lag_abandoned|dead_letters|shared_client_ids)|replica_lag_ms"
@@ -34,7 +37,10 @@ final class AlertsIT {
               + "|job_unhealthy|stream_[a-z_]+"
               + "|cluster_shards|cluster_shards_served_here|cluster_replica_troubles)");
 
-  /** In Grafana a query's shortest step is a minute, of which this variable is four. */
+  /**
+   * Grafana's variable for the range of a rate. It is four minutes if a query's shortest step is
+   * one minute.
+   */
   private static final String RATE_INTERVAL = "$__rate_interval";
 
   private static final String STEP = "1m";
@@ -69,7 +75,7 @@ final class AlertsIT {
     promtool(tests.replace("RULES", CONF.resolve("prometheus/escrowmq-alerts.yaml").toString()));
   }
 
-  /** With a scrape a minute, which is usual, and with four. */
+  /** Checks the panels with one scrape per minute, which is usual, and with four. */
   @Test
   void everyPanelShowsSomething() throws Exception {
     promtool(panels("1m"));

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** The form of images, with a few small files in them. */
+/** Checks the structure of container images that are built from a few small files. */
 final class ContainerImageTest {
 
   private static final JsonMapper JSON = new JsonMapper();

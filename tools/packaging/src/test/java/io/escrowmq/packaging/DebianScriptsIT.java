@@ -12,8 +12,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What becomes of a running server in the orders in which dpkg calls the package's scripts (Debian
- * Policy, sections 6.6 and 6.8), with a systemd that only remembers what it was told.
+ * Checks the state of the service after each sequence in which dpkg calls the package's scripts
+ * (Debian Policy, sections 6.6 and 6.8). A fake systemd records the commands.
  */
 final class DebianScriptsIT {
 

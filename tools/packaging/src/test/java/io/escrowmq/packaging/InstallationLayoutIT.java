@@ -82,7 +82,7 @@ final class InstallationLayoutIT {
     Path mq = installationLayout.folder().resolve("bin/mq");
     Commands.Run help = Commands.run(Commands.java(), mq.toString(), "storage", "check", "--help");
     assertThat(help.code()).isZero();
-    // It has the names of the suites from the kit.
+    // The help text lists the suites of the contract kit, so the kit must be installed.
     assertThat(help.printed()).contains("--url", "Atomicity");
     try (JarFile server =
         new JarFile(installationLayout.folder().resolve("lib/mq-server.jar").toFile())) {
@@ -93,8 +93,8 @@ final class InstallationLayoutIT {
   }
 
   /**
-   * The version before runs from its archive, which is upgraded as the manual says; the package of
-   * the version before is installed and upgraded around the same data.
+   * Runs the previous version from its archive and upgrades it as the manual describes. Then
+   * installs and upgrades the previous Debian package with the same data.
    */
   @Test
   void anUpgradeKeepsDataAndSettings() throws Exception {
@@ -133,7 +133,10 @@ final class InstallationLayoutIT {
     assertThat(data.resolve("commitlog")).isNotEmptyDirectory();
   }
 
-  /** The new version beside the old one, the old one's settings in it, and a link that moves. */
+  /**
+   * Unpacks the new version beside the old one, copies the old settings into it, and switches a
+   * symbolic link.
+   */
   private static void upgradeArchive(Path data) throws Exception {
     Path archive = directory.resolve("escrowmq.tar.gz");
     TarArchive.write(installationLayout, "unpacked", archive);
@@ -169,7 +172,10 @@ final class InstallationLayoutIT {
     return Files.move(directory.resolve("unpacked"), directory.resolve("escrowmq-" + version));
   }
 
-  /** The version before, as a package whose server is never started. */
+  /**
+   * Returns a layout of the previous version without jars, for a package whose server is never
+   * started.
+   */
   private static InstallationLayout withoutPrograms() throws IOException {
     Path folder = directory.resolve("without-programs");
     for (Path file : installationLayout.files()) {
@@ -209,7 +215,10 @@ final class InstallationLayoutIT {
     dpkg(root, "--install", archive.toString());
   }
 
-  /** Below another root, without the rights of root and without the other packages of a system. */
+  /**
+   * Runs dpkg in a temporary root directory, without root privileges and without checking
+   * dependencies.
+   */
   private static void dpkg(Path root, String... action) throws IOException, InterruptedException {
     List<String> command = new ArrayList<>(List.of("/usr/bin/dpkg", "--root=" + root));
     command.addAll(List.of("--force-not-root", "--force-script-chrootless", "--force-depends"));

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The installed command, as far as it gets without programs. */
+/** Tests the installed launcher script in the cases that need no jars. */
 final class InstalledCommandIT {
 
   @TempDir private Path directory;

@@ -61,7 +61,7 @@ final class InstalledServer implements AutoCloseable {
     throw new AssertionError("the server ended: " + printed);
   }
 
-  /** The line with which it said that it accepts messages. */
+  /** Returns the server's ready line. */
   String ready() {
     return ready;
   }
@@ -84,7 +84,7 @@ final class InstalledServer implements AutoCloseable {
         HttpRequest.newBuilder(api("/messages?topic=" + topic + "&key=" + key)).GET().build());
   }
 
-  /** The names of everything that it tells Prometheus. */
+  /** Returns the names of the server's Prometheus metrics. */
   Set<String> metrics() throws IOException, InterruptedException {
     HttpRequest request = HttpRequest.newBuilder(url("/actuator/prometheus")).GET().build();
     return client

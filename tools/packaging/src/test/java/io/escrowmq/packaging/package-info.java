@@ -1,4 +1,4 @@
-/** Tests of what a server is installed from. */
+/** Tests of the installation packages. */
 @NullMarked
 package io.escrowmq.packaging;
 

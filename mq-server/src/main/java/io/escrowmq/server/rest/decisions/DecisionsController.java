@@ -39,8 +39,8 @@ record DecisionsController(BrokerResolver brokers, RestCaller caller, TimeSource
   static final int MAX_DECIDED = 1_000;
 
   /**
-   * The time budget of a request. It is shorter than the timeout of a server that forwards the
-   * request.
+   * After this time a request returns, and reports the transactions that remain. The response must
+   * arrive before a server that has forwarded the request times out.
    */
   private static final Duration TIME_BUDGET = Duration.ofSeconds(8);
 
@@ -100,8 +100,8 @@ record DecisionsController(BrokerResolver brokers, RestCaller caller, TimeSource
    *     decided as requested, proposed or re-armed
    * @param kinds in a preview, the counts by producer group, topic and state
    * @param handles in a preview, the transactions
-   * @param repeated the part of {@code count} that already had this decision
-   * @param proposed the part of {@code count} that waits for a second operator
+   * @param repeated how many of the counted transactions already had this decision
+   * @param proposed how many of the counted transactions wait for a second operator
    * @param refused the transactions that were rejected, for example because they got the opposite
    *     decision in the meantime
    * @param left the transactions that were not processed in time; send these again

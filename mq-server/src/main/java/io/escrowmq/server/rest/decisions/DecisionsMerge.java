@@ -12,8 +12,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets each broker decide its own transactions, and passes the unknown handles on to the next
- * broker.
+ * Sends a bulk decision to one broker after another. Each broker decides the transactions that it
+ * stores, and only the handles that it does not know go to the next broker.
  */
 public final class DecisionsMerge implements MergeFunction {
 

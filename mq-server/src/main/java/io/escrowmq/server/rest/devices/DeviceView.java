@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  * @param expirySeconds how long the session outlives its connection
  * @param unacknowledged the number of messages that were sent to the device and are not
  *     acknowledged
- * @param behind the number of unread messages in the session's topics, which is an upper bound of
- *     its pending messages
+ * @param behind the number of unread messages in the session's topics. The device may receive
+ *     fewer, because not all of them need to match its filters
  * @param missed the number of messages in the session's topics that were deleted unread during the
  *     last day
  */

@@ -44,7 +44,8 @@ record RetainedMessageController(BrokerResolver brokers) {
   /**
    * A retained message.
    *
-   * @param user the user whose share the message counts against; absent for none
+   * @param user the user against whose limit of retained messages this one counts; absent if there
+   *     is none
    * @param since when the message was published
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)

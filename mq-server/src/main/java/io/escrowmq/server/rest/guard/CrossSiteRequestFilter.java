@@ -86,7 +86,7 @@ final class CrossSiteRequestFilter extends OncePerRequestFilter {
       return request.getMethod();
     }
 
-    /** With HTTP/2, the Host header may be absent. */
+    /** Returns the Host header, or the server name of an HTTP/2 request that has no such header. */
     @Override
     public String host() {
       String header = request.getHeader(HttpHeaders.HOST);

@@ -48,7 +48,10 @@ record PreviewCheckInterceptor() implements HandlerInterceptor, WebMvcConfigurer
     return true;
   }
 
-  /** Reads the query string, because {@code getParameter} would consume a form-encoded body. */
+  /**
+   * Whether the query string has the parameter with another value than false. Parses the string
+   * itself, because {@code getParameter} would consume a form-encoded body.
+   */
   private static boolean isRequested(@Nullable String query, String name) {
     return query != null
         && Stream.of(query.split("&", -1))

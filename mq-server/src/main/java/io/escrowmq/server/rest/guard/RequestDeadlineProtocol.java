@@ -80,7 +80,10 @@ public final class RequestDeadlineProtocol extends Http11NioProtocol {
 
     private volatile @Nullable SocketWrapperBase<?> connection;
 
-    /** Whether the request is incomplete, so that no thread is processing it. */
+    /**
+     * Whether the connection waits for the rest of a request's headers. No thread processes the
+     * request during that wait.
+     */
     private volatile boolean awaitingHeaders;
 
     /**

@@ -7,10 +7,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The numbers that all brokers must store for a change of a job.
+ * The version and the delivery epochs that every broker must store when an SQL job changes. The
+ * server that coordinates the change chooses them from the brokers' previews.
  *
- * @param number the job's version; 0 if the broker decides alone
- * @param deliveryEpochs the epoch of each delivery; empty if the broker decides alone
+ * @param number the job's version; 0 if there is only one broker, which then chooses the version
+ * @param deliveryEpochs for each table that the job delivers to a destination, the number within
+ *     which the destination deduplicates messages; empty if there is only one broker
  */
 record AgreedJobVersion(long number, List<Long> deliveryEpochs) {
 

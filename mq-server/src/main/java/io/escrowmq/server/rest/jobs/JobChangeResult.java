@@ -6,13 +6,15 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * The effect of applying a script. The four lists of state contain names of state stores.
+ * The effect of applying a script. {@code keptState}, {@code newState}, {@code droppedState} and
+ * {@code unboundedState} list the names of state stores.
  *
  * @param applied false for a preview
  * @param changed false if the job already has this script and owner
  * @param unboundedState the stores that never delete a key
  * @param waiting the number of messages that the job has yet to read
- * @param deliveryEpochs for each delivered table, the scope in which its messages are deduplicated
+ * @param deliveryEpochs for each delivered table, a number that is part of the ids by which the
+ *     destination deduplicates messages
  */
 record JobChangeResult(
     String name,

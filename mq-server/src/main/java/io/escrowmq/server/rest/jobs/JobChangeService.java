@@ -56,7 +56,8 @@ final class JobChangeService {
   /**
    * Applies a script.
    *
-   * @param step null to run all steps
+   * @param step the one step of a change on several brokers to run; null to make the whole change
+   *     on this broker
    */
   synchronized JobChangeResult apply(
       String name, JobChange change, @Nullable ChangeStep step, AgreedJobVersion agreed) {
@@ -158,8 +159,8 @@ final class JobChangeService {
   }
 
   /**
-   * Retries the parked tasks of an existing job. The user's permission to change the job must
-   * already have been checked.
+   * Retries the tasks of an existing job that have stopped at a failing message. The user's
+   * permission to change the job must already have been checked.
    */
   void retryParkedTasks(String name) {
     var _ = brokers.unchecked().operations().streamAdmin().resume(name, "", false);

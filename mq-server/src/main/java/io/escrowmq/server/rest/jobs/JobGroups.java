@@ -26,8 +26,9 @@ import java.util.stream.Stream;
 record JobGroups(BrokerServices broker, String name, Optional<StoredJob> before) {
 
   /**
-   * The retry limit of a job's groups. It is the highest that the broker allows, because each
-   * restart of a worker during an outage costs the waiting messages one attempt.
+   * The retry limit of a job's consumer groups, which is the highest that the broker allows. While
+   * a destination is down, each restart of the worker process uses up one attempt of the
+   * undelivered messages.
    */
   private static final int MAX_RETRIES = 10_000;
 
@@ -47,9 +48,9 @@ record JobGroups(BrokerServices broker, String name, Optional<StoredJob> before)
   }
 
   /**
-   * Creates the job's missing groups, and sets the start offsets of new deliveries. A delivery of
-   * the job's own results begins at the end of the topic; a delivery of any other topic begins at
-   * the job's starting point.
+   * Creates the job's missing consumer groups, and sets the start offsets of each new delivery (a
+   * topic that the job forwards to a web hook or database). If the job itself writes that topic,
+   * the delivery begins at the topic's end. Otherwise it begins at the job's start time.
    */
   void create(StoredJob job, Predicate<JobDelivery> isNew) {
     for (String group : job.plan().groups(name)) {

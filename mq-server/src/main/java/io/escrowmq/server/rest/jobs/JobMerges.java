@@ -13,8 +13,8 @@ import java.util.stream.Collectors;
 import org.springframework.http.HttpStatus;
 
 /**
- * Combines the responses of several brokers about jobs, and leads a change through its {@link
- * ChangeStep}s.
+ * The merge functions of the routes for SQL jobs. They combine the responses of several brokers,
+ * and run each {@link ChangeStep} of a change on all brokers.
  */
 final class JobMerges {
   private static final String STEP = "step";
@@ -113,7 +113,7 @@ final class JobMerges {
     }
   }
 
-  /** Omits the brokers that lack the job, unless all do. */
+  /** Returns the responses other than 404, or all responses if no broker has the job. */
   private static List<BrokerResponse> withJob(Collection<BrokerResponse> responses) {
     List<BrokerResponse> found =
         responses.stream().filter(it -> it.status() != HttpStatus.NOT_FOUND.value()).toList();

@@ -25,7 +25,8 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
 /**
- * Compares a requested change with the stored job. Changes nothing.
+ * Computes the next version of an SQL job from the stored job and a requested change, checks that
+ * the two are compatible, and describes the effect. Writes nothing.
  *
  * @param broker the broker without permission checks
  */
@@ -36,7 +37,10 @@ record JobRevision(BrokerServices broker, Optional<StoredJob> before, JobChange 
   private static final String RESET_HINT =
       "To delete the job's state and positions and start again, apply with --reset; results are then produced again. To keep the state of the other steps, give the changed output or view a new name; its state then begins empty.";
 
-  /** The job whose state and positions the new version continues. */
+  /**
+   * Returns the stored job if the new version keeps its state and offsets; empty for a new job or a
+   * reset.
+   */
   private Optional<StoredJob> continued() {
     return before.filter(_ -> !change.resets());
   }
@@ -90,8 +94,10 @@ record JobRevision(BrokerServices broker, Optional<StoredJob> before, JobChange 
   }
 
   /**
-   * Returns the stored delivery whose offsets and epoch a delivery continues. A reset does not
-   * affect a delivery of the job's own results, because the job produces new messages.
+   * Returns the stored delivery with the same table and topic, whose offsets and deduplication
+   * epoch the new delivery keeps; empty if the delivery starts anew. A reset restarts deliveries,
+   * except those of topics that the job itself writes: the job appends its recomputed results there
+   * as new messages.
    */
   Optional<JobDelivery> continuedDelivery(JobPlan plan, JobDelivery delivery) {
     return (plan.topicsWritten().contains(delivery.topic()) ? before : continued())
@@ -115,8 +121,8 @@ record JobRevision(BrokerServices broker, Optional<StoredJob> before, JobChange 
 
   /**
    * Returns the input or output topics of the job's earlier versions; none after a reset. The
-   * topics of the stored plan are added to those of the stream application, because the stored
-   * version may still be starting.
+   * result has the topics that the job's stream application has registered, and those of the stored
+   * plan, which may not be registered yet.
    */
   private List<String> former(List<String> ofApplication, Function<JobPlan, List<String>> topics) {
     return continued().stream()
@@ -272,7 +278,10 @@ record JobRevision(BrokerServices broker, Optional<StoredJob> before, JobChange 
     return broker.operations().groups().progress().of(group);
   }
 
-  /** Counts a topic's messages from each queue's position, or else from its start offset. */
+  /**
+   * Counts a topic's unread messages. Each queue is counted from its committed offset, or from
+   * {@code startOffset} if it has none.
+   */
   private long unread(
       String topic, Map<QueueId, Long> positions, ToLongFunction<QueueId> startOffset) {
     long count = 0;

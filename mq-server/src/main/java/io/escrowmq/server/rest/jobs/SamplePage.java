@@ -28,7 +28,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A part of the newest messages that one broker has of a topic.
+ * One page of a sample of a topic's newest messages on one broker. SQL scripts are tried on such
+ * samples.
  *
  * @param ranges the offsets that remain to be read in each queue
  */
@@ -43,8 +44,8 @@ record SamplePage(List<SampledMessage> messages, List<OffsetRange> ranges) {
    * A request for a page.
    *
    * @param last the number of newest messages with which the first page begins
-   * @param ranges the ranges of the previous page; absent for the first page. If they are empty
-   *     ranges, the page has the messages that have arrived since
+   * @param ranges the ranges from the previous page; absent for the first page. If all of them are
+   *     fully read, the page has the messages that have arrived since
    */
   record SampleRequest(
       @Nullable String topic, @Nullable Integer last, @Nullable List<OffsetRange> ranges) {}
@@ -106,8 +107,8 @@ record SamplePage(List<SampledMessage> messages, List<OffsetRange> ranges) {
   }
 
   /**
-   * Searches for the latest time since which the queues together have at least {@code count}
-   * messages.
+   * Returns the offset ranges of the topic's newest {@code count} messages. A binary search finds
+   * the latest store time since which the queues together have at least that many messages.
    */
   private static List<OffsetRange> newest(
       OffsetServices offsets, List<QueueId> queues, int count, long nowMs) {

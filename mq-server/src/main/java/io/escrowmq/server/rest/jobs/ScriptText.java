@@ -13,8 +13,8 @@ final class ScriptText {
   private ScriptText() {}
 
   /**
-   * Returns the script without a byte-order mark and with Unix line ends, so that an editor's
-   * format does not create a version.
+   * Returns the script without a byte-order mark and with Unix line ends, so that saving the script
+   * in another editor does not create a new version of the job.
    */
   static String normalize(@Nullable String script) {
     if (script == null || script.isBlank()) {

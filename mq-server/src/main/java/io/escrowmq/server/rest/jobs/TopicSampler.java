@@ -9,8 +9,9 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * Copies the newest messages of topics to the planner, and later the messages that have arrived
- * since. Holds only one page at a time. Not thread-safe.
+ * Copies the newest messages of topics to the SQL planner process, which tries scripts on them.
+ * Each further copy adds the messages that have arrived since. Holds only one page in memory at a
+ * time. Not thread-safe.
  */
 final class TopicSampler {
   private final List<SampleCursor> cursors = new ArrayList<>();

@@ -20,7 +20,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Advances a started trial run, and writes its results as server-sent events. */
+/**
+ * Drives a trial run of an SQL script in the planner process, and writes the results to the client
+ * as server-sent events.
+ */
 record TrialEventStream(
     PlannerSession planner, TopicSampler sampler, HttpServletResponse response, TimeSource time) {
   private static final Logger log = LoggerFactory.getLogger(TrialEventStream.class);

@@ -61,7 +61,9 @@ record LinkController(BrokerResolver brokers, RestCaller caller) {
    */
   record SiteAllowed(String site, List<String> createdTopics, boolean enforced) {}
 
-  /** The message to skip, with the values of its stopped queue. */
+  /**
+   * Identifies the message to skip. Copy the values from the stopped queue in the site's details.
+   */
   record LinkSkipRequest(
       @Nullable String direction,
       @Nullable String sourceBroker,
@@ -71,7 +73,7 @@ record LinkController(BrokerResolver brokers, RestCaller caller) {
       @Nullable String reason) {}
 
   /**
-   * Where to resume.
+   * The point from which a link resumes copying.
    *
    * @param from the store time at the source from which messages are copied
    */

@@ -12,7 +12,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The link to one site. The other site's figures are from its last report.
+ * The link to one site. The other site's version, disk space and backlog are as it last reported
+ * them.
  *
  * @param lastContact absent if the site has never connected
  * @param error why this server cannot reach the site; otherwise empty

@@ -99,7 +99,10 @@ record SiteProvisioner(BrokerServices broker, String site) {
     return path.split("/", 2)[0];
   }
 
-  /** Returns whether the user exists. */
+  /**
+   * Checks that a user with the site's name can be created or reused, and returns whether that user
+   * exists.
+   */
   private boolean checkUser(@Nullable String secret) {
     Users users = broker.authority().users();
     Optional<User> known = users.find(site);
@@ -186,8 +189,8 @@ record SiteProvisioner(BrokerServices broker, String site) {
   }
 
   /**
-   * Deletes the user first, so that the site cannot register again. Returns false for an unknown
-   * site.
+   * Removes the site with its user, and returns false for an unknown site. The user is deleted
+   * first, so that the site cannot reconnect and register again in between.
    */
   boolean remove(boolean forget) {
     Users users = broker.authority().users();

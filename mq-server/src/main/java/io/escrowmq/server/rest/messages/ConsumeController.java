@@ -25,8 +25,9 @@ import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RestController;
 
 /**
- * Consumes as a member of a group, by POP. The caller needs the right to consume the topic and the
- * group, because no role allows consuming.
+ * Consumes messages for a consumer group in POP mode, in which each message is leased until it is
+ * acknowledged. The caller needs an ACL entry for the topic and the group, because no operator role
+ * allows consuming.
  */
 @RestController
 @ForApplications

@@ -28,8 +28,8 @@ final class DeadLetterScanner {
   /**
    * Creates a scanner.
    *
-   * @param readsMessages true if the original topics are needed; otherwise, without a filter, the
-   *     offsets are computed without reading the messages
+   * @param readsMessages true to read every message, as is needed to learn the original topics. If
+   *     false, and if the filter matches all, the scanner only counts offsets
    */
   DeadLetterScanner(
       OffsetServices offsets,

@@ -138,8 +138,9 @@ final class NewestFirstReader<T> {
     }
 
     /**
-     * Returns the end offset for a cursor. Within one millisecond, messages of higher queues are
-     * listed first.
+     * Returns the offset in this queue below which messages are still to be listed after the
+     * cursor. Among messages with the same store time, those of higher queue numbers are listed
+     * first.
      */
     private long end(BrowseCursor after) {
       if (queue.queue() == after.queue()) {
@@ -185,7 +186,8 @@ final class NewestFirstReader<T> {
       long high = limit;
       while (low < high) {
         long middle = (low + high) >>> 1;
-        // An empty result means that retention has deleted everything up to the offset.
+        // An empty result means that retention has just deleted this offset, so the search
+        // continues above it.
         long found =
             offsets.look(queue, middle, 1).stream()
                 .mapToLong(Message::queueOffset)

@@ -126,8 +126,9 @@ final class OldestFirstReader {
       if (needsLoad()) {
         loaded.addAll(offsets.look(queue, offset, batchSize));
         loaded.forEach(message -> readBytes += message.size());
-        // An empty read means that the queue ends in a gap, unless retention has just deleted the
-        // offset. The next page reports such a deletion.
+        // If nothing was read although the offset is retained, compaction has removed all remaining
+        // messages, and the queue ends here. If retention has just deleted the offset, the next
+        // page reports a jump.
         if (loaded.isEmpty() && offsets.bounds(queue).min() <= offset) {
           end = offset;
         }

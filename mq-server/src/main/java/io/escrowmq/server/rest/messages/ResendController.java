@@ -42,8 +42,8 @@ record ResendController(BrokerResolver brokers, RestCaller caller) {
   private static final Logger LOG = LoggerFactory.getLogger(ResendController.class);
 
   /**
-   * Keeps a request short. To resend more dead letters, the client repeats the request with the
-   * cursor.
+   * A request returns after it has resent about this many dead letters. To resend more, the client
+   * repeats the request with the returned cursor.
    */
   static final int MAX_PER_REQUEST = 10_000;
 
@@ -231,8 +231,8 @@ record ResendController(BrokerResolver brokers, RestCaller caller) {
         body.cursor() == null
             ? ResendCursor.first(request.broker().offsets(), request.queues())
             : ResendCursor.parse(body.cursor(), request.queues().size());
-    // A request with a cursor skips the check of the expected number. The cursor covers only the
-    // dead letters that existed at the first request, so their number cannot have grown.
+    // Only the first request, which has no cursor, compares the count with 'expected'. A cursor
+    // covers only the dead letters that existed at that request, so their number cannot have grown.
     if (body.isPreview() || (body.expected() != null && body.cursor() == null)) {
       boolean namesGroups = body.isPreview() && request.target() == Target.TOPIC;
       boolean readsMessages = namesGroups || caller.isDeniedTopics();

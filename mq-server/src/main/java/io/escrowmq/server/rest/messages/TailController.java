@@ -28,8 +28,8 @@ import org.springframework.web.bind.annotation.RestController;
 record TailController(BrokerResolver brokers, TimeSource time) {
 
   /**
-   * The place from which to read: at most one of {@code offsets}, {@code from} and {@code last}.
-   * Without them, reading starts at the oldest message.
+   * A request for the next messages of a topic. The start is given by at most one of {@code
+   * offsets}, {@code from} and {@code last}. Without them, reading starts at the oldest message.
    *
    * @param queue the only queue to read; all queues if absent
    * @param offsets the next offset by queue number, as in the previous response. A queue without an

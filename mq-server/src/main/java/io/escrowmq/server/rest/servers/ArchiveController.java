@@ -81,9 +81,10 @@ record ArchiveController(BrokerResolver brokers, RestCaller caller) {
   }
 
   /**
-   * Lists the archived and the waiting messages of each topic.
+   * Lists for each topic how many messages are archived, and how many wait for their upload.
    *
-   * @param unknown true to ask the bucket too, for topics whose objects the store does not list
+   * @param unknown true to scan the bucket too, and include topics that have objects of which the
+   *     store has no record
    */
   @GetMapping("/topics")
   @MergedBy(MergeFunction.ConcatenatedPages.class)
@@ -102,7 +103,8 @@ record ArchiveController(BrokerResolver brokers, RestCaller caller) {
   }
 
   /**
-   * Reads some of a topic's objects back, and compares them with the store's list.
+   * Downloads the next batch of a topic's archived objects, and compares them with the store's
+   * records of those objects.
    *
    * @param from the member {@code next} of the previous response
    */
@@ -125,7 +127,10 @@ record ArchiveController(BrokerResolver brokers, RestCaller caller) {
     return result;
   }
 
-  /** Lets a restored or copied store upload and delete objects. */
+  /**
+   * Makes a restored or copied store the owner of the archive, so that it may upload and delete
+   * objects. The original store must never run again.
+   */
   @PostMapping("/take")
   @AnsweredBy(AnsweredBy.RouteTarget.EACH_BROKER)
   @RequiresRole(Role.ADMIN)

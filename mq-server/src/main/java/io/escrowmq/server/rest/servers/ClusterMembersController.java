@@ -27,7 +27,10 @@ import org.springframework.web.bind.annotation.RestController;
 @RequestMapping("/api/v1/cluster/members")
 record ClusterMembersController(NodeLifecycle lifecycle) {
 
-  /** The lag up to which a standby counts as caught up; under load it always lags a little. */
+  /**
+   * A standby (a replica that never votes) counts as caught up if it lags by at most this much.
+   * Under load, a standby always lags a little.
+   */
   private static final long MAX_STANDBY_LAG_BYTES = 16 << 20;
 
   /**

@@ -54,11 +54,12 @@ record ClusterStatusController(NodeLifecycle lifecycle, ServerAuditRecorder audi
       @Nullable LogFormat format) {}
 
   /**
-   * The format of the replicated log, which rises by itself when all members can read a newer one.
+   * The format version of the replicated log. The members switch to a newer version automatically
+   * once all of them can read it.
    *
    * @param written the format that the members write; 2 and higher have record batches
    * @param newest the newest format that this server can read
-   * @param waitingFor the members that must be updated or started before the format rises
+   * @param waitingFor the members that must be updated or started before that switch
    */
   record LogFormat(int written, int newest, List<String> waitingFor) {}
 
@@ -66,7 +67,7 @@ record ClusterStatusController(NodeLifecycle lifecycle, ServerAuditRecorder audi
   record Trouble(String text, String remedy) {}
 
   /**
-   * A part of the store, which clients see as a broker.
+   * A shard: one partition of the store, with its own leader. Clients see each shard as a broker.
    *
    * @param server the server that serves the shard; empty if there is none
    * @param replicas the shard's replicas; empty if the servers share a database

@@ -18,7 +18,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Senders that begin a request and do not end it, with a clock that hurries. */
+/**
+ * Clients that begin a request and never finish it. A fast fake clock makes the deadlines expire.
+ */
 final class RequestDeadlineProtocolTest {
 
   private static final int AWAIT_TIMEOUT_MS = 20_000;
@@ -43,7 +45,7 @@ final class RequestDeadlineProtocolTest {
     tomcat.destroy();
   }
 
-  /** Each look at the clock takes longer than headers may. */
+  /** A clock that advances by more than the header timeout each time it is read. */
   private static final class HurryingTime implements TimeSource {
 
     private final AtomicLong ahead = new AtomicLong();
@@ -71,7 +73,10 @@ final class RequestDeadlineProtocolTest {
         .startsWith("HTTP/1.1 404");
   }
 
-  /** All that comes until the server closes the connection. */
+  /**
+   * Sends the beginning of a request, and returns everything received until the server closes the
+   * connection.
+   */
   private String answer(String begun) throws IOException {
     try (Socket socket =
         new Socket(InetAddress.getLoopbackAddress(), tomcat.getConnector().getLocalPort())) {

@@ -42,7 +42,7 @@ final class ApiDescription {
 
   private static final Pattern VARIABLE = Pattern.compile("\\{(\\w+)}");
 
-  /** Answers that are written piece by piece; the others are JSON. */
+  /** The media types of the routes with streamed responses. All other routes respond with JSON. */
   private static final Map<String, List<String>> WRITTEN =
       Map.of(
           "/api/v1/live", List.of("text/event-stream"),
@@ -50,18 +50,18 @@ final class ApiDescription {
           "/api/v1/transactions/export", List.of("text/csv", "application/json"),
           "/api/v1/openapi.json", List.of("application/json"));
 
-  /** What does not belong to one of the brokers. */
+  /** Matches the paths that concern the server and not one of its brokers. */
   private static final Pattern OF_SERVER =
       Pattern.compile("/api/v1/(cluster|session|users|audit|openapi).*");
 
-  /** Package-private there. */
+  /** The name of the annotation that declares the role of a route. */
   private static final String NEEDS = "io.escrowmq.server.rest.RequiresRole";
 
   private final SourceComments comments;
   private final Schemas schemas;
   private final Map<String, Map<String, Map<String, Object>>> paths = new TreeMap<>();
 
-  /** Methods without a word about what they do. */
+  /** The route methods that lack Javadoc. */
   private final List<String> silent = new ArrayList<>();
 
   private ApiDescription(SourceComments comments) {
@@ -205,7 +205,7 @@ final class ApiDescription {
     }
   }
 
-  /** Two methods answer the same route, by what is asked. */
+  /** Merges the operations of two methods that serve the same path and HTTP method. */
   @SuppressWarnings("unchecked")
   private static Map<String, Object> either(Map<String, Object> one, Map<String, Object> second) {
     Map<String, Object> both = new LinkedHashMap<>(one);
@@ -228,7 +228,7 @@ final class ApiDescription {
     return both;
   }
 
-  /** The schema of what an operation answers in JSON. */
+  /** Returns the schema of an operation's JSON response. */
   private static Object answerOf(Map<String, Object> operation) {
     return new JsonMapper()
         .valueToTree(operation)
@@ -265,7 +265,7 @@ final class ApiDescription {
     return operation;
   }
 
-  /** Who may ask, where users are asked who they are. */
+  /** Describes the role that the route requires if authentication is enabled. */
   private static String role(Method method) {
     AnnotationAttributes needs = AnnotatedElementUtils.getMergedAnnotationAttributes(method, NEEDS);
     if (needs == null) {
@@ -275,7 +275,9 @@ final class ApiDescription {
     return needs == null ? "" : " Needs the role `" + needs.get("value") + "`.";
   }
 
-  /** For example {@code GroupsByNameOffsetResets}. */
+  /**
+   * Derives the operation id's suffix from a path, for example {@code GroupsByNameOffsetResets}.
+   */
   private static String idOf(String path) {
     StringBuilder id = new StringBuilder();
     for (String part : path.substring("/api/v1/".length()).split("/", -1)) {

@@ -8,8 +8,9 @@ import org.junit.jupiter.api.Test;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * The description of the REST API that servers give is a file, so that none has to make it. It is
- * compared with the controllers: whoever changes them, or their Javadoc, copies the new one.
+ * Compares the committed {@code openapi.json}, which servers serve as it is, with the description
+ * generated from the controllers. After a change of a controller or its Javadoc, copy {@code
+ * target/openapi.json} over the committed file.
  */
 final class OpenApiTest {
 

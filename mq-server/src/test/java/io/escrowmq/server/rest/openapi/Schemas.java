@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/** JSON schemas of what requests and answers have, by name. */
+/** Generates the JSON schemas of request and response bodies from their Java types. */
 final class Schemas {
 
   /**
@@ -99,7 +99,10 @@ final class Schemas {
     return ordered("$ref", "#/components/schemas/" + name);
   }
 
-  /** What is nested in a controller or view is named after it, too. */
+  /**
+   * Returns a type's schema name. A nested type gets the name of its controller or view as a
+   * prefix.
+   */
   private static String nameOf(Class<?> type) {
     Class<?> outermost = type;
     while (outermost.getEnclosingClass() != null) {

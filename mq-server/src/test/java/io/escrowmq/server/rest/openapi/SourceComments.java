@@ -30,7 +30,7 @@ import javax.tools.JavaCompiler;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
 
-/** What the Javadoc in the sources of this project says, as Markdown. */
+/** Reads the Javadoc from this project's sources, and converts it to Markdown. */
 final class SourceComments {
 
   private static final Path PROJECT = Path.of("..");
@@ -47,7 +47,7 @@ final class SourceComments {
    * A comment.
    *
    * @param text without its tags
-   * @param parameters what it says about each
+   * @param parameters the description of each parameter, by name
    */
   record Comment(String text, Map<String, String> parameters) {
 
@@ -61,7 +61,7 @@ final class SourceComments {
     }
   }
 
-  /** Of all modules beside this one. */
+  /** Reads the comments of the modules in the source tree. */
   static SourceComments ofProject() throws IOException {
     try (Stream<Path> folders = Files.walk(PROJECT, 3)) {
       return new SourceComments(
@@ -69,17 +69,17 @@ final class SourceComments {
     }
   }
 
-  /** What is said about a type; nothing if it is not of this project. */
+  /** Returns the Javadoc of a type; empty for a type from outside this project. */
   Comment of(Class<?> type) {
     return find(type, type.getCanonicalName());
   }
 
-  /** What is said about a constant. */
+  /** Returns the Javadoc of an enum constant. */
   Comment of(Class<?> type, String constant) {
     return find(type, type.getCanonicalName() + "#" + constant);
   }
 
-  /** What is said about a method. */
+  /** Returns the Javadoc of a method. */
   Comment of(Method method) {
     Class<?> type = method.getDeclaringClass();
     return find(type, type.getCanonicalName() + "#" + method.getName());

@@ -17,7 +17,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import tools.jackson.databind.JsonNode;
 
-/** {@code mq archive verify}: has the server read its objects back, one page in each request. */
+/**
+ * {@code mq archive verify}: makes the server download and check the archived objects. Each request
+ * checks one batch of objects.
+ */
 @Command(
     name = "verify",
     description =

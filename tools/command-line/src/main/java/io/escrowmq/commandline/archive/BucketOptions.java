@@ -39,7 +39,8 @@ public final class BucketOptions {
   }
 
   /**
-   * Reads the settings. Problems of other settings, such as a lost key file, do not matter here.
+   * Reads the archive's settings from the settings file and {@code --set}. Errors in other settings
+   * are ignored, so that the archive can be read even if the server would not start.
    */
   public ArchiveOptions read() {
     Map<String, String> values = new LinkedHashMap<>();

@@ -23,7 +23,10 @@ import tools.jackson.databind.node.ObjectNode;
 /** Prints archived messages as JSON lines, and the progress on standard error. Not thread-safe. */
 final class ExportPrinter implements ArchiveSearch.Listener {
 
-  /** ASCII only, so that the charset of the process cannot change an exported message. */
+  /**
+   * Escapes all non-ASCII characters, so that the charset of standard output cannot corrupt an
+   * exported message.
+   */
   private static final JsonMapper JSON =
       JsonMapper.builder().enable(JsonWriteFeature.ESCAPE_NON_ASCII).build();
 

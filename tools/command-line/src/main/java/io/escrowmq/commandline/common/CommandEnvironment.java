@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 import picocli.CommandLine.Model.CommandSpec;
 
 /**
- * The parts of its process that a command uses, so that tests can replace them.
+ * The standard streams and environment variables that a command uses. Tests supply their own.
  *
  * @param in standard input
  * @param out standard output as bytes; unlike {@code System.out}, this stream reports failures
@@ -41,8 +41,8 @@ public record CommandEnvironment(
     }
 
     /**
-     * Whether this stream is a terminal. On Linux, the name of the stream's device decides. The
-     * fallback is Java's test, which covers only standard input and output together.
+     * Whether this stream is a terminal. On Linux, the name of the stream's device decides.
+     * Elsewhere, {@link java.io.Console#isTerminal} decides, which cannot tell the streams apart.
      */
     private boolean isTerminal() {
       try {

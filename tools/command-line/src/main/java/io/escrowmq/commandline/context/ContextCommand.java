@@ -21,7 +21,10 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 import tools.jackson.databind.json.JsonMapper;
 
-/** {@code mq context}: saves and selects contexts. Contacts no server. */
+/**
+ * {@code mq context}: saves and selects contexts, which are named servers with credentials, as in
+ * kubectl. Contacts no server.
+ */
 @Command(
     name = "context",
     description = {

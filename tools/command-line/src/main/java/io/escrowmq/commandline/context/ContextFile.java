@@ -23,7 +23,10 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.exc.UnrecognizedPropertyException;
 import tools.jackson.databind.json.JsonMapper;
 
-/** The file with an account's contexts, which only that account can read. */
+/**
+ * The file in which an operating system account keeps its contexts (saved servers and credentials).
+ * Only that account can read the file.
+ */
 public record ContextFile(Path path) {
 
   private static final JsonMapper JSON =

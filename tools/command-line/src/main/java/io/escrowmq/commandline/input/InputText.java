@@ -131,7 +131,10 @@ final class InputText extends Reader {
     return text.substring(start, end);
   }
 
-  /** Returns at most one line, so that a parser's buffer never runs ahead by whole records. */
+  /**
+   * Reads at most one line. A parser's read-ahead then never passes the current record, so line
+   * numbers in errors are right.
+   */
   @Override
   public int read(char[] into, int offset, int length) {
     if (length > 0 && !fill()) {
@@ -169,7 +172,10 @@ final class InputText extends Reader {
     return next;
   }
 
-  /** Makes a character available; false at the end of the input. */
+  /**
+   * Decodes more input unless a character is already buffered. Returns false at the end of the
+   * input.
+   */
   private boolean fill() {
     while (!chars.hasRemaining()) {
       boolean first = decoder == null;

@@ -19,8 +19,9 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Collects the fields of one record. Applies the server's rules that need no server, so that a file
- * is refused before its first message is sent.
+ * Collects the fields of one input record, and builds a message from them. Repeats those of the
+ * server's checks that can be made locally, so that an invalid file is refused before its first
+ * message is sent.
  */
 final class MessageDraft {
 

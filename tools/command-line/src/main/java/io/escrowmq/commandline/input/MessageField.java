@@ -40,7 +40,10 @@ enum MessageField {
     return Arrays.stream(values()).filter(field -> field.names.contains(plain)).findFirst();
   }
 
-  /** Returns the form of a name in which different spellings are equal. */
+  /**
+   * Normalizes a field name: converts it to lower case, and removes spaces, hyphens and
+   * underscores.
+   */
   static String plain(String name) {
     StringBuilder plain = new StringBuilder();
     for (int i = 0; i < name.length(); i++) {

@@ -35,7 +35,10 @@ public final class MessageReader {
     this.metadata = metadata;
   }
 
-  /** Whether tail or consume wrote the line. Sending such a line as a body would wrap a message. */
+  /**
+   * Whether the line is JSON output of {@code mq message tail} or {@code consume}. Such a line
+   * describes a message, and must not be sent as a message's body.
+   */
   private static boolean isOwnOutput(String line) {
     return line.matches(
         "(?s)\\{\"topic\":\"[^\"]+\",\"queue\":\\d+,\"offset\":\\d+,\"uniqueId\":.*");
@@ -50,7 +53,10 @@ public final class MessageReader {
     return Optional.ofNullable(parser.next()).map(draft -> draft.finish(topic, metadata));
   }
 
-  /** Says how records become messages, once the first message has been read. */
+  /**
+   * Returns a phrase for the user that says how the input is read, such as "each line is a body".
+   * Valid after the first message has been read.
+   */
   public String interpretation() {
     return parser.interpretation();
   }

@@ -12,6 +12,9 @@ interface RecordParser {
    */
   @Nullable MessageDraft next();
 
-  /** Says how records become messages, once the first record has been read. */
+  /**
+   * Returns a phrase for the user that says how the input is read, such as "each line is a body".
+   * Valid after the first record has been read.
+   */
   String interpretation();
 }

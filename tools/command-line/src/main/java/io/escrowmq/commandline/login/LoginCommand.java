@@ -19,8 +19,9 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Opens a session as the console does. The server talks to the OpenID provider and keeps the
- * tokens, so this machine needs neither a client of its own nor the provider's certificate.
+ * {@code mq login}: opens a session at the server, as the web console does. The server contacts the
+ * OpenID provider and keeps the tokens, so the command line needs neither its own OpenID client
+ * registration nor the provider's certificate.
  */
 @Command(
     name = "login",

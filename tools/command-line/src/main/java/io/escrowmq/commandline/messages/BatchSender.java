@@ -64,7 +64,10 @@ final class BatchSender {
     characters = 0;
   }
 
-  /** Returns the number of messages that were stored, and fails if that number would be 0. */
+  /**
+   * Sends the pending messages in one request, and returns how many were stored. Throws the
+   * server's error if the first message failed.
+   */
   private int sendPending() {
     if (!ledger.beginRequest(pending.size())) {
       throw new CliException(ExitCode.FAILED, "interrupted", "");

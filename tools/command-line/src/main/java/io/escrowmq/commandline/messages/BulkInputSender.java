@@ -236,7 +236,10 @@ final class BulkInputSender {
     api.err().println("\nmq: interrupted\n    " + interrupted.hint());
   }
 
-  /** Adds to a failure which messages were and were not sent. */
+  /**
+   * Returns the failure with a longer hint, which tells the user which messages are stored and how
+   * to resume.
+   */
   private CliException withStatement(CliException failure) {
     Optional<SendLedger.Outcome> outcome = ledger.close();
     if (outcome.isEmpty()) {

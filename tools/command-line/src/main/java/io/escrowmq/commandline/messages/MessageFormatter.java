@@ -22,7 +22,10 @@ record MessageFormatter(String topic, Format format, boolean terminal) {
 
   private static final JsonMapper JSON = new JsonMapper();
 
-  /** A longer body stays compressed, because the server would not accept it uncompressed. */
+  /**
+   * A body that expands to more than this is printed in compressed form. The output can be sent
+   * again with {@code send}, and the server would refuse the body uncompressed.
+   */
   private static final int MAX_BODY_BYTES = 4 << 20;
 
   /** The formats of the output. */
@@ -92,7 +95,10 @@ record MessageFormatter(String topic, Format format, boolean terminal) {
     return (TerminalText.escape(line) + "\n").getBytes(UTF_8);
   }
 
-  /** {@code MessageReader} recognizes this output by its first four members. */
+  /**
+   * Formats a message as one line of JSON. The order of the first four fields must not change,
+   * because {@code MessageReader} recognizes the format by them.
+   */
   private String json(JsonNode message, String broker, Body body) {
     ObjectNode line = JSON.createObjectNode().put("topic", topic);
     List.of("queue", "offset", "uniqueId").forEach(name -> line.set(name, message.path(name)));

@@ -34,7 +34,10 @@ final class MessageOutput implements Closeable {
     return new MessageOutput(out, formatter, Files.isRegularFile(Path.of("/dev/stdout")), false);
   }
 
-  /** Appends, because the file may hold the only copy of messages that were acknowledged. */
+  /**
+   * Opens a file for output. An existing file is appended to, because it may hold the only copy of
+   * messages that an earlier run acknowledged.
+   */
   static MessageOutput toFile(Path file, MessageFormatter formatter) {
     try {
       requireWholeLines(file);

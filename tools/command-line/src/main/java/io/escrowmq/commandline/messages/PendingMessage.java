@@ -1,9 +1,9 @@
 package io.escrowmq.commandline.messages;
 
 /**
- * A message that waits for its request.
+ * A message that has been read from the input and is not stored yet.
  *
  * @param line the line of the input on which the message begins
- * @param checksum of the destination and of all messages up to this one
+ * @param checksum the CRC32C of the topic, the broker and all messages up to this one
  */
 record PendingMessage(long line, String json, long checksum) {}

@@ -6,12 +6,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The place at which a send stopped.
+ * The value of {@code --resume}: how far an interrupted {@code mq message send} has come.
  *
  * @param key the idempotency key of the run
  * @param stored the number of messages, counted from the first, that are stored
  * @param uncertain the number of the following messages that may be stored
- * @param checksum of the destination and the stored messages, to detect another input
+ * @param checksum the CRC32C of the topic, the broker and the stored messages, which detects a
+ *     resume with different input
  */
 record ResumeToken(String key, long stored, long uncertain, long checksum) {
 

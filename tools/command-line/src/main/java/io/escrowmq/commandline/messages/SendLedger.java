@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Records which messages of a run are stored, may be stored, and were not sent. Thread-safe,
- * because the shutdown hook reports it.
+ * Tracks which input messages of {@code mq message send} are stored, may be stored, and were not
+ * sent. Thread-safe, because the shutdown hook reads the state after Ctrl-C.
  */
 final class SendLedger {
 
@@ -114,7 +114,10 @@ final class SendLedger {
    */
   record Outcome(ResumeToken token, long earlier, long lastLine, long total) {
 
-    /** Returns the statement after a failure. */
+    /**
+     * Returns the lines that tell the user, after a failure, which messages are stored and how to
+     * resume.
+     */
     List<String> statement() {
       long stored = token.stored();
       long reached = stored + token.uncertain();

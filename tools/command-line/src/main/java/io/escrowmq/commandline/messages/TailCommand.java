@@ -29,7 +29,7 @@ public final class TailCommand implements Callable<Integer> {
 
   private static final int MAX_PAGE_SIZE = 500;
 
-  /** The place at which to start. */
+  /** The options that select the first message to print. */
   static final class StartOptions {
 
     @Option(names = "--from-beginning", description = "Start at the oldest message")

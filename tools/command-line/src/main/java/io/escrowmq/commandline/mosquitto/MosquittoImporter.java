@@ -68,8 +68,9 @@ public final class MosquittoImporter {
   }
 
   /**
-   * Writes everything. The patterns that deny come first and those that allow come last, so that an
-   * interrupted import allows nothing that the files deny.
+   * Writes all users and ACL entries. Of Mosquitto's {@code pattern} rules, which apply to every
+   * user, the denying ones are written first and the allowing ones last. An interrupted import then
+   * allows nothing that the files deny.
    *
    * @param progress called after each user
    */
@@ -100,7 +101,10 @@ public final class MosquittoImporter {
     }
   }
 
-  /** Keeps the entries for topics and groups, which Mosquitto's file cannot express. */
+  /**
+   * Replaces a user's ACL entries for MQTT paths with the imported ones. Keeps the entries for
+   * topics and groups, which Mosquitto's file cannot express.
+   */
   private void replacePathEntries(String user, boolean mayHaveEntries) {
     boolean hasAclFile = files.entries().containsKey(Acl.ALL_DEVICES);
     Set<PolicyEntry> imported = files.entries().getOrDefault(user, Set.of());

@@ -91,7 +91,10 @@ public final class AdminApiClient {
   @Spec(Target.MIXEE)
   CommandSpec command;
 
-  /** The header's value once it is known, so that a command prompts only once; empty for none. */
+  /**
+   * The cached Authorization header, so that a command prompts for a secret only once. Null until
+   * it is determined, and empty if there are no credentials.
+   */
   private @Nullable String authorization;
 
   private @Nullable HttpClient kept;
@@ -333,7 +336,10 @@ public final class AdminApiClient {
     return request;
   }
 
-  /** Uses HTTP/1.1, because some proxies reject an upgrade to HTTP/2. */
+  /**
+   * Creates an HTTP client that trusts the configured certificates. The client uses HTTP/1.1,
+   * because some proxies reject an upgrade to HTTP/2.
+   */
   private HttpClient client() {
     HttpClient.Builder client =
         HttpClient.newBuilder()

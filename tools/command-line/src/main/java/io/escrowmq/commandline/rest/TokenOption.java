@@ -33,7 +33,7 @@ final class TokenOption {
               + " or the token in MQ_TOKEN")
   @Nullable Path tokenFile;
 
-  /** The header for the token of a pipe, which can be read only once. */
+  /** The cached Authorization header if the token file is a pipe, which can be read only once. */
   private @Nullable String pipedToken;
 
   boolean isGiven(CommandEnvironment environment) {

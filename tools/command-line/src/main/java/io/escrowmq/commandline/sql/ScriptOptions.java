@@ -34,8 +34,8 @@ final class ScriptOptions {
   @Nullable String text;
 
   /**
-   * Runs an action with the script. If the server rejects a place in the script, prints the line
-   * with a marker.
+   * Runs an action with the script. If the server's error names a line and column, prints that line
+   * of the script with a marker below the column.
    */
   int withScript(AdminApiClient api, @Nullable String file, ToIntFunction<String> action) {
     if ((file == null) == (text == null)) {

@@ -34,7 +34,10 @@ final class TrialPrinter {
 
   private final AdminApiClient api;
 
-  /** The widths of each table's columns only grow, so that later rows stay aligned. */
+  /**
+   * The column widths of each result table. A width never shrinks, so that later rows stay aligned
+   * with earlier ones.
+   */
   private final Map<String, List<Integer>> widths = new HashMap<>();
 
   private final Set<String> printedErrors = new HashSet<>();

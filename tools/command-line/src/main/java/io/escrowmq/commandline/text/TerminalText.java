@@ -7,8 +7,9 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Keeps the control characters in users' text from a terminal, which would execute them. These are
- * the C0 controls, DEL, and the C1 controls, which {@code \p{Cntrl}} does not match. Stateless.
+ * Removes or escapes the control characters in text that users supply, because a terminal would
+ * interpret them. Covers the C0 controls, DEL and the C1 controls; {@code \p{Cntrl}} would miss the
+ * C1 controls. Stateless.
  */
 public final class TerminalText {
 

@@ -78,7 +78,10 @@ final class CheckCommand implements Callable<Integer> {
   @SuppressWarnings("UnusedVariable") // Read by picocli.
   private boolean help;
 
-  /** Captured here because picocli would echo them, and one may be a password. */
+  /**
+   * Collects unknown arguments. Otherwise picocli would print them in its error, and one may be a
+   * password.
+   */
   @Unmatched private List<String> unmatched = new ArrayList<>();
 
   private final TimeSource time;

@@ -28,8 +28,8 @@ record CheckTarget(Map<String, String> given) {
   private static final Pattern SECRET = Pattern.compile("(?i).*(password|secret|pwd).*");
 
   /**
-   * Shorter passwords are not masked: their letters occur in other words, so masking would reveal
-   * them.
+   * Shorter passwords are not masked in messages. A short password may also occur inside ordinary
+   * words, and a reader could infer it from the gaps.
    */
   private static final int MIN_MASKED_LENGTH = 8;
 
@@ -128,9 +128,9 @@ record CheckTarget(Map<String, String> given) {
   /**
    * Returns the options for a test of the kit.
    *
-   * @param afterKills whether the store is opened after its owner was killed. If not, the wait for
-   *     ownership is only slightly longer than the heartbeat timeout, because one test waits for it
-   *     to expire
+   * @param afterKills whether the test opens a store whose previous process was killed, which needs
+   *     a long timeout for taking ownership. Otherwise that timeout is short, because one test
+   *     waits for it to expire
    */
   Map<String, String> forTests(boolean afterKills) {
     Map<String, String> options = forRates();

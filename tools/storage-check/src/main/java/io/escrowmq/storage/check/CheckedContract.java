@@ -10,7 +10,10 @@ import org.junit.jupiter.api.extension.support.TypeBasedParameterResolver;
 import org.junit.platform.engine.support.store.Namespace;
 import org.junit.platform.launcher.LauncherSession;
 
-/** All suites of the kit, run against the engine in the launcher's session. */
+/**
+ * All suites of the storage contract kit, run against the {@link CheckedEngine} that is stored in
+ * the JUnit launcher session.
+ */
 @ExtendWith(CheckedContract.FromSession.class)
 final class CheckedContract extends WholeContract {
 

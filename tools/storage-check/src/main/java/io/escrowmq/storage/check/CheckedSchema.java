@@ -19,8 +19,8 @@ record CheckedSchema(CheckSqlSession database, String name) {
   private static final int MAX_NAMED = 5;
 
   /**
-   * Avoids information_schema, which hides the tables of other owners. Indexes are omitted because
-   * they belong to tables.
+   * Lists a schema's relations from pg_catalog, because information_schema hides the tables of
+   * other owners. Indexes are omitted because they belong to tables.
    */
   private static final String POSTGRESQL_TABLES =
       "select c.relname from pg_catalog.pg_class c join pg_catalog.pg_namespace n on n.oid ="

@@ -31,8 +31,8 @@ final class ContractKitRunner implements AutoCloseable {
   private static final String CRASH = "Crash";
 
   /**
-   * The tests that are skipped by method name, because the engine's capability queries cannot
-   * identify them.
+   * The tests that do not apply to an operator's database, by method name, with the reason. The
+   * other inapplicable tests skip themselves through {@link CheckedEngine}.
    */
   private static final Map<String, String> LEFT_OUT =
       Map.of(

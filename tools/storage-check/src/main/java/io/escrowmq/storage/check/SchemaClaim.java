@@ -195,7 +195,10 @@ final class SchemaClaim implements AutoCloseable {
     schema.database().execute("drop table if exists " + TABLE);
   }
 
-  /** Only stops the heartbeat. The table remains as a sign that something must still be removed. */
+  /**
+   * Stops the heartbeat, but keeps the table {@code mq_check}. Unless {@link #release} has dropped
+   * it, the table tells {@code --clean} that the schema's contents come from a check.
+   */
   @Override
   public void close() {
     heartbeatTimer.shutdown();

@@ -31,9 +31,10 @@ import org.jdbi.v3.core.Handle;
  * are then emptied for each test instead of being created again, because a distributed database
  * takes seconds to create a table.
  *
- * <p>A server that is started on the schema by mistake is kept out by the engine while the check
- * has the store open, and otherwise by the marker of an unfinished copy. A server that gets in
- * anyway is detected by its secret, and nothing is deleted from then on. Thread-safe.
+ * <p>A server could be started on the schema by mistake. While a test has the store open, the
+ * engine's ownership keeps that server out. Between tests, the store has a {@link CopyMark}, with
+ * which no server opens it. A server that gets in anyway writes its {@link ServerSecret}; the check
+ * then deletes nothing more. Thread-safe.
  */
 final class StoreTables {
 
@@ -134,7 +135,10 @@ final class StoreTables {
     boolean _ = session.inTransaction("mark the store", this::addMark);
   }
 
-  /** Returns false if a test has left its own marker, which has the same effect. */
+  /**
+   * Inserts the marker that keeps servers out. Returns false without inserting if a test has left
+   * its own marker, which has the same effect.
+   */
   private boolean addMark(Handle handle) {
     if (has(handle, CopyMark.TABLE)) {
       return false;

@@ -6,7 +6,7 @@ import io.escrowmq.commandline.common.ExitCode;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What is refused before any database is asked. */
+/** The invalid options that are refused before a database is contacted. */
 final class OptionsTest {
 
   private static final String PASSWORD = "correct-horse";

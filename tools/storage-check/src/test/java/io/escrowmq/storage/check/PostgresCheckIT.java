@@ -130,7 +130,7 @@ final class PostgresCheckIT {
               .orElseThrow();
       assertThat(contractKitRunner.run(test, tables, stores)).isEqualTo(CheckResult.PASSED);
 
-      // Keys get lost while the store has the mark of a copy.
+      // Makes the database drop index keys while the store is marked as the target of a copy.
       administer(
           ("create function %1$s.lose() returns trigger language plpgsql as $$ begin if exists (select"
                   + " from %1$s.mq_row where table_name = 'storage-copy') then return null; end if;"
@@ -277,7 +277,7 @@ final class PostgresCheckIT {
                     url))));
   }
 
-  /** A check that stands still while something is done, when it has printed these words. */
+  /** Runs a check. Once the check has printed the words, pauses it and runs the action. */
   private Run meanwhile(String words, Runnable action, String... options) {
     CompletableFuture<Void> done = new CompletableFuture<>();
     StringWriter out =

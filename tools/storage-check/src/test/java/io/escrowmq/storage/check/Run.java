@@ -11,7 +11,7 @@ record Run(int code, String out, String err) {
     return of(new StringWriter(), arguments);
   }
 
-  /** For whoever watches what it prints. */
+  /** Runs the command with an output that the caller can watch. */
   static Run of(StringWriter out, List<String> arguments) {
     StringWriter err = new StringWriter();
     int code =
