@@ -17,15 +17,15 @@ final class StreamApplicationMetrics {
   private StreamApplicationMetrics() {}
 
   static void add(BrokerServices broker, long nowMs, GaugeCollector gauges) {
-    for (StreamApplicationSnapshot part : StreamApplicationSnapshot.all(broker, nowMs)) {
-      StreamSummary it = part.summary();
-      StreamDetails.Share share = part.share();
-      Labels labels = Labels.of("stream", it.name(), "broker", share.broker());
+    for (StreamApplicationSnapshot snapshot : StreamApplicationSnapshot.all(broker, nowMs)) {
+      StreamSummary it = snapshot.summary();
+      StreamDetails.BrokerUsage usage = snapshot.usage();
+      Labels labels = Labels.of("stream", it.name(), "broker", usage.broker());
       gauges.add("escrowmq_stream_instances", labels, it.instances().size());
       gauges.add("escrowmq_stream_parked_tasks", labels, it.parkedTasks());
-      gauges.add("escrowmq_stream_refused", labels, share.refusal() == null ? 0 : 1);
-      gauges.add("escrowmq_stream_dropping", labels, share.drop() == null ? 0 : 1);
-      gauges.add("escrowmq_stream_stalled", labels, share.stall() == null ? 0 : 1);
+      gauges.add("escrowmq_stream_refused", labels, usage.refusal() == null ? 0 : 1);
+      gauges.add("escrowmq_stream_dropping", labels, usage.drop() == null ? 0 : 1);
+      gauges.add("escrowmq_stream_stalled", labels, usage.stall() == null ? 0 : 1);
       gauges.add("escrowmq_stream_lag_events", labels, it.lag());
       gauges.add(
           "escrowmq_stream_oldest_waiting_ms", labels, Objects.requireNonNullElse(it.lagMs(), 0L));
@@ -39,7 +39,7 @@ final class StreamApplicationMetrics {
       gauges.add("escrowmq_stream_failed_total", labels, it.failed());
       gauges.add("escrowmq_stream_state_rows", labels, it.stateRows());
       gauges.add("escrowmq_stream_state_bytes", labels, it.stateBytes());
-      gauges.add("escrowmq_stream_state_used_percent", labels, share.usedPercent());
+      gauges.add("escrowmq_stream_state_used_percent", labels, usage.usedPercent());
     }
   }
 }

@@ -247,18 +247,18 @@ public final class BrokerInspection {
   private long streams(List<StreamApplicationSnapshot> applications) {
     Map<Code, Integer> reported = new EnumMap<>(Code.class);
     long withProblems = 0;
-    for (StreamApplicationSnapshot part : applications) {
-      List<StreamProblem> problems = StreamProblem.of(part, nowMs);
+    for (StreamApplicationSnapshot snapshot : applications) {
+      List<StreamProblem> problems = StreamProblem.of(snapshot, nowMs);
       withProblems += problems.isEmpty() ? 0 : 1;
       for (StreamProblem it : problems) {
         if (reported.merge(it.code(), 1, Integer::sum) <= MAX_FINDINGS_PER_CODE) {
           add(
               it.code(),
               it.count(),
-              part.name(),
+              snapshot.name(),
               it.sinceMs(),
               it.text(),
-              DetailsLink.stream(part.name()));
+              DetailsLink.stream(snapshot.name()));
         }
       }
     }

@@ -26,8 +26,8 @@ record StreamProblem(Code code, @Nullable Long count, @Nullable Long sinceMs, St
    * Returns all problems of the application on one broker. One problem does not hide another,
    * because their remedies differ.
    */
-  static List<StreamProblem> of(StreamApplicationSnapshot part, long nowMs) {
-    StreamSummary it = part.summary();
+  static List<StreamProblem> of(StreamApplicationSnapshot snapshot, long nowMs) {
+    StreamSummary it = snapshot.summary();
     String name = "Stream application " + it.name();
     if (it.state() == StreamState.HALF_RESET) {
       return List.of(
@@ -42,20 +42,21 @@ record StreamProblem(Code code, @Nullable Long count, @Nullable Long sinceMs, St
     List<StreamProblem> found = new ArrayList<>();
     if (it.parkedTasks() > 0) {
       StreamTask.Parked first =
-          Collections.min(part.parkedTasks().values(), Comparator.comparing(StreamTask.Parked::at));
+          Collections.min(
+              snapshot.parkedTasks().values(), Comparator.comparing(StreamTask.Parked::at));
       String text =
           "%s has %s, the first in step %s: fix the cause and resume, or skip the event"
               .formatted(name, countOf(it.parkedTasks(), "parked task"), first.step());
       found.add(
           new StreamProblem(Code.STREAM_PARKED, it.parkedTasks(), first.at().toEpochMilli(), text));
     }
-    String refusal = part.share().refusal();
+    String refusal = snapshot.usage().refusal();
     if (refusal != null) {
       found.add(
           new StreamProblem(
               Code.STREAM_REFUSED, null, null, name + " had its last commit rejected: " + refusal));
     }
-    addTimeProblems(name, part.share(), found);
+    addTimeProblems(name, snapshot.usage(), found);
     Long lagMs = it.lagMs();
     if (lagMs != null) {
       addLagProblems(
@@ -65,16 +66,16 @@ record StreamProblem(Code code, @Nullable Long count, @Nullable Long sinceMs, St
   }
 
   private static void addTimeProblems(
-      String name, StreamDetails.Share share, List<StreamProblem> found) {
-    if (share.drop() != null) {
+      String name, StreamDetails.BrokerUsage usage, List<StreamProblem> found) {
+    if (usage.drop() != null) {
       found.add(
           new StreamProblem(
-              Code.STREAM_DROPPING, null, null, name + " loses late events: " + share.drop()));
+              Code.STREAM_DROPPING, null, null, name + " loses late events: " + usage.drop()));
     }
-    if (share.stall() != null) {
+    if (usage.stall() != null) {
       found.add(
           new StreamProblem(
-              Code.STREAM_STALLED, null, null, name + " closes no windows: " + share.stall()));
+              Code.STREAM_STALLED, null, null, name + " closes no windows: " + usage.stall()));
     }
   }
 

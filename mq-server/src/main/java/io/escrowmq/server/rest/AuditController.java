@@ -138,12 +138,13 @@ record AuditController(BrokerResolver brokers, RestCaller caller) {
     AuditLog.Page page = log.entries(query.query(AuditLog.MAX_LIMIT, Optional.empty()));
     Writer out = caller.openStreamedResponse(response, "text/csv");
     out.write(Boolean.TRUE.equals(query.bom()) ? "\uFEFF" : "");
-    out.write(TransactionExport.row(COLUMNS.stream()));
+    out.write(TransactionExportController.row(COLUMNS.stream()));
     try {
       while (true) {
         for (AuditEntry entry : page.entries()) {
           out.write(
-              TransactionExport.row(EntryView.of(entry).cells().map(TransactionExport::quoted)));
+              TransactionExportController.row(
+                  EntryView.of(entry).cells().map(TransactionExportController::quoted)));
         }
         if (page.cursor().isEmpty()) {
           break;

@@ -98,12 +98,12 @@ record CheckRulesController(BrokerResolver brokers, RestCaller caller) {
   record EntryView(String scope, String name, RulesView rules) {}
 
   /** The cluster's rules, and all groups and topics that have their own. */
-  record All(RulesView cluster, List<EntryView> entries) {}
+  record RulesList(RulesView cluster, List<EntryView> entries) {}
 
   /** Lists the check-back rules of the cluster and of all groups and topics that have their own. */
   @GetMapping
-  All all() {
-    return new All(
+  RulesList all() {
+    return new RulesList(
         RulesView.of(desk().of("", "")),
         desk().all().stream()
             .map(it ->

@@ -57,7 +57,7 @@ record GroupWriteController(BrokerResolver brokers, RestCaller caller) {
    * @param again the number of consumed messages that the group receives again
    * @param skipped the number of unread messages that the group will not receive
    */
-  record Moved(boolean applied, long again, long skipped, List<QueueMove> queues) {}
+  record ResetResult(boolean applied, long again, long skipped, List<QueueMove> queues) {}
 
   /** The offset of the group's next message in a queue, before and after the reset. */
   record QueueMove(int queue, long from, long to) {}
@@ -67,7 +67,7 @@ record GroupWriteController(BrokerResolver brokers, RestCaller caller) {
    * offsets.
    */
   @PostMapping("/offset-resets")
-  Moved reset(@PathVariable String name, @RequestBody Reset request) {
+  ResetResult reset(@PathVariable String name, @RequestBody Reset request) {
     String topic = request.topic();
     if (topic == null) {
       throw invalid("'topic' is required");
@@ -97,7 +97,7 @@ record GroupWriteController(BrokerResolver brokers, RestCaller caller) {
       groups().progress().move(name, offsets);
       groups().progress().announce(name, topic, offsets);
     }
-    return new Moved(applied, again, skipped, queues);
+    return new ResetResult(applied, again, skipped, queues);
   }
 
   private ToLongBiFunction<QueueId, QueueBounds> target(Reset request) {

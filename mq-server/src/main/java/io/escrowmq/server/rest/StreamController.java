@@ -63,7 +63,7 @@ record StreamController(BrokerResolver brokers, RestCaller caller, TimeSource ti
    * @param tasks the tasks; empty if none was parked
    * @param silent the brokers that did not respond, whose tasks may still be parked
    */
-  record Resumed(boolean applied, List<Freed> tasks, List<SilentBroker> silent) {}
+  record Resumed(boolean applied, List<ResumedTask> tasks, List<SilentBroker> silent) {}
 
   /**
    * A task that was parked.
@@ -72,7 +72,7 @@ record StreamController(BrokerResolver brokers, RestCaller caller, TimeSource ti
    *     only during this request, or if its topic is no longer read
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
-  record Freed(String name, String broker, @Nullable String origin) {}
+  record ResumedTask(String name, String broker, @Nullable String origin) {}
 
   /**
    * A request to reset an application.
@@ -88,7 +88,7 @@ record StreamController(BrokerResolver brokers, RestCaller caller, TimeSource ti
    * @param applied false for a preview
    * @param brokers the brokers that had a part of the application
    */
-  record Forgotten(boolean applied, long stateRows, long stateBytes, List<String> brokers) {}
+  record ResetResult(boolean applied, long stateRows, long stateBytes, List<String> brokers) {}
 
   /**
    * Lists the stream applications and whether each keeps up. Without {@code broker}, the data of
@@ -97,10 +97,10 @@ record StreamController(BrokerResolver brokers, RestCaller caller, TimeSource ti
   @GetMapping
   @MergedBy(StreamResponses.ListMerge.class)
   Applications list() {
-    List<StreamApplicationSnapshot> parts =
+    List<StreamApplicationSnapshot> snapshots =
         StreamApplicationSnapshot.all(brokers.current(), time.nowMs());
     return new Applications(
-        parts.stream().map(StreamApplicationSnapshot::summary).toList(), List.of());
+        snapshots.stream().map(StreamApplicationSnapshot::summary).toList(), List.of());
   }
 
   /**
@@ -110,7 +110,7 @@ record StreamController(BrokerResolver brokers, RestCaller caller, TimeSource ti
   @GetMapping("/{name}")
   @MergedBy(StreamResponses.DetailsMerge.class)
   StreamDetails show(@PathVariable String name) {
-    return part(name).details();
+    return snapshot(name).details();
   }
 
   /**
@@ -121,9 +121,9 @@ record StreamController(BrokerResolver brokers, RestCaller caller, TimeSource ti
   @PostMapping("/{name}/resume")
   @MergedBy(StreamResponses.ResumeMerge.class)
   Resumed resume(@PathVariable String name, @RequestBody Resume request) {
-    StreamApplicationSnapshot part = part(name);
-    String task = task(name, part, request);
-    Map<TaskName, StreamTask.Parked> parkedTasks = part.parkedTasks();
+    StreamApplicationSnapshot snapshot = snapshot(name);
+    String task = task(name, snapshot, request);
+    Map<TaskName, StreamTask.Parked> parkedTasks = snapshot.parkedTasks();
     List<TaskName> tasks =
         parkedTasks.entrySet().stream()
             .filter(it -> task.isEmpty() || task.equals(it.getKey().toString()))
@@ -141,7 +141,7 @@ record StreamController(BrokerResolver brokers, RestCaller caller, TimeSource ti
         applied,
         tasks.stream()
             .map(it ->
-                new Freed(
+                new ResumedTask(
                     it.toString(),
                     broker,
                     Optional.ofNullable(parkedTasks.get(it))
@@ -155,17 +155,17 @@ record StreamController(BrokerResolver brokers, RestCaller caller, TimeSource ti
    * Returns the task's name, or an empty string for all tasks. An empty name in a request is
    * rejected, so that a mistake cannot skip events in every task.
    */
-  private static String task(String name, StreamApplicationSnapshot part, Resume request) {
+  private static String task(String name, StreamApplicationSnapshot snapshot, Resume request) {
     String task = request.task();
     if (task == null && request.origin() != null) {
       throw ApiException.invalid(
           "'origin' applies to one task, but the request names none", "Add 'task'.");
     }
-    if (task != null && !part.has(task)) {
+    if (task != null && !snapshot.has(task)) {
       throw ApiException.notFound(
           StreamResponses.TASK_NOT_FOUND,
           "Stream application %s has no task '%s' on %s"
-              .formatted(name, task, part.share().broker()),
+              .formatted(name, task, snapshot.usage().broker()),
           "Tasks have names like payments@3 and @3. List them with './mq streams show "
               + name
               + "'.");
@@ -182,15 +182,15 @@ record StreamController(BrokerResolver brokers, RestCaller caller, TimeSource ti
   @RequiresRole(Role.OPERATE)
   @PostMapping("/{name}/reset")
   @MergedBy(StreamResponses.ResetMerge.class)
-  Forgotten reset(@PathVariable String name, @RequestBody Reset request) {
-    StreamSummary part = part(name).summary();
-    if (!part.instances().isEmpty()) {
+  ResetResult reset(@PathVariable String name, @RequestBody Reset request) {
+    StreamSummary snapshot = snapshot(name).summary();
+    if (!snapshot.instances().isEmpty()) {
       throw ApiException.conflict(
           "STREAM_RUNS",
           "Stream application "
               + name
               + " is still running: "
-              + String.join(", ", part.instances()),
+              + String.join(", ", snapshot.instances()),
           "Stop its instances first.");
     }
     boolean applied = !Boolean.TRUE.equals(request.preview());
@@ -198,10 +198,11 @@ record StreamController(BrokerResolver brokers, RestCaller caller, TimeSource ti
     if (applied && !desk().reset(name)) {
       throw notFound(name);
     }
-    return new Forgotten(applied, part.stateRows(), part.stateBytes(), part.brokers());
+    return new ResetResult(
+        applied, snapshot.stateRows(), snapshot.stateBytes(), snapshot.brokers());
   }
 
-  private StreamApplicationSnapshot part(String name) {
+  private StreamApplicationSnapshot snapshot(String name) {
     return StreamApplicationSnapshot.of(brokers.current(), name, time.nowMs())
         .orElseThrow(() -> notFound(name));
   }

@@ -1,11 +1,11 @@
 package io.escrowmq.server.rest;
 
 import io.escrowmq.server.rest.StreamController.Applications;
-import io.escrowmq.server.rest.StreamController.Forgotten;
-import io.escrowmq.server.rest.StreamController.Freed;
 import io.escrowmq.server.rest.StreamController.Reset;
+import io.escrowmq.server.rest.StreamController.ResetResult;
 import io.escrowmq.server.rest.StreamController.Resume;
 import io.escrowmq.server.rest.StreamController.Resumed;
+import io.escrowmq.server.rest.StreamController.ResumedTask;
 import io.escrowmq.server.streams.SilentBroker;
 import io.escrowmq.server.streams.StreamDetails;
 import io.escrowmq.server.streams.StreamSummary;
@@ -94,7 +94,7 @@ record StreamResponses(Map<String, BrokerResponse> responses) {
         silent());
   }
 
-  private List<Freed> resumedTasks() {
+  private List<ResumedTask> resumedTasks() {
     return parts(Resumed.class).stream().flatMap(it -> it.tasks().stream()).toList();
   }
 
@@ -132,7 +132,7 @@ record StreamResponses(Map<String, BrokerResponse> responses) {
       // each. The skip is rejected if it could hit more than one of them.
       if (Boolean.TRUE.equals(resume.skip()) && task.indexOf('@') > 0) {
         List<String> candidateBrokers =
-            new ArrayList<>(preview.resumedTasks().stream().map(Freed::broker).toList());
+            new ArrayList<>(preview.resumedTasks().stream().map(ResumedTask::broker).toList());
         preview.silent().forEach(it -> candidateBrokers.add(it.broker()));
         if (candidateBrokers.size() > 1) {
           return BrokerResponse.of(
@@ -173,7 +173,7 @@ record StreamResponses(Map<String, BrokerResponse> responses) {
                 "Retry when all brokers are served; './mq cluster status' shows which"
                     + " server serves each broker."));
       }
-      List<Forgotten> parts = preview.parts(Forgotten.class);
+      List<ResetResult> parts = preview.parts(ResetResult.class);
       List<String> brokersWithPart = parts.stream().flatMap(it -> it.brokers().stream()).toList();
       boolean applied = !Boolean.TRUE.equals(reset.preview());
       for (int done = 0; applied && done < brokersWithPart.size(); done++) {
@@ -187,9 +187,9 @@ record StreamResponses(Map<String, BrokerResponse> responses) {
               " Then repeat the reset: a partly reset application cannot start.");
         }
       }
-      long rows = parts.stream().mapToLong(Forgotten::stateRows).sum();
-      long bytes = parts.stream().mapToLong(Forgotten::stateBytes).sum();
-      return preview.merged(() -> new Forgotten(applied, rows, bytes, brokersWithPart));
+      long rows = parts.stream().mapToLong(ResetResult::stateRows).sum();
+      long bytes = parts.stream().mapToLong(ResetResult::stateBytes).sum();
+      return preview.merged(() -> new ResetResult(applied, rows, bytes, brokersWithPart));
     }
   }
 }

@@ -138,7 +138,7 @@ final class TopicController {
       long messages,
       List<QueueView> queues,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Double inPerSecond,
-      List<TopicReader> readers,
+      List<TopicConsumerView> readers,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long sizeBytes) {}
 
   /**
@@ -247,8 +247,8 @@ final class TopicController {
         view(topic),
         messages,
         queues,
-        TopicReader.perSecond(brokers.current(), Flow.Kind.SENT, name, ""),
-        TopicReader.of(brokers.current(), name, time.nowMs()),
+        TopicConsumerView.perSecond(brokers.current(), Flow.Kind.SENT, name, ""),
+        TopicConsumerView.of(brokers.current(), name, time.nowMs()),
         report().sizeBytes(name).stream().boxed().findFirst().orElse(null));
   }
 
@@ -260,7 +260,7 @@ final class TopicController {
   @RequiresRole(Role.OPERATE)
   @PostMapping
   @AnsweredBy(AnsweredBy.RouteTarget.EACH_BROKER)
-  ResponseEntity<TopicView> create(@RequestBody TopicWish request) {
+  ResponseEntity<TopicView> create(@RequestBody TopicChangeRequest request) {
     String name = request.name();
     if (name == null || name.isBlank()) {
       throw ApiException.invalid(
@@ -342,7 +342,7 @@ final class TopicController {
   @AnsweredBy(AnsweredBy.RouteTarget.EACH_BROKER)
   @MergedBy(TopicChangeMerge.class)
   ResponseEntity<TopicAnswer> put(
-      @PathVariable String name, ChangeOptions options, @RequestBody TopicWish request) {
+      @PathVariable String name, ChangeOptions options, @RequestBody TopicChangeRequest request) {
     Optional<TopicConfig> before = find(name);
     TopicConfig requested = request.applyTo(before.orElse(TopicConfig.of(name, defaultQueues)));
     TopicAttributes.check(requested, before.orElse(null));
@@ -384,7 +384,7 @@ final class TopicController {
    * {@code attributes} needs no confirmation.
    */
   private void requireConfirmation(
-      TopicConfig before, TopicConfig after, TopicWish request, ChangeOptions options) {
+      TopicConfig before, TopicConfig after, TopicChangeRequest request, ChangeOptions options) {
     if (!Boolean.TRUE.equals(options.confirm())
         && retention().needsConfirmation(before, after)
         && (request.retention() != null || retention().dropsLongRetention(before, after))) {

@@ -85,7 +85,7 @@ record TransactionController(BrokerResolver brokers, RestCaller caller) {
    */
   record Details(
       TransactionView transaction,
-      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<MessageOf> messages,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<HeldMessageView> messages,
       List<EventView> events,
       boolean eventsComplete,
       @Nullable ProposalView proposal) {}
@@ -102,7 +102,7 @@ record TransactionController(BrokerResolver brokers, RestCaller caller) {
    * @param preview the beginning of the body
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
-  record MessageOf(
+  record HeldMessageView(
       int sequence,
       String topic,
       int queue,
@@ -114,9 +114,9 @@ record TransactionController(BrokerResolver brokers, RestCaller caller) {
       @Nullable Integer bodyBytes,
       @Nullable BodyPreview preview) {
 
-    static MessageOf of(TransactionContents.Part it, int previewBytes) {
+    static HeldMessageView of(TransactionContents.Part it, int previewBytes) {
       Message message = it.message().orElse(null);
-      return new MessageOf(
+      return new HeldMessageView(
           it.sequence(),
           it.queue().topic(),
           it.queue().queue(),
@@ -151,7 +151,8 @@ record TransactionController(BrokerResolver brokers, RestCaller caller) {
    * @param reason the reason, which is kept in the audit record
    * @param operator the operator, as name@host, if the server does not authenticate users
    */
-  record Wish(@Nullable String decision, @Nullable String reason, @Nullable String operator) {}
+  record OperatorRequest(
+      @Nullable String decision, @Nullable String reason, @Nullable String operator) {}
 
   /** Lists transactions: parked ones, then held ones, then decided ones, newest first. */
   @GetMapping
@@ -207,12 +208,12 @@ record TransactionController(BrokerResolver brokers, RestCaller caller) {
    * Returns the messages of an undecided transaction. Those of a decided transaction appear in its
    * events.
    */
-  private List<MessageOf> messages(String handle, int from) {
+  private List<HeldMessageView> messages(String handle, int from) {
     List<TransactionContents.Part> parts =
         desk().contents().of(handle, from, MAX_MESSAGES_WITH_CONTENTS);
     int previewBytes =
         parts.size() == 1 ? BodyPreview.SINGLE_PREVIEW_BYTES : BodyPreview.LIST_PREVIEW_BYTES;
-    return parts.stream().map(it -> MessageOf.of(it, previewBytes)).toList();
+    return parts.stream().map(it -> HeldMessageView.of(it, previewBytes)).toList();
   }
 
   /**
@@ -254,7 +255,7 @@ record TransactionController(BrokerResolver brokers, RestCaller caller) {
   @PostMapping("/{handle}/decision")
   @MergedBy(MergeFunction.FirstMatch.class)
   ResponseEntity<TransactionOutcome> decide(
-      @PathVariable String handle, @RequestBody Wish request) {
+      @PathVariable String handle, @RequestBody OperatorRequest request) {
     TransactionEntry.Decision decision = ManualDecision.decision(request.decision());
     TransactionOutcome outcome = manualDecision(request).decide(handle, decision);
     return ResponseEntity.status(outcome.proposal() == null ? HttpStatus.OK : HttpStatus.ACCEPTED)
@@ -265,7 +266,7 @@ record TransactionController(BrokerResolver brokers, RestCaller caller) {
   @RequiresRole(Role.SETTLE)
   @PostMapping("/{handle}/rearm")
   @MergedBy(MergeFunction.FirstMatch.class)
-  TransactionOutcome rearm(@PathVariable String handle, @RequestBody Wish request) {
+  TransactionOutcome rearm(@PathVariable String handle, @RequestBody OperatorRequest request) {
     return manualDecision(request).rearm(handle);
   }
 
@@ -273,7 +274,7 @@ record TransactionController(BrokerResolver brokers, RestCaller caller) {
   @RequiresRole(Role.SETTLE)
   @PostMapping("/{handle}/withdraw")
   @MergedBy(MergeFunction.FirstMatch.class)
-  TransactionOutcome withdraw(@PathVariable String handle, @RequestBody Wish request) {
+  TransactionOutcome withdraw(@PathVariable String handle, @RequestBody OperatorRequest request) {
     ManualDecision manual = manualDecision(request);
     if (!manual.desk().withdraw(handle, manual.operator(), manual.reason())) {
       throw ApiException.notFound(
@@ -291,7 +292,7 @@ record TransactionController(BrokerResolver brokers, RestCaller caller) {
             + " parked, committed and rolled-back; the decisions are commit and rollback.");
   }
 
-  private ManualDecision manualDecision(Wish request) {
+  private ManualDecision manualDecision(OperatorRequest request) {
     return ManualDecision.of(desk(), caller.operator(request.operator()), request.reason());
   }
 

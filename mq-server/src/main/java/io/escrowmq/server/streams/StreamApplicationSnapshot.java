@@ -189,9 +189,9 @@ public final class StreamApplicationSnapshot {
   }
 
   /** Returns the size of the application's state together with its limits. */
-  public StreamDetails.Share share() {
+  public StreamDetails.BrokerUsage usage() {
     StateSize size = application.size();
-    return new StreamDetails.Share(
+    return new StreamDetails.BrokerUsage(
         brokerName(),
         size.rows(),
         application.limits().stateRows(),
@@ -225,7 +225,7 @@ public final class StreamApplicationSnapshot {
         plan.outputs(),
         plan.description(),
         plan.drawing(),
-        List.of(share()),
+        List.of(usage()),
         List.copyOf(tasks.values()),
         List.of());
   }

@@ -26,7 +26,7 @@ public record StreamDetails(
     List<String> outputs,
     String description,
     String drawing,
-    List<Share> shares,
+    List<BrokerUsage> shares,
     List<StreamTask> tasks,
     List<SilentBroker> silent) {
 
@@ -45,7 +45,7 @@ public record StreamDetails(
    *     remedy; absent if there were none
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
-  public record Share(
+  public record BrokerUsage(
       String broker,
       long stateRows,
       long maxStateRows,

@@ -25,12 +25,12 @@ import org.jspecify.annotations.Nullable;
  * makes requests fail as the test has planned, and records heartbeats and lock renewals for {@link
  * KeepAliveReplayer}. Thread-safe.
  *
- * @param timeLine the record of events
+ * @param timeline the record of events
  * @param failures the planned failures
  * @param clients the recorded keep-alive requests
  */
 record BrokerInterceptor(
-    EventTimeline timeLine, PlannedFailures failures, KeepAliveReplayer clients) {
+    EventTimeline timeline, PlannedFailures failures, KeepAliveReplayer clients) {
 
   private static final Set<Class<?>> SERVICES =
       Set.of(
@@ -76,7 +76,7 @@ record BrokerInterceptor(
             ? CompletableFuture.failedFuture(planned.get())
             : (CompletionStage<?>) call(target, method, arguments);
     return outcome.whenComplete(
-        (result, failure) -> timeLine.add(method.getName(), arguments[0], result, failure));
+        (result, failure) -> timeline.add(method.getName(), arguments[0], result, failure));
   }
 
   private static Object call(Object target, Method method, Object[] arguments) throws Throwable {

@@ -91,7 +91,7 @@ record TestedServer(ConfigurableApplicationContext context, TestEnvironment envi
       }
       left = left.minus(step);
     }
-    environment.interceptor().timeLine().add(Duration.ofMillis(ms) + " passed at once");
+    environment.interceptor().timeline().add(Duration.ofMillis(ms) + " passed at once");
   }
 
   void fail(String request, int times) {
@@ -99,7 +99,7 @@ record TestedServer(ConfigurableApplicationContext context, TestEnvironment envi
   }
 
   List<String> events() {
-    return environment.interceptor().timeLine().lines();
+    return environment.interceptor().timeline().lines();
   }
 
   List<String> messages(String topic) {

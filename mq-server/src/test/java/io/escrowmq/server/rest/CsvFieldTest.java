@@ -12,14 +12,14 @@ final class CsvFieldTest {
   @ParameterizedTest
   @ValueSource(strings = {"=1+1", "+1", "-1", "@SUM(A1)", " =1", "\t=1", "＝1"})
   void whatWouldBeAFormulaIsMarkedAsText(String text) {
-    assertThat(TransactionExport.quoted(text).replace("\"", "")).isEqualTo("'" + text);
+    assertThat(TransactionExportController.quoted(text).replace("\"", "")).isEqualTo("'" + text);
   }
 
   @Test
   void othersStayAsTheyAre() {
-    assertThat(TransactionExport.quoted("order-1=2")).isEqualTo("order-1=2");
-    assertThat(TransactionExport.quoted("a,\"b\"")).isEqualTo("\"a,\"\"b\"\"\"");
-    assertThat(TransactionExport.quoted(-1)).isEqualTo("-1");
-    assertThat(TransactionExport.quoted(null)).isEmpty();
+    assertThat(TransactionExportController.quoted("order-1=2")).isEqualTo("order-1=2");
+    assertThat(TransactionExportController.quoted("a,\"b\"")).isEqualTo("\"a,\"\"b\"\"\"");
+    assertThat(TransactionExportController.quoted(-1)).isEqualTo("-1");
+    assertThat(TransactionExportController.quoted(null)).isEmpty();
   }
 }

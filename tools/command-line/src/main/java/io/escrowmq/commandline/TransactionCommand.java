@@ -170,22 +170,28 @@ final class TransactionCommand extends ParentCommand {
 
   @Command(name = "commit", description = "Makes the messages of undecided transactions visible.")
   int commit(
-      @Mixin AdminApiClient api, @Mixin ManualActionOptions options, @Mixin BulkDecision which) {
-    return decide(api, options, which, "commit");
+      @Mixin AdminApiClient api,
+      @Mixin ManualActionOptions options,
+      @Mixin BulkDecision selection) {
+    return decide(api, options, selection, "commit");
   }
 
   @Command(name = "rollback", description = "Discards the messages of undecided transactions.")
   int rollback(
-      @Mixin AdminApiClient api, @Mixin ManualActionOptions options, @Mixin BulkDecision which) {
-    return decide(api, options, which, "rollback");
+      @Mixin AdminApiClient api,
+      @Mixin ManualActionOptions options,
+      @Mixin BulkDecision selection) {
+    return decide(api, options, selection, "rollback");
   }
 
   @Command(name = "rearm", description = "Resumes the check-backs of parked transactions.")
   int rearm(
-      @Mixin AdminApiClient api, @Mixin ManualActionOptions options, @Mixin BulkDecision which) {
-    String handle = which.single();
+      @Mixin AdminApiClient api,
+      @Mixin ManualActionOptions options,
+      @Mixin BulkDecision selection) {
+    String handle = selection.single();
     if (handle == null) {
-      return which.decide(api, options, "rearm");
+      return selection.decide(api, options, "rearm");
     }
     JsonNode answer = api.send("POST", path(handle, "/rearm"), options.requestBody(api));
     return api.print(answer, "producers are asked about " + handle + " again");
@@ -292,10 +298,10 @@ final class TransactionCommand extends ParentCommand {
   }
 
   private static int decide(
-      AdminApiClient api, ManualActionOptions options, BulkDecision which, String decision) {
-    String handle = which.single();
+      AdminApiClient api, ManualActionOptions options, BulkDecision selection, String decision) {
+    String handle = selection.single();
     if (handle == null) {
-      return which.decide(api, options, decision);
+      return selection.decide(api, options, decision);
     }
     Map<String, Object> body = options.requestBody(api);
     body.put("decision", decision);

@@ -37,7 +37,7 @@ import java.util.stream.Gatherers;
 record MigrationJob(
     SourceCluster source,
     StoreLocation to,
-    MigrationPlanner.Filters choice,
+    MigrationPlanner.Filters filters,
     StorageContext context,
     boolean follow) {
 
@@ -152,7 +152,7 @@ record MigrationJob(
   }
 
   private MigrationPlan plan(SourceSnapshot snapshot, Collection<QueueProgress> earlier) {
-    MigrationPlanner planner = new MigrationPlanner(snapshot, choice, earlier);
+    MigrationPlanner planner = new MigrationPlanner(snapshot, filters, earlier);
     List<MigrationPlanner.Candidate> candidates = planner.candidates();
     Map<SourceQueue, QueueBounds> bounds =
         queryAll(

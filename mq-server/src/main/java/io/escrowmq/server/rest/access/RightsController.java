@@ -112,7 +112,7 @@ record RightsController(BrokerResolver brokers, RestCaller caller) {
    * The new entries of a user's access control list. If the defaults are absent, they stay
    * unchanged.
    */
-  record RightsWish(
+  record RightsRequest(
       @Nullable List<Entry> entries, @Nullable List<Entry> defaults, @Nullable String reason) {}
 
   /**
@@ -133,7 +133,7 @@ record RightsController(BrokerResolver brokers, RestCaller caller) {
   @PutMapping
   @AnsweredBy(AnsweredBy.RouteTarget.EACH_BROKER)
   @RequiresRole(Role.ADMIN)
-  Rights put(@PathVariable String name, @RequestBody RightsWish request) {
+  Rights put(@PathVariable String name, @RequestBody RightsRequest request) {
     if (request.entries() == null) {
       throw ApiException.invalid(
           "The request has no 'entries'",

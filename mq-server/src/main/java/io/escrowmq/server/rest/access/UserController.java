@@ -67,7 +67,7 @@ record UserController(BrokerResolver brokers, RestCaller caller, LoginSessionSto
    * @param secretHash instead of a secret: a hash from a Mosquitto password file, or {@code !} for
    *     a user that logs in only with a certificate
    */
-  record UserWish(
+  record UserRequest(
       @Nullable String secret,
       @Nullable String secretHash,
       User.@Nullable Type type,
@@ -104,7 +104,7 @@ record UserController(BrokerResolver brokers, RestCaller caller, LoginSessionSto
     /** Omits the secret. */
     @Override
     public String toString() {
-      return "UserWish[" + type + ", " + enabled + ", " + roles + "]";
+      return "UserRequest[" + type + ", " + enabled + ", " + roles + "]";
     }
   }
 
@@ -151,7 +151,7 @@ record UserController(BrokerResolver brokers, RestCaller caller, LoginSessionSto
   @PutMapping("/{name}")
   @AnsweredBy(AnsweredBy.RouteTarget.EACH_BROKER)
   @RequiresRole(Role.ADMIN)
-  ResponseEntity<UserView> put(@PathVariable String name, @RequestBody UserWish request) {
+  ResponseEntity<UserView> put(@PathVariable String name, @RequestBody UserRequest request) {
     caller.recordReason(request.reason());
     Optional<User> before = users().find(name);
     User updated =

@@ -55,7 +55,7 @@ record DecisionsController(BrokerResolver brokers, RestCaller caller, TimeSource
    * @param minAge the minimum time since the half message arrived, for example {@code 5m}
    * @param proposed true to select only transactions for which this decision has been proposed
    */
-  record All(
+  record Selection(
       @Nullable String state,
       @Nullable String group,
       @Nullable String topic,
@@ -79,9 +79,9 @@ record DecisionsController(BrokerResolver brokers, RestCaller caller, TimeSource
    * @param operator the operator, as name@host, if the server does not authenticate users
    * @param cursor the cursor from the previous response, to continue a preview with {@code all}
    */
-  record Wish(
+  record BulkDecisionRequest(
       @Nullable String decision,
-      @Nullable All all,
+      @Nullable Selection all,
       @Nullable List<String> handles,
       @Nullable Boolean preview,
       @Nullable String reason,
@@ -111,17 +111,19 @@ record DecisionsController(BrokerResolver brokers, RestCaller caller, TimeSource
   record Result(
       boolean applied,
       long count,
-      @Nullable List<FoundTransactions.Kind> kinds,
+      @Nullable List<SelectedTransactions.GroupCount> kinds,
       @Nullable List<String> handles,
       @Nullable Long repeated,
       @Nullable Long proposed,
-      @Nullable List<ManyDecisions.Refusal> refused,
+      @Nullable List<BulkDecisionRunner.Refusal> refused,
       @Nullable List<String> left,
       boolean complete,
       @Nullable String nextCursor) {
 
     static Result ofPreview(
-        List<FoundTransactions.Kind> kinds, List<String> handles, @Nullable String cursor) {
+        List<SelectedTransactions.GroupCount> kinds,
+        List<String> handles,
+        @Nullable String cursor) {
       return new Result(
           false, handles.size(), kinds, handles, null, null, null, null, cursor == null, cursor);
     }
@@ -130,7 +132,7 @@ record DecisionsController(BrokerResolver brokers, RestCaller caller, TimeSource
         long count,
         long repeated,
         long proposed,
-        List<ManyDecisions.Refusal> refused,
+        List<BulkDecisionRunner.Refusal> refused,
         List<String> left) {
       boolean complete = left.isEmpty();
       return new Result(
@@ -153,7 +155,7 @@ record DecisionsController(BrokerResolver brokers, RestCaller caller, TimeSource
    */
   @PostMapping
   @MergedBy(DecisionsMerge.class)
-  Result decide(@RequestBody Wish request) {
+  Result decide(@RequestBody BulkDecisionRequest request) {
 
     long untilNanos = time.nanos() + TIME_BUDGET.toNanos();
     BooleanSupplier expired = () -> time.nanos() - untilNanos > 0;
@@ -172,7 +174,7 @@ record DecisionsController(BrokerResolver brokers, RestCaller caller, TimeSource
     List<String> handles = handles(request, MAX_DECIDED);
     ManualDecision manual =
         ManualDecision.of(desk, caller.operator(request.operator()), request.reason());
-    ManyDecisions bulk = new ManyDecisions(handles);
+    BulkDecisionRunner bulk = new BulkDecisionRunner(handles);
     bulk.run(
         handle ->
             request.rearms()
@@ -182,18 +184,19 @@ record DecisionsController(BrokerResolver brokers, RestCaller caller, TimeSource
     return bulk.result();
   }
 
-  private static Result preview(TransactionDesk desk, Wish request, BooleanSupplier expired) {
-    All all = request.all();
+  private static Result preview(
+      TransactionDesk desk, BulkDecisionRequest request, BooleanSupplier expired) {
+    Selection all = request.all();
     if ((all == null) == (request.handles() == null)) {
       throw ApiException.invalid(
           "A preview needs either 'all' or 'handles'",
           "For example"
               + " {\"decision\":\"rollback\",\"preview\":true,\"all\":{\"group\":\"billing\"}}.");
     }
-    FoundTransactions found =
+    SelectedTransactions found =
         all == null
-            ? FoundTransactions.named(desk, handles(request, MAX_PREVIEWED))
-            : FoundTransactions.matching(
+            ? SelectedTransactions.named(desk, handles(request, MAX_PREVIEWED))
+            : SelectedTransactions.matching(
                 desk,
                 all.filter(),
                 Boolean.TRUE.equals(all.proposed()) && !request.rearms()
@@ -205,7 +208,7 @@ record DecisionsController(BrokerResolver brokers, RestCaller caller, TimeSource
     return Result.ofPreview(found.kinds(), found.handles(), found.nextCursor());
   }
 
-  private static List<String> handles(Wish request, int max) {
+  private static List<String> handles(BulkDecisionRequest request, int max) {
     List<String> handles = request.handles() == null ? List.of() : request.handles();
     if (handles.isEmpty() || handles.size() > max || handles.contains(null)) {
       throw ApiException.invalid(

@@ -3,8 +3,8 @@ package io.escrowmq.server.rest.decisions;
 import io.escrowmq.server.rest.BrokerResponse;
 import io.escrowmq.server.rest.MergeFunction;
 import io.escrowmq.server.rest.ScatterGather;
+import io.escrowmq.server.rest.decisions.DecisionsController.BulkDecisionRequest;
 import io.escrowmq.server.rest.decisions.DecisionsController.Result;
-import io.escrowmq.server.rest.decisions.DecisionsController.Wish;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -21,7 +21,7 @@ public final class DecisionsMerge implements MergeFunction {
 
   @Override
   public BrokerResponse merge(ScatterGather request) {
-    Wish decision = request.body(Wish.class);
+    BulkDecisionRequest decision = request.body(BulkDecisionRequest.class);
     if (Boolean.TRUE.equals(decision.preview()) && decision.all() != null) {
       return MergeFunction.ConcatenatedPages.page(
           request.brokers(),
@@ -47,7 +47,7 @@ public final class DecisionsMerge implements MergeFunction {
         unknown.retainAll(
             orEmpty(part.refused()).stream()
                 .filter(it -> it.code().equals(NOT_FOUND))
-                .map(ManyDecisions.Refusal::handle)
+                .map(BulkDecisionRunner.Refusal::handle)
                 .toList());
       } else {
         unknown.removeAll(orEmpty(part.handles()));
@@ -59,9 +59,9 @@ public final class DecisionsMerge implements MergeFunction {
     return BrokerResponse.merged(sum(parts, unknown), responses);
   }
 
-  private static Wish withHandles(
-      Wish it, @Nullable List<String> handles, @Nullable String cursor) {
-    return new Wish(
+  private static BulkDecisionRequest withHandles(
+      BulkDecisionRequest it, @Nullable List<String> handles, @Nullable String cursor) {
+    return new BulkDecisionRequest(
         it.decision(), it.all(), handles, it.preview(), it.reason(), it.operator(), cursor);
   }
 
@@ -71,12 +71,13 @@ public final class DecisionsMerge implements MergeFunction {
     if (!parts.getLast().applied()) {
       return Result.ofPreview(concat(parts, Result::kinds), concat(parts, Result::handles), null);
     }
-    List<ManyDecisions.Refusal> refused = concat(parts, Result::refused);
+    List<BulkDecisionRunner.Refusal> refused = concat(parts, Result::refused);
     refused.removeIf(it -> it.code().equals(NOT_FOUND));
     List<String> left = concat(parts, Result::left);
     if (left.isEmpty()) {
       unknown.forEach(it ->
-          refused.add(new ManyDecisions.Refusal(it, NOT_FOUND, "There is no transaction " + it)));
+          refused.add(
+              new BulkDecisionRunner.Refusal(it, NOT_FOUND, "There is no transaction " + it)));
     } else {
       left.addAll(unknown); // the remaining brokers were not called
     }

@@ -102,12 +102,12 @@ record SessionController(
   }
 
   /** A user's name and secret. */
-  record LoginWish(@Nullable String user, @Nullable String secret) {
+  record LoginRequest(@Nullable String user, @Nullable String secret) {
 
     /** Omits the secret. */
     @Override
     public String toString() {
-      return "LoginWish[" + user + "]";
+      return "LoginRequest[" + user + "]";
     }
   }
 
@@ -134,7 +134,7 @@ record SessionController(
   /** Logs in. Subsequent requests are authenticated by a cookie. */
   @PostMapping
   SessionView logIn(
-      @RequestBody LoginWish credentials,
+      @RequestBody LoginRequest credentials,
       HttpServletRequest request,
       HttpServletResponse response) {
     RunningServer running = lifecycle.require();

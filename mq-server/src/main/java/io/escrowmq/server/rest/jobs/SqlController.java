@@ -10,7 +10,7 @@ import io.escrowmq.server.jobs.PlannerClient.PlannerSession;
 import io.escrowmq.server.rest.AnsweredBy;
 import io.escrowmq.server.rest.ApiException;
 import io.escrowmq.server.rest.BrokerResolver;
-import io.escrowmq.server.rest.ClusterForwarding;
+import io.escrowmq.server.rest.ClusterForwardingFilter;
 import io.escrowmq.server.rest.ForApplications;
 import io.escrowmq.server.rest.NotFoundErrors;
 import io.escrowmq.server.rest.jobs.SamplePage.SampleRequest;
@@ -40,7 +40,7 @@ final class SqlController {
 
   private final BrokerResolver brokers;
   private final JobSupervisor supervisor;
-  private final ClusterForwarding forwarding;
+  private final ClusterForwardingFilter forwarding;
   private final TimeSource time;
   private final Semaphore trials = new Semaphore(MAX_TRIALS);
 
@@ -62,7 +62,7 @@ final class SqlController {
   SqlController(
       BrokerResolver brokers,
       JobSupervisor supervisor,
-      ClusterForwarding forwarding,
+      ClusterForwardingFilter forwarding,
       TimeSource time) {
     this.time = time;
     this.brokers = brokers;

@@ -88,7 +88,7 @@ record DeadLetterController(BrokerResolver brokers, TimeSource time) {
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   record Letters(
-      List<LetterView> deadLetters,
+      List<DeadLetterView> deadLetters,
       long total,
       long scanned,
       boolean complete,
@@ -169,7 +169,7 @@ record DeadLetterController(BrokerResolver brokers, TimeSource time) {
   Letters list(@PathVariable String group, DeadLetterQuery query) {
     BrokerServices broker = brokers.current();
     List<QueueId> queues = DeadLetterQueues.of(brokers, group);
-    NewestFirstReader.Page<LetterView> page =
+    NewestFirstReader.Page<DeadLetterView> page =
         queues.isEmpty()
             ? new NewestFirstReader.Page<>(List.of(), 0, Optional.empty())
             : page(broker.offsets(), queues, query);
@@ -184,7 +184,7 @@ record DeadLetterController(BrokerResolver brokers, TimeSource time) {
   /**
    * Reads one page. The first page begins with the dead letters whose key equals the search text.
    */
-  private NewestFirstReader.Page<LetterView> page(
+  private NewestFirstReader.Page<DeadLetterView> page(
       OffsetServices offsets, List<QueueId> queues, DeadLetterQuery query) {
     DeadLetterFilter filter = query.filter();
     int limit = MessageRequestValidator.limit(query.limit());
@@ -192,32 +192,32 @@ record DeadLetterController(BrokerResolver brokers, TimeSource time) {
         DeadLetterKeyMatches.find(
             offsets, queues.getFirst().topic(), query.search(), query.timeRange(), limit);
     Optional<BrowseCursor> after = BrowseCursor.parse(query.cursor());
-    List<LetterView> found = new ArrayList<>();
+    List<DeadLetterView> found = new ArrayList<>();
     if (after.isEmpty()) {
-      keyMatches.messages().stream().filter(filter).map(LetterView::of).forEach(found::add);
+      keyMatches.messages().stream().filter(filter).map(DeadLetterView::of).forEach(found::add);
       if (found.size() == limit) {
         return new NewestFirstReader.Page<>(found, limit, Optional.of(BrowseCursor.BEFORE_ALL));
       }
     }
-    NewestFirstReader.Page<LetterView> page =
+    NewestFirstReader.Page<DeadLetterView> page =
         new NewestFirstReader<>(
                 offsets,
                 time,
                 deadLetter -> filter.test(deadLetter) && !keyMatches.test(deadLetter),
-                LetterView::of)
+                DeadLetterView::of)
             .read(queues, query.timeRange(), after, limit - found.size());
     found.addAll(page.found());
     return new NewestFirstReader.Page<>(found, page.scanned(), page.next());
   }
 
-  private static List<LetterView> withResends(
-      DeadLetterDesk desk, String group, List<LetterView> deadLetters) {
+  private static List<DeadLetterView> withResends(
+      DeadLetterDesk desk, String group, List<DeadLetterView> deadLetters) {
     Map<Integer, List<Long>> offsets =
         deadLetters.stream()
             .collect(
                 Collectors.groupingBy(
-                    LetterView::queue,
-                    Collectors.mapping(LetterView::offset, Collectors.toList())));
+                    DeadLetterView::queue,
+                    Collectors.mapping(DeadLetterView::offset, Collectors.toList())));
     Map<Integer, Map<Long, Resend>> resends = new HashMap<>();
     offsets.forEach((queue, queueOffsets) ->
         resends.put(

@@ -24,7 +24,8 @@ final class MessageBodyAdvice extends RequestBodyAdviceAdapter {
   @Override
   public boolean supports(
       MethodParameter parameter, Type type, Class<? extends HttpMessageConverter<?>> converter) {
-    return type.equals(AddMessageRequest.class) || type.equals(SendController.Wish.class);
+    return type.equals(AddMessageRequest.class)
+        || type.equals(SendController.ManualSendRequest.class);
   }
 
   @Override

@@ -48,10 +48,10 @@ record ResendController(BrokerResolver brokers, RestCaller caller) {
   static final int MAX_PER_REQUEST = 10_000;
 
   /** The queue and offset of a dead letter. */
-  record Place(@Nullable Integer queue, @Nullable Long offset) {}
+  record DeadLetterPosition(@Nullable Integer queue, @Nullable Long offset) {}
 
   /** The filter for the group's dead letters, as in the list of dead letters. */
-  record All(
+  record Selection(
       @Nullable String topic,
       @Nullable String search,
       @Nullable String from,
@@ -69,9 +69,9 @@ record ResendController(BrokerResolver brokers, RestCaller caller) {
    * @param reason the reason, which is kept with the dead letters
    * @param cursor the cursor from the previous response, to continue with {@code all}
    */
-  record Wish(
-      @Nullable List<Place> messages,
-      @Nullable All all,
+  record ResendRequest(
+      @Nullable List<DeadLetterPosition> messages,
+      @Nullable Selection all,
       @Nullable Boolean preview,
       @Nullable Long expected,
       @Nullable Boolean again,
@@ -114,22 +114,22 @@ record ResendController(BrokerResolver brokers, RestCaller caller) {
    * @param group the consumer group
    */
   @PostMapping
-  Result resend(@PathVariable String group, @RequestBody Wish body) {
+  Result resend(@PathVariable String group, @RequestBody ResendRequest body) {
     BrokerServices broker = brokers.current();
-    Request request =
-        new Request(
+    ResendContext request =
+        new ResendContext(
             broker,
             broker.operations().messageAdmin().deadLetters(),
             group,
             DeadLetterQueues.of(brokers, group),
             body);
     caller.recordReason(body.reason());
-    List<Place> places = body.messages();
-    All all = body.all();
+    List<DeadLetterPosition> positions = body.messages();
+    Selection all = body.all();
     Result result;
-    if (places != null && all == null) {
-      result = resendSpecified(request, places);
-    } else if (all != null && places == null) {
+    if (positions != null && all == null) {
+      result = resendSpecified(request, positions);
+    } else if (all != null && positions == null) {
       result = all(request, all);
     } else {
       throw MessageRequestValidator.invalid("Exactly one of 'messages' and 'all' is required");
@@ -146,8 +146,12 @@ record ResendController(BrokerResolver brokers, RestCaller caller) {
   }
 
   /** A request with the broker, the group and the queues to which it applies. */
-  private record Request(
-      BrokerServices broker, DeadLetterDesk desk, String group, List<QueueId> queues, Wish body) {
+  private record ResendContext(
+      BrokerServices broker,
+      DeadLetterDesk desk,
+      String group,
+      List<QueueId> queues,
+      ResendRequest body) {
 
     Target target() {
       return desk.target(group);
@@ -159,8 +163,8 @@ record ResendController(BrokerResolver brokers, RestCaller caller) {
     }
   }
 
-  private Result resendSpecified(Request request, List<Place> places) {
-    List<Letter> deadLetters = letters(request, places);
+  private Result resendSpecified(ResendContext request, List<DeadLetterPosition> positions) {
+    List<Letter> deadLetters = letters(request, positions);
     Map<Integer, List<Long>> offsets =
         deadLetters.stream()
             .collect(
@@ -196,20 +200,20 @@ record ResendController(BrokerResolver brokers, RestCaller caller) {
     return new Result(true, outcome.sent(), outcome.target(), null, outcome.before(), true, null);
   }
 
-  private static List<Letter> letters(Request request, List<Place> places) {
-    if (places.isEmpty() || places.size() > DeadLetterDesk.MAX_LETTERS) {
+  private static List<Letter> letters(ResendContext request, List<DeadLetterPosition> positions) {
+    if (positions.isEmpty() || positions.size() > DeadLetterDesk.MAX_LETTERS) {
       int max = DeadLetterDesk.MAX_LETTERS;
       throw MessageRequestValidator.invalid(
-          "'messages' must list 1 to " + max + " dead letters, not " + places.size());
+          "'messages' must list 1 to " + max + " dead letters, not " + positions.size());
     }
     Set<Letter> deadLetters = new LinkedHashSet<>();
-    for (Place place : places) {
-      if (place == null || place.queue() == null || place.offset() == null) {
+    for (DeadLetterPosition position : positions) {
+      if (position == null || position.queue() == null || position.offset() == null) {
         throw MessageRequestValidator.invalid(
             "Each entry of 'messages' needs 'queue' and 'offset'");
       }
-      int queue = place.queue();
-      long offset = place.offset();
+      int queue = position.queue();
+      long offset = position.offset();
       MessageRequestValidator.checkQueueAndOffset(queue, offset);
       QueueBounds bounds =
           queue < request.queues().size()
@@ -225,8 +229,8 @@ record ResendController(BrokerResolver brokers, RestCaller caller) {
     return List.copyOf(deadLetters);
   }
 
-  private Result all(Request request, All all) {
-    Wish body = request.body();
+  private Result all(ResendContext request, Selection all) {
+    ResendRequest body = request.body();
     ResendCursor begin =
         body.cursor() == null
             ? ResendCursor.first(request.broker().offsets(), request.queues())
@@ -247,7 +251,7 @@ record ResendController(BrokerResolver brokers, RestCaller caller) {
   }
 
   private static DeadLetterScanner scanner(
-      Request request, All all, boolean readsMessages, ResendCursor begin) {
+      ResendContext request, Selection all, boolean readsMessages, ResendCursor begin) {
     return new DeadLetterScanner(
         request.broker().offsets(),
         request.queues(),
@@ -259,7 +263,7 @@ record ResendController(BrokerResolver brokers, RestCaller caller) {
 
   private record Count(long deadLetters, long alreadyResent, SortedSet<String> topics) {}
 
-  private static Count count(Request request, DeadLetterScanner scanner) {
+  private static Count count(ResendContext request, DeadLetterScanner scanner) {
     long deadLetters = 0;
     long alreadyResent = 0;
     SortedSet<String> topics = new TreeSet<>();
@@ -276,7 +280,7 @@ record ResendController(BrokerResolver brokers, RestCaller caller) {
     return new Count(deadLetters - alreadyResent, alreadyResent, topics);
   }
 
-  private Result sendAll(Request request, DeadLetterScanner scanner) {
+  private Result sendAll(ResendContext request, DeadLetterScanner scanner) {
     long sent = 0;
     long alreadyResent = 0;
     Optional<DeadLetterScanner.ScanBatch> batch = scanner.next();
@@ -299,7 +303,7 @@ record ResendController(BrokerResolver brokers, RestCaller caller) {
     return new Result(true, sent, request.target(), null, alreadyResent, true, null);
   }
 
-  private Order order(Request request, List<Letter> deadLetters) {
+  private Order order(ResendContext request, List<Letter> deadLetters) {
     String reason = request.body().reason() == null ? "" : request.body().reason();
     return new Order(
         request.group(), deadLetters, request.body().includesResent(), caller.identity(), reason);
@@ -310,7 +314,7 @@ record ResendController(BrokerResolver brokers, RestCaller caller) {
    * their original topics.
    */
   private static Result preview(
-      Request request, long count, long alreadyResent, SortedSet<String> topics) {
+      ResendContext request, long count, long alreadyResent, SortedSet<String> topics) {
     Target target = request.target();
     SortedSet<String> groups = null;
     if (target == Target.TOPIC) {
@@ -323,7 +327,7 @@ record ResendController(BrokerResolver brokers, RestCaller caller) {
     return new Result(false, count, target, groups, alreadyResent, true, null);
   }
 
-  private static void checkExpected(Wish body, long count) {
+  private static void checkExpected(ResendRequest body, long count) {
     if (body.expected() != null && count > body.expected()) {
       throw ApiException.conflict(
           "MORE_THAN_EXPECTED",

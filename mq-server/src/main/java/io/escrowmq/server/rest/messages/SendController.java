@@ -45,7 +45,7 @@ record SendController(BrokerResolver brokers, RestCaller caller, TimeSource time
    * @param properties the application's properties
    * @param deliverAt the earliest time of visibility, in ISO-8601; absent for immediate delivery
    */
-  record Wish(
+  record ManualSendRequest(
       @Nullable String topic,
       @Nullable String tag,
       @Nullable List<String> keys,
@@ -64,7 +64,7 @@ record SendController(BrokerResolver brokers, RestCaller caller, TimeSource time
   /** Sends a message, for example to test a consumer. The topic must exist. */
   @PostMapping
   @ResponseStatus(HttpStatus.CREATED)
-  Sent send(@RequestBody Wish input) {
+  Sent send(@RequestBody ManualSendRequest input) {
     String topic = input.topic();
     if (topic == null || topic.isBlank() || input.body() == null) {
       throw MessageRequestValidator.invalid("A message needs a 'topic' and a 'body'");
@@ -82,7 +82,7 @@ record SendController(BrokerResolver brokers, RestCaller caller, TimeSource time
         topic, receipt.queue(), visible ? receipt.queueOffset() : null, receipt.uniqueKey());
   }
 
-  private static PlainMessage message(String topic, String body, Wish input) {
+  private static PlainMessage message(String topic, String body, ManualSendRequest input) {
     PlainMessage message =
         PlainMessage.of(topic, body.getBytes(UTF_8))
             .withTag(input.tag() == null ? "" : input.tag().strip())

@@ -55,7 +55,7 @@ record SagaController(BrokerResolver brokers, RestCaller caller) {
    *
    * @param complete false if there may be more; continue with {@code nextCursor}
    */
-  record Found(List<SagaView> sagas, boolean complete, @Nullable String nextCursor) {}
+  record SagaPage(List<SagaView> sagas, boolean complete, @Nullable String nextCursor) {}
 
   /**
    * The operator and the reason of an action.
@@ -63,7 +63,7 @@ record SagaController(BrokerResolver brokers, RestCaller caller) {
    * @param reason the reason, which is kept in the audit record
    * @param operator the operator, as name@host, if the server does not authenticate users
    */
-  record Wish(@Nullable String reason, @Nullable String operator) {}
+  record ActionRequest(@Nullable String reason, @Nullable String operator) {}
 
   /**
    * A manual reply for a step.
@@ -73,7 +73,7 @@ record SagaController(BrokerResolver brokers, RestCaller caller) {
    * @param reason the reason, which is kept in the audit record
    * @param operator the operator, as name@host, if the server does not authenticate users
    */
-  record ByHand(
+  record ManualReplyRequest(
       @Nullable String step,
       @Nullable String outcome,
       @Nullable String answer,
@@ -86,7 +86,7 @@ record SagaController(BrokerResolver brokers, RestCaller caller) {
    * @param outcome "applied", or "proposed" if the action waits for a second operator
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
-  record Steered(
+  record ActionResult(
       String outcome, @Nullable SagaStatus status, SagaView.@Nullable Proposal proposal) {}
 
   /**
@@ -95,7 +95,7 @@ record SagaController(BrokerResolver brokers, RestCaller caller) {
    */
   @GetMapping
   @MergedBy(MergeFunction.ConcatenatedPages.class)
-  Found list(SagaQuery query) {
+  SagaPage list(SagaQuery query) {
     String key = Objects.requireNonNullElse(query.key(), "");
     SagaDesk.Page page =
         desk()
@@ -106,7 +106,7 @@ record SagaController(BrokerResolver brokers, RestCaller caller) {
                     key,
                     Objects.requireNonNullElse(query.limit(), DEFAULT_LIMIT),
                     Optional.ofNullable(query.cursor()).filter(it -> !it.isBlank())));
-    return new Found(
+    return new SagaPage(
         page.entries().stream().map(SagaView::of).toList(),
         page.cursor().isEmpty(),
         page.cursor().orElse(null));
@@ -145,7 +145,7 @@ record SagaController(BrokerResolver brokers, RestCaller caller) {
   @RequiresRole(Role.OPERATE)
   @PostMapping("/{id}/retry")
   @MergedBy(MergeFunction.FirstMatch.class)
-  ResponseEntity<Steered> retry(@PathVariable String id, @RequestBody Wish action) {
+  ResponseEntity<ActionResult> retry(@PathVariable String id, @RequestBody ActionRequest action) {
     return apply(id, SagaWish.of(SagaWish.Kind.RETRY), action);
   }
 
@@ -156,7 +156,8 @@ record SagaController(BrokerResolver brokers, RestCaller caller) {
   @RequiresRole(Role.SETTLE)
   @PostMapping("/{id}/turn-back")
   @MergedBy(MergeFunction.FirstMatch.class)
-  ResponseEntity<Steered> turnBack(@PathVariable String id, @RequestBody Wish action) {
+  ResponseEntity<ActionResult> turnBack(
+      @PathVariable String id, @RequestBody ActionRequest action) {
     return apply(id, SagaWish.of(SagaWish.Kind.TURN_BACK), action);
   }
 
@@ -167,7 +168,8 @@ record SagaController(BrokerResolver brokers, RestCaller caller) {
   @RequiresRole(Role.SETTLE)
   @PostMapping("/{id}/answer")
   @MergedBy(MergeFunction.FirstMatch.class)
-  ResponseEntity<Steered> answer(@PathVariable String id, @RequestBody ByHand reply) {
+  ResponseEntity<ActionResult> answer(
+      @PathVariable String id, @RequestBody ManualReplyRequest reply) {
     SagaWish.Kind kind =
         parseEnum(
             "outcome",
@@ -178,25 +180,26 @@ record SagaController(BrokerResolver brokers, RestCaller caller) {
             kind,
             Objects.requireNonNullElse(reply.step(), ""),
             Objects.requireNonNullElse(reply.answer(), ""));
-    return apply(id, action, new Wish(reply.reason(), reply.operator()));
+    return apply(id, action, new ActionRequest(reply.reason(), reply.operator()));
   }
 
   /** Withdraws the proposed action for a saga. */
   @RequiresRole(Role.SETTLE)
   @PostMapping("/{id}/withdraw")
   @MergedBy(MergeFunction.FirstMatch.class)
-  ResponseEntity<Steered> withdraw(@PathVariable String id, @RequestBody Wish action) {
+  ResponseEntity<ActionResult> withdraw(
+      @PathVariable String id, @RequestBody ActionRequest action) {
     return apply(id, SagaWish.of(SagaWish.Kind.WITHDRAW), action);
   }
 
-  private ResponseEntity<Steered> apply(String id, SagaWish action, Wish by) {
+  private ResponseEntity<ActionResult> apply(String id, SagaWish action, ActionRequest by) {
     return switch (desk()
         .steer(id, action, caller.operator(by.operator()), ManualDecision.reason(by.reason()))) {
       case SagaDesk.Verdict.Applied it ->
-          ResponseEntity.ok(new Steered("applied", it.status(), null));
+          ResponseEntity.ok(new ActionResult("applied", it.status(), null));
       case SagaDesk.Verdict.Proposed it ->
           ResponseEntity.accepted()
-              .body(new Steered("proposed", null, SagaView.Proposal.of(it.proposal())));
+              .body(new ActionResult("proposed", null, SagaView.Proposal.of(it.proposal())));
       case SagaDesk.Verdict.Refused it ->
           throw ApiException.conflict("SAGA_REFUSES", "Nothing was done: " + it.why(), it.remedy());
       case SagaDesk.Verdict.NotFound _ -> throw notFound(id);

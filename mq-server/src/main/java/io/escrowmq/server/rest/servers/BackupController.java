@@ -35,7 +35,8 @@ record BackupController(StoreBackups backups, ServerAuditRecorder auditRecorder)
    * @param verify whether the backup is read back in full before it counts as finished
    * @param toArchive whether the backup is moved into the archive's bucket, and its folder deleted
    */
-  record Wanted(@Nullable String to, @Nullable Boolean verify, @Nullable Boolean toArchive) {}
+  record BackupRequest(
+      @Nullable String to, @Nullable Boolean verify, @Nullable Boolean toArchive) {}
 
   /**
    * A backup.
@@ -60,7 +61,7 @@ record BackupController(StoreBackups backups, ServerAuditRecorder auditRecorder)
       @Nullable Instant takenAt,
       @Nullable Long bytes,
       @Nullable List<Integer> shards,
-      @Nullable Trouble problem) {
+      @Nullable BackupFailure problem) {
 
     static View of(BackupState backup) {
       boolean runs = backup.phase() == BackupState.Phase.RUNNING;
@@ -74,22 +75,22 @@ record BackupController(StoreBackups backups, ServerAuditRecorder auditRecorder)
           backup.takenAt().orElse(null),
           backup.takenAt().isPresent() ? backup.bytes() : null,
           backup.shards().isEmpty() ? null : backup.shards(),
-          backup.failure().map(Trouble::of).orElse(null));
+          backup.failure().map(BackupFailure::of).orElse(null));
     }
   }
 
   /** The reason why a backup failed. */
-  record Trouble(String code, String detail, String hint) {
+  record BackupFailure(String code, String detail, String hint) {
 
-    static Trouble of(BackupException e) {
-      return new Trouble(codeOf(e), String.valueOf(e.getMessage()), e.remedy());
+    static BackupFailure of(BackupException e) {
+      return new BackupFailure(codeOf(e), String.valueOf(e.getMessage()), e.remedy());
     }
   }
 
   /** Starts a backup in a new folder of the server's backup directory. */
   @PostMapping
-  ResponseEntity<View> begin(@RequestBody(required = false) @Nullable Wanted request) {
-    Optional<String> to = Optional.ofNullable(request).map(Wanted::to);
+  ResponseEntity<View> begin(@RequestBody(required = false) @Nullable BackupRequest request) {
+    Optional<String> to = Optional.ofNullable(request).map(BackupRequest::to);
     boolean verify = request != null && Boolean.TRUE.equals(request.verify());
     try {
       return backups

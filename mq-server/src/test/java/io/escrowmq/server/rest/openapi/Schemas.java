@@ -26,15 +26,46 @@ final class Schemas {
    * Generated clients name their classes after the schemas, so a released schema keeps its name.
    */
   private static final Map<String, String> RELEASED_NAMES =
-      Map.of(
-          "AddMessageRequest", "TransactionWriteAddition",
-          "TransactionHandlersAddResponse", "TransactionWriteAdded",
-          "TransactionHandlersCheckAnswer", "CheckWish",
-          "TransactionHandlersEndRequest", "TransactionWriteWish",
-          "TransactionHandlersEndResponse", "TransactionWriteDecided",
-          "TransactionHandlersOpenRequest", "TransactionWriteOpening",
-          "TransactionHandlersOpenResponse", "TransactionWriteOpened",
-          "TransactionPage", "Transactions");
+      Map.ofEntries(
+          Map.entry("AddMessageRequest", "TransactionWriteAddition"),
+          Map.entry("BackupFailure", "BackupTrouble"),
+          Map.entry("BackupRequest", "BackupWanted"),
+          Map.entry("BulkDecisionRunnerRefusal", "ManyDecisionsRefusal"),
+          Map.entry("CheckRulesRulesList", "CheckRulesAll"),
+          Map.entry("DeadLetterView", "LetterView"),
+          Map.entry("DecisionsBulkDecisionRequest", "DecisionsWish"),
+          Map.entry("DecisionsSelection", "DecisionsAll"),
+          Map.entry("GroupWriteResetResult", "GroupWriteMoved"),
+          Map.entry("MessageHistory", "Life"),
+          Map.entry("MessageHistoryGroupState", "LifeGroupStanding"),
+          Map.entry("MessageHistoryStepKind", "LifeWhat"),
+          Map.entry("MessageHistoryStepView", "LifeStepView"),
+          Map.entry("ResendDeadLetterPosition", "ResendPlace"),
+          Map.entry("ResendRequest", "ResendWish"),
+          Map.entry("ResendSelection", "ResendAll"),
+          Map.entry("RightsRequest", "RightsWish"),
+          Map.entry("SagaActionRequest", "SagaWish"),
+          Map.entry("SagaActionResult", "SagaSteered"),
+          Map.entry("SagaManualReplyRequest", "SagaByHand"),
+          Map.entry("SagaPage", "SagaFound"),
+          Map.entry("SelectedTransactionsGroupCount", "FoundTransactionsKind"),
+          Map.entry("SendManualSendRequest", "SendWish"),
+          Map.entry("SessionLoginRequest", "SessionLoginWish"),
+          Map.entry("StreamDetailsBrokerUsage", "StreamDetailsShare"),
+          Map.entry("StreamResetResult", "StreamForgotten"),
+          Map.entry("StreamResumedTask", "StreamFreed"),
+          Map.entry("TopicChangeRequest", "TopicWish"),
+          Map.entry("TopicConsumerView", "TopicReader"),
+          Map.entry("TransactionHandlersAddResponse", "TransactionWriteAdded"),
+          Map.entry("TransactionHandlersCheckAnswer", "CheckWish"),
+          Map.entry("TransactionHandlersEndRequest", "TransactionWriteWish"),
+          Map.entry("TransactionHandlersEndResponse", "TransactionWriteDecided"),
+          Map.entry("TransactionHandlersOpenRequest", "TransactionWriteOpening"),
+          Map.entry("TransactionHandlersOpenResponse", "TransactionWriteOpened"),
+          Map.entry("TransactionHeldMessageView", "TransactionMessageOf"),
+          Map.entry("TransactionOperatorRequest", "TransactionWish"),
+          Map.entry("TransactionPage", "Transactions"),
+          Map.entry("UserRequest", "UserWish"));
 
   private static final Map<Class<?>, Map<String, Object>> SIMPLE =
       Map.ofEntries(

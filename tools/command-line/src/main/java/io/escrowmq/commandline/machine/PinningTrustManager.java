@@ -44,10 +44,10 @@ public final class PinningTrustManager extends X509ExtendedTrustManager {
     if (certificates.isEmpty()) {
       throw new CertificateException("the file contains no certificate");
     }
-    PinningTrustManager judge =
+    PinningTrustManager trustManager =
         new PinningTrustManager(Set.copyOf(certificates), TlsIdentity.trustManager(certificates));
     SSLContext context = SSLContext.getInstance("TLS");
-    context.init(null, new TrustManager[] {judge}, null);
+    context.init(null, new TrustManager[] {trustManager}, null);
     return context;
   }
 

@@ -23,7 +23,7 @@ final class BatchSender {
   private final AdminApiClient api;
   private final RequestRetrier retrier;
   private final String path;
-  private final SendLedger ledger;
+  private final SendProgressTracker ledger;
   private final ProgressBar progress;
   private final List<PendingMessage> pending = new ArrayList<>();
   private int characters;
@@ -32,7 +32,7 @@ final class BatchSender {
       AdminApiClient api,
       RequestRetrier retrier,
       String topic,
-      SendLedger ledger,
+      SendProgressTracker ledger,
       ProgressBar progress) {
     this.api = api;
     this.retrier = retrier;

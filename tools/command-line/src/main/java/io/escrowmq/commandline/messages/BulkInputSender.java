@@ -36,7 +36,7 @@ final class BulkInputSender {
   private final AdminApiClient api;
   private final Optional<Path> file;
   private final ResumeToken start;
-  private final SendLedger ledger;
+  private final SendProgressTracker ledger;
   private String interpretation = "";
 
   BulkInputSender(SendCommand options) {
@@ -44,7 +44,7 @@ final class BulkInputSender {
     this.api = options.api;
     this.file = options.input.file();
     this.start = start(options);
-    this.ledger = new SendLedger(start);
+    this.ledger = new SendProgressTracker(start);
   }
 
   private static ResumeToken start(SendCommand options) {
@@ -152,7 +152,7 @@ final class BulkInputSender {
     String name = file.map(Path::toString).orElse("standard input");
     try (InputStream source =
         file.isPresent() ? new FileInputStream(file.get().toFile()) : api.environment().in()) {
-      WatchedInput in = new WatchedInput(source, flush);
+      CountingInputStream in = new CountingInputStream(source, flush);
       MessageReader reader = new MessageReader(in, options.input, options.topic, options.metadata);
       return readAll(
           reader,
@@ -220,7 +220,7 @@ final class BulkInputSender {
             count == 0 ? "" : " (" + interpretation + ")");
   }
 
-  private void reportSuccess(SendLedger.Outcome outcome) {
+  private void reportSuccess(SendProgressTracker.Outcome outcome) {
     int _ =
         api.print(
             outcome.fields(options.topic, true),
@@ -241,7 +241,7 @@ final class BulkInputSender {
    * to resume.
    */
   private CliException withStatement(CliException failure) {
-    Optional<SendLedger.Outcome> outcome = ledger.close();
+    Optional<SendProgressTracker.Outcome> outcome = ledger.close();
     if (outcome.isEmpty()) {
       return failure;
     }

@@ -33,7 +33,7 @@ final class CheckCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec;
 
-  @Mixin private final TargetOptions place = new TargetOptions();
+  @Mixin private final TargetOptions targetOptions = new TargetOptions();
 
   @Option(
       names = "--only",
@@ -93,7 +93,7 @@ final class CheckCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     refuseUnmatched();
-    CheckTarget target = OptionParsing.parse(spec, place::target);
+    CheckTarget target = OptionParsing.parse(spec, targetOptions::target);
     CheckRun.Plan plan =
         OptionParsing.parse(
             spec,

@@ -56,7 +56,7 @@ final class StoreTables {
   private final List<String> contents = new ArrayList<>();
   private final List<String> firstRows = new ArrayList<>();
   private volatile List<TableRow> mark = List.of();
-  private Set<String> asMade = Set.of();
+  private Set<String> tablesAtCreation = Set.of();
   private boolean removed;
 
   StoreTables(CheckedSchema schema, SchemaClaim claim) {
@@ -98,13 +98,13 @@ final class StoreTables {
       throw new CliException(
           ExitCode.FAILED, "the engine does not start: " + e.getMessage(), e.remedy(), e);
     }
-    asMade = withPartitions();
+    tablesAtCreation = withPartitions();
     return survives;
   }
 
   /** Resets the tables to their state before any store was opened. No store may be open. */
   synchronized void empty() {
-    if (!withPartitions().equals(asMade)) {
+    if (!withPartitions().equals(tablesAtCreation)) {
       // The engine has added or dropped partitions.
       Set<Mishap> _ = make();
     }

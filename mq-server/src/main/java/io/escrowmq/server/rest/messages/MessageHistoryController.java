@@ -28,7 +28,7 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 @RequiresRole(Role.LOOK)
 @RequestMapping("/api/v1/messages/{topic}/{queue}/{offset}/life")
-record LifeController(BrokerResolver brokers) {
+record MessageHistoryController(BrokerResolver brokers) {
 
   private static final int MAX_TRANSACTIONS = 20;
 
@@ -40,7 +40,7 @@ record LifeController(BrokerResolver brokers) {
           MessageProperties.DELIVER_AT_MS);
 
   /** The kind of a step. */
-  enum What {
+  enum StepKind {
     /** The half message of a transaction arrived. */
     HELD,
     /** The message became visible. */
@@ -61,7 +61,7 @@ record LifeController(BrokerResolver brokers) {
   @JsonInclude(JsonInclude.Include.NON_NULL)
   record StepView(
       Instant at,
-      What what,
+      StepKind what,
       @Nullable String group,
       @Nullable Integer attempt,
       @Nullable String detail) {}
@@ -71,10 +71,10 @@ record LifeController(BrokerResolver brokers) {
    *
    * @param attempts the number of the group's failed attempts
    */
-  record GroupStanding(String group, MessageDesk.State state, int attempts) {}
+  record GroupState(String group, MessageDesk.State state, int attempts) {}
 
   /** The known history of a message, oldest step first. */
-  record Life(List<StepView> steps, List<GroupStanding> groups) {}
+  record MessageHistory(List<StepView> steps, List<GroupState> groups) {}
 
   /**
    * Returns the history of a message and its state in each group.
@@ -84,7 +84,8 @@ record LifeController(BrokerResolver brokers) {
    * @param offset the message's offset in the queue
    */
   @GetMapping
-  Life life(@PathVariable String topic, @PathVariable int queue, @PathVariable long offset) {
+  MessageHistory history(
+      @PathVariable String topic, @PathVariable int queue, @PathVariable long offset) {
     BrokerServices broker = brokers.current();
     Message message = TopicBrowser.existing(broker.offsets(), topic, queue, offset);
     List<Course> courses = broker.operations().messageAdmin().courses(message);
@@ -95,17 +96,17 @@ record LifeController(BrokerResolver brokers) {
         steps.add(
             new StepView(
                 Instant.ofEpochMilli(step.atMs()),
-                What.valueOf(step.event().name()),
+                StepKind.valueOf(step.event().name()),
                 course.consumerGroup(),
                 step.attempt(),
                 step.detail().isEmpty() ? null : step.detail()));
       }
     }
     steps.sort(Comparator.comparing(StepView::at));
-    return new Life(
+    return new MessageHistory(
         steps,
         courses.stream()
-            .map(it -> new GroupStanding(it.consumerGroup(), it.state(), it.attempts()))
+            .map(it -> new GroupState(it.consumerGroup(), it.state(), it.attempts()))
             .toList());
   }
 
@@ -117,17 +118,21 @@ record LifeController(BrokerResolver brokers) {
             steps.add(
                 new StepView(
                     Instant.ofEpochMilli(it.heldAtMs()),
-                    What.HELD,
+                    StepKind.HELD,
                     null,
                     null,
                     "by producer group " + it.producerGroup() + ", transaction " + it.handle())));
     String detail =
-        transaction.flatMap(TransactionEntry::decided).map(LifeController::text).orElse(null);
+        transaction
+            .flatMap(TransactionEntry::decided)
+            .map(MessageHistoryController::text)
+            .orElse(null);
     if (detail == null && DELAYS.stream().anyMatch(name -> message.property(name).isPresent())) {
       detail = "at its scheduled delivery time";
     }
     steps.add(
-        new StepView(Instant.ofEpochMilli(message.storeTimeMs()), What.STORED, null, null, detail));
+        new StepView(
+            Instant.ofEpochMilli(message.storeTimeMs()), StepKind.STORED, null, null, detail));
   }
 
   private static String text(TransactionEntry.Decided decided) {

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param resentBy the operator who resent it
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
-record LetterView(
+record DeadLetterView(
     int queue,
     long offset,
     String topic,
@@ -34,8 +34,8 @@ record LetterView(
     @Nullable Instant resentAt,
     @Nullable String resentBy) {
 
-  static LetterView of(Message message) {
-    return new LetterView(
+  static DeadLetterView of(Message message) {
+    return new DeadLetterView(
         message.queue(),
         message.queueOffset(),
         DeadLetterFilter.origin(message),
@@ -51,10 +51,10 @@ record LetterView(
         null);
   }
 
-  LetterView resent(@Nullable Resend resend) {
+  DeadLetterView resent(@Nullable Resend resend) {
     return resend == null
         ? this
-        : new LetterView(
+        : new DeadLetterView(
             queue,
             offset,
             topic,

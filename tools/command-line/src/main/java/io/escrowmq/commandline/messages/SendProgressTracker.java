@@ -11,7 +11,7 @@ import java.util.Optional;
  * Tracks which input messages of {@code mq message send} are stored, may be stored, and were not
  * sent. Thread-safe, because the shutdown hook reads the state after Ctrl-C.
  */
-final class SendLedger {
+final class SendProgressTracker {
 
   private final String key;
   private long total = ProgressBar.UNKNOWN;
@@ -31,7 +31,7 @@ final class SendLedger {
    *
    * @param start the state in which an earlier run has left the input
    */
-  SendLedger(ResumeToken start) {
+  SendProgressTracker(ResumeToken start) {
     key = start.key();
     stored = start.stored();
     earlier = start.stored();

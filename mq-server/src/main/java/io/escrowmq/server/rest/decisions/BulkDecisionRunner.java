@@ -16,7 +16,7 @@ import java.util.function.Function;
 /**
  * Applies decisions one at a time and independently: a rejected decision does not block the others.
  */
-final class ManyDecisions {
+final class BulkDecisionRunner {
 
   /** Errors of the store or the server, which would also affect all remaining decisions. */
   private static final Set<ErrorCode> STORE_WIDE_ERRORS =
@@ -34,7 +34,7 @@ final class ManyDecisions {
   private long repeated;
   private long proposed;
 
-  ManyDecisions(Collection<String> handles) {
+  BulkDecisionRunner(Collection<String> handles) {
     this.remaining = new ArrayDeque<>(handles);
   }
 

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param nextCursor the cursor from which to continue if there are more
  */
-record FoundTransactions(Collection<TransactionEntry> entries, @Nullable String nextCursor) {
+record SelectedTransactions(Collection<TransactionEntry> entries, @Nullable String nextCursor) {
 
   private static final int PAGE_SIZE = 1_000;
 
@@ -35,7 +35,7 @@ record FoundTransactions(Collection<TransactionEntry> entries, @Nullable String 
    * @param topic the destination of their messages; a system topic for multi-message transactions
    * @param oldestAt when the oldest half message arrived
    */
-  record Kind(
+  record GroupCount(
       String producerGroup,
       String topic,
       State state,
@@ -51,7 +51,7 @@ record FoundTransactions(Collection<TransactionEntry> entries, @Nullable String 
    * @param max the maximum number of transactions
    * @param expired returns true when the search must stop early
    */
-  static FoundTransactions matching(
+  static SelectedTransactions matching(
       TransactionDesk desk,
       TransactionFilter filter,
       Optional<Decision> proposed,
@@ -75,7 +75,7 @@ record FoundTransactions(Collection<TransactionEntry> entries, @Nullable String 
           .forEach(it -> found.put(it.handle(), it));
       next = page.cursor();
     } while (next.isPresent() && found.size() < max && !expired.getAsBoolean());
-    return new FoundTransactions(found.values(), next.orElse(null));
+    return new SelectedTransactions(found.values(), next.orElse(null));
   }
 
   private static Predicate<TransactionEntry> proposedTo(TransactionDesk desk, Decision decision) {
@@ -88,7 +88,7 @@ record FoundTransactions(Collection<TransactionEntry> entries, @Nullable String 
   }
 
   /** Returns the currently undecided transactions among the given handles. */
-  static FoundTransactions named(TransactionDesk desk, Collection<String> handles) {
+  static SelectedTransactions named(TransactionDesk desk, Collection<String> handles) {
     List<TransactionEntry> found = new ArrayList<>();
     for (String handle : handles) {
       desk.find(handle)
@@ -96,7 +96,7 @@ record FoundTransactions(Collection<TransactionEntry> entries, @Nullable String 
           .filter(it -> it.open().isPresent())
           .ifPresent(found::add);
     }
-    return new FoundTransactions(found, null);
+    return new SelectedTransactions(found, null);
   }
 
   List<String> handles() {
@@ -104,21 +104,24 @@ record FoundTransactions(Collection<TransactionEntry> entries, @Nullable String 
   }
 
   /** Returns the counts by producer group, topic and state, largest first. */
-  List<Kind> kinds() {
+  List<GroupCount> kinds() {
     return entries.stream()
         .collect(
             Collectors.groupingBy(it -> List.of(it.producerGroup(), it.topic(), it.state().name())))
         .values()
         .stream()
-        .map(FoundTransactions::kind)
-        .sorted(Comparator.comparingLong(Kind::count).reversed().thenComparing(Kind::producerGroup))
+        .map(SelectedTransactions::kind)
+        .sorted(
+            Comparator.comparingLong(GroupCount::count)
+                .reversed()
+                .thenComparing(GroupCount::producerGroup))
         .toList();
   }
 
-  private static Kind kind(List<TransactionEntry> same) {
+  private static GroupCount kind(List<TransactionEntry> same) {
     TransactionEntry one = same.getFirst();
     var ages = same.stream().mapToLong(TransactionEntry::heldAtMs).summaryStatistics();
-    return new Kind(
+    return new GroupCount(
         one.producerGroup(),
         one.topic(),
         one.state(),

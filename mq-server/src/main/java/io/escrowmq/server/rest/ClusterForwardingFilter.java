@@ -40,14 +40,14 @@ import org.springframework.web.filter.OncePerRequestFilter;
  * {@code BodyLimitFilter}.
  */
 @Component
-public final class ClusterForwarding extends OncePerRequestFilter {
+public final class ClusterForwardingFilter extends OncePerRequestFilter {
 
   private static final List<String> FORWARDED_HEADERS =
       List.of(
           HttpHeaders.CONTENT_TYPE,
           HttpHeaders.CACHE_CONTROL,
           LiveController.BUFFERING,
-          TransactionExport.TRAIL_COMPLETE,
+          TransactionExportController.TRAIL_COMPLETE,
           OmissionNotice.HEADER);
 
   private final NodeLifecycle lifecycle;
@@ -55,7 +55,7 @@ public final class ClusterForwarding extends OncePerRequestFilter {
   private final ForwardedRequestFilter forwardedRequestFilter;
   private final RouteResolver routeResolver;
 
-  ClusterForwarding(
+  ClusterForwardingFilter(
       NodeLifecycle lifecycle,
       PeerHttpClientProvider peers,
       ForwardedRequestFilter forwardedRequestFilter,

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  *     minute
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
-record TopicReader(
+record TopicConsumerView(
     String group,
     int members,
     @Nullable Long lag,
@@ -34,7 +34,7 @@ record TopicReader(
   private static final int MAX_GROUPS = 100;
 
   /** Returns the groups that subscribe to the topic or have offsets in it. Blocks. */
-  static List<TopicReader> of(BrokerServices broker, String topic, long nowMs) {
+  static List<TopicConsumerView> of(BrokerServices broker, String topic, long nowMs) {
     GroupLags lags = GroupLags.inTopic(broker, topic);
     return broker.operations().groups().consuming(topic).stream()
         .sorted(Comparator.comparingLong(group -> -lags.unread(group)))
@@ -43,10 +43,10 @@ record TopicReader(
         .toList();
   }
 
-  private static TopicReader of(
+  private static TopicConsumerView of(
       BrokerServices broker, String topic, String group, GroupLags lags, long nowMs) {
     OptionalLong oldestMs = lags.oldestUnreadMs(group);
-    return new TopicReader(
+    return new TopicConsumerView(
         group,
         broker.groups().members(group).size(),
         lags.hasOffsets(group) ? (Long) lags.unread(group) : null,

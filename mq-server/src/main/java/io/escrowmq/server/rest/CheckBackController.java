@@ -23,7 +23,7 @@ import org.springframework.web.method.annotation.MethodArgumentTypeMismatchExcep
 @RestController
 @ForApplications
 @RequestMapping("/api/v1/checks/{group}")
-record CheckController(BrokerResolver brokers) {
+record CheckBackController(BrokerResolver brokers) {
 
   /** Lists the open transactions of a producer group that the caller may decide. */
   @GetMapping

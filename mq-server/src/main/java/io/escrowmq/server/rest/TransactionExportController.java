@@ -34,7 +34,7 @@ import tools.jackson.databind.json.JsonMapper;
 @RestController
 @RequiresRole(Role.LOOK)
 @RequestMapping("/api/v1/transactions/export")
-record TransactionExport(BrokerResolver brokers, RestCaller caller) {
+record TransactionExportController(BrokerResolver brokers, RestCaller caller) {
 
   /**
    * The response header that is false if retention has already deleted audit records from the

@@ -8,7 +8,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The requested settings of a topic. An absent setting keeps its value or gets the default. */
-record TopicWish(
+record TopicChangeRequest(
     @Nullable String name,
     @Nullable Integer queues,
     @Nullable Integer readQueues,

@@ -5,12 +5,12 @@ import java.io.IOException;
 import java.io.InputStream;
 
 /** Counts the bytes of an input, and runs an action before a read that would have to wait. */
-final class WatchedInput extends FilterInputStream {
+final class CountingInputStream extends FilterInputStream {
 
   private final Runnable beforeWaiting;
   private long count;
 
-  WatchedInput(InputStream in, Runnable beforeWaiting) {
+  CountingInputStream(InputStream in, Runnable beforeWaiting) {
     super(in);
     this.beforeWaiting = beforeWaiting;
   }
