@@ -51,6 +51,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import org.jdbi.v3.core.Handle;
 import org.jdbi.v3.core.JdbiException;
 import org.jspecify.annotations.Nullable;
@@ -202,21 +203,25 @@ final class JdbcEngine implements AutoCloseable {
 
   /** See {@link io.escrowmq.spi.storage.Storage#write}. */
   CompletionStage<WriteReceipt> write(WriteBatch batch, Durability durability) {
+    return submit(() -> PreparedBatch.of(batch, durability));
+  }
+
+  /**
+   * Prepares a batch and queues it for the writer. A rejection of either step fails the returned
+   * stage.
+   */
+  private CompletionStage<WriteReceipt> submit(Supplier<PreparedBatch> preparation) {
     CompletableFuture<WriteReceipt> receipt = new CompletableFuture<>();
     try {
-      submit(PreparedBatch.of(batch, durability), receipt);
+      PreparedBatch batch = preparation.get();
+      if (condition.isDown() && !jobs.isClosed()) {
+        throw SqlFailure.notWritten(condition.reason());
+      }
+      jobs.add(new WriterJob.Write(batch, receipt, time.nanos()));
     } catch (StorageException refused) {
       receipt.completeExceptionally(refused);
     }
     return receipt;
-  }
-
-  /** Submits a batch to the writer. If this method throws, nothing was written. */
-  void submit(PreparedBatch batch, CompletableFuture<WriteReceipt> receipt) {
-    if (condition.isDown() && !jobs.isClosed()) {
-      throw SqlFailure.notWritten(condition.reason());
-    }
-    jobs.add(new WriterJob.Write(batch, receipt, time.nanos()));
   }
 
   @Override

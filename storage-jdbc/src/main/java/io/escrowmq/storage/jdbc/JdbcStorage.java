@@ -12,11 +12,8 @@ import io.escrowmq.spi.storage.WriteReceipt;
 import io.escrowmq.spi.storage.engine.AssembledStorage;
 import io.escrowmq.storage.jdbc.database.ConnectionFactory;
 import io.escrowmq.storage.jdbc.database.JdbcOptions;
-import io.escrowmq.storage.jdbc.database.SchemaManager;
-import io.escrowmq.storage.jdbc.database.SqlFailure;
 import io.escrowmq.storage.jdbc.history.CommitMark;
 import io.escrowmq.storage.jdbc.rows.PreparedBatch;
-import java.sql.SQLException;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -39,16 +36,7 @@ public final class JdbcStorage extends AssembledStorage {
     return open(settings, context, connections(settings));
   }
 
-  /** Whether the database has the tables of a store, of any version. */
-  public static boolean exists(StorageSettings settings) {
-    try {
-      return new SchemaManager(connections(settings), SchemaManager.STORE).exists();
-    } catch (SQLException e) {
-      throw SqlFailure.unavailable("the database cannot be opened", e);
-    }
-  }
-
-  private static ConnectionFactory connections(StorageSettings settings) {
+  static ConnectionFactory connections(StorageSettings settings) {
     return new ConnectionFactory(JdbcOptions.of(settings.options()));
   }
 

@@ -7,6 +7,9 @@ import io.escrowmq.spi.storage.StorageOption;
 import io.escrowmq.spi.storage.StorageProvider;
 import io.escrowmq.spi.storage.StorageSettings;
 import io.escrowmq.storage.jdbc.database.JdbcOptions;
+import io.escrowmq.storage.jdbc.database.SchemaManager;
+import io.escrowmq.storage.jdbc.database.SqlFailure;
+import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
 
@@ -37,7 +40,11 @@ public final class JdbcStorageProvider implements StorageProvider {
 
   @Override
   public boolean exists(StorageSettings settings) {
-    return JdbcStorage.exists(settings);
+    try {
+      return new SchemaManager(JdbcStorage.connections(settings), SchemaManager.STORE).exists();
+    } catch (SQLException e) {
+      throw SqlFailure.unavailable("the database cannot be opened", e);
+    }
   }
 
   @Override

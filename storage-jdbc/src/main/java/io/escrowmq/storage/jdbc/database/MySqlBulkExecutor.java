@@ -46,14 +46,14 @@ record MySqlBulkExecutor(Connection connection, int packetBytes) {
   /** Executes the statement for every row, and returns the number of changed rows. */
   int execute(BulkStatement statement, List<@Nullable Object[]> rows) throws SQLException {
     String sql =
-        statement.equals(BulkStatement.PUT_ROW) ? MariaDbDialect.PUT_ROW : statement.byRow();
+        statement.equals(BulkStatement.PUT_ROW) ? MySqlFamilyDialect.PUT_ROW : statement.byRow();
     int changed = 0;
     // Fill only a quarter of the packet with raw values, because a hexadecimal literal is twice as
     // long as its value.
     for (List<@Nullable Object[]> packet :
         PacketSplitter.of(rows, Math.min(packetBytes / 4, MAX_STATEMENT_BYTES))) {
       // Only a row that is alone in its packet can be too large.
-      MariaDbDialect.requireFitsInPacket(PacketSplitter.bytes(packet.getFirst()), packetBytes);
+      MySqlFamilyDialect.requireFitsInPacket(PacketSplitter.bytes(packet.getFirst()), packetBytes);
       changed += executePacket(sql, statement.types(), packet);
     }
     return changed;
@@ -109,7 +109,7 @@ record MySqlBulkExecutor(Connection connection, int packetBytes) {
       int index = 1;
       for (@Nullable Object[] row : rows) {
         for (int column = 0; column < row.length; column++) {
-          MariaDbDialect.set(statement, index++, types.get(column), row[column]);
+          MySqlFamilyDialect.set(statement, index++, types.get(column), row[column]);
         }
       }
       return statement.executeUpdate();
@@ -137,14 +137,14 @@ record MySqlBulkExecutor(Connection connection, int packetBytes) {
    */
   static String withCases(String start, String key, List<@Nullable Object[]> rows) {
     List<String> keys =
-        rows.stream().map(row -> MariaDbDialect.literal(row[row.length - 1])).toList();
+        rows.stream().map(row -> MySqlFamilyDialect.literal(row[row.length - 1])).toList();
     String[] parts = start.split("\\?", -1);
     StringBuilder sql = new StringBuilder(parts[0]);
     for (int column = 0; column < parts.length - 1; column++) {
       StringJoiner cases = new StringJoiner(" when ", "case " + key + " when ", " end");
       for (int row = 0; row < rows.size(); row++) {
         Object value = requireNonNull(rows.get(row)[column]);
-        cases.add(keys.get(row) + " then " + MariaDbDialect.literal(value));
+        cases.add(keys.get(row) + " then " + MySqlFamilyDialect.literal(value));
       }
       sql.append(cases).append(parts[column + 1]);
     }

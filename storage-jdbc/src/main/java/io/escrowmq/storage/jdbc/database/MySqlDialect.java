@@ -1,19 +1,13 @@
 package io.escrowmq.storage.jdbc.database;
 
-import io.escrowmq.spi.storage.Mishap;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.storage.jdbc.rows.BulkStatement;
-import io.escrowmq.storage.jdbc.rows.ColumnType;
-import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLNonTransientConnectionException;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.UUID;
 import org.jdbi.v3.core.Handle;
 import org.jdbi.v3.core.JdbiException;
-import org.jdbi.v3.core.statement.SqlStatement;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * OceanBase. All three get the same tables and statements, which need no auto-increment, gap locks,
  * shared locks or foreign keys. They differ in session settings and in how a store is owned.
  */
-final class MySqlDialect implements SqlDialect {
+final class MySqlDialect extends MySqlFamilyDialect {
 
   static final String VENDOR = "mysql";
 
@@ -31,46 +25,13 @@ final class MySqlDialect implements SqlDialect {
 
   private static final int UNKNOWN_COLLATION = 1273;
 
-  /**
-   * The maximum packet size. Until the server has been queried, this is the smallest value that any
-   * server accepts.
-   */
-  private volatile int packetBytes = 1024;
-
-  private final DatabaseProduct product;
-
-  /** Has the SQL that MariaDB and MySQL share. */
-  private final MariaDbDialect common;
-
   MySqlDialect(DatabaseProduct product) {
-    this.product = product;
-    this.common = new MariaDbDialect(product);
+    super(product);
   }
 
   @Override
   public String vendor() {
     return VENDOR;
-  }
-
-  @Override
-  public Object id(UUID id) {
-    return common.id(id);
-  }
-
-  @Override
-  public String isOneOf(String column, Object[] values) {
-    return common.isOneOf(column, values);
-  }
-
-  @Override
-  public <S extends SqlStatement<S>> S bindOneOf(
-      S statement, int position, String column, ColumnType type, Object[] values) {
-    return common.bindOneOf(statement, position, column, type, values);
-  }
-
-  @Override
-  public String deleteAtMost(int rows, String table, String key, String condition) {
-    return common.deleteAtMost(rows, table, key, condition);
   }
 
   /**
@@ -84,14 +45,10 @@ final class MySqlDialect implements SqlDialect {
   }
 
   @Override
-  public Optional<String> clockMs() {
-    return common.clockMs();
-  }
-
-  @Override
   public int execute(Handle handle, BulkStatement bulkStatement, List<@Nullable Object[]> rows)
       throws SQLException {
-    return new MySqlBulkExecutor(handle.getConnection(), packetBytes).execute(bulkStatement, rows);
+    return new MySqlBulkExecutor(handle.getConnection(), packetBytes())
+        .execute(bulkStatement, rows);
   }
 
   @Override
@@ -164,9 +121,7 @@ final class MySqlDialect implements SqlDialect {
       throw new SQLNonTransientConnectionException(
           refusal.get().cause() + ". " + refusal.get().remedy(), "08004");
     }
-    handle.getConnection().setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
-    long allowed = handle.select("select @@max_allowed_packet").mapTo(long.class).one();
-    packetBytes = (int) Math.min(allowed, 1 << 30);
+    super.prepareWriter(handle);
     // Close idle sessions, so that a paused or failed server loses its store lock and row locks.
     // MySQL has no timeout just for idle transactions. A healthy writer is not affected, because it
     // sends a statement every second.
@@ -199,23 +154,11 @@ final class MySqlDialect implements SqlDialect {
   }
 
   /**
-   * Includes a power cut unless MySQL's settings can lose commits; TiDB from 5.0 and OceanBase
-   * always sync the logs of a majority of their replicas. Never includes node loss, because no
-   * product reports the number of replicas to a session.
+   * Returns empty on TiDB (from 5.0) and OceanBase, which always sync the logs of a majority of
+   * their replicas.
    */
   @Override
-  public Set<Mishap> survives(Handle writer, boolean durable) {
-    return lossReason(writer).isEmpty()
-        ? Set.of(Mishap.SERVER_KILL, Mishap.POWER_CUT)
-        : Set.of(Mishap.SERVER_KILL);
-  }
-
-  @Override
-  public Optional<String> durabilityWarning(Handle handle) {
-    return lossReason(handle).or(() -> MariaDbDialect.smallPacketWarning(packetBytes));
-  }
-
-  private Optional<String> lossReason(Handle handle) {
+  Optional<String> lossReason(Handle handle) {
     return settings(handle).flatMap(MySqlSettings::lossReason);
   }
 

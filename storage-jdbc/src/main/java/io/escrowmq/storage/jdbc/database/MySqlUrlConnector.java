@@ -5,11 +5,11 @@ import java.net.NoRouteToHostException;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLNonTransientException;
-import java.sql.Statement;
 import java.util.Properties;
+import org.jdbi.v3.core.Handle;
+import org.jdbi.v3.core.JdbiException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -84,10 +84,10 @@ final class MySqlUrlConnector {
 
   private boolean queryIsMariaDb(String host, Properties defaults, boolean asMariaDb)
       throws SQLException {
-    try (Connection connection = connect(host, defaults, asMariaDb);
-        Statement statement = connection.createStatement();
-        ResultSet version = statement.executeQuery("select version()")) {
-      return version.next() && DatabaseProduct.likeMySql(version.getString(1)).isMariaDb();
+    try (Handle handle = JdbiFactory.create(() -> connect(host, defaults, asMariaDb)).open()) {
+      return DatabaseProduct.of(handle).isMariaDb();
+    } catch (JdbiException e) {
+      throw SqlFailure.unwrap(e);
     }
   }
 

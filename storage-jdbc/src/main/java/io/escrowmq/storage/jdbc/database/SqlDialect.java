@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe; holds no state of a store.
  */
 public sealed interface SqlDialect
-    permits PostgresDialect, PlainDialect, MariaDbDialect, MySqlDialect, H2Dialect {
+    permits PostgresDialect, PlainDialect, MySqlFamilyDialect, H2Dialect {
 
   /** Returns the folder of this vendor's migrations, which is also the vendor's display name. */
   String vendor();

@@ -1,10 +1,8 @@
 package io.escrowmq.storage.jdbc.history;
 
+import io.escrowmq.codec.ByteReader;
+import io.escrowmq.codec.ByteWriter;
 import io.escrowmq.spi.storage.QueueId;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -101,21 +99,14 @@ public final class LastCommitFile {
     }
   }
 
-  private static byte[] encode(Content content) throws IOException {
-    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    DataOutputStream out = new DataOutputStream(bytes);
-    out.writeByte(VERSION);
-    out.writeLong(content.mark().group());
-    out.writeLong(content.mark().position());
-    out.writeLong(content.mark().version());
-    out.writeLong(content.mark().storeMs());
-    for (Map.Entry<QueueId, Long> end : content.ends().entrySet()) {
-      out.writeUTF(end.getKey().topic());
-      out.writeInt(end.getKey().queue());
-      out.writeLong(end.getValue());
-    }
-    out.writeInt(checksum(bytes.toByteArray(), bytes.size()));
-    return bytes.toByteArray();
+  private static byte[] encode(Content content) {
+    CommitMark mark = content.mark();
+    ByteWriter out = new ByteWriter().int8(VERSION);
+    out.int64(mark.group()).int64(mark.position()).int64(mark.version()).int64(mark.storeMs());
+    content
+        .ends()
+        .forEach((queue, end) -> out.modifiedUtf8(queue.topic()).int32(queue.queue()).int64(end));
+    return out.int32(checksum(out.toArray(), out.size())).toArray();
   }
 
   private static Content decode(byte[] bytes) throws IOException {
@@ -123,15 +114,15 @@ public final class LastCommitFile {
     if (length < 1 || checksum(bytes, length) != ByteBuffer.wrap(bytes).getInt(length)) {
       throw new IOException("the checksum is wrong");
     }
-    DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes, 0, length));
-    int version = in.readByte();
+    ByteReader in = new ByteReader(bytes, 0, length);
+    int version = in.uint8();
     if (version != VERSION) {
       throw new IOException("the version " + version + " is unknown");
     }
-    CommitMark mark = new CommitMark(in.readLong(), in.readLong(), in.readLong(), in.readLong());
+    CommitMark mark = new CommitMark(in.int64(), in.int64(), in.int64(), in.int64());
     Map<QueueId, Long> ends = new HashMap<>();
-    while (in.available() > 0) {
-      ends.put(new QueueId(in.readUTF(), in.readInt()), in.readLong());
+    while (in.hasMore()) {
+      ends.put(new QueueId(in.modifiedUtf8(), in.int32()), in.int64());
     }
     return new Content(mark, ends);
   }

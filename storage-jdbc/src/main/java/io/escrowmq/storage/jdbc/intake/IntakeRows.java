@@ -73,10 +73,6 @@ public final class IntakeRows {
     return scope;
   }
 
-  public ReaderPool readerPool() {
-    return readerPool;
-  }
-
   private SqlDialect dialect() {
     return readerPool.connectionFactory().dialect();
   }

@@ -1,24 +1,21 @@
 package io.escrowmq.storage.jdbc.rows;
 
-import java.sql.Types;
 import java.util.Arrays;
 import org.jdbi.v3.core.argument.Argument;
 import org.jspecify.annotations.Nullable;
 
 /** The types of columns that bulk statements write. */
 public enum ColumnType {
-  INT("int4", Types.INTEGER),
-  LONG("int8", Types.BIGINT),
-  TEXT("text", Types.VARCHAR),
-  BYTES("bytea", Types.VARBINARY),
-  UUID("uuid", Types.OTHER);
+  INT("int4"),
+  LONG("int8"),
+  TEXT("text"),
+  BYTES("bytea"),
+  UUID("uuid");
 
   private final String postgres;
-  private final int jdbc;
 
-  ColumnType(String postgres, int jdbc) {
+  ColumnType(String postgres) {
     this.postgres = postgres;
-    this.jdbc = jdbc;
   }
 
   static ColumnType named(String postgres) {
@@ -36,9 +33,5 @@ public enum ColumnType {
 
   public String postgres() {
     return postgres;
-  }
-
-  public int jdbc() {
-    return jdbc;
   }
 }

@@ -6,6 +6,7 @@ import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.WriteBatch;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -42,7 +43,7 @@ public record PreparedBatch(
     }
     return new PreparedBatch(
         batch.mutations(),
-        java.util.Arrays.asList(rows),
+        Arrays.asList(rows),
         durability != Durability.WRITTEN,
         bytes,
         Optional.empty());

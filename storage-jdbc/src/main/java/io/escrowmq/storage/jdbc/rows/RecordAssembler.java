@@ -29,7 +29,6 @@ public final class RecordAssembler {
 
   private static final int WIDTH = 12;
 
-  private static final int V6_EXTRA = 12;
   private static final int V4_FIXED = 84;
   private static final int MAX_V1_TOPIC_BYTES = Byte.MAX_VALUE;
 
@@ -106,13 +105,9 @@ public final class RecordAssembler {
     return rebuilt(record.queueId(), fields, record.body()).equals(record.bytes());
   }
 
-  /**
-   * Returns the offset of the body, which follows the fixed fields and two hosts of 8 or 20 bytes.
-   */
+  /** Returns the offset of the body in a message with these system flags. */
   static int bodyAt(int systemFlag) {
-    int extra = (systemFlag & MessageFormat.FLAG_STORE_HOST_V6) == 0 ? 0 : V6_EXTRA;
-    int bornExtra = (systemFlag & MessageFormat.FLAG_BORN_HOST_V6) == 0 ? 0 : V6_EXTRA;
-    return V4_FIXED + 4 + extra + bornExtra;
+    return MessageFormat.bodyLengthAt(systemFlag) + Integer.BYTES;
   }
 
   private ByteBuffer rebuilt(QueueId queue, MessageRow.Fields fields, ByteBuffer body) {

@@ -133,9 +133,9 @@ record GroupBatchEvaluator(GroupOverlay overlay, long clockMs, StoredDecisions d
   }
 
   private Outcome decided(Mutation.Restore.Decided decided) {
-    Outcome known = stateOf(decided.id(), Outcome.of(Outcome.Result.ALREADY_HELD));
-    if (known.result() != Outcome.Result.UNKNOWN) {
-      return known;
+    HoldStatus known = status(decided.id());
+    if (known.state() != HoldStatus.State.UNKNOWN) {
+      return Outcome.of(known);
     }
     overlay.id(decided.id()).decision = decided.status();
     return Outcome.APPLIED;
@@ -143,9 +143,9 @@ record GroupBatchEvaluator(GroupOverlay overlay, long clockMs, StoredDecisions d
 
   private Outcome hold(HoldEntry entry, MessageRow row) {
     IdState state = overlay.id(entry.id());
-    Outcome known = stateOf(entry.id(), Outcome.of(Outcome.Result.ALREADY_HELD));
-    if (known.result() != Outcome.Result.UNKNOWN) {
-      return known;
+    HoldStatus known = status(entry.id());
+    if (known.state() != HoldStatus.State.UNKNOWN) {
+      return Outcome.of(known);
     }
     overlay.head(entry.queue());
     state.held = new HeldRow(entry, row.fields().sizeBytes(), row.fields().properties(), row);
@@ -158,7 +158,7 @@ record GroupBatchEvaluator(GroupOverlay overlay, long clockMs, StoredDecisions d
     IdState state = overlay.id(id);
     HeldRow held = state.held;
     if (held == null) {
-      return stateOf(id, Outcome.NOT_APPLIED);
+      return Outcome.of(status(id));
     }
     Outcome outcome =
         append(
@@ -181,7 +181,7 @@ record GroupBatchEvaluator(GroupOverlay overlay, long clockMs, StoredDecisions d
   private Outcome discard(HoldId id) {
     IdState state = overlay.id(id);
     if (state.held == null) {
-      return stateOf(id, Outcome.NOT_APPLIED);
+      return Outcome.of(status(id));
     }
     decide(state, new HoldStatus(HoldStatus.State.DISCARDED, -1, -1, overlay.counters.storeMs));
     return Outcome.APPLIED;
@@ -197,7 +197,7 @@ record GroupBatchEvaluator(GroupOverlay overlay, long clockMs, StoredDecisions d
     IdState state = overlay.id(change.id());
     HeldRow held = state.held;
     if (held == null) {
-      return stateOf(change.id(), Outcome.NOT_APPLIED);
+      return Outcome.of(status(change.id()));
     }
     HoldEntry entry =
         held.entry().rescheduled(change.kind(), change.wakeAtMs(), change.attributes());
@@ -211,10 +211,5 @@ record GroupBatchEvaluator(GroupOverlay overlay, long clockMs, StoredDecisions d
       head.min = Math.max(head.min, Math.min(trim.newMinOffset(), head.next));
     }
     return Outcome.APPLIED;
-  }
-
-  private Outcome stateOf(HoldId id, Outcome ifHeld) {
-    HoldStatus status = status(id);
-    return status.state() == HoldStatus.State.HELD ? ifHeld : Outcome.of(status);
   }
 }

@@ -42,16 +42,11 @@ record GroupLog(Handle handle, SqlDialect dialect) {
       "select group_no, epoch, last_position, last_version, last_queue_id, store_ms,"
           + " visible_messages, visible_bytes, holds from mq_group order by group_no desc"
           + " fetch first 1 rows only";
-  private static final String INSERT =
-      "insert into mq_group (group_no, epoch, last_position, last_version, last_queue_id, store_ms,"
-          + " visible_messages, visible_bytes, holds) ";
-  private static final String COUNTERS =
-      ":epoch, :position, :version, :queueId, :storeMs, :messages, :bytes, :holds";
   private static final String WRITE_IF_NEXT =
-      INSERT
-          + "select next_no, "
-          + COUNTERS
-          + " from (<nextGroupNumber>) g where next_no = :groupNo";
+      "insert into mq_group (group_no, epoch, last_position, last_version, last_queue_id, store_ms,"
+          + " visible_messages, visible_bytes, holds) select next_no, :epoch, :position, :version,"
+          + " :queueId, :storeMs, :messages, :bytes, :holds from (<nextGroupNumber>) g"
+          + " where next_no = :groupNo";
 
   /** Uses two bounds, so that previously deleted rows are not scanned again. */
   private static final String TRIM = "delete from mq_group where group_no > ? and group_no <= ?";

@@ -121,6 +121,11 @@ final class GroupOverlay {
     return head;
   }
 
+  /** Whether the group raises the minimum offset of a queue. */
+  boolean hasTrimmedQueue() {
+    return heads.values().stream().anyMatch(Head::isTrimmed);
+  }
+
   /** Returns the heads of this group's queues after the group. */
   Map<QueueId, QueueHead> headsAfter() {
     Map<QueueId, QueueHead> after = new HashMap<>();

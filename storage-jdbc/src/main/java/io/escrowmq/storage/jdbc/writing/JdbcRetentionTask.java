@@ -15,6 +15,7 @@ import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -144,16 +145,13 @@ public final class JdbcRetentionTask {
       return false;
     }
     stopAutovacuum(summary.bucket());
-    RetentionDeleter.Drop[] outcome = {new RetentionDeleter.Drop.Stale()};
+    AtomicReference<Optional<SQLException>> refusal = new AtomicReference<>(Optional.empty());
     jobs.run(session -> {
-      outcome[0] = retentionDeleter.drop(session, summary);
+      refusal.set(retentionDeleter.drop(session, summary));
       return false;
     });
-    if (outcome[0] instanceof RetentionDeleter.Drop.Refused(SQLException reason)) {
-      warnNotDropped(summary.bucket(), reason);
-      return false;
-    }
-    return true;
+    refusal.get().ifPresent(reason -> warnNotDropped(summary.bucket(), reason));
+    return refusal.get().isEmpty();
   }
 
   private void stopAutovacuum(JdbcBucket bucket) {

@@ -21,6 +21,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntToLongFunction;
 import java.util.function.UnaryOperator;
@@ -97,30 +98,20 @@ public final class RetentionDeleter {
     return taken;
   }
 
-  /** The result of an attempt to drop a bucket. */
-  public sealed interface Drop {
-    /** The bucket was dropped. */
-    record Done() implements Drop {}
-
-    /** The bucket's summary is out of date. */
-    record Stale() implements Drop {}
-
-    /**
-     * The database refused to drop the bucket, because a session uses it or an object depends on
-     * it.
-     */
-    record Refused(SQLException reason) implements Drop {}
-  }
-
-  /** Drops the oldest bucket with all its contents. */
-  public Drop drop(WriterSession session, BucketSummary summary) throws SQLException {
+  /**
+   * Drops the oldest bucket with all its contents, unless its summary is out of date.
+   *
+   * @return the database's error if it refused the drop, because a session uses the bucket or an
+   *     object depends on the bucket
+   */
+  Optional<SQLException> drop(WriterSession session, BucketSummary summary) throws SQLException {
     JdbcBucket bucket = summary.bucket();
     List<JdbcBucket> all = bucketRegistry.all();
     if (summary.deletions() != bucketRegistry.deletions()
         || all.isEmpty()
         || !all.getFirst().equals(bucket)) {
       session.rollback();
-      return new Drop.Stale();
+      return Optional.empty();
     }
     StoreCounters counters = session.counters().copy();
     counters.visibleMessages -= summary.messages();
@@ -134,7 +125,7 @@ public final class RetentionDeleter {
         throw e;
       }
       session.rollback();
-      return new Drop.Refused(SqlFailure.unwrap(e));
+      return Optional.of(SqlFailure.unwrap(e));
     }
     session.commit(counters);
     bucketRegistry.publish(all.subList(1, all.size()), true);
@@ -142,7 +133,7 @@ public final class RetentionDeleter {
     messagesGone = Math.max(messagesGone, bucket.end() - 1);
     keys.skipTo(bucket.end());
     LOG.info("dropped {} with {} messages", bucket.messages(), summary.messages());
-    return new Drop.Done();
+    return Optional.empty();
   }
 
   /** Returns, by queue id, the exclusive end offsets of the next page of expired messages. */

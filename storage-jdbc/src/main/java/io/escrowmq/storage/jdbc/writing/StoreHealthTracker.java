@@ -121,7 +121,9 @@ public final class StoreHealthTracker {
                 + " engine reconnects automatically.");
   }
 
-  /** Records that the store was lost to another server for good. */
+  /**
+   * Records that another server has taken the store over, so that this server never writes again.
+   */
   void replaced(Exception reason) {
     stop(
         new StorageHealth(

@@ -1,6 +1,7 @@
 package io.escrowmq.storage.jdbc.writing;
 
 import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.WriteReceipt;
 import io.escrowmq.storage.jdbc.buckets.BucketRegistry;
 import io.escrowmq.storage.jdbc.database.CommitDurability;
@@ -209,13 +210,13 @@ public final class WriterSession {
           job.batch().taken().get().take(handle);
         }
         results.add(new BatchResult.Receipt(receipt));
-      } catch (io.escrowmq.spi.storage.StorageException.Fenced fenced) {
+      } catch (StorageException.Fenced fenced) {
         results.add(new BatchResult.Refusal(fenced));
       }
     }
     if (changes) {
       GroupFlusher groupFlusher = new GroupFlusher(handle, dialect, bucketRegistry);
-      if (overlay.heads.values().stream().anyMatch(GroupOverlay.Head::isTrimmed)) {
+      if (overlay.hasTrimmedQueue()) {
         // Deleting messages changes the counters, so they are written last.
         groupFlusher.write(overlay);
         write(overlay.counters);
@@ -240,7 +241,7 @@ public final class WriterSession {
       dialect.ensureDurability(handle, preparedGroup.durable());
       counters = preparedGroup.overlay().counters;
       initial.rotation.written(preparedGroup.overlay());
-      if (preparedGroup.overlay().heads.values().stream().anyMatch(GroupOverlay.Head::isTrimmed)) {
+      if (preparedGroup.overlay().hasTrimmedQueue()) {
         bucketRegistry.deleted();
       }
     }

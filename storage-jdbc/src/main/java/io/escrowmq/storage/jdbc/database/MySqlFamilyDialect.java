@@ -1,0 +1,169 @@
+package io.escrowmq.storage.jdbc.database;
+
+import static java.util.Objects.requireNonNull;
+
+import io.escrowmq.spi.storage.Mishap;
+import io.escrowmq.storage.jdbc.rows.ColumnType;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.SQLDataException;
+import java.sql.SQLException;
+import java.util.HexFormat;
+import java.util.Optional;
+import java.util.Set;
+import java.util.StringJoiner;
+import java.util.UUID;
+import org.jdbi.v3.core.Handle;
+import org.jdbi.v3.core.statement.SqlStatement;
+import org.jspecify.annotations.Nullable;
+
+/** The SQL and the packet size limit that MariaDB, MySQL, TiDB and OceanBase have in common. */
+abstract sealed class MySqlFamilyDialect implements SqlDialect
+    permits MariaDbDialect, MySqlDialect {
+  /** Inserts a table row, or replaces the row with the same table name and key. */
+  static final String PUT_ROW =
+      "replace into mq_row (table_name, row_key, row_value, version) values (?, ?, ?, ?)";
+
+  private static final int MIN_PACKET_BYTES = 8 << 20;
+  private static final int PACKET_SLACK_BYTES = 4096;
+  private static final int MAX_PARAMETERS = 256;
+
+  final DatabaseProduct product;
+
+  /**
+   * The database's {@code max_allowed_packet}. Until the writer has connected, this is the smallest
+   * value that any database accepts.
+   */
+  private volatile int packetBytes = 1024;
+
+  MySqlFamilyDialect(DatabaseProduct product) {
+    this.product = product;
+  }
+
+  /** Returns the reason why a power failure can lose commits, if there is one. */
+  abstract Optional<String> lossReason(Handle handle);
+
+  final int packetBytes() {
+    return packetBytes;
+  }
+
+  @Override
+  public void prepareWriter(Handle handle) throws SQLException {
+    handle.getConnection().setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
+    packetBytes = (int) Math.min(number(handle, "max_allowed_packet"), 1 << 30);
+  }
+
+  /**
+   * Includes a power cut unless the database's settings can lose commits. Never includes node loss,
+   * because a session cannot find out whether replicas have a commit.
+   */
+  @Override
+  public final Set<Mishap> survives(Handle writer, boolean durable) {
+    return lossReason(writer).isEmpty()
+        ? Set.of(Mishap.SERVER_KILL, Mishap.POWER_CUT)
+        : Set.of(Mishap.SERVER_KILL);
+  }
+
+  @Override
+  public final Optional<String> durabilityWarning(Handle handle) {
+    return lossReason(handle).or(this::smallPacketWarning);
+  }
+
+  private Optional<String> smallPacketWarning() {
+    if (packetBytes < MIN_PACKET_BYTES) {
+      return Optional.of(
+          "the database runs with max_allowed_packet = "
+              + packetBytes
+              + ": larger messages are refused (set global max_allowed_packet = 67108864)");
+    }
+    return Optional.empty();
+  }
+
+  @Override
+  public String deleteAtMost(int rows, String table, String key, String condition) {
+    return "delete from " + table + " where " + condition + " limit " + rows;
+  }
+
+  @Override
+  public Object id(UUID id) {
+    return HoldIdCodec.bytes(id);
+  }
+
+  /**
+   * Pads short lists to a few fixed lengths, so that the driver can reuse its prepared statements.
+   */
+  @Override
+  public String isOneOf(String column, Object[] values) {
+    StringJoiner list = new StringJoiner(",", column + " in (", ")");
+    if (values.length <= MAX_PARAMETERS) {
+      for (int i = 0; i < parameters(values); i++) {
+        list.add("?");
+      }
+      return list.toString();
+    }
+    for (Object value : values) {
+      list.add(literal(value));
+    }
+    return list.toString();
+  }
+
+  @Override
+  public <S extends SqlStatement<S>> S bindOneOf(
+      S statement, int position, String column, ColumnType type, Object[] values) {
+    statement.define("oneOf", isOneOf(column, values));
+    if (values.length > MAX_PARAMETERS) {
+      return statement.setSqlParser(new VerbatimSqlParser(position));
+    }
+    for (int i = 0; i < parameters(values); i++) {
+      Object value = values[Math.min(i, values.length - 1)];
+      statement.bind(position + i, value instanceof UUID id ? id(id) : value);
+    }
+    return statement;
+  }
+
+  /** Returns the next power of two. The last value is repeated up to that length. */
+  private static int parameters(Object[] values) {
+    return values.length <= 1 ? values.length : Integer.highestOneBit(values.length - 1) * 2;
+  }
+
+  /** Uses UTC, because the clock of the session's time zone may be set back. */
+  @Override
+  public Optional<String> clockMs() {
+    return Optional.of("(timestampdiff(microsecond, '1970-01-01', utc_timestamp(3)) div 1000)");
+  }
+
+  static void requireFitsInPacket(int rowBytes, int packetBytes) throws SQLDataException {
+    if (rowBytes > packetBytes - PACKET_SLACK_BYTES) {
+      throw new SQLDataException(
+          ("a row of %s bytes exceeds the database's maximum packet size; raise"
+                  + " max_allowed_packet (now %s) to 64M in the database")
+              .formatted(rowBytes, packetBytes),
+          "22001");
+    }
+  }
+
+  static String literal(@Nullable Object value) {
+    return switch (value) {
+      case Integer number -> number.toString();
+      case Long number -> number.toString();
+      case byte[] bytes -> "x'" + HexFormat.of().formatHex(bytes) + "'";
+      case UUID id -> "x'" + HexFormat.of().formatHex(HoldIdCodec.bytes(id)) + "'";
+      case null, default -> throw new IllegalStateException("no literal for " + value);
+    };
+  }
+
+  static void set(PreparedStatement statement, int index, ColumnType type, @Nullable Object value)
+      throws SQLException {
+    switch (type) {
+      case TEXT -> statement.setString(index, (String) value);
+      case BYTES -> statement.setBytes(index, (byte[]) value);
+      case UUID -> statement.setBytes(index, HoldIdCodec.bytes((UUID) requireNonNull(value)));
+      case INT -> statement.setInt(index, (Integer) requireNonNull(value));
+      case LONG -> statement.setLong(index, (Long) requireNonNull(value));
+    }
+  }
+
+  static long number(Handle handle, String variable) {
+    return handle.select("select @@" + variable).mapTo(long.class).one();
+  }
+}
