@@ -50,6 +50,16 @@ public final class OptionReader {
     return verbatim(key, defaultValue).strip();
   }
 
+  /** Reads {@code true} or {@code false}, with the option's default. */
+  public boolean flag(StorageOption option) {
+    String text = text(option);
+    if (text.equals("true") || text.equals("false")) {
+      return text.equals("true");
+    }
+    refuse(option.key(), "must be true or false, got " + text);
+    return Boolean.parseBoolean(option.standard());
+  }
+
   /** Reads an integer within an inclusive range. */
   public long number(String key, long defaultValue, long min, long max) {
     String text = text(key, Long.toString(defaultValue));

@@ -158,16 +158,13 @@ record CommitLogOptions(
 
   private static SegmentOptions segmentFiles(
       OptionReader reader, long segmentBytes, RetentionPolicy retention) {
-    String directIo = reader.text(DIRECT_IO);
-    if (!directIo.equals("true") && !directIo.equals("false")) {
-      reader.refuse(DIRECT_IO.key(), "must be true or false, got " + directIo);
-    }
+    boolean directIo = reader.flag(DIRECT_IO);
     long defaultSpareBytes =
         Math.min(DEFAULT_SPARE_BYTES, Math.max(segmentBytes, retention.maxBytes() / SPARE_DIVISOR));
     return new SegmentOptions(
         segmentBytes,
         reader.number(SPARE.key(), defaultSpareBytes, 0, Long.MAX_VALUE),
-        directIo.equals("true"),
+        directIo,
         pages(reader.number(DIRECT_IO_CACHE, MIB, 1024 * MIB)));
   }
 

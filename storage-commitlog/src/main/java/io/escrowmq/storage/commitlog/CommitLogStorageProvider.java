@@ -13,6 +13,15 @@ public final class CommitLogStorageProvider implements StorageProvider {
 
   public static final String ID = "commitlog";
 
+  /**
+   * Returns whether the settings turn on direct I/O, which bypasses the page cache.
+   *
+   * @throws IllegalArgumentException if an option is unknown or invalid
+   */
+  public static boolean usesDirectIo(StorageSettings settings) {
+    return CommitLogOptions.of(settings.options(), settings.retention()).segmentFiles().directIo();
+  }
+
   @Override
   public String id() {
     return ID;

@@ -22,25 +22,9 @@ record GroupSettings(
     Timing timing,
     Optional<WitnessRetention> witness) {
 
-  /** Creates the settings of a member with a store. */
-  GroupSettings(int shard, MemberList list, StorageSettings store, Path directory, Timing timing) {
-    this(shard, list, store, directory, timing, Optional.empty());
-  }
-
-  /** Creates settings with a fixed member list. */
-  GroupSettings(
-      int shard, List<Endpoint> members, StorageSettings store, Path directory, Timing timing) {
-    this(shard, new MemberList(members), store, directory, timing);
-  }
-
   /** Whether this member is a witness, which has no store. */
   boolean isWitness() {
     return witness.isPresent();
-  }
-
-  /** Whether the Raft log is written past the page cache, as the commitlog is. */
-  boolean usesDirectIo() {
-    return "true".equals(store.options().getOrDefault("direct-io", "").strip());
   }
 
   List<Endpoint> members() {

@@ -5,10 +5,10 @@ import io.escrowmq.storage.commitlog.replica.LogChunk;
 import io.escrowmq.storage.commitlog.replica.LogChunk.Frames;
 import io.escrowmq.storage.commitlog.replica.LogChunk.Segment;
 import io.escrowmq.storage.commitlog.replica.LogChunk.Step;
+import io.escrowmq.storage.raft.entries.Checksums;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.zip.CRC32C;
 
 /**
  * Encodes a log chunk as members send and store it, big-endian:
@@ -127,9 +127,7 @@ final class LogChunkCodec {
   }
 
   private static int checksum(ByteBuffer whole) {
-    CRC32C crc = new CRC32C();
-    crc.update(whole.slice(BODY_AT, whole.limit() - BODY_AT));
-    return (int) crc.getValue();
+    return Checksums.crc32c(whole.slice(BODY_AT, whole.limit() - BODY_AT));
   }
 
   private static StorageException.Corrupt damaged(String reason) {

@@ -147,11 +147,6 @@ sealed interface MemberCall {
    */
   record History(boolean entries, boolean ready, boolean witness) {
 
-    /** Creates the history of a member with a store. */
-    History(boolean entries, boolean ready) {
-      this(entries, ready, false);
-    }
-
     byte[] encode() {
       return new ByteWriter(3).bool(entries).bool(ready).bool(witness).toArray();
     }

@@ -306,9 +306,7 @@ final class MemberHeartbeats implements ServerRegister, AutoCloseable {
 
     private void sendHeartbeat() {
       try {
-        byte[] answer =
-            transport.request(member, new MemberCall.Heartbeat(own()), HEARTBEAT_TIMEOUT);
-        recordState(MemberState.decode(answer));
+        recordState(transport.heartbeat(member, own(), HEARTBEAT_TIMEOUT));
         lastResponseNanos = clock.nanos();
         if (warned) {
           warned = false;

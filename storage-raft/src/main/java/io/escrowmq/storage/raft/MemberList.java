@@ -213,14 +213,7 @@ final class MemberList {
     witness = next;
     log.info(
         "{}", next.isEmpty() ? "no member is a witness now" : "member " + next + " is a witness");
-    file.map(MemberList::witnessFile)
-        .ifPresent(path -> {
-          try {
-            AtomicFileWriter.write(path, next);
-          } catch (IOException e) {
-            log.warn("{} cannot be written; the witness will identify itself again", path, e);
-          }
-        });
+    file.ifPresent(path -> persist(witnessFile(path), next));
   }
 
   /** Registers a listener for changes of the list. The listener must not block. */
@@ -241,20 +234,20 @@ final class MemberList {
     }
     current = next;
     log.info("the members of the store are {}", next.names());
-    file.ifPresent(path -> persist(path, next));
+    file.ifPresent(path -> persist(path, next.text()));
     return true;
   }
 
   /**
-   * Persists the list. A failure affects only the next start, which soon gets the list from the
+   * Writes a file. A failure affects only the next start, which soon learns the content from the
    * other members.
    */
-  private static void persist(Path path, VersionedList next) {
+  private static void persist(Path path, String text) {
     try {
-      AtomicFileWriter.write(path, next.text());
+      AtomicFileWriter.write(path, text);
     } catch (IOException e) {
       log.warn(
-          "{} cannot be written; the next start will get the member list from the other members",
+          "{} cannot be written; the next start will get its content from the other members",
           path,
           e);
     }

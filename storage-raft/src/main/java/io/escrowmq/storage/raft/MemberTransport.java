@@ -16,6 +16,7 @@ import com.alipay.sofa.jraft.rpc.impl.core.TimeoutNowRequestProcessor;
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.alipay.sofa.jraft.util.RpcFactoryHelper;
 import io.escrowmq.spi.storage.StorageException;
+import io.escrowmq.storage.raft.MemberCall.History;
 import io.escrowmq.storage.raft.library.CallMessage;
 import io.escrowmq.storage.raft.library.InstallSnapshotProcessor;
 import io.escrowmq.storage.raft.library.JvmSignalGuard;
@@ -79,7 +80,7 @@ final class MemberTransport implements AutoCloseable {
     boolean _ = JvmSignalGuard.keep();
     ProtobufMsgFactory.load();
     this.requestExecutor = Executors.newVirtualThreadPerTaskExecutor();
-    this.client = newClient(this.authentication);
+    this.client = newClient(nodeOptions());
     this.authentication.ifPresent(known -> requestExecutor.execute(() -> refresh(known)));
   }
 
@@ -90,7 +91,7 @@ final class MemberTransport implements AutoCloseable {
       next.getServer()
           .option(
               BoltServerOption.EXTENDED_NETTY_CHANNEL_HANDLER,
-              new MemberChannelHandlers(authentication.map(MemberAuthentication::accepting)));
+              new MemberChannelHandlers(authentication.map(method -> method::accepting)));
       addProcessors(next, callHandler);
       try {
         if (next.init(null)) {
@@ -146,6 +147,16 @@ final class MemberTransport implements AutoCloseable {
     return body;
   }
 
+  /** Sends this member's state to another member, and returns the other member's state. Blocks. */
+  MemberState heartbeat(Endpoint member, MemberState own, Duration timeout) throws IOException {
+    return MemberState.decode(request(member, new MemberCall.Heartbeat(own), timeout));
+  }
+
+  /** Asks a member whether it has or ever had Raft entries of the shard. Blocks. */
+  History history(Endpoint member, int shard, Duration timeout) throws IOException {
+    return History.decode(request(member, new MemberCall.GetHistory(shard), timeout));
+  }
+
   /** Returns the connection's underlying failure, which JRaft wraps. */
   private static String reason(RemotingException failure) {
     for (@Nullable Throwable cause = failure; cause != null; cause = cause.getCause()) {
@@ -169,9 +180,7 @@ final class MemberTransport implements AutoCloseable {
     }
   }
 
-  private static RpcClient newClient(Optional<MemberAuthentication> authentication) {
-    MemberOptions options = new MemberOptions(authentication);
-    options.setRpcConnectTimeoutMs(CONNECT_TIMEOUT_MS);
+  private static RpcClient newClient(MemberOptions options) {
     var factory = RpcFactoryHelper.rpcFactory();
     RpcClient client = factory.createRpcClient(factory.defaultJRaftClientConfigHelper(options));
     client.init(options);

@@ -369,9 +369,7 @@ final class MembershipManager implements StoreMembers {
             "Identify every member by its host name from the first start.");
       }
       try {
-        MemberState state =
-            MemberState.decode(
-                transport.request(added, new MemberCall.Heartbeat(own), REQUEST_TIMEOUT));
+        MemberState state = transport.heartbeat(added, own, REQUEST_TIMEOUT);
         if (!state.member().equals(added.toString())) {
           throw StorageException.refused(
               "the server at " + added + " identifies itself as " + state.member(),
@@ -448,8 +446,7 @@ final class MembershipManager implements StoreMembers {
 
     private boolean hasStore(Endpoint added) throws IOException {
       for (int shard = 0; shard < shards; shard++) {
-        MemberCall request = new MemberCall.GetHistory(shard);
-        History history = History.decode(transport.request(added, request, REQUEST_TIMEOUT));
+        History history = transport.history(added, shard, REQUEST_TIMEOUT);
         if (history.entries() || history.ready()) {
           return true;
         }

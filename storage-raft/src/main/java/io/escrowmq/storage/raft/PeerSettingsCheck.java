@@ -65,9 +65,8 @@ record PeerSettingsCheck(MemberTransport transport, MemberList list, Supplier<Me
 
   private Optional<PeerResponse> query(Endpoint member) {
     try {
-      byte[] answer =
-          transport.request(member, new MemberCall.Heartbeat(own.get()), REQUEST_TIMEOUT);
-      return Optional.of(new PeerResponse(member, MemberState.decode(answer)));
+      return Optional.of(
+          new PeerResponse(member, transport.heartbeat(member, own.get(), REQUEST_TIMEOUT)));
     } catch (IOException e) {
       return Optional.empty(); // not running yet
     }

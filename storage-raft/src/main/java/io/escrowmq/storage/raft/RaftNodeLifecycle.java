@@ -6,6 +6,7 @@ import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import io.escrowmq.spi.storage.Disk;
+import io.escrowmq.storage.commitlog.CommitLogStorageProvider;
 import io.escrowmq.storage.raft.entries.DirectIoDisk;
 import io.escrowmq.storage.raft.library.MemberOptions;
 import io.escrowmq.storage.raft.library.MemberServiceFactory;
@@ -51,7 +52,8 @@ final class RaftNodeLifecycle {
     options.setSnapshotIntervalSecs(0); // ShardMember schedules snapshots
     options.setCatchupMargin(CATCH_UP_MARGIN);
     options.setRpcInstallSnapshotTimeout(SNAPSHOT_TIMEOUT_MS);
-    Disk logDisk = settings.usesDirectIo() ? new DirectIoDisk() : Disk.real();
+    Disk logDisk =
+        CommitLogStorageProvider.usesDirectIo(settings.store()) ? new DirectIoDisk() : Disk.real();
     options.setServiceFactory(new MemberServiceFactory(logDisk, syncs));
     RaftOptions raft = options.getRaftOptions();
     raft.setMaxReplicatorInflightMsgs(MAX_INFLIGHT);

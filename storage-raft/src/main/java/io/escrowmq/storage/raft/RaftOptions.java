@@ -127,7 +127,7 @@ record RaftOptions(
     Map<String, String> commitLog = ofCommitLog(options);
     commitLog.keySet().forEach(key -> reader.verbatim(key, "")); // the commitlog validates these
     List<Endpoint> members = members(reader);
-    boolean standby = flag(reader, STANDBY);
+    boolean standby = reader.flag(STANDBY);
     Endpoint self = standby ? standbyAddress(reader, members) : self(reader, members);
     Optional<MemberTls> tls =
         tls(
@@ -150,16 +150,8 @@ record RaftOptions(
     return new RaftOptions(members, self, tls, timing, witness, witnessBytes, standby, commitLog);
   }
 
-  private static boolean flag(OptionReader reader, StorageOption option) {
-    String text = reader.text(option);
-    if (!text.equals("true") && !text.equals("false")) {
-      reader.refuse(option.key(), "must be true or false, got " + text);
-    }
-    return text.equals("true");
-  }
-
   private static Endpoint standbyAddress(OptionReader reader, List<Endpoint> members) {
-    if (reader.text(WITNESS).equals("true")) {
+    if (reader.flag(WITNESS)) {
       reader.refuse(WITNESS.key(), "must be false on a standby, which has a store and no vote");
     }
     Endpoint self = endpoint(reader.text(SELF));
@@ -172,7 +164,7 @@ record RaftOptions(
   }
 
   private static boolean witness(OptionReader reader, List<Endpoint> members) {
-    boolean witness = flag(reader, WITNESS);
+    boolean witness = reader.flag(WITNESS);
     if (witness && members.size() == 1) {
       reader.refuse(
           WITNESS.key(),

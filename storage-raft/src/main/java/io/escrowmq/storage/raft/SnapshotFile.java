@@ -4,12 +4,12 @@ import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import io.escrowmq.storage.commitlog.replica.EntryId;
 import io.escrowmq.storage.commitlog.replica.ReplicaCheckpoint;
+import io.escrowmq.storage.raft.entries.Checksums;
 import io.escrowmq.storage.raft.library.AtomicFileWriter;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.zip.CRC32C;
 
 /**
  * JRaft's snapshot of a shard. The store itself is the snapshot, so the file only records the
@@ -82,8 +82,6 @@ final class SnapshotFile {
   }
 
   private static int checksum(ByteBuffer whole) {
-    CRC32C crc = new CRC32C();
-    crc.update(whole.slice(0, BODY_BYTES));
-    return (int) crc.getValue();
+    return Checksums.crc32c(whole.slice(0, BODY_BYTES));
   }
 }

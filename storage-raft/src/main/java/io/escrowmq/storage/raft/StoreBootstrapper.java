@@ -63,8 +63,8 @@ record StoreBootstrapper(PeerDataClient others) {
     List<String> begun = new ArrayList<>();
     for (Endpoint member : others.all()) {
       try {
-        MemberCall call = new MemberCall.GetHistory(others.settings().shard());
-        History history = History.decode(others.transport().request(member, call, REQUEST_TIMEOUT));
+        History history =
+            others.transport().history(member, others.settings().shard(), REQUEST_TIMEOUT);
         if (history.entries()) {
           throw twoStores(member);
         }

@@ -245,8 +245,7 @@ final class VoterAdmission {
     for (Endpoint member : settings.members()) {
       if (!member.equals(transport.self())) {
         try {
-          MemberCall call = new MemberCall.GetHistory(settings.shard());
-          History history = History.decode(transport.request(member, call, REQUEST_TIMEOUT));
+          History history = transport.history(member, settings.shard(), REQUEST_TIMEOUT);
           settings.list().recordWitnessFlag(member.toString(), history.witness());
           histories.add(history);
         } catch (IOException e) {

@@ -106,13 +106,11 @@ final class VoterManager {
 
   private JoinResponse admitStandby(PeerId peer, MemberCall.Join call) throws IOException {
     // A standby that has lost its disk is removed first, which resets the leader's view of its log.
-    CompletableFuture<Void> changed = new CompletableFuture<>();
     if (call.empty()) {
-      node.removeLearners(List.of(peer), completing(changed));
+      await(done -> node.removeLearners(List.of(peer), done));
     } else {
-      node.addLearners(List.of(peer), completing(changed));
+      await(done -> node.addLearners(List.of(peer), done));
     }
-    await(changed);
     return call.empty() ? JoinResponse.NO_VOTE : JoinResponse.VOTER;
   }
 
@@ -127,9 +125,7 @@ final class VoterManager {
   private JoinResponse admitVoter(PeerId peer, MemberCall.Join call, boolean present)
       throws IOException {
     if (call.empty() && present) {
-      CompletableFuture<Void> removed = new CompletableFuture<>();
-      node.removePeer(peer, completing(removed));
-      await(removed);
+      await(done -> node.removePeer(peer, done));
     } else if (present) {
       return JoinResponse.VOTER;
     }
@@ -150,9 +146,7 @@ final class VoterManager {
    * JRaft does not expose that state, but rejects even an empty change during it.
    */
   private void requireRemovalCommitted(PeerId former) throws IOException {
-    CompletableFuture<Void> stable = new CompletableFuture<>();
-    node.removeLearners(List.of(former), completing(stable));
-    await(stable);
+    await(done -> node.removeLearners(List.of(former), done));
   }
 
   /**
@@ -218,19 +212,18 @@ final class VoterManager {
     changing.set(false);
   }
 
-  private static Closure completing(CompletableFuture<Void> stage) {
-    return status -> {
+  /** Starts a configuration change, and waits until the group has committed it. */
+  private static void await(Consumer<Closure> change) throws IOException {
+    CompletableFuture<Void> committed = new CompletableFuture<>();
+    change.accept(status -> {
       if (status.isOk()) {
-        stage.complete(null);
+        committed.complete(null);
       } else {
-        stage.completeExceptionally(new IOException(status.toString()));
+        committed.completeExceptionally(new IOException(status.toString()));
       }
-    };
-  }
-
-  private static void await(CompletableFuture<Void> change) throws IOException {
+    });
     try {
-      var _ = change.get(CHANGE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+      var _ = committed.get(CHANGE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IOException("interrupted", e);

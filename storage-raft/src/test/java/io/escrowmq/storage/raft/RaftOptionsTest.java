@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.escrowmq.spi.storage.InvalidOptions;
 import io.escrowmq.spi.storage.RetentionPolicy;
+import io.escrowmq.spi.storage.StorageSettings;
+import io.escrowmq.storage.commitlog.CommitLogStorageProvider;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -52,6 +54,19 @@ final class RaftOptionsTest {
     assertThat(options.self()).hasToString("b.bank:9870");
     assertThat(options.tls()).isPresent();
     assertThat(options.commitLog()).isEqualTo(Map.of("ring-bytes", "1048576"));
+  }
+
+  @Test
+  void theRaftLogUsesDirectIoIfTheCommitLogDoes() {
+    assertThat(usesDirectIo(Map.of("members", HERE))).isFalse();
+    assertThat(usesDirectIo(Map.of("members", HERE, "direct-io", " true "))).isTrue();
+    assertThatThrownBy(() -> usesDirectIo(Map.of("direct-io", "yes")))
+        .hasMessageContaining("direct-io must be true or false, got yes");
+  }
+
+  private boolean usesDirectIo(Map<String, String> options) {
+    StorageSettings settings = StorageSettings.defaults(folder).withOptions(options);
+    return CommitLogStorageProvider.usesDirectIo(RaftShardFiles.store(settings, 0));
   }
 
   @Test

@@ -1,7 +1,6 @@
 package io.escrowmq.storage.raft.entries;
 
 import java.nio.ByteBuffer;
-import java.util.zip.CRC32C;
 
 /**
  * The content of an entry, which must not be modified, and whether {@link EntryLog#marked} should
@@ -20,9 +19,6 @@ public record EntryData(byte[] bytes, ByteBuffer suffix, boolean marked) {
   }
 
   int crc() {
-    CRC32C crc = new CRC32C();
-    crc.update(bytes);
-    crc.update(suffix.duplicate());
-    return (int) crc.getValue();
+    return Checksums.crc32c(ByteBuffer.wrap(bytes), suffix.duplicate());
   }
 }

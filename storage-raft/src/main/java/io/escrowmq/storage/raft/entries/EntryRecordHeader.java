@@ -1,7 +1,6 @@
 package io.escrowmq.storage.raft.entries;
 
 import java.nio.ByteBuffer;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,15 +58,8 @@ record EntryRecordHeader(
   }
 
   private static int crc(long file, ByteBuffer source, int at) {
-    CRC32C crc = new CRC32C();
-    crc.update(ByteBuffer.allocate(Long.BYTES).putLong(0, file));
-    crc.update(source.duplicate().limit(at + BYTES).position(at + 4));
-    return (int) crc.getValue();
-  }
-
-  static int bodyCrc(ByteBuffer body) {
-    CRC32C crc = new CRC32C();
-    crc.update(body);
-    return (int) crc.getValue();
+    return Checksums.crc32c(
+        ByteBuffer.allocate(Long.BYTES).putLong(0, file),
+        source.duplicate().limit(at + BYTES).position(at + 4));
   }
 }

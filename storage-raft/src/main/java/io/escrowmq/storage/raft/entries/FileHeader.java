@@ -4,7 +4,6 @@ import java.nio.ByteBuffer;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.stream.IntStream;
-import java.util.zip.CRC32C;
 
 /**
  * The first page of an entry file. Files are identified by their number rather than their name,
@@ -72,8 +71,6 @@ record FileHeader(long number, long previous, long first, long kept, long writes
   }
 
   private static int crc(ByteBuffer page, int at) {
-    CRC32C crc = new CRC32C();
-    crc.update(page.duplicate().limit(at + END).position(at + FIELDS));
-    return (int) crc.getValue();
+    return Checksums.crc32c(page.duplicate().limit(at + END).position(at + FIELDS));
   }
 }

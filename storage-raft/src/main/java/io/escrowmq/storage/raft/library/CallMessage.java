@@ -1,6 +1,6 @@
 package io.escrowmq.storage.raft.library;
 
-import com.alipay.remoting.CustomSerializer;
+import com.alipay.remoting.DefaultCustomSerializer;
 import com.alipay.remoting.InvokeContext;
 import com.alipay.remoting.rpc.RequestCommand;
 import com.alipay.remoting.rpc.ResponseCommand;
@@ -12,29 +12,7 @@ import com.alipay.remoting.rpc.protocol.RpcResponseCommand;
 public record CallMessage(byte[] bytes) {
 
   /** Passes the bytes through unchanged. */
-  public static final class Serializer implements CustomSerializer {
-
-    @Override
-    public <T extends RequestCommand> boolean serializeHeader(T request, InvokeContext context) {
-      return false;
-    }
-
-    @Override
-    public <T extends ResponseCommand> boolean serializeHeader(T response) {
-      return false;
-    }
-
-    @Override
-    public <T extends RequestCommand> boolean deserializeHeader(T request) {
-      return false;
-    }
-
-    @Override
-    public <T extends ResponseCommand> boolean deserializeHeader(
-        T response, InvokeContext context) {
-      return false;
-    }
-
+  public static final class Serializer extends DefaultCustomSerializer {
     @Override
     public <T extends RequestCommand> boolean serializeContent(T request, InvokeContext context) {
       if (request instanceof RpcRequestCommand command

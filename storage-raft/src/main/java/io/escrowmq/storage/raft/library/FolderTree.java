@@ -2,16 +2,16 @@ package io.escrowmq.storage.raft.library;
 
 import io.escrowmq.spi.storage.Disk;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
-import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.BasicFileAttributes;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 
 /** Recursive operations on folders. */
 public final class FolderTree {
@@ -21,7 +21,9 @@ public final class FolderTree {
   /** Deletes the folder and its contents. Does nothing if the folder does not exist. */
   public static void delete(Path folder) throws IOException {
     if (Files.exists(folder)) {
-      visit(folder, Files::delete, Files::delete);
+      for (Path path : contentsFirst(folder)) {
+        Files.delete(path);
+      }
     }
   }
 
@@ -30,7 +32,13 @@ public final class FolderTree {
    * parent.
    */
   public static void sync(Path folder) throws IOException {
-    visit(folder, FolderTree::syncFile, Disk.real()::forceDirectory);
+    for (Path path : contentsFirst(folder)) {
+      if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
+        Disk.real().forceDirectory(path);
+      } else {
+        syncFile(path);
+      }
+    }
   }
 
   private static void syncFile(Path file) throws IOException {
@@ -39,48 +47,23 @@ public final class FolderTree {
     }
   }
 
-  @FunctionalInterface
-  private interface Action {
-    void on(Path path) throws IOException;
-  }
-
-  /** Visits each folder after its contents. */
-  private static void visit(Path folder, Action onFile, Action onFolder) throws IOException {
-    Files.walkFileTree(
-        folder,
-        new SimpleFileVisitor<>() {
-          @Override
-          public FileVisitResult visitFile(Path file, BasicFileAttributes attributes)
-              throws IOException {
-            onFile.on(file);
-            return FileVisitResult.CONTINUE;
-          }
-
-          @Override
-          public FileVisitResult postVisitDirectory(Path visited, @Nullable IOException failure)
-              throws IOException {
-            if (failure != null) {
-              throw failure;
-            }
-            onFolder.on(visited);
-            return FileVisitResult.CONTINUE;
-          }
-        });
+  /** Lists the folder and everything below it, each folder after its contents. */
+  private static List<Path> contentsFirst(Path folder) throws IOException {
+    try (Stream<Path> paths = Files.walk(folder)) {
+      return paths.toList().reversed();
+    } catch (UncheckedIOException e) {
+      throw e.getCause();
+    }
   }
 
   /** Returns the sizes of the folder's files in bytes, by relative path with forward slashes. */
   public static Map<String, Long> sizes(Path folder) throws IOException {
     Map<String, Long> sizes = new TreeMap<>();
-    Files.walkFileTree(
-        folder,
-        new SimpleFileVisitor<>() {
-          @Override
-          public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
-            String name = folder.relativize(file).toString().replace('\\', '/');
-            sizes.put(name, attributes.size());
-            return FileVisitResult.CONTINUE;
-          }
-        });
+    for (Path path : contentsFirst(folder)) {
+      if (!Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
+        sizes.put(folder.relativize(path).toString().replace('\\', '/'), Files.size(path));
+      }
+    }
     return sizes;
   }
 }

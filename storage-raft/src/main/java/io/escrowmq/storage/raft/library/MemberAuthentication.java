@@ -1,6 +1,7 @@
 package io.escrowmq.storage.raft.library;
 
-import com.alipay.remoting.ExtendedNettyChannelHandler;
+import io.netty.channel.ChannelHandler;
+import java.util.List;
 
 /**
  * How members authenticate each other before anything else is read from a connection. Thread-safe.
@@ -10,11 +11,11 @@ import com.alipay.remoting.ExtendedNettyChannelHandler;
  */
 public sealed interface MemberAuthentication permits MemberTls, MemberSecret {
 
-  /** Returns the first handler of a connection that a peer opened. */
-  ExtendedNettyChannelHandler accepting();
+  /** Creates the handlers that authenticate one incoming connection. */
+  List<ChannelHandler> accepting();
 
-  /** Returns the first handler of a connection to a peer. */
-  ExtendedNettyChannelHandler connecting();
+  /** Creates the handlers that authenticate one outgoing connection. */
+  List<ChannelHandler> connecting();
 
   /** Reloads the credential files if they have changed. Blocks. Called every few seconds. */
   void refresh();

@@ -10,6 +10,7 @@ import io.netty.channel.WriteBufferWaterMark;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** Sets up a connection between members: its authentication, and buffers that suit log chunks. */
 public final class MemberChannelHandlers implements ExtendedNettyChannelHandler {
@@ -31,15 +32,16 @@ public final class MemberChannelHandlers implements ExtendedNettyChannelHandler 
 
   private static final int MIN_READ_BYTES = 2048;
 
-  private final Optional<ExtendedNettyChannelHandler> authentication;
+  private final Optional<Supplier<List<ChannelHandler>>> authentication;
 
-  public MemberChannelHandlers(Optional<ExtendedNettyChannelHandler> authentication) {
+  /** Creates the setup. The supplier is called for each connection, and returns new handlers. */
+  public MemberChannelHandlers(Optional<Supplier<List<ChannelHandler>>> authentication) {
     this.authentication = authentication;
   }
 
   @Override
   public List<ChannelHandler> frontChannelHandlers() {
-    return authentication.map(ExtendedNettyChannelHandler::frontChannelHandlers).orElse(List.of());
+    return authentication.map(Supplier::get).orElse(List.of());
   }
 
   @Override

@@ -67,7 +67,7 @@ public final class MemberRpcFactory extends BoltRaftRpcFactory {
             .option(
                 BoltClientOption.EXTENDED_NETTY_CHANNEL_HANDLER,
                 new MemberChannelHandlers(
-                    member.authentication().map(MemberAuthentication::connecting)));
+                    member.authentication().map(method -> method::connecting)));
       }
     };
   }

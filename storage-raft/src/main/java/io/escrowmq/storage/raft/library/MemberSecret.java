@@ -1,6 +1,5 @@
 package io.escrowmq.storage.raft.library;
 
-import com.alipay.remoting.ExtendedNettyChannelHandler;
 import io.escrowmq.spi.storage.TimeSource;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
@@ -111,30 +110,13 @@ public final class MemberSecret implements MemberAuthentication {
   public void refresh() {}
 
   @Override
-  public ExtendedNettyChannelHandler accepting() {
-    return new FrontHandlers(() -> List.of(new ServerHandshake(this)));
+  public List<ChannelHandler> accepting() {
+    return List.of(new ServerHandshake(this));
   }
 
   @Override
-  public ExtendedNettyChannelHandler connecting() {
-    return new FrontHandlers(() -> {
-      PreAuthWriteBuffer writes = new PreAuthWriteBuffer();
-      return List.of(new ClientHandshake(this, writes), writes);
-    });
-  }
-
-  private record FrontHandlers(Supplier<List<ChannelHandler>> handlers)
-      implements ExtendedNettyChannelHandler {
-
-    /** Called for each connection. */
-    @Override
-    public List<ChannelHandler> frontChannelHandlers() {
-      return handlers.get();
-    }
-
-    @Override
-    public List<ChannelHandler> backChannelHandlers() {
-      return List.of();
-    }
+  public List<ChannelHandler> connecting() {
+    PreAuthWriteBuffer writes = new PreAuthWriteBuffer();
+    return List.of(new ClientHandshake(this, writes), writes);
   }
 }

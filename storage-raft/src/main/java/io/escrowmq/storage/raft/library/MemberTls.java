@@ -1,6 +1,5 @@
 package io.escrowmq.storage.raft.library;
 
-import com.alipay.remoting.ExtendedNettyChannelHandler;
 import io.escrowmq.certificates.MutualTlsIdentity;
 import io.escrowmq.certificates.RenewedFiles;
 import io.escrowmq.certificates.TlsIdentity;
@@ -13,7 +12,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.util.List;
-import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -90,32 +88,22 @@ public final class MemberTls implements MemberAuthentication {
   }
 
   @Override
-  public ExtendedNettyChannelHandler accepting() {
-    return new TlsHandlers(() -> files.current().accepting());
+  public List<ChannelHandler> accepting() {
+    return handlers(files.current().accepting());
   }
 
   @Override
-  public ExtendedNettyChannelHandler connecting() {
-    return new TlsHandlers(() -> files.current().connecting());
+  public List<ChannelHandler> connecting() {
+    return handlers(files.current().connecting());
   }
 
-  private record TlsHandlers(Supplier<SslContext> context) implements ExtendedNettyChannelHandler {
+  private static List<ChannelHandler> handlers(SslContext context) {
+    // Keep handshakes off the threads that carry heartbeats, because a returning member opens
+    // several connections at once.
+    return List.of(context.newHandler(ByteBufAllocator.DEFAULT, MemberTls::handshake));
+  }
 
-    /** Called for each connection. */
-    @Override
-    public List<ChannelHandler> frontChannelHandlers() {
-      // Keep handshakes off the threads that carry heartbeats, because a returning member opens
-      // several connections at once.
-      return List.of(context.get().newHandler(ByteBufAllocator.DEFAULT, TlsHandlers::handshake));
-    }
-
-    private static void handshake(Runnable step) {
-      Thread _ = Thread.ofPlatform().daemon().name("member-handshake").start(step);
-    }
-
-    @Override
-    public List<ChannelHandler> backChannelHandlers() {
-      return List.of();
-    }
+  private static void handshake(Runnable step) {
+    Thread _ = Thread.ofPlatform().daemon().name("member-handshake").start(step);
   }
 }

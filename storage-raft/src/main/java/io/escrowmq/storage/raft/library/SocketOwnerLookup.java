@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
+import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -96,23 +97,17 @@ record SocketOwnerLookup(Path proc) {
     int colon = text.indexOf(':');
     try {
       byte[] bytes = HexFormat.of().parseHex(text.substring(0, colon));
-      if (ByteOrder.nativeOrder() == ByteOrder.LITTLE_ENDIAN) {
-        for (int word = 0; word < bytes.length; word += Integer.BYTES) {
-          swap(bytes, word, word + 3);
-          swap(bytes, word + 1, word + 2);
-        }
+      ByteBuffer words = ByteBuffer.wrap(bytes);
+      ByteBuffer address = ByteBuffer.allocate(bytes.length).order(ByteOrder.nativeOrder());
+      while (words.remaining() >= Integer.BYTES) {
+        address.putInt(words.getInt());
       }
       return Optional.of( // an IPv4-mapped IPv6 address becomes an IPv4 address
           new InetSocketAddress(
-              InetAddress.getByAddress(bytes), Integer.parseInt(text.substring(colon + 1), 16)));
+              InetAddress.getByAddress(address.array()),
+              Integer.parseInt(text.substring(colon + 1), 16)));
     } catch (UnknownHostException | IllegalArgumentException | IndexOutOfBoundsException e) {
       return Optional.empty();
     }
-  }
-
-  private static void swap(byte[] bytes, int one, int other) {
-    byte kept = bytes[one];
-    bytes[one] = bytes[other];
-    bytes[other] = kept;
   }
 }

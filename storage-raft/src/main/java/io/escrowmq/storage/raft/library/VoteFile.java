@@ -11,12 +11,12 @@ import com.alipay.sofa.jraft.storage.RaftMetaStorage;
 import com.alipay.sofa.jraft.storage.impl.LocalRaftMetaStorage;
 import io.escrowmq.spi.storage.Disk;
 import io.escrowmq.spi.storage.DiskFile;
+import io.escrowmq.storage.raft.entries.Checksums;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -102,9 +102,7 @@ final class VoteFile implements RaftMetaStorage {
   }
 
   private static int crc(ByteBuffer slot) {
-    CRC32C crc = new CRC32C();
-    crc.update(slot.duplicate().position(4));
-    return (int) crc.getValue();
+    return Checksums.crc32c(slot.duplicate().position(4));
   }
 
   private static Vote read(DiskFile file) throws IOException {

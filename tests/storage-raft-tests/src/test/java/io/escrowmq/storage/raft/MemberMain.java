@@ -97,10 +97,11 @@ final class MemberMain {
     Path own = folderOf(folder, self);
     return new GroupSettings(
         0,
-        members,
+        new MemberList(members),
         SmallStores.of(StorageSettings.defaults(own.resolve("store"))),
         own.resolve("agreement"),
-        TIMING);
+        TIMING,
+        Optional.empty());
   }
 
   /** Where a member keeps everything. */

@@ -275,7 +275,7 @@ final class MembershipManagerIT {
     transport.listen(call ->
         switch (call) {
           case MemberCall.Heartbeat _ -> state.encode();
-          case MemberCall.GetHistory _ -> new History(false, false).encode();
+          case MemberCall.GetHistory _ -> new History(false, false, false).encode();
           case MemberCall.IsStandby _ -> new byte[] {0};
           default -> throw new IOException("not yet");
         });

@@ -89,7 +89,8 @@ final class TestGroup implements AutoCloseable {
   GroupSettings settings(int member) {
     Path own = folderOf(member);
     StorageSettings settings = store.apply(StorageSettings.defaults(own.resolve("store")));
-    return new GroupSettings(0, addresses, settings, own.resolve("agreement"), timing);
+    return new GroupSettings(
+        0, new MemberList(addresses), settings, own.resolve("agreement"), timing, Optional.empty());
   }
 
   Path folderOf(int member) {
