@@ -229,7 +229,7 @@ final class BatchSequencer {
       syncScheduler.onBatchWithoutEffect(batch);
       WriteReceipt receipt = new WriteReceipt(false, clock.nowMs(), rejected.get());
       committer.add(
-          PendingBatch.done(batch.receipt(), receipt, List.of(), number).at(end, required));
+          new PendingBatch(batch.receipt(), receipt, null, List.of(), number, end, required));
       return;
     }
     ByteBuffer external = batch.external();
@@ -256,7 +256,7 @@ final class BatchSequencer {
       syncScheduler.onBatchWithoutEffect(batch);
     }
     WriteReceipt receipt = new WriteReceipt(true, clock.nowMs(), outcomes);
-    committer.add(PendingBatch.done(batch.receipt(), receipt, effects, number).at(end, required));
+    committer.add(new PendingBatch(batch.receipt(), receipt, null, effects, number, end, required));
   }
 
   /**

@@ -16,8 +16,6 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The maintenance operations of an open store. Thread-safe. */
 record CommitLogMaintenance(
@@ -28,8 +26,6 @@ record CommitLogMaintenance(
     SegmentRetention retention,
     RecordReader records)
     implements Maintenance {
-
-  private static final Logger LOG = LoggerFactory.getLogger(CommitLogMaintenance.class);
 
   @FunctionalInterface
   interface FileOperation<T> {
@@ -64,16 +60,10 @@ record CommitLogMaintenance(
     }
   }
 
-  /** Runs {@link #retain()} as a background task: a failure is logged, and the next run retries. */
-  void retainQuietly() {
-    try {
-      if (thread.device().failure().isEmpty()) {
-        retain();
-      }
-    } catch (StorageException.Closed e) {
-      LOG.debug("retention stopped: the store is closing");
-    } catch (RuntimeException e) {
-      LOG.warn("retention failed and will be retried", e);
+  /** Runs retention, unless a failure has made the store read-only. */
+  void retainIfWritable() {
+    if (thread.device().failure().isEmpty()) {
+      retain();
     }
   }
 

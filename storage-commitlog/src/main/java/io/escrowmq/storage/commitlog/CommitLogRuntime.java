@@ -1,8 +1,8 @@
 package io.escrowmq.storage.commitlog;
 
 import io.escrowmq.rocksdb.files.BackgroundScheduler;
-import io.escrowmq.rocksdb.files.DeletedRowCompaction;
-import io.escrowmq.rocksdb.files.SizeRetentionTrigger;
+import io.escrowmq.rocksdb.files.CloseableStack;
+import io.escrowmq.rocksdb.files.RetentionTask;
 import io.escrowmq.spi.storage.Durability;
 import io.escrowmq.spi.storage.RetentionClock;
 import io.escrowmq.spi.storage.StorageContext;
@@ -96,11 +96,11 @@ final class CommitLogRuntime implements AutoCloseable {
           "deleting old spare files",
           SPARE_CHECK_INTERVAL_MS,
           () -> files.segments().spares().deleteExpired(context.time().steadyMs()));
-      scheduler.repeat(
-          "the retention run", options.retentionIntervalMs(), maintenance::retainQuietly);
-      if (options.retentionIntervalMs() > 0 && settings.retention().hasSizeLimit()) {
-        scheduleSizeLimit(settings.retention().maxBytes());
-      }
+      new RetentionTask(
+              maintenance::retainIfWritable,
+              retention::logBytes,
+              files.views().store()::deletedRowCompaction)
+          .schedule(scheduler, options.retentionIntervalMs(), settings.retention());
     } catch (IOException | RuntimeException | Error e) {
       opened.close();
       throw e;
@@ -159,18 +159,6 @@ final class CommitLogRuntime implements AutoCloseable {
     thread.close();
     admission.close();
     opened.close();
-  }
-
-  private void scheduleSizeLimit(long maxBytes) {
-    scheduler.repeat(
-        "checking the size limit",
-        SizeRetentionTrigger.POLL_INTERVAL_MS,
-        new SizeRetentionTrigger(
-            maxBytes, maintenance.retention()::logBytes, maintenance::retainQuietly));
-    scheduler.repeat(
-        "freeing the space of deleted rows",
-        DeletedRowCompaction.POLL_INTERVAL_MS,
-        files.views().store().deletedRowCompaction(maxBytes));
   }
 
   private RecordReader recordReader(LogDevice device, TimeSource time) {

@@ -43,11 +43,6 @@ final class CommitLogStorage extends AssembledStorage {
     return commitLogRuntime.batchSubmitter().write(batch);
   }
 
-  /** See {@link BatchSubmitter#write(WriteBatch, long)}. */
-  CompletionStage<WriteReceipt> write(WriteBatch batch, long epoch) {
-    return commitLogRuntime.batchSubmitter().write(batch, epoch);
-  }
-
   @Override
   public void close() {
     commitLogRuntime.close();

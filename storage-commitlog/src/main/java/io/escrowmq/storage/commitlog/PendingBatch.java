@@ -27,21 +27,9 @@ record PendingBatch(
     long end,
     long required) {
 
-  static PendingBatch done(
-      CompletableFuture<WriteReceipt> receipt,
-      WriteReceipt result,
-      List<ViewEffect> effects,
-      long number) {
-    return new PendingBatch(receipt, result, null, effects, number, 0, 0);
-  }
-
   static PendingBatch failed(
       CompletableFuture<WriteReceipt> receipt, StorageException cause, long end, long required) {
     return new PendingBatch(receipt, null, cause, List.of(), 0, end, required);
-  }
-
-  PendingBatch at(long newEnd, long newRequired) {
-    return new PendingBatch(receipt, result, failure, effects, number, newEnd, newRequired);
   }
 
   void complete() {

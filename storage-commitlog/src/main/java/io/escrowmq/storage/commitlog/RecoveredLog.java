@@ -1,5 +1,6 @@
 package io.escrowmq.storage.commitlog;
 
+import io.escrowmq.rocksdb.files.CloseableStack;
 import io.escrowmq.spi.storage.DirectoryLock;
 import io.escrowmq.spi.storage.Disk;
 import io.escrowmq.spi.storage.StorageContext;

@@ -37,24 +37,24 @@ public final class ReplicaEngine implements AutoCloseable {
 
   private static final long CHECKPOINT_POLL_NANOS = 2_000_000;
 
-  private final CommitLogRuntime commitLogRuntime;
+  private final CommitLogRuntime runtime;
   private final CommitLogStorage storage;
   private final ReplicaLog log;
   private final FrameReplayer frameReplayer;
   private final long segmentBytes;
 
   private ReplicaEngine(StorageSettings settings, StorageContext context, OutputFactory outputs) {
-    this.commitLogRuntime =
+    this.runtime =
         CommitLogRuntime.open(
             settings, context, new CommitLogRuntime.EngineKind(LogKind.REPLICATED, outputs));
-    this.storage = new CommitLogStorage(commitLogRuntime, context);
-    this.segmentBytes = commitLogRuntime.files().options().segmentBytes();
-    RecoveredLog files = commitLogRuntime.files();
+    this.storage = new CommitLogStorage(runtime, context);
+    this.segmentBytes = runtime.files().options().segmentBytes();
+    RecoveredLog files = runtime.files();
     this.log =
         new ReplicaLog(
             files.segments(),
             files.preallocator(),
-            commitLogRuntime.thread().device(),
+            runtime.thread().device(),
             segmentBytes,
             MAX_UNSYNCED_BYTES);
     this.frameReplayer = new FrameReplayer(files.views(), files.rules(), files.end().storeTimeMs());
@@ -75,7 +75,7 @@ public final class ReplicaEngine implements AutoCloseable {
   }
 
   public LogSegments segments() {
-    return commitLogRuntime.files().segments();
+    return runtime.files().segments();
   }
 
   /** Returns a reader that serves the log to other members. */
@@ -85,12 +85,12 @@ public final class ReplicaEngine implements AutoCloseable {
 
   /** Returns the last durable checkpoint at the time the engine was opened. */
   public LogViews.Checkpoint opened() {
-    return commitLogRuntime.files().views().lastCheckpoint();
+    return runtime.files().views().lastCheckpoint();
   }
 
   /** Returns the log position up to which the views are up to date. */
   public long applied() {
-    return commitLogRuntime.thread().committer().applied();
+    return runtime.thread().committer().applied();
   }
 
   /**
@@ -105,11 +105,11 @@ public final class ReplicaEngine implements AutoCloseable {
    * another epoch has begun.
    */
   public CompletionStage<WriteReceipt> write(WriteBatch batch, long epoch) {
-    return storage.write(batch, epoch);
+    return runtime.batchSubmitter().write(batch, epoch);
   }
 
   public Snapshots.OfFiles snapshots() {
-    return commitLogRuntime.snapshots();
+    return runtime.snapshots();
   }
 
   /**
@@ -117,27 +117,27 @@ public final class ReplicaEngine implements AutoCloseable {
    * block.
    */
   public Optional<StorageException> spaceRejection() {
-    return commitLogRuntime.admission().spaceRejection();
+    return runtime.admission().spaceRejection();
   }
 
   /** Runs an action on the engine thread and waits for its result. */
   public <T> T call(Supplier<T> action) {
-    return commitLogRuntime.thread().call(action);
+    return runtime.thread().call(action);
   }
 
   /** Runs an action asynchronously on the engine thread. */
   public void post(Runnable action) {
-    commitLogRuntime.thread().post(action);
+    runtime.thread().post(action);
   }
 
   /** Fails the log permanently, so that nothing more can be written. */
   public void fail(Throwable cause) {
-    commitLogRuntime.thread().device().fail(cause);
+    runtime.thread().device().fail(cause);
   }
 
   /** Syncs the written data if at least the given number of bytes are unsynced. */
   public void sync(long minBytes) {
-    LogDevice device = commitLogRuntime.thread().device();
+    LogDevice device = runtime.thread().device();
     if (device.written() - device.durable() >= minBytes && device.failure().isEmpty()) {
       device.force();
     }
@@ -147,7 +147,7 @@ public final class ReplicaEngine implements AutoCloseable {
    * Applies and completes the locally decided batches that have been written. Engine thread only.
    */
   public void commit(LogViews.AppliedEntry entry) {
-    BatchCommitter committer = commitLogRuntime.thread().committer();
+    BatchCommitter committer = runtime.thread().committer();
     while (committer.commitReady()) {
       // Each call commits at most one round of batches.
     }
@@ -163,10 +163,10 @@ public final class ReplicaEngine implements AutoCloseable {
    */
   public void replay(List<LogFrame> frames, long end, LogViews.AppliedEntry entry) {
     frames.forEach(frameReplayer::frame);
-    BatchCommitter committer = commitLogRuntime.thread().committer();
+    BatchCommitter committer = runtime.thread().committer();
     committer.replayed(end, frameReplayer.publish());
     committer.recordAppliedEntry(entry);
-    commitLogRuntime.thread().sequencer().advanceStoreTime(frameReplayer.storeTimeMs());
+    runtime.thread().sequencer().advanceStoreTime(frameReplayer.storeTimeMs());
   }
 
   /**
@@ -174,12 +174,12 @@ public final class ReplicaEngine implements AutoCloseable {
    * thread only.
    */
   public void dropAfter(long position, StorageException cause) {
-    commitLogRuntime.thread().committer().dropAfter(position, cause);
+    runtime.thread().committer().dropAfter(position, cause);
   }
 
   /** Fails the receipts of the pending batches, whose outcome is unknown. Engine thread only. */
   public void failWithUnknownOutcome(StorageException cause) {
-    commitLogRuntime.thread().committer().failWithUnknownOutcome(cause);
+    runtime.thread().committer().failWithUnknownOutcome(cause);
   }
 
   /**
@@ -187,8 +187,8 @@ public final class ReplicaEngine implements AutoCloseable {
    * the log. No batch may be pending. Engine thread only.
    */
   public void resetToApplied() {
-    RecoveredLog files = commitLogRuntime.files();
-    commitLogRuntime
+    RecoveredLog files = runtime.files();
+    runtime
         .thread()
         .sequencer()
         .resetToApplied(
@@ -203,8 +203,8 @@ public final class ReplicaEngine implements AutoCloseable {
    * @throws StorageException if the checkpoint cannot be written
    */
   public LogViews.AppliedEntry checkpoint() {
-    EngineThread thread = commitLogRuntime.thread();
-    ViewStore views = commitLogRuntime.files().views().store();
+    EngineThread thread = runtime.thread();
+    ViewStore views = runtime.files().views().store();
     long errors = views.backgroundErrors();
     Optional<LogViews.AppliedEntry> begun = Optional.empty();
     while (begun.isEmpty()) {
@@ -230,6 +230,6 @@ public final class ReplicaEngine implements AutoCloseable {
 
   @Override
   public void close() {
-    commitLogRuntime.close();
+    runtime.close();
   }
 }

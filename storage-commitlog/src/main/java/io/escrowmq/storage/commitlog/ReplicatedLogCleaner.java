@@ -1,17 +1,15 @@
 package io.escrowmq.storage.commitlog;
 
 import io.escrowmq.spi.storage.Mutation;
-import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.WriteReceipt;
 import io.escrowmq.storage.commitlog.log.LogOutput;
 import io.escrowmq.storage.commitlog.views.LogViews;
 import io.escrowmq.storage.commitlog.views.ViewEffect;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Gatherers;
 
 /**
  * The cleaner of a replicated store. The leader writes the expiry to the log, as queue trims and
@@ -50,17 +48,10 @@ final class ReplicatedLogCleaner implements LogCleaner {
 
   @Override
   public int deleteLogBefore(long boundary, long firstTimeMs) throws IOException {
-    List<Mutation> trims = new ArrayList<>();
-    for (Map.Entry<QueueId, Long> queue : views.expiry().minimums(boundary).entrySet()) {
-      trims.add(new Mutation.Trim(queue.getKey(), queue.getValue()));
-      if (trims.size() == TRIMS_PER_BATCH) {
-        write(trims);
-        trims = new ArrayList<>();
-      }
-    }
-    if (!trims.isEmpty()) {
-      write(trims);
-    }
+    views.expiry().minimums(boundary).entrySet().stream()
+        .<Mutation>map(queue -> new Mutation.Trim(queue.getKey(), queue.getValue()))
+        .gather(Gatherers.windowFixed(TRIMS_PER_BATCH))
+        .forEach(this::write);
     replicate(new ViewEffect.Expired(boundary, firstTimeMs, 0));
     return followLog();
   }

@@ -31,7 +31,8 @@ final class BatchSubmitterTest {
       new FrameRingBuffer<>(1 << 20, SubmittedBatch.PADDING);
   private final LogOutput output = new IdleLogOutput();
   private final DiskPressure pressure =
-      new DiskPressure(Disk.real(), Path.of("unused"), new DiskPressure.Limits(101, 101, 101));
+      new DiskPressure(
+          Disk.real(), Path.of("unused"), new DiskPressure.Limits(101, 101, 101), null);
   private final BatchSubmitter submitter =
       new BatchSubmitter(
           ring,

@@ -164,7 +164,7 @@ final class BucketRetention {
 
   private Optional<Bytes> deleteDecisions(long beforeMs, Bytes from) throws RocksDBException {
     Optional<Bytes> next =
-        mutationApplier.holdWriter().deleteDecision(beforeMs, DECISIONS_PER_STEP, from);
+        mutationApplier.holdWriter().deleteDecisions(beforeMs, DECISIONS_PER_STEP, from);
     committer.commitTask(false);
     return next;
   }

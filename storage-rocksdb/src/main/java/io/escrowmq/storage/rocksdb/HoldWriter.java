@@ -86,12 +86,6 @@ final class HoldWriter {
     return counts;
   }
 
-  /** Returns {@code ifHeld} if the id is held, and otherwise the outcome for its actual status. */
-  Outcome stateOf(HoldId id, Outcome ifHeld) {
-    HoldStatus status = status(id);
-    return status.state() == HoldStatus.State.HELD ? ifHeld : Outcome.of(status);
-  }
-
   /** Returns the status of the id; an expired decision counts as unknown. */
   HoldStatus status(HoldId id) {
     return switch (find(id)) {
@@ -109,9 +103,9 @@ final class HoldWriter {
 
   Outcome restore(Mutation.Restore.Decided decided) {
     HoldId id = decided.id();
-    Outcome now = stateOf(id, Outcome.of(Outcome.Result.ALREADY_HELD));
-    if (now.result() != Outcome.Result.UNKNOWN) {
-      return now;
+    HoldStatus known = status(id);
+    if (known.state() != HoldStatus.State.UNKNOWN) {
+      return Outcome.of(known);
     }
     deleteExpired(id);
     storeDecision(id, HoldDecision.of(decided.status()));
@@ -120,9 +114,9 @@ final class HoldWriter {
 
   Outcome hold(HoldEntry entry, Message message) {
     HoldId id = entry.id();
-    Outcome now = stateOf(id, Outcome.of(Outcome.Result.ALREADY_HELD));
-    if (now.result() != Outcome.Result.UNKNOWN) {
-      return now;
+    HoldStatus known = status(id);
+    if (known.state() != HoldStatus.State.UNKNOWN) {
+      return Outcome.of(known);
     }
     deleteExpired(id);
     var _ = out.put(database.number(StoreFamily.BODIES), RowKeys.id(id), message.bytes());
@@ -132,7 +126,7 @@ final class HoldWriter {
 
   Outcome release(HoldId id) throws RocksDBException {
     if (!(find(id) instanceof HoldState.Live live)) {
-      return stateOf(id, Outcome.NOT_APPLIED);
+      return Outcome.of(status(id));
     }
     Message message = live.message() == null ? body(id) : live.message();
     QueueId queue = live.row().entry().queue();
@@ -146,7 +140,7 @@ final class HoldWriter {
 
   Outcome discard(HoldId id) {
     if (!(find(id) instanceof HoldState.Live live)) {
-      return stateOf(id, Outcome.NOT_APPLIED);
+      return Outcome.of(status(id));
     }
     decide(live.row().entry(), HoldDecision.discard(clock.lastMs()));
     return Outcome.APPLIED;
@@ -154,7 +148,7 @@ final class HoldWriter {
 
   Outcome reschedule(Mutation.Reschedule change) {
     if (!(find(change.id()) instanceof HoldState.Live live)) {
-      return stateOf(change.id(), Outcome.NOT_APPLIED);
+      return Outcome.of(status(change.id()));
     }
     HoldEntry before = live.row().entry();
     HoldEntry after = before.rescheduled(change.kind(), change.wakeAtMs(), change.attributes());
@@ -170,7 +164,7 @@ final class HoldWriter {
    *     step deleted
    * @return where the next step starts, if more decisions may remain
    */
-  Optional<Bytes> deleteDecision(long beforeMs, int limit, Bytes from) {
+  Optional<Bytes> deleteDecisions(long beforeMs, int limit, Bytes from) {
     int[] left = {limit};
     byte[][] last = {new byte[0]};
     database.scan(

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
@@ -29,12 +30,16 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.Snapshot;
 import org.rocksdb.WriteBatch;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The sole owner of the embedded database and of all native objects. Reads are thread-safe and fail
  * if the database is closed; one thread writes, and creates and drops buckets.
  */
 final class RocksDbDatabase implements GroupSink, AutoCloseable {
+
+  private static final Logger LOG = LoggerFactory.getLogger(RocksDbDatabase.class);
 
   static {
     RocksDbLibraryLoader.load();
@@ -350,7 +355,7 @@ final class RocksDbDatabase implements GroupSink, AutoCloseable {
     try {
       flushLocked();
     } catch (StorageException.Unavailable | StorageException.Corrupt e) {
-      RocksDbRuntime.LOG.warn(
+      LOG.warn(
           "the final flush failed while closing; the next start replays the write-ahead log", e);
     }
   }
@@ -386,8 +391,7 @@ final class RocksDbDatabase implements GroupSink, AutoCloseable {
     }
   }
 
-  private <T> @Nullable T inBucket(
-      MessageBucket bucket, java.util.function.Supplier<@Nullable T> action) {
+  private <T> @Nullable T inBucket(MessageBucket bucket, Supplier<@Nullable T> action) {
     try (Access _ = families.enter()) {
       if (!bucket.acquire()) {
         return null;

@@ -16,6 +16,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /** Reads held messages, from one snapshot where several rows must be consistent. Thread-safe. */
 record RocksDbEscrow(RocksDbDatabase database, RocksDbClock clock) implements Escrow {
@@ -95,7 +96,7 @@ record RocksDbEscrow(RocksDbDatabase database, RocksDbClock clock) implements Es
 
   /** Scans an index whose keys end with hold ids, and returns those holds. */
   private List<HoldEntry> entries(
-      StoreFamily index, byte[] from, int limit, java.util.function.Predicate<byte[]> wanted) {
+      StoreFamily index, byte[] from, int limit, Predicate<byte[]> wanted) {
     return database.withSnapshot(snapshotView -> {
       List<HoldEntry> found = new ArrayList<>();
       snapshotView.scan(

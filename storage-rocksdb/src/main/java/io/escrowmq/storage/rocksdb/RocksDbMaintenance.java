@@ -12,20 +12,16 @@ import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The maintenance operations of an open store. Thread-safe. */
 record RocksDbMaintenance(
     RocksDbDatabase database,
     GroupCommitter committer,
-    RocksDbBatchSubmitter rocksDbBatchSubmitter,
+    RocksDbBatchSubmitter submitter,
     RocksDbAdmissionControl admission,
     RocksDbDiskPressure pressure,
     BucketRetention retention)
     implements Maintenance {
-
-  private static final Logger LOG = LoggerFactory.getLogger(RocksDbMaintenance.class);
 
   @Override
   public void retain() {
@@ -43,16 +39,10 @@ record RocksDbMaintenance(
     return Optional.of(retention.clock());
   }
 
-  /** Runs {@link #retain()} as a background task: a failure is logged, and the next run retries. */
-  void retainQuietly() {
-    try {
-      if (admission.failure().isEmpty()) {
-        retain();
-      }
-    } catch (StorageException.Closed e) {
-      LOG.debug("retention stopped: the store is closing");
-    } catch (RuntimeException e) {
-      LOG.warn("retention failed and will be retried", e);
+  /** Runs retention, unless a failure has made the store read-only. */
+  void retainIfWritable() {
+    if (admission.failure().isEmpty()) {
+      retain();
     }
   }
 
@@ -102,7 +92,7 @@ record RocksDbMaintenance(
     statistics.put("groups", committer.counters().groups());
     statistics.put("syncs", committer.counters().syncs());
     statistics.put("batches", committer.counters().batches());
-    statistics.put("pending-bytes", rocksDbBatchSubmitter.pendingBytes());
+    statistics.put("pending-bytes", submitter.pendingBytes());
     DiskUse disk = pressure.use();
     statistics.put("disk-used-percent", (long) disk.percent());
     if (disk.totalBytes() > 0) {

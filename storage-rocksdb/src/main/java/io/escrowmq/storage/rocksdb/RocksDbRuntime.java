@@ -1,12 +1,11 @@
 package io.escrowmq.storage.rocksdb;
 
 import io.escrowmq.rocksdb.files.BackgroundScheduler;
-import io.escrowmq.rocksdb.files.DeletedRowCompaction;
+import io.escrowmq.rocksdb.files.CloseableStack;
 import io.escrowmq.rocksdb.files.RecycledRecordRepair;
-import io.escrowmq.rocksdb.files.SizeRetentionTrigger;
+import io.escrowmq.rocksdb.files.RetentionTask;
 import io.escrowmq.spi.storage.DirectoryLock;
 import io.escrowmq.spi.storage.RetentionClock;
-import io.escrowmq.spi.storage.RetentionPolicy;
 import io.escrowmq.spi.storage.StorageContext;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.StorageSettings;
@@ -18,13 +17,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Assembles the components of an open store, and closes them in the right order. */
 final class RocksDbRuntime implements AutoCloseable {
-
-  static final Logger LOG = LoggerFactory.getLogger(RocksDbRuntime.class);
 
   static final String DATABASE = "db";
 
@@ -33,27 +28,36 @@ final class RocksDbRuntime implements AutoCloseable {
   private static final long POLL_INTERVAL_MS = 500;
 
   private final AtomicBoolean closed = new AtomicBoolean();
-  private final OpenedResources openedResources;
+  private final CloseableStack opened;
+  private final RocksDbDatabase database;
+  private final RocksDbAdmissionControl admission;
   private final GroupCommitter committer;
-  private final RocksDbBatchSubmitter rocksDbBatchSubmitter;
+  private final RocksDbBatchSubmitter submitter;
   private final AssembledStorage.Parts parts;
   private final BackgroundScheduler scheduler = new BackgroundScheduler("rocksdb", 5);
 
   private RocksDbRuntime(
-      OpenedResources openedResources,
       StorageSettings settings,
       StorageContext context,
-      RocksDbOptions options) {
-    this.openedResources = openedResources;
-    RocksDbDatabase database = openedResources.database();
+      UnaryOperator<GroupSink> sinkDecorator,
+      CloseableStack opened)
+      throws IOException {
+    this.opened = opened;
+    RocksDbOptions options = RocksDbOptions.of(settings);
+    RocksDbDiskPressure pressure =
+        new RocksDbDiskPressure(context.disk(), settings.directory(), options.disk());
+    database = openDatabase(settings.directory(), options, pressure, opened);
+    SyncedSequenceMark mark =
+        opened.add(SyncedSequenceMark.open(settings.directory().resolve(MARK)));
+    mark.check(database.sequence());
+    admission = new RocksDbAdmissionControl(pressure);
+    SyncTrackingSink sink =
+        new SyncTrackingSink(sinkDecorator.apply(database), database, mark, admission::fail);
     RocksDbClock clock = new RocksDbClock(context.time());
-    RocksDbDiskPressure pressure = openedResources.pressure();
-    RocksDbAdmissionControl admission = openedResources.admission();
-    MutationApplier mutationApplier =
-        new MutationApplier(database, openedResources.sink(), clock, options);
+    MutationApplier mutationApplier = new MutationApplier(database, sink, clock, options);
     AppendListeners listeners = new AppendListeners();
     committer = new GroupCommitter(mutationApplier, admission, listeners, options);
-    rocksDbBatchSubmitter = new RocksDbBatchSubmitter(committer, admission, settings.durability());
+    submitter = new RocksDbBatchSubmitter(committer, admission, settings.durability());
     RocksDbLog log = new RocksDbLog(database, new QueueReader(database), listeners);
     Tables tables = database.tables();
     BucketRetention retention =
@@ -61,13 +65,11 @@ final class RocksDbRuntime implements AutoCloseable {
             database,
             committer,
             mutationApplier,
-            new RetentionClock(
-                context.time(), clock.lastMs(), tables, rocksDbBatchSubmitter::write),
+            new RetentionClock(context.time(), clock.lastMs(), tables, submitter::write),
             pressure,
             new BucketRetention.Limits(settings.retention(), settings.decisionRetention()));
     RocksDbMaintenance maintenance =
-        new RocksDbMaintenance(
-            database, committer, rocksDbBatchSubmitter, admission, pressure, retention);
+        new RocksDbMaintenance(database, committer, submitter, admission, pressure, retention);
     parts =
         new AssembledStorage.Parts(
             log,
@@ -83,119 +85,52 @@ final class RocksDbRuntime implements AutoCloseable {
         "checking the disk",
         POLL_INTERVAL_MS,
         () -> {
-          openedResources.sink().syncWritten();
+          sink.syncWritten();
           pressure.sample();
         });
     scheduler.repeat("compacting", POLL_INTERVAL_MS, compaction::runIfDue);
-    scheduleRetention(maintenance, options.retentionIntervalMs(), settings.retention());
-  }
-
-  private void scheduleRetention(
-      RocksDbMaintenance maintenance, long intervalMs, RetentionPolicy policy) {
-    scheduler.repeat("the retention run", intervalMs, maintenance::retainQuietly);
-    if (intervalMs == 0 || !policy.hasSizeLimit()) {
-      return;
-    }
-    long maxBytes = policy.maxBytes();
-    scheduler.repeat(
-        "checking the size limit",
-        SizeRetentionTrigger.POLL_INTERVAL_MS,
-        new SizeRetentionTrigger(
-            maxBytes, maintenance.retention()::totalBytes, maintenance::retainQuietly));
-    scheduler.repeat(
-        "freeing the space of deleted rows",
-        DeletedRowCompaction.POLL_INTERVAL_MS,
-        database().deletedRowCompaction(maxBytes, maintenance.pressure()));
-  }
-
-  /**
-   * The resources that all other components use, and that must be closed if a later step of opening
-   * fails.
-   */
-  private record OpenedResources(
-      DirectoryLock lock,
-      RocksDbDatabase database,
-      SyncedSequenceMark mark,
-      SyncTrackingSink sink,
-      RocksDbAdmissionControl admission,
-      RocksDbDiskPressure pressure) {
-    void close() throws IOException {
-      try (lock;
-          mark) {
-        database.close();
-      }
-    }
+    new RetentionTask(
+            maintenance::retainIfWritable,
+            retention::totalBytes,
+            maxBytes -> database.deletedRowCompaction(maxBytes, pressure))
+        .schedule(scheduler, options.retentionIntervalMs(), settings.retention());
   }
 
   static RocksDbRuntime open(
       StorageSettings settings, StorageContext context, UnaryOperator<GroupSink> sinkDecorator) {
-    RocksDbOptions options = RocksDbOptions.of(settings);
-    Path directory = settings.directory();
+    CloseableStack opened = new CloseableStack();
     try {
-      Files.createDirectories(directory);
-      StoreFormat.check(directory);
-      RocksDbDiskPressure pressure =
-          new RocksDbDiskPressure(context.disk(), directory, options.disk());
-      pressure.sample();
-      OpenedResources openedResources = locked(directory, options, pressure, sinkDecorator);
-      try {
-        openedResources.mark().check(openedResources.database().sequence());
-        return new RocksDbRuntime(openedResources, settings, context, options);
-      } catch (IOException | RuntimeException e) {
-        openedResources.close();
-        throw e;
-      }
+      return new RocksDbRuntime(settings, context, sinkDecorator, opened);
     } catch (IOException e) {
+      opened.close();
       throw StorageException.fatal(
-          "cannot open the store in " + directory + ": " + e,
+          "cannot open the store in " + settings.directory() + ": " + e,
           "Check that the directory exists, is writable and has free space.",
           e);
-    }
-  }
-
-  private static OpenedResources locked(
-      Path directory,
-      RocksDbOptions options,
-      RocksDbDiskPressure pressure,
-      UnaryOperator<GroupSink> sinkDecorator)
-      throws IOException {
-    DirectoryLock lock = DirectoryLock.take(directory);
-    try {
-      return open(lock, directory, options, pressure, sinkDecorator);
-    } catch (IOException | RuntimeException e) {
-      lock.close();
+    } catch (RuntimeException e) {
+      opened.close();
       throw e;
     }
   }
 
-  private static OpenedResources open(
-      DirectoryLock lock,
-      Path directory,
-      RocksDbOptions options,
-      RocksDbDiskPressure pressure,
-      UnaryOperator<GroupSink> sinkDecorator)
+  private static RocksDbDatabase openDatabase(
+      Path directory, RocksDbOptions options, RocksDbDiskPressure pressure, CloseableStack opened)
       throws IOException {
+    Files.createDirectories(directory);
+    StoreFormat.check(directory);
+    pressure.sample();
+    opened.add(DirectoryLock.take(directory));
     Path files = directory.resolve(DATABASE);
     new RecycledRecordRepair(files).repair();
-    RocksDbDatabase database = RocksDbDatabase.open(files, options);
-    try {
-      SyncedSequenceMark mark = SyncedSequenceMark.open(directory.resolve(MARK));
-      RocksDbAdmissionControl admission = new RocksDbAdmissionControl(pressure);
-      SyncTrackingSink sink =
-          new SyncTrackingSink(sinkDecorator.apply(database), database, mark, admission::fail);
-      return new OpenedResources(lock, database, mark, sink, admission, pressure);
-    } catch (IOException | RuntimeException e) {
-      database.close();
-      throw e;
-    }
+    return opened.add(RocksDbDatabase.open(files, options));
   }
 
   RocksDbDatabase database() {
-    return openedResources.database();
+    return database;
   }
 
-  RocksDbBatchSubmitter rocksDbBatchSubmitter() {
-    return rocksDbBatchSubmitter;
+  RocksDbBatchSubmitter submitter() {
+    return submitter;
   }
 
   AssembledStorage.Parts parts() {
@@ -208,13 +143,9 @@ final class RocksDbRuntime implements AutoCloseable {
     if (!closed.compareAndSet(false, true)) {
       return;
     }
-    openedResources.admission().close();
+    admission.close();
     scheduler.close();
     committer.close();
-    try {
-      openedResources.close();
-    } catch (IOException e) {
-      LOG.warn("closing the store's files failed", e);
-    }
+    opened.close();
   }
 }

@@ -43,7 +43,7 @@ final class RocksDbStorage extends AssembledStorage {
 
   @Override
   public CompletionStage<WriteReceipt> write(WriteBatch batch) {
-    return rocksDbRuntime.rocksDbBatchSubmitter().write(batch);
+    return rocksDbRuntime.submitter().write(batch);
   }
 
   @Override

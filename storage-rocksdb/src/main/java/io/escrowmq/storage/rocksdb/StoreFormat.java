@@ -2,6 +2,7 @@ package io.escrowmq.storage.rocksdb;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.escrowmq.spi.storage.Disk;
 import io.escrowmq.spi.storage.StorageException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -75,8 +76,6 @@ final class StoreFormat {
       channel.force(true);
     }
     Files.move(scratch, file, StandardCopyOption.ATOMIC_MOVE);
-    try (FileChannel entries = FileChannel.open(directory, StandardOpenOption.READ)) {
-      entries.force(true);
-    }
+    Disk.real().forceDirectory(directory);
   }
 }

@@ -34,11 +34,7 @@ public final class DiskPressure {
   private final @Nullable SpareFiles spares;
   private volatile DiskUse use;
 
-  /** Creates the tracker of a log without spare files. */
-  public DiskPressure(Disk disk, Path directory, Limits limits) {
-    this(disk, directory, limits, null);
-  }
-
+  /** Creates the tracker; {@code spares} is null for a log without spare files. */
   public DiskPressure(Disk disk, Path directory, Limits limits, @Nullable SpareFiles spares) {
     this.spares = spares;
     this.disk = disk;

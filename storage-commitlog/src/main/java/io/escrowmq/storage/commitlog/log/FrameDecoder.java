@@ -26,8 +26,17 @@ final class FrameDecoder {
    * position. Reads {@link FrameLayout#DECISIONS} bytes.
    */
   static int claimedLength(ByteBuffer view, int at, long position, long storeId) {
-    if (view.getInt(at) != FrameLayout.MAGIC
-        || view.getLong(at + FrameLayout.POSITION) != position
+    return view.getInt(at) == FrameLayout.MAGIC
+        ? claimedLengthIgnoringMagic(view, at, position, storeId)
+        : -1;
+  }
+
+  /**
+   * Like {@link #claimedLength}, for a recycled segment, whose frames store a digest in place of
+   * the magic number.
+   */
+  static int claimedLengthIgnoringMagic(ByteBuffer view, int at, long position, long storeId) {
+    if (view.getLong(at + FrameLayout.POSITION) != position
         || view.getLong(at + FrameLayout.STORE_ID) != storeId) {
       return -1;
     }
@@ -36,12 +45,16 @@ final class FrameDecoder {
     return possible ? length : -1;
   }
 
-  /** Returns whether the header lies within the available bytes and its checksum matches. */
-  static boolean headerValid(ByteBuffer view, int at, int available) {
+  /**
+   * Returns whether the header lies within the available bytes and its checksum matches.
+   *
+   * @param salt the number with which the stored checksum is XORed; 0 except in a recycled segment
+   */
+  static boolean headerValid(ByteBuffer view, int at, int available, int salt) {
     int end = FrameLayout.recordsAt(view.getShort(at + FrameLayout.COUNT));
     return end >= FrameLayout.DECISIONS
         && end <= available
-        && view.getInt(at + FrameLayout.CRC)
+        && (view.getInt(at + FrameLayout.CRC) ^ salt)
             == RecordChecksums.crc(view, at + FrameLayout.LENGTH, at + end);
   }
 

@@ -8,7 +8,6 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
@@ -60,11 +59,6 @@ public final class LogSegments implements AutoCloseable {
     // each recycled segment has a random salt.
     long spareBytes = kind == LogKind.SINGLE ? options.spareBytes() : 0;
     this.spares = new SpareFiles(disk, directory, options.segmentBytes(), spareBytes);
-  }
-
-  /** Opens the files in the directory, without recycling or direct I/O. */
-  static LogSegments open(Disk disk, Path directory, LogKind kind) throws IOException {
-    return open(disk, directory, kind, SegmentOptions.PLAIN);
   }
 
   /**
@@ -164,11 +158,11 @@ public final class LogSegments implements AutoCloseable {
   }
 
   public LogSegment first() {
-    return present(byBase.firstEntry(), 0);
+    return present(byBase.firstEntry());
   }
 
   public LogSegment last() {
-    return present(byBase.lastEntry(), 0);
+    return present(byBase.lastEntry());
   }
 
   /** Returns the segment that contains the position, if it still exists. */
@@ -426,11 +420,10 @@ public final class LogSegments implements AutoCloseable {
 
   private List<Path> listFiles() throws IOException {
     try (Stream<Path> files = Files.list(directory)) {
-      return new ArrayList<>(
-          files
-              .filter(path -> path.toString().endsWith(SUFFIX) && !FormatMarker.isMarker(path))
-              .sorted()
-              .toList());
+      return files
+          .filter(path -> path.toString().endsWith(SUFFIX) && !FormatMarker.isMarker(path))
+          .sorted()
+          .toList();
     }
   }
 
@@ -442,9 +435,9 @@ public final class LogSegments implements AutoCloseable {
     return String.format(Locale.ROOT, "%020d", base) + SUFFIX;
   }
 
-  private static LogSegment present(Map.@Nullable Entry<Long, LogSegment> entry, long position) {
+  private static LogSegment present(Map.@Nullable Entry<Long, LogSegment> entry) {
     if (entry == null) {
-      throw new NoSuchElementException("the log has no segment at " + position);
+      throw new NoSuchElementException("the log has no segment");
     }
     return entry.getValue();
   }

@@ -50,36 +50,14 @@ public final class PinnedSegment implements AutoCloseable {
 
   /** Returns a read-only buffer of the range, which is valid until {@link #close()}. */
   public ByteBuffer bytes(long position, int length) throws IOException {
-    checkRange(position, length);
+    checkOpen();
+    Objects.checkFromIndexSize(fileOffset(position), length, segment.end() - segment.base());
     if (segment.isMapped(position)) {
       return segment.mapped(position, length).asByteBuffer();
     }
     byte[] copy = new byte[length];
     segment.read(position, copy, 0, length);
     return ByteBuffer.wrap(copy).asReadOnlyBuffer();
-  }
-
-  /** Returns whether the range can probably be read without waiting for the device. */
-  public boolean isLoaded(long position, int length) throws IOException {
-    checkRange(position, length);
-    return !segment.isMapped(position) || segment.mapped(position, length).isLoaded();
-  }
-
-  /** Reads the range into the page cache. Blocks for I/O. */
-  public void load(long position, int length) throws IOException {
-    checkRange(position, length);
-    if (segment.isMapped(position)) {
-      segment.mapped(position, length).load();
-    }
-  }
-
-  /** Returns another pin of the same segment, which is closed separately. */
-  public PinnedSegment duplicate() {
-    checkOpen();
-    if (!segment.acquire()) {
-      throw released();
-    }
-    return new PinnedSegment(segment);
   }
 
   /** Releases the segment, from any thread. Further calls have no effect. */
@@ -90,18 +68,9 @@ public final class PinnedSegment implements AutoCloseable {
     }
   }
 
-  private void checkRange(long position, int length) {
-    checkOpen();
-    Objects.checkFromIndexSize(fileOffset(position), length, segment.end() - segment.base());
-  }
-
   private void checkOpen() {
     if (closed.get()) {
-      throw released();
+      throw new IllegalStateException("the pin of " + segment.path() + " was released");
     }
-  }
-
-  private IllegalStateException released() {
-    return new IllegalStateException("the pin of " + segment.path() + " was released");
   }
 }

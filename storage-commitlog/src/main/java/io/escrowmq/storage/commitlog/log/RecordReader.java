@@ -202,7 +202,8 @@ public record RecordReader(LogSegments segments, ColdReadLoader coldReads) {
     }
   }
 
-  static StorageException unreadable(String description, Throwable cause) {
+  /** Returns the error for an I/O failure while the described data was read. */
+  public static StorageException unreadable(String description, Throwable cause) {
     return StorageException.retriable(
         "cannot read " + description + ": " + cause.getMessage(),
         "Check the device that holds the data directory.",

@@ -93,12 +93,11 @@ public final class ReplicaLog {
         position,
         (at, from, length) -> {
           if (from + length > after) {
-            boolean valid = FrameDecoder.headerValid(view, at, frames.limit() - at);
-            decoded.add(
-                Optional.of(at)
-                    .filter(_ -> valid)
-                    .flatMap(start -> FrameDecoder.decode(view, start, length))
-                    .orElseThrow(() -> mismatch("a damaged frame starts", from)));
+            Optional<LogFrame> frame =
+                FrameDecoder.headerValid(view, at, frames.limit() - at, 0)
+                    ? FrameDecoder.decode(view, at, length)
+                    : Optional.empty();
+            decoded.add(frame.orElseThrow(() -> mismatch("a damaged frame starts", from)));
           }
         });
     return decoded;

@@ -24,28 +24,14 @@ record SegmentFrameCodec(long storeId, int salt) {
 
   /** See {@link FrameDecoder#claimedLength}. */
   int claimedLength(ByteBuffer view, int at, long position) {
-    if (!isRecycled()) {
-      return FrameDecoder.claimedLength(view, at, position, storeId);
-    }
-    int length = view.getInt(at + FrameLayout.LENGTH);
-    boolean possible =
-        view.getLong(at + FrameLayout.POSITION) == position
-            && view.getLong(at + FrameLayout.STORE_ID) == storeId
-            && length >= FrameLayout.ALIGNMENT
-            && length % FrameLayout.ALIGNMENT == 0;
-    return possible ? length : -1;
+    return isRecycled()
+        ? FrameDecoder.claimedLengthIgnoringMagic(view, at, position, storeId)
+        : FrameDecoder.claimedLength(view, at, position, storeId);
   }
 
   /** See {@link FrameDecoder#headerValid}. */
   boolean headerValid(ByteBuffer view, int at, int available) {
-    if (!isRecycled()) {
-      return FrameDecoder.headerValid(view, at, available);
-    }
-    int end = FrameLayout.recordsAt(view.getShort(at + FrameLayout.COUNT));
-    return end >= FrameLayout.DECISIONS
-        && end <= available
-        && (view.getInt(at + FrameLayout.CRC) ^ salt)
-            == RecordChecksums.crc(view, at + FrameLayout.LENGTH, at + end);
+    return FrameDecoder.headerValid(view, at, available, salt);
   }
 
   /** Returns whether the records are those that were written with the frame's valid header. */

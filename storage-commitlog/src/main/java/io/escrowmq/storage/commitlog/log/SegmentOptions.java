@@ -9,8 +9,4 @@ package io.escrowmq.storage.commitlog.log;
  * @param tailCacheBytes the memory for the end of the log with direct I/O, a multiple of 4 KiB
  */
 public record SegmentOptions(
-    long segmentBytes, long spareBytes, boolean directIo, long tailCacheBytes) {
-
-  /** No recycling and no direct I/O. */
-  static final SegmentOptions PLAIN = new SegmentOptions(0, 0, false, 0);
-}
+    long segmentBytes, long spareBytes, boolean directIo, long tailCacheBytes) {}

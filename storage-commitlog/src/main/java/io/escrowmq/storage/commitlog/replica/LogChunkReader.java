@@ -3,6 +3,7 @@ package io.escrowmq.storage.commitlog.replica;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.storage.commitlog.log.FrameReader;
 import io.escrowmq.storage.commitlog.log.LogSegments;
+import io.escrowmq.storage.commitlog.log.RecordReader;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,10 +41,7 @@ record LogChunkReader(LogSegments segments, FrameReader frames) {
                   "the log no longer has position " + from,
                   "Start from a copy of this member's files."));
     } catch (IOException e) {
-      throw StorageException.retriable(
-          "cannot read the log at position " + from + ": " + e.getMessage(),
-          "Check the device that holds the data directory.",
-          e);
+      throw RecordReader.unreadable("the log at position " + from, e);
     }
   }
 }

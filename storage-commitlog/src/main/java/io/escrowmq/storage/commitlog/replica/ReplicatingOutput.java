@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,17 +50,11 @@ final class ReplicatingOutput implements LogOutput {
   private long lostFromPosition = Long.MAX_VALUE;
 
   /**
-   * One period of leadership. {@code onFailure} is notified, on the engine thread, of chunks that
-   * may not have been committed.
+   * One period of leadership. If a proposed chunk may not have been committed, {@code onFailure} is
+   * called with the epoch, on the engine thread, and must stop further proposals.
    */
   record Leadership(
-      long epoch, LogConsensus logConsensus, Executor engine, FailureHandler onFailure) {}
-
-  /** Notified that a proposal has failed, so that no more chunks are proposed. */
-  @FunctionalInterface
-  interface FailureHandler {
-    void onProposalFailed(long epoch);
-  }
+      long epoch, LogConsensus logConsensus, Executor engine, LongConsumer onFailure) {}
 
   ReplicatingOutput(FrameRingBuffer<?> frameRingBuffer, LogDevice device, int groupBytes) {
     this.frameRingBuffer = frameRingBuffer;
@@ -288,6 +283,6 @@ final class ReplicatingOutput implements LogOutput {
     if (cause instanceof LogConsensus.Refused) {
       markLostFrom(chunk.from());
     }
-    proposer.onFailure().onProposalFailed(proposer.epoch());
+    proposer.onFailure().accept(proposer.epoch());
   }
 }

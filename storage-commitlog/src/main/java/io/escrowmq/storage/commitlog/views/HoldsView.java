@@ -283,7 +283,7 @@ public final class HoldsView {
     buffered.evict(true, (id, row) -> put(id, row, viewWriteBatch));
     counts.forEach((group, count) -> {
       String name = COUNT_PREFIX + group.kind().code() + ":" + group.topic();
-      viewWriteBatch.put(ViewFamily.META, MetadataRows.key(name), MetadataRows.number(count));
+      MetadataRows.put(viewWriteBatch, name, count);
     });
     counts.values().removeIf(count -> count == 0);
   }

@@ -37,8 +37,8 @@ final class KeyRowPacker {
     this.sink = sink;
     int averageEntries = keys.size() / KeyRowFormat.SLOTS;
     this.initialRowBytes = (averageEntries + averageEntries / 4 + 4) * KeyRowFormat.ENTRY_BYTES;
-    this.newestMs = MetadataRows.number(store, MetadataRows.PACKED_KEYS_TIME, 0);
-    this.newestPosition = MetadataRows.number(store, MetadataRows.PACKED_KEYS_POSITION, 0);
+    this.newestMs = MetadataRows.number(store, MetadataRows.PACKED_KEYS_TIME);
+    this.newestPosition = MetadataRows.number(store, MetadataRows.PACKED_KEYS_POSITION);
   }
 
   /**
@@ -62,8 +62,8 @@ final class KeyRowPacker {
       }
     }
     closeAll();
-    putNumber(MetadataRows.PACKED_KEYS_TIME, newestMs);
-    putNumber(MetadataRows.PACKED_KEYS_POSITION, newestPosition);
+    MetadataRows.put(sink, MetadataRows.PACKED_KEYS_TIME, newestMs);
+    MetadataRows.put(sink, MetadataRows.PACKED_KEYS_POSITION, newestPosition);
     return unpacked;
   }
 
@@ -121,9 +121,5 @@ final class KeyRowPacker {
     byte[] value = new byte[row.position()];
     row.get(0, value);
     sink.put(ViewFamily.KEYS, key, value);
-  }
-
-  private void putNumber(String name, long value) {
-    sink.put(ViewFamily.META, MetadataRows.key(name), MetadataRows.number(value));
   }
 }

@@ -91,13 +91,13 @@ public final class LogViews implements AutoCloseable {
   /** Returns the last checkpoint recorded in the database. */
   public Checkpoint lastCheckpoint() {
     return new Checkpoint(
-        MetadataRows.number(store, MetadataRows.STORE_ID, 0),
-        MetadataRows.number(store, MetadataRows.POSITION, 0),
-        MetadataRows.number(store, MetadataRows.STORE_TIME, 0),
+        MetadataRows.number(store, MetadataRows.STORE_ID),
+        MetadataRows.number(store, MetadataRows.POSITION),
+        MetadataRows.number(store, MetadataRows.STORE_TIME),
         new AppliedEntry(
-            MetadataRows.number(store, MetadataRows.AGREED_EPOCH, 0),
-            MetadataRows.number(store, MetadataRows.AGREED_INDEX, 0),
-            MetadataRows.number(store, MetadataRows.AGREED_END, 0)));
+            MetadataRows.number(store, MetadataRows.AGREED_EPOCH),
+            MetadataRows.number(store, MetadataRows.AGREED_INDEX),
+            MetadataRows.number(store, MetadataRows.AGREED_END)));
   }
 
   /**
@@ -109,13 +109,7 @@ public final class LogViews implements AutoCloseable {
    * @param appliedEntry the last replicated entry before the position, in a replicated store
    */
   public record Checkpoint(
-      long storeId, long position, long storeTimeMs, AppliedEntry appliedEntry) {
-
-    /** Creates the checkpoint of a single node. */
-    public Checkpoint(long storeId, long position, long storeTimeMs) {
-      this(storeId, position, storeTimeMs, AppliedEntry.NONE);
-    }
-  }
+      long storeId, long position, long storeTimeMs, AppliedEntry appliedEntry) {}
 
   /**
    * A committed entry of the consensus log of a replicated store.
@@ -159,9 +153,7 @@ public final class LogViews implements AutoCloseable {
       case ViewEffect.DecisionRestored decisionRestored ->
           holdsView.stage(decisionRestored, viewWriteBatch);
       case ViewEffect.Expired expired -> {
-        viewWriteBatch.deleteRange(
-            ViewFamily.BODIES, new byte[0], ViewKeys.body(expired.boundary(), 0, 0));
-        keys.dropBefore(expired.firstTimeMs(), viewWriteBatch);
+        stageDropBefore(expired.boundary(), expired.firstTimeMs());
         lastExpired = lastExpired.and(expired);
         holdsView.expire(lastExpired.decisionsBeforeMs());
       }
@@ -227,14 +219,14 @@ public final class LogViews implements AutoCloseable {
     queuesView.checkpoint(viewWriteBatch);
     dirtyQueueWriter.reset();
     holdsView.checkpoint(viewWriteBatch);
-    putMeta(MetadataRows.STORE_ID, checkpoint.storeId());
-    putMeta(MetadataRows.POSITION, checkpoint.position());
-    putMeta(MetadataRows.STORE_TIME, checkpoint.storeTimeMs());
+    MetadataRows.put(viewWriteBatch, MetadataRows.STORE_ID, checkpoint.storeId());
+    MetadataRows.put(viewWriteBatch, MetadataRows.POSITION, checkpoint.position());
+    MetadataRows.put(viewWriteBatch, MetadataRows.STORE_TIME, checkpoint.storeTimeMs());
     AppliedEntry appliedEntry = checkpoint.appliedEntry();
     if (!appliedEntry.equals(AppliedEntry.NONE)) {
-      putMeta(MetadataRows.AGREED_EPOCH, appliedEntry.epoch());
-      putMeta(MetadataRows.AGREED_INDEX, appliedEntry.index());
-      putMeta(MetadataRows.AGREED_END, appliedEntry.end());
+      MetadataRows.put(viewWriteBatch, MetadataRows.AGREED_EPOCH, appliedEntry.epoch());
+      MetadataRows.put(viewWriteBatch, MetadataRows.AGREED_INDEX, appliedEntry.index());
+      MetadataRows.put(viewWriteBatch, MetadataRows.AGREED_END, appliedEntry.end());
     }
     viewWriteBatch.write();
     queuesView.evict();
@@ -262,6 +254,12 @@ public final class LogViews implements AutoCloseable {
     store.close();
   }
 
+  /** Stages the deletion of the rows that refer to log positions before the boundary. */
+  void stageDropBefore(long boundary, long firstTimeMs) {
+    viewWriteBatch.deleteRange(ViewFamily.BODIES, new byte[0], ViewKeys.body(boundary, 0, 0));
+    keys.dropBefore(firstTimeMs, viewWriteBatch);
+  }
+
   private void stageVisible(ViewEffect.Visible visible) {
     queuesView.stage(visible, viewWriteBatch);
     keys.stage(visible, viewWriteBatch);
@@ -269,9 +267,5 @@ public final class LogViews implements AutoCloseable {
 
   private static byte[] bodyKey(ViewEffect.Visible visible) {
     return ViewKeys.body(visible.body().position(), visible.queue().uid(), visible.offset());
-  }
-
-  private void putMeta(String name, long value) {
-    viewWriteBatch.put(ViewFamily.META, MetadataRows.key(name), MetadataRows.number(value));
   }
 }

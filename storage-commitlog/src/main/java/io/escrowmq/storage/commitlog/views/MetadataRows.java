@@ -31,12 +31,13 @@ final class MetadataRows {
     return new String(key, UTF_8);
   }
 
-  static byte[] number(long value) {
-    return ByteBuffer.allocate(Long.BYTES).putLong(value).array();
+  static void put(RowSink sink, String name, long value) {
+    sink.put(ViewFamily.META, key(name), ByteBuffer.allocate(Long.BYTES).putLong(value).array());
   }
 
-  static long number(ViewStore store, String name, long ifAbsent) {
+  /** Returns the stored value, or 0 if there is none. */
+  static long number(ViewStore store, String name) {
     byte[] value = store.get(ViewFamily.META, key(name));
-    return value == null ? ifAbsent : ByteBuffer.wrap(value).getLong();
+    return value == null ? 0 : ByteBuffer.wrap(value).getLong();
   }
 }

@@ -87,11 +87,6 @@ public final class QueueState {
     return new QueueBounds(visibleMin, Math.max(visibleMin, max));
   }
 
-  /** Returns the next offset to assign. Sequencer only. */
-  public long decidedMax() {
-    return decidedMax;
-  }
-
   /** Assigns the next offsets, and returns the first one. Sequencer only. */
   public long takeOffsets(int count) {
     decidedMax += count;

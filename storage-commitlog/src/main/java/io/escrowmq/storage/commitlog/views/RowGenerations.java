@@ -78,11 +78,8 @@ final class RowGenerations {
 
   /** Visits all published rows. */
   void forEach(Visitor visitor) {
-    RowBuffer first = current;
-    RowBuffer second = sealed;
-    first.forEach(row -> visitor.row(first, row));
-    if (second != null) {
-      second.forEach(row -> visitor.row(second, row));
+    for (RowBuffer rows : both()) {
+      rows.forEach(row -> visitor.row(rows, row));
     }
   }
 }

@@ -100,8 +100,7 @@ public final class ViewExpiry {
    * @param firstTimeMs the store time of the first remaining frame
    */
   public void dropRowsBefore(long position, long firstTimeMs) {
-    viewWriteBatch.deleteRange(ViewFamily.BODIES, new byte[0], ViewKeys.body(position, 0, 0));
-    views.keys().dropBefore(firstTimeMs, viewWriteBatch);
+    views.stageDropBefore(position, firstTimeMs);
     views.publish();
   }
 

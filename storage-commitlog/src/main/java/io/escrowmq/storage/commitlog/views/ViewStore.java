@@ -4,6 +4,7 @@ import io.escrowmq.rocksdb.files.AutoRecoveryDisabler;
 import io.escrowmq.rocksdb.files.BackgroundScheduler;
 import io.escrowmq.rocksdb.files.BackgroundWritePacer;
 import io.escrowmq.rocksdb.files.BatchBuffer;
+import io.escrowmq.rocksdb.files.CloseableStack;
 import io.escrowmq.rocksdb.files.ColumnFamilyHandles;
 import io.escrowmq.rocksdb.files.ColumnFamilyHandles.Access;
 import io.escrowmq.rocksdb.files.CompactionSpaceLimiter;
@@ -84,7 +85,7 @@ public final class ViewStore implements AutoCloseable {
     RocksDbLibraryLoader.load();
   }
 
-  private final List<AutoCloseable> natives = new ArrayList<>();
+  private final CloseableStack natives;
   private final RocksDB database;
   private final ColumnFamilyHandles<ViewFamily> families;
   private final WriteOptions writing;
@@ -92,17 +93,19 @@ public final class ViewStore implements AutoCloseable {
   private volatile long usableBytes = Long.MAX_VALUE;
   private long errorsSeen;
 
-  private ViewStore(Path directory) throws RocksDBException {
-    Cache cache = own(new LRUCache(CACHE_BYTES));
-    BloomFilter bloom = own(new BloomFilter(BLOOM_BITS_PER_KEY));
+  private ViewStore(Path directory, CloseableStack natives) throws RocksDBException {
+    this.natives = natives;
+    Cache cache = natives.add(new LRUCache(CACHE_BYTES));
+    BloomFilter bloom = natives.add(new BloomFilter(BLOOM_BITS_PER_KEY));
     List<ColumnFamilyDescriptor> descriptors = new ArrayList<>();
     for (ViewFamily family : ViewFamily.values()) {
       descriptors.add(
           new ColumnFamilyDescriptor(family.storedName(), optionsOf(family, cache, bloom)));
     }
-    compactionLimiter = own(new CompactionSpaceLimiter());
+    compactionLimiter = natives.add(new CompactionSpaceLimiter());
     DBOptions options =
-        own(new DBOptions())
+        natives
+            .add(new DBOptions())
             .setSstFileManager(compactionLimiter.files())
             .setCreateIfMissing(true)
             .setCreateMissingColumnFamilies(true)
@@ -114,11 +117,11 @@ public final class ViewStore implements AutoCloseable {
             .setKeepLogFileNum(2)
             .setMaxLogFileSize(MAX_INFO_LOG_BYTES)
             .setInfoLogLevel(InfoLogLevel.WARN_LEVEL);
-    own(new BackgroundWritePacer()).applyTo(options);
-    writing = own(new WriteOptions()).setDisableWAL(true);
-    ReadOptions reading = own(new ReadOptions());
+    natives.add(new BackgroundWritePacer()).applyTo(options);
+    writing = natives.add(new WriteOptions()).setDisableWAL(true);
+    ReadOptions reading = natives.add(new ReadOptions());
     List<ColumnFamilyHandle> handles = new ArrayList<>();
-    database = RocksDB.open(options, directory.toString(), descriptors, handles);
+    database = natives.add(RocksDB.open(options, directory.toString(), descriptors, handles));
     families =
         new ColumnFamilyHandles<>(
             database, reading, ViewFamily.class, handles.iterator(), ViewStore::failure);
@@ -135,7 +138,8 @@ public final class ViewStore implements AutoCloseable {
       table.setIndexType(IndexType.kTwoLevelIndexSearch).setPartitionFilters(true);
     }
     ColumnFamilyOptions options =
-        own(new ColumnFamilyOptions())
+        natives
+            .add(new ColumnFamilyOptions())
             .setTableFormatConfig(table)
             .setWriteBufferSize(NEVER_FULL_BYTES)
             .setArenaBlockSize(ARENA_BLOCK_BYTES)
@@ -163,12 +167,14 @@ public final class ViewStore implements AutoCloseable {
    * @throws StorageException.Unavailable if the files cannot be read or the disk is full
    */
   public static ViewStore open(Path directory) {
+    CloseableStack natives = new CloseableStack();
     try {
       new RecycledRecordRepair(directory).repair();
-      return new ViewStore(directory);
+      return new ViewStore(directory, natives);
     } catch (IOException e) {
       throw openFailure(directory, e);
     } catch (RocksDBException e) {
+      natives.close();
       // Detect a full disk by the error message, because an error during opening loses its status
       // code.
       if (String.valueOf(e.getMessage()).contains(NO_SPACE)) {
@@ -321,18 +327,7 @@ public final class ViewStore implements AutoCloseable {
   /** Closes the database without flushing. Waits for reads in progress. Idempotent. */
   @Override
   public void close() {
-    families.close(() -> {}, this::closeDatabase);
-  }
-
-  private void closeDatabase() {
-    try {
-      database.close();
-      for (AutoCloseable owned : natives.reversed()) {
-        owned.close();
-      }
-    } catch (Exception e) {
-      throw new IllegalStateException("closing the views failed", e);
-    }
+    families.close(() -> {}, natives::close);
   }
 
   private void flush(boolean wait) {
@@ -362,11 +357,6 @@ public final class ViewStore implements AutoCloseable {
     } catch (RocksDBException e) {
       throw failure("reading properties of", e);
     }
-  }
-
-  private <T extends AutoCloseable> T own(T owned) {
-    natives.add(owned);
-    return owned;
   }
 
   private static StorageException failure(String operation, RocksDBException e) {

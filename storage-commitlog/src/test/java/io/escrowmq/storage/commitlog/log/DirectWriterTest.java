@@ -106,7 +106,9 @@ class DirectWriterTest {
 
   @Test
   void aFileSystemWithoutDirectIoIsRefusedWithCauseAndRemedy() throws IOException {
-    try (LogSegments segments = LogSegments.open(Disk.real(), directory, LogKind.SINGLE);
+    try (LogSegments segments =
+            LogSegments.open(
+                Disk.real(), directory, LogKind.SINGLE, new SegmentOptions(0, 0, false, 0));
         DirectWriter writer =
             new DirectWriter(
                 new TailCache(CACHE_BYTES),

@@ -243,7 +243,7 @@ class FrameCodecTest {
   private static Optional<LogFrame> decode(ByteBuffer frame) {
     int length = FrameDecoder.claimedLength(frame, 0, POSITION, STORE_ID);
     boolean valid =
-        length == frame.capacity() && FrameDecoder.headerValid(frame.duplicate(), 0, length);
+        length == frame.capacity() && FrameDecoder.headerValid(frame.duplicate(), 0, length, 0);
     return valid ? FrameDecoder.decode(frame.duplicate(), 0, length) : Optional.empty();
   }
 }

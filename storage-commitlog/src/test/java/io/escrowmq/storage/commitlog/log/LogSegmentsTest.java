@@ -43,7 +43,9 @@ class LogSegmentsTest {
   void aNewerFormatIsRefusedByItsVersion() throws IOException {
     Files.createDirectory(directory.resolve("0-format-version-4-needs-a-newer-server.seg"));
     Path unknown = Files.writeString(directory.resolve("0".repeat(20) + ".seg"), "a new header");
-    assertThatThrownBy(() -> LogSegments.open(Disk.real(), directory, LogKind.SINGLE))
+    assertThatThrownBy(() ->
+            LogSegments.open(
+                Disk.real(), directory, LogKind.SINGLE, new SegmentOptions(0, 0, false, 0)))
         .isInstanceOf(StorageException.Unavailable.class)
         .hasMessageContaining("format version 4");
     assertThat(unknown).hasContent("a new header");
@@ -52,14 +54,12 @@ class LogSegmentsTest {
   @Test
   void aPinOutlivesItsSegmentAndTheLog() throws IOException {
     PinnedSegment pin;
-    try (LogSegments segments = open(Disk.real());
-        PinnedSegment original = segments.pin(POSITION).orElseThrow()) {
-      pin = original.duplicate();
+    try (LogSegments segments = open(Disk.real())) {
+      pin = segments.pin(POSITION).orElseThrow();
       segments.delete(segments.first());
       assertThat(segments.pin(POSITION)).isEmpty();
     }
-    pin.load(POSITION, DATA.length);
-    assertThat(pin.isLoaded(POSITION, DATA.length)).isTrue();
+
     assertThat(pin.bytes(POSITION, DATA.length)).isEqualTo(ByteBuffer.wrap(DATA));
     assertThat(pin.isTransferable(POSITION)).isTrue();
     FileChannel channel = pin.channel();
@@ -86,7 +86,8 @@ class LogSegmentsTest {
   }
 
   private LogSegments open(Disk disk) throws IOException {
-    LogSegments segments = LogSegments.open(disk, directory, LogKind.SINGLE);
+    LogSegments segments =
+        LogSegments.open(disk, directory, LogKind.SINGLE, new SegmentOptions(0, 0, false, 0));
     segments.add(segments.create(CAPACITY, CAPACITY, 0, _ -> SegmentFactory.Pace.URGENT));
     segments.first().write(ByteBuffer.wrap(DATA), POSITION);
     return segments;

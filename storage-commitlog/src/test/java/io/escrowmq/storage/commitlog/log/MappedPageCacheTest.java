@@ -30,7 +30,11 @@ final class MappedPageCacheTest {
       }
     }
     try (LogSegments segments =
-        LogSegments.open(Disk.real(), directory.resolve("log"), LogKind.SINGLE)) {
+        LogSegments.open(
+            Disk.real(),
+            directory.resolve("log"),
+            LogKind.SINGLE,
+            new SegmentOptions(0, 0, false, 0))) {
       MappedPageCache cache = new MappedPageCache(segments);
       long from = segments.first().end() - 70_001;
       long to = segments.first().end() + 5_003;

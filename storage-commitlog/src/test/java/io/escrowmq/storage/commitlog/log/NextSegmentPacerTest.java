@@ -22,8 +22,9 @@ class NextSegmentPacerTest {
   void largeSyncsSkipTheZeros(int bytesPerSync, boolean skipsZeros) throws IOException {
     FaultyDisk disk = new FaultyDisk(1);
     DiskPressure pressure =
-        new DiskPressure(disk, directory, new DiskPressure.Limits(101, 101, 101));
-    try (LogSegments segments = LogSegments.open(disk, directory, LogKind.SINGLE);
+        new DiskPressure(disk, directory, new DiskPressure.Limits(101, 101, 101), null);
+    try (LogSegments segments =
+            LogSegments.open(disk, directory, LogKind.SINGLE, new SegmentOptions(0, 0, false, 0));
         SegmentPreallocator preallocator =
             new SegmentPreallocator(segments, new ManualTimeSource(), pressure, () -> {})) {
       LogSegment active = preallocator.createNow(0, CAPACITY);

@@ -39,9 +39,11 @@ class ReplicaLogTest {
 
   @BeforeEach
   void open() throws IOException {
-    segments = LogSegments.open(disk, directory.resolve("log"), LogKind.REPLICATED);
+    segments =
+        LogSegments.open(
+            disk, directory.resolve("log"), LogKind.REPLICATED, new SegmentOptions(0, 0, false, 0));
     DiskPressure pressure =
-        new DiskPressure(disk, directory, new DiskPressure.Limits(101, 101, 101));
+        new DiskPressure(disk, directory, new DiskPressure.Limits(101, 101, 101), null);
     SegmentPreallocator supply =
         new SegmentPreallocator(segments, TimeSource.system(), pressure, () -> {});
     DurableMark mark = new DurableMark(disk, directory.resolve("mark"), segments::storeId);

@@ -63,7 +63,7 @@ class DamagedViewsTest {
         views.stage(new ViewEffect.DecisionRestored(new HoldId(1, i), decision, Optional.empty()));
       }
       views.publish();
-      views.checkpoint(new LogViews.Checkpoint(1, 1, 1), true);
+      views.checkpoint(new LogViews.Checkpoint(1, 1, 1, LogViews.AppliedEntry.NONE), true);
     }
     damageLastBlock(ViewFamily.DECIDED_AT);
     try (ViewStore store = ViewStore.open(directory)) {

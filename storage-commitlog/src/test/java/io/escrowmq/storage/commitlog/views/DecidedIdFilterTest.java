@@ -68,7 +68,7 @@ class DecidedIdFilterTest {
       assertThat(views.holdsView().decision(old))
           .as("in memory, kept until it is stored")
           .isPresent();
-      views.checkpoint(new LogViews.Checkpoint(1, 1, 1), true);
+      views.checkpoint(new LogViews.Checkpoint(1, 1, 1, LogViews.AppliedEntry.NONE), true);
       assertThat(spans.mayHave(old)).isTrue();
 
       views.expiry().deleteDecisions(2 * day, MANY, Bytes.EMPTY);
@@ -103,7 +103,7 @@ class DecidedIdFilterTest {
         new ViewEffect.DecisionRestored(
             new HoldId(number, 1), decidedAt(number), Optional.empty()));
     views.publish();
-    views.checkpoint(new LogViews.Checkpoint(1, 1, 1), true);
+    views.checkpoint(new LogViews.Checkpoint(1, 1, 1, LogViews.AppliedEntry.NONE), true);
   }
 
   private static List<Integer> left(LogViews views) {
@@ -129,7 +129,7 @@ class DecidedIdFilterTest {
       ids.forEach(
           id -> views.stage(new ViewEffect.DecisionRestored(id, DECISION, Optional.empty())));
       views.publish();
-      views.checkpoint(new LogViews.Checkpoint(1, 1, 1), true);
+      views.checkpoint(new LogViews.Checkpoint(1, 1, 1, LogViews.AppliedEntry.NONE), true);
       assertThat(ids).allMatch(id -> views.holdsView().decision(id).isPresent());
     }
   }

@@ -29,7 +29,7 @@ final class DirtyQueueWriterTest {
         assertThat(views.needsCheckpoint()).isTrue();
       }
       assertThat(views.queuesView().dirtyCount()).isLessThanOrEqualTo(QUEUES_PER_STEP);
-      views.checkpoint(new LogViews.Checkpoint(1, position, 1), true);
+      views.checkpoint(new LogViews.Checkpoint(1, position, 1, LogViews.AppliedEntry.NONE), true);
       assertThat(views.needsCheckpoint()).isFalse();
 
       append(views, QUEUES);

@@ -233,7 +233,7 @@ class PackedKeysTest {
   }
 
   private void checkpoint() {
-    views.checkpoint(new LogViews.Checkpoint(1, position, nowMs), true);
+    views.checkpoint(new LogViews.Checkpoint(1, position, nowMs, LogViews.AppliedEntry.NONE), true);
   }
 
   private void reopen() {

@@ -243,7 +243,8 @@ class YoungViewsTest {
   }
 
   private void checkpoint() {
-    views.checkpoint(new LogViews.Checkpoint(1, position, START_MS), true);
+    views.checkpoint(
+        new LogViews.Checkpoint(1, position, START_MS, LogViews.AppliedEntry.NONE), true);
   }
 
   private static HoldId id(int number) {

@@ -1,4 +1,4 @@
-package io.escrowmq.storage.commitlog;
+package io.escrowmq.rocksdb.files;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -6,14 +6,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Collects opened resources and closes them in reverse order. Not thread-safe. */
-final class CloseableStack implements AutoCloseable {
+public final class CloseableStack implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(CloseableStack.class);
 
   private final Deque<AutoCloseable> opened = new ArrayDeque<>();
 
   /** Registers the resource and returns it. */
-  <T extends AutoCloseable> T add(T resource) {
+  public <T extends AutoCloseable> T add(T resource) {
     opened.push(resource);
     return resource;
   }
