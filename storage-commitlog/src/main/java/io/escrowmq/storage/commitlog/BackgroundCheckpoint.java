@@ -5,8 +5,7 @@ import io.escrowmq.storage.commitlog.views.ViewStore;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Writes a checkpoint for a background task. The task's thread waits for the files, so the engine
- * thread continues to acknowledge sends. Thread-safe.
+ * Writes a checkpoint of the views on behalf of a background task, such as retention. The engine thread only starts the flush and keeps acknowledging sends, while the task's own thread waits for the files. Thread-safe.
  */
 record BackgroundCheckpoint(LogViews views, EngineThread thread) {
 
@@ -26,8 +25,8 @@ record BackgroundCheckpoint(LogViews views, EngineThread thread) {
   boolean write() {
     ViewStore store = views.store();
     Start start = Start.NOT_YET;
-    // A failed flush is never reported as finished. The loop still ends, because the disk monitor
-    // then marks the device as failed.
+    // After a failed flush, isFlushing() stays true forever. The loop still ends, because
+    // DiskMonitor notices the failure and records it in the LogDevice.
     while (thread.device().failure().isEmpty()) {
       if (start == Start.NOT_YET) {
         start = thread.call(this::tryStart);

@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Applies sequenced batches to the views and completes their receipts, in log order, as soon as the
+ * Applies batches that {@link BatchSequencer} has ordered to the views (the indexes derived from the log), and completes their receipts, in log order, as soon as the
  * batches have the requested durability. Confined to the engine thread.
  */
 final class BatchCommitter {
@@ -57,12 +57,16 @@ final class BatchCommitter {
     return applied;
   }
 
-  /** Returns the last replicated entry that the views reflect, in a replicated store. */
+  /**
+ * Returns the last Raft entry that has been applied to the views; only for a replicated store.
+ */
   LogViews.AppliedEntry appliedEntry() {
     return appliedEntry;
   }
 
-  /** Records that the views reflect all entries up to this one. */
+  /**
+ * Records that all Raft entries up to the given one have been applied to the views.
+ */
   void recordAppliedEntry(LogViews.AppliedEntry entry) {
     appliedEntry = entry;
   }
@@ -178,10 +182,8 @@ final class BatchCommitter {
   }
 
   /**
-   * Completes one batch. A batch without effects was decided from the views alone, so such a batch
-   * fails if the views may have been stale. For any other batch, the successful log write proves
-   * that the views were current.
-   */
+ * Completes the receipt of one batch. A batch that changed nothing was answered from the local views without a log write, so it fails if another member may have become the leader meanwhile. Any other batch needs no such check, because its committed log write proves the leadership.
+ */
   private void complete(PendingBatch pendingBatch) {
     if (pendingBatch.effects().isEmpty()) {
       Optional<StorageException> staleness = output.staleness();

@@ -27,9 +27,8 @@ import java.util.Optional;
 final class BatchSequencer {
 
   /**
-   * The maximum number of batches that the sequencer takes before it wakes the writer. A longer
-   * round would leave the disk idle.
-   */
+ * The maximum number of batches that the sequencer takes from the ring buffer before it wakes the log writer. With a higher limit, the disk would be idle while the sequencer works.
+ */
   private static final int MAX_BATCHES_PER_ROUND = 128;
 
   /**
@@ -51,8 +50,8 @@ final class BatchSequencer {
   private long required;
 
   /**
-   * Creates a sequencer that continues where recovery ended; the next frame is placed at the tail.
-   */
+ * Creates a sequencer that appends after the last frame that recovery found.
+ */
   BatchSequencer(
       RecoveredLog files,
       FrameRingBuffer<SubmittedBatch> frameRingBuffer,
@@ -87,12 +86,12 @@ final class BatchSequencer {
   }
 
   /**
-   * Discards the decisions that are not in the views; none of their batches may be pending.
-   *
-   * @param appliedTail a tail at the applied position
-   * @param storeId the current store id, since an empty store may have adopted that of another
-   *     member
-   */
+ * Forgets the offsets and outcomes assigned to batches that never reached the views, as after a loss of leadership. The caller must have failed those batches first.
+ * 
+ * @param appliedTail a tail at the log position up to which the views are current
+ * @param storeId the current store id, since an empty store may have adopted that of another
+ *     member
+ */
   void resetToApplied(LogTail appliedTail, long storeId) {
     rules.resetToApplied();
     tail = appliedTail;
@@ -139,9 +138,8 @@ final class BatchSequencer {
   }
 
   /**
-   * Lifts the out-of-space state if the preallocator reports no failure. A small batch that still
-   * fits would not prove that the log can grow again.
-   */
+ * Accepts messages again after the log ran out of space, once creating the next segment no longer fails. A successful write is not used as the signal, because a small batch may still fit into the active segment of a full disk.
+ */
   private void checkSpaceAvailable() {
     if (admission.isShortOfSpace() && tail.failure().isEmpty()) {
       admission.onSpaceAvailable();
@@ -180,10 +178,9 @@ final class BatchSequencer {
   }
 
   /**
-   * Returns whether the batch may use the active segment. If the next segment cannot be created,
-   * the end of the active segment is reserved for batches without messages, such as decisions and
-   * offsets.
-   */
+ * Returns whether the batch may use the active segment. If the next segment cannot be created,
+ * the end of the active segment is reserved for batches without messages, such as transaction decisions and consumer offsets.
+ */
   private boolean hasRoom(SubmittedBatch next) {
     long reserve = (tail.active().end() - tail.active().base()) / RESERVE_DIVISOR;
     return tail.hasRoom(next.frameBytes() + reserve)
@@ -275,7 +272,9 @@ final class BatchSequencer {
     return op instanceof LogOp.Append append && append.isRestored();
   }
 
-  /** Decides the records in order, and returns one outcome per mutation. */
+  /**
+ * Determines the outcome and the queue offset of each record in order, writes both into the frame, and returns one outcome per mutation.
+ */
   private List<Outcome> decideOps(
       SubmittedBatch batch, FrameSealer sealer, int frameAt, List<ViewEffect> effects) {
     List<Outcome> outcomes = new ArrayList<>(Math.max(batch.mutations().size(), 1));

@@ -39,13 +39,11 @@ final class BatchSubmitter {
   private final AtomicLong externalBytes = new AtomicLong();
 
   /**
-   * Creates a submitter that writes through the ring.
-   *
-   * @param engine wakes the engine thread
-   * @param output the log output. While the output is busy, the submitter does not wake the engine
-   *     thread, because the output does so after each group commit. A busy server thus avoids one
-   *     wake-up per message
-   */
+ * Creates a submitter that writes through the ring.
+ * 
+ * @param engine wakes the engine thread
+ * @param output the destination of frames. While the output is writing a group, the submitter does not wake the engine thread, because the output wakes that thread when the group is done. This saves a busy server one wake-up per message
+ */
   BatchSubmitter(
       FrameRingBuffer<SubmittedBatch> frameRingBuffer,
       Signal engine,
@@ -125,9 +123,8 @@ final class BatchSubmitter {
   }
 
   /**
-   * Copies a message body to the end of the log; the receipt tells whether the body was still
-   * needed.
-   */
+ * Copies a message body from an expiring segment to the end of the log. The receipt's outcome shows whether the copy replaced the original, which it does not if the message was removed meanwhile.
+ */
   void submitMove(LogOp move, Message body, CompletableFuture<WriteReceipt> receipt) {
     admission.checkWritable();
     submitExternal(
@@ -154,8 +151,8 @@ final class BatchSubmitter {
   }
 
   /**
-   * Encodes a frame into a separate buffer; the ring holds only a placeholder that fixes the order.
-   */
+ * Encodes a frame into its own buffer instead of the ring buffer. A placeholder in the ring buffer determines the frame's order among the other batches.
+ */
   private void submitExternal(
       int frameBytes,
       List<Mutation> mutations,

@@ -47,8 +47,8 @@ record CommitLogEscrow(HoldsView holdsView, RecordReader records, WriteAdmission
 
   @Override
   public HoldStatus status(HoldId id) {
-    // Tries twice, because between the two lookups the hold may be decided, or its id may be held
-    // again.
+    // Finding neither a hold nor a decision can be a race: an expired decision may be replaced by a
+    // new hold between the two lookups. A second attempt then finds the hold.
     for (int i = 0; i < 2; i++) {
       if (holdsView.find(id).isPresent()) {
         return HoldStatus.HELD;

@@ -11,7 +11,9 @@ import io.escrowmq.storage.commitlog.log.SegmentOptions;
 import java.util.List;
 import java.util.Map;
 
-/** The engine's own settings; the options below describe them. */
+/**
+ * The parsed settings of the commitlog engine. The {@link StorageOption} constants document each setting.
+ */
 record CommitLogOptions(
     int ringBytes,
     long segmentBytes,

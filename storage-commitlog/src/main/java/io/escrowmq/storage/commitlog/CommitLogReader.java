@@ -96,7 +96,9 @@ record CommitLogReader(
     return singleAt(position).or(() -> entryAt(position));
   }
 
-  /** Finds an entry of a record batch, whose record starts up to 255 bytes before the position. */
+  /**
+ * Finds a message inside a record batch. The position of such a message is the position of the batch's record plus the message's index (0 to 255), so each aligned record start in that range is tried.
+ */
   private Optional<Message> entryAt(long position) {
     Optional<Message> found = Optional.empty();
     for (long start = position & -Long.BYTES;

@@ -19,7 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The single thread that owns all sequenced and applied state. It sequences and commits batches,
+ * The single thread that changes a store's state. It orders batches and applies them to the views,
  * writes checkpoints, and runs short tasks for other threads. Under a light load it also writes the
  * log; see {@link SyncScheduler}.
  */
@@ -154,12 +154,11 @@ final class EngineThread implements AutoCloseable {
   }
 
   /**
-   * Starts a checkpoint if it can be done quickly, and leaves its files to be written in the
-   * background. Engine thread only.
-   *
-   * @return false if the checkpoint cannot start yet; retry shortly
-   * @throws StorageException if the log has failed or the disk lacks space
-   */
+ * Starts a checkpoint, unless the previous one is still being flushed or too many rows are still buffered in memory. RocksDB writes the checkpoint's files in the background. Engine thread only.
+ * 
+ * @return false if the checkpoint cannot start yet; retry shortly
+ * @throws StorageException if the log has failed or the disk lacks space
+ */
   boolean beginCheckpoint() {
     Optional<StorageException> failure = device.failure();
     if (failure.isPresent()) {
@@ -236,7 +235,9 @@ final class EngineThread implements AutoCloseable {
     return true;
   }
 
-  /** Samples the disk again, because another process may have just filled it. */
+  /**
+ * Returns whether the disk has room for a checkpoint. Measures the free space first, because another process may have just filled the disk.
+ */
   private boolean hasRoom() {
     try {
       files.pressure().sample();

@@ -8,8 +8,7 @@ import io.escrowmq.storage.commitlog.views.LogViews;
 import java.util.Map;
 
 /**
- * Applies already decided frames to the views, through the same rules as live batches: the frames
- * after the last checkpoint when a store is opened, and the frames of a leader. Sequencer thread
+ * Applies frames whose outcomes are already recorded to the views, through the same {@link MutationRules} as live batches. Used for recovery after the last checkpoint, and by followers for the leader's frames. Sequencer thread
  * only.
  */
 final class FrameReplayer {

@@ -19,6 +19,8 @@ interface LogCleaner {
    */
   int deleteLogBefore(long boundary, long firstTimeMs) throws IOException;
 
-  /** Applies the expiry that another node has decided. */
+  /**
+ * On a follower, deletes the segments and decisions that the leader has declared expired.
+ */
   void followLeader() throws IOException;
 }

@@ -39,9 +39,8 @@ final class LogRecovery {
   record RecoveryResult(long end, long storeTimeMs, long frames) {
 
     /**
-     * Returns the result with the end position as replicas count it, without the header of an empty
-     * segment.
-     */
+ * Returns a copy whose end position excludes the header of a last segment that has no frame yet. Replicas compare log ends in this form, because each replica creates empty segments independently.
+ */
     RecoveryResult endBefore(LogSegments segments) {
       return new RecoveryResult(segments.endBefore(end), storeTimeMs, frames);
     }

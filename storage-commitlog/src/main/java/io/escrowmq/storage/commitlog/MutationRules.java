@@ -20,8 +20,7 @@ import java.util.Optional;
 
 /**
  * Determines the effect of each mutation from the store's state, which includes all batches
- * sequenced so far. The same code decides live batches and, given the recorded outcomes, replays
- * frames. Sequencer thread only.
+ * sequenced so far. Live batches and frames that are replayed from the log both pass through this class. Sequencer thread only.
  */
 final class MutationRules implements Preconditions.Known {
 
@@ -62,7 +61,9 @@ final class MutationRules implements Preconditions.Known {
     overlay.removeUpTo(number);
   }
 
-  /** Discards all decisions whose effects are not in the views. */
+  /**
+ * Forgets the effects of all batches that were sequenced but never applied to the views.
+ */
   void resetToApplied() {
     overlay = new PendingStateOverlay();
     views.queuesView().resetToApplied();
@@ -101,9 +102,8 @@ final class MutationRules implements Preconditions.Known {
   }
 
   /**
-   * Like {@link #decide}, but a recorded hold or restored decision always takes effect, and
-   * replaces any earlier decision that is still stored for its id.
-   */
+ * Like {@link #decide}, for a record from the log that is known to have taken effect. A hold or a restored decision is therefore applied even if an older decision for its id is still stored: that decision had expired when the record was written.
+ */
   RecordResult replay(LogOp op) {
     return switch (op) {
       case LogOp.Hold hold ->

@@ -25,10 +25,8 @@ final class QueueScan {
   private static final int MAX_ATTEMPTS = 3;
 
   /**
-   * A read returns the messages found so far once the store has loaded this much cold data since
-   * the read began. Each message of a sparse queue costs a disk read, so the whole read could
-   * outlast the client's timeout.
-   */
+ * A read stops early, with the messages found so far, once the store has loaded this many bytes from disk since the read began. If a queue's messages are far apart in the log, each one costs a disk read, and the whole read could outlast the client's timeout.
+ */
   private static final long MAX_COLD_BYTES = 8L << 20;
 
   private final QueuesView queuesView;
@@ -61,12 +59,16 @@ final class QueueScan {
     return read(this::addUnpacked);
   }
 
-  /** Returns the messages, with each record batch as its envelope. */
+  /**
+ * Returns the messages, with each record batch still packed in its envelope (the single stored message that wraps the batch).
+ */
   List<Message> asStored(PinnedEnvelopes source) {
     return read(entry -> addEnvelope(entry, source));
   }
 
-  /** Adds a record batch, and returns whether the read may continue behind the batch. */
+  /**
+ * Adds a record batch to the result, and returns whether the read may continue after the batch.
+ */
   @FunctionalInterface
   private interface BatchStep {
     boolean add(IndexEntry entry);
@@ -203,7 +205,9 @@ final class QueueScan {
     return Message.wrap(record);
   }
 
-  /** Reads a message whose segment was deleted; empty unless the cleaner has moved the body. */
+  /**
+ * Reads a message whose segment was deleted during this read. Retention may have copied the body to a newer segment; the result is empty if the message has expired instead.
+ */
   private Optional<Message> movedMessage(IndexEntry found) {
     IndexEntry entry = found;
     for (int i = 0; i < MAX_ATTEMPTS && !isDeleted(); i++) {

@@ -16,8 +16,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /**
- * The components of a store that has been opened and recovered: segments, views, durable mark and
- * the recovered end of the log.
+ * The components of a store that has been opened and recovered: the segments, the views, the file that records the synced position, and the recovered end of the log.
  */
 record RecoveredLog(
     CommitLogOptions options,

@@ -23,9 +23,8 @@ record RecoveredViews(LogViews logViews, MutationRules rules, LogRecovery.Recove
   private static final String ASIDE = "views-aside";
 
   /**
-   * The directory of views that have been replaced. They may be partially deleted, and are never
-   * restored.
-   */
+ * The directory to which the old views move after a successful rebuild, to be deleted. A crash may leave it partly deleted, so it is never used again.
+ */
   private static final String REPLACED = "views-replaced";
 
   /** The inputs of the recovery. The log before the position {@code durableMark} was synced. */

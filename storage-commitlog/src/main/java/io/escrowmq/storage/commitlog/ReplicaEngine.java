@@ -23,8 +23,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
 /**
- * The engine of one member of a replicated store. Unlike the engine of a single node, it applies
- * frames that another member decided, and can revert its own uncommitted decisions. Methods marked
+ * The engine of one member of a replicated store. Unlike the engine of a single node, it can apply frames from the leader, and can drop batches that it sequenced as the leader but that were never committed. Methods marked
  * "engine thread only" must run within {@link #call} or {@link #post}.
  */
 public final class ReplicaEngine implements AutoCloseable {
@@ -144,8 +143,8 @@ public final class ReplicaEngine implements AutoCloseable {
   }
 
   /**
-   * Applies and completes the locally decided batches that have been written. Engine thread only.
-   */
+ * Applies the batches that this member sequenced as the leader and that are now committed, and completes their receipts. Engine thread only.
+ */
   public void commit(LogViews.AppliedEntry entry) {
     BatchCommitter committer = runtime.thread().committer();
     while (committer.commitReady()) {
@@ -155,12 +154,12 @@ public final class ReplicaEngine implements AutoCloseable {
   }
 
   /**
-   * Applies frames that another member decided. No locally decided batch may be pending. Engine
-   * thread only.
-   *
-   * @param end the log position after the frames
-   * @throws StorageException.Corrupt if the frames are inconsistent with the local state
-   */
+ * Applies the frames of another leader. No batch of this member's own leadership may be pending. Engine
+ * thread only.
+ * 
+ * @param end the log position after the frames
+ * @throws StorageException.Corrupt if the frames are inconsistent with the local state
+ */
   public void replay(List<LogFrame> frames, long end, LogViews.AppliedEntry entry) {
     frames.forEach(frameReplayer::frame);
     BatchCommitter committer = runtime.thread().committer();
@@ -170,9 +169,9 @@ public final class ReplicaEngine implements AutoCloseable {
   }
 
   /**
-   * Fails the locally decided batches after the position; they will never take effect. Engine
-   * thread only.
-   */
+ * Fails this member's own pending batches that end after the log position; they will never take effect. Engine
+ * thread only.
+ */
   public void dropAfter(long position, StorageException cause) {
     runtime.thread().committer().dropAfter(position, cause);
   }
@@ -183,9 +182,9 @@ public final class ReplicaEngine implements AutoCloseable {
   }
 
   /**
-   * Discards the local decisions that are not in the views, and places the next frame at the end of
-   * the log. No batch may be pending. Engine thread only.
-   */
+ * Forgets the offsets and outcomes assigned to batches that never reached the views, and places the next frame at the end of
+ * the log. No batch may be pending. Engine thread only.
+ */
   public void resetToApplied() {
     RecoveredLog files = runtime.files();
     runtime

@@ -67,8 +67,8 @@ final class SegmentRetention {
     this.logCleaner = logCleaner;
     this.indexCleaner = new ExpiredIndexCleaner(files.views(), settings.retention().hasSizeLimit());
     this.settings = settings;
-    // Reapply the decision retention at startup, because decisions that expired before the restart
-    // may still be in the log.
+    // Mark old transaction decisions as expired before the first retention run. Decisions that
+    // expired before a restart may still be stored, and must not become visible again.
     expiry.expireDecisions(clock.storedBefore(settings.decisionRetention()));
   }
 
@@ -172,9 +172,8 @@ final class SegmentRetention {
   }
 
   /**
-   * A segment is deleted early only if all its messages have been consumed and deleting it frees
-   * space.
-   */
+ * Returns whether a nearly full disk justifies deleting the oldest segment before it has expired. That requires that all its messages have been consumed, and that deleting the file frees space.
+ */
   private boolean mayDeleteEarly(LogSegment oldest) throws IOException {
     Map<QueueId, Long> next = new HashMap<>();
     expiry.before(oldest.end()).forEach((queue, expired) -> next.put(queue, expired.max()));
@@ -190,9 +189,8 @@ final class SegmentRetention {
   }
 
   /**
-   * Deleting a segment that is hard-linked into a backup would lose its messages without freeing
-   * space.
-   */
+ * Returns false if the segment's file is hard-linked into a backup, because deleting the segment would then lose its messages without freeing space.
+ */
   private static boolean freesSpace(LogSegment oldest) throws IOException {
     boolean shared = HardLinks.isShared(oldest.path());
     if (shared) {

@@ -9,16 +9,16 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A batch that is passing through the ring.
- *
- * @param mutations the caller's mutations; empty for a frame of the cleaner
+ * A batch in the ring buffer, on its way from the caller's thread to the sequencer.
+ * 
+ * @param mutations the caller's mutations; empty for a frame that retention writes
  * @param ops the records of the frame
  * @param claimBytes the space claimed in the ring
  * @param frameBytes the size of the frame
  * @param external the frame, if it is stored outside the ring
  * @param sync whether the receipt waits for a sync
  * @param deferSync whether the sync may be deferred to share that of another batch
- * @param epoch the leader epoch in which the batch must be decided; 0 for any
+ * @param epoch the batch is rejected unless this member leads in this epoch; 0 for any epoch
  */
 record SubmittedBatch(
     CompletableFuture<WriteReceipt> receipt,
@@ -34,7 +34,9 @@ record SubmittedBatch(
   /** The entry that marks the unused end of the ring. */
   static final SubmittedBatch PADDING = empty(new CompletableFuture<>(), 0);
 
-  /** Returns the entry for an abandoned claim, for which nothing is written. */
+  /**
+ * Returns a placeholder for ring space that was claimed but not filled, because encoding failed. The sequencer skips the placeholder.
+ */
   static SubmittedBatch empty(CompletableFuture<WriteReceipt> receipt, int claimBytes) {
     return new SubmittedBatch(receipt, List.of(), List.of(), claimBytes, 0, null, false, false, 0);
   }

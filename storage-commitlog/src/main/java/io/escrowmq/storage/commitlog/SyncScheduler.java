@@ -10,10 +10,8 @@ import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes sealed frames to the writer, and wakes the writer when a caller is waiting for them. A
- * batch that no caller waits for shares the sync of the next batch: a producer that commits a
- * transaction begins another right away, and would otherwise wait for two consecutive syncs.
- *
+ * Passes finished frames to the log writer, and decides when the log is synced. The sync of a batch that no client waits for, such as a transaction's commit, is deferred until the next batch. The reason is that a producer begins its next transaction right after a commit, and would otherwise wait for two consecutive syncs.
+ * 
  * <p>Under a light load the engine thread writes and syncs the frames itself, because waking the
  * writer and being woken by the writer takes more processor time than all other work on a few
  * batches. Under a heavier load the writer syncs one group while the engine thread commits the
@@ -25,18 +23,18 @@ final class SyncScheduler {
   private static final long MAX_SYNC_DELAY_NANOS = 300_000;
 
   /**
-   * How many rounds a deferred sync waits while other batches keep arriving and none triggers a
-   * sync.
-   */
+ * The maximum number of sequencer rounds by which a sync is deferred, if batches keep arriving but none of them requests a sync.
+ */
   private static final int MAX_DEFERRED_ROUNDS = 16;
 
   /**
-   * The maximum number of uncompleted batches with which the engine thread writes inline.
-   * Committing this many before the write delays the write about as long as waking a thread would.
-   */
+ * The engine thread writes the log itself only while at most this many batches are pending. It first applies the batches that are already durable, and applying this many takes about as long as waking the writer thread.
+ */
   static final int MAX_INLINE_BATCHES = 16;
 
-  /** The maximum number of unwritten bytes with which the engine thread writes inline. */
+  /**
+ * The engine thread writes the log itself only while at most this many bytes are unwritten.
+ */
   static final int MAX_INLINE_BYTES = 64 << 10;
 
   private final FrameRingBuffer<SubmittedBatch> frameRingBuffer;
@@ -67,7 +65,9 @@ final class SyncScheduler {
     this.output = output;
   }
 
-  /** Passes a log chunk to the writer. The chunk covers all ring space before the ring's head. */
+  /**
+ * Queues a write request. After the write, the writer releases all ring buffer space that the sequencer has consumed so far.
+ */
   void submit(
       LogSegment segment,
       long position,
@@ -94,9 +94,8 @@ final class SyncScheduler {
   }
 
   /**
-   * Handles a batch that changed nothing. It completes only after all earlier batches, including
-   * those with a deferred sync.
-   */
+ * Ends the deferral of a sync if a client waits for a batch that changed nothing. Such a batch needs no sync itself, but completes only after all earlier batches.
+ */
   void onBatchWithoutEffect(SubmittedBatch batch) {
     if (deferredRounds > 0 && !batch.deferSync()) {
       deferredRounds = MAX_DEFERRED_ROUNDS;
@@ -126,8 +125,8 @@ final class SyncScheduler {
   void syncDeferred(LogTail tail) {
     if (deferredRounds > 0) {
       deferredRounds = 0;
-      // The request is queued after the deferred batches, so it covers them regardless of the
-      // writer's progress.
+      // This empty request is queued after the deferred batches, so its sync covers them whether or
+      // not the writer has already written them.
       submit(tail.active(), tail.position(), null, 0, 0, true);
       startWrite(tail);
     }

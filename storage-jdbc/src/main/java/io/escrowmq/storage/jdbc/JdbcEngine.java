@@ -187,13 +187,16 @@ final class JdbcEngine implements AutoCloseable {
             receiptDispatcher));
   }
 
-  /** Returns the intake table in the store's own database, if the dialect supports one. */
+  /**
+ * Returns the intake (outbox) table in the store's own database, if the dialect supports one.
+ */
   Optional<StoreIntake> intake(IntakeScope scope) {
     ConnectionFactory connectionFactory = claim.connectionFactory();
     if (!connectionFactory.dialect().intake().inStore()) {
       return Optional.empty();
     }
-    // All shards of a cluster move rows from the same table, each its own part.
+    // All shards of a cluster relay from the same intake table, each a disjoint subset of the rows.
+    // They therefore claim the table under the cluster's name.
     String owner =
         connectionFactory.shard().map(shard -> IntakeRows.ownerIn(shard.cluster())).orElse("");
     IntakeRows rows = new IntakeRows(readerPool, scope, owner, time);

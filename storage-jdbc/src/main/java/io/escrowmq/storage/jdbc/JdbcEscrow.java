@@ -50,7 +50,8 @@ record JdbcEscrow(SqlReads readers, OwnerCache cache) implements Escrow {
 
   @Override
   public HoldStatus status(HoldId id) {
-    // The order matters: a hold that is decided between the two queries is found as a decision.
+    // Query the holds before the decisions. In the opposite order, a hold that is decided between
+    // the two queries would be found in neither table.
     Optional<Integer> held =
         readers.read(handle ->
             handle

@@ -109,8 +109,8 @@ record JdbcMaintenance(
         handle
             .select(MESSAGES, after, PAGE)
             .map((row, context) -> {
-              // Compares with the engine's own checksum, which is also stored for a message that
-              // carries its sender's checksum.
+              // Use the column body_crc, which the engine computed itself. The checksum inside the
+              // message comes from the sender, who may have computed it in another way.
               Message message = stamped.map(row, context);
               boolean intact = Message.crcOf(message.body()) == row.getInt("body_crc");
               return new ChecksumResult(message.position(), message.size(), intact);

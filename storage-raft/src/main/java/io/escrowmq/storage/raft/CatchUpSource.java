@@ -20,9 +20,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves a shard's log to other members, and one copy of its files at a time, which belongs to the
- * latest requester. An unused copy is deleted, because it pins the disk space of data that expires
- * in the meantime. Thread-safe.
+ * Serves a shard's log, and full copies of its files, to members that are catching up. Only one copy exists at a time, so a new request replaces the previous copy. An unused copy is deleted, because its hard links keep the disk space of expired data in use. Thread-safe.
  */
 final class CatchUpSource {
 
@@ -44,10 +42,14 @@ final class CatchUpSource {
 
   private volatile long usedNanos;
 
-  /** Initially true, because an earlier process may have left a copy behind. */
+  /**
+ * Whether the folder may contain a copy. Initially true, because an earlier process may have left a copy behind.
+ */
   private volatile boolean exists = true;
 
-  /** The folder holds the copy, and must be in the store's file system. */
+  /**
+ * Creates a source that makes its copies in the folder. The folder must be in the store's file system, because a copy consists of hard links.
+ */
   CatchUpSource(Path folder, TimeSource clock) {
     this.folder = folder;
     this.clock = clock;

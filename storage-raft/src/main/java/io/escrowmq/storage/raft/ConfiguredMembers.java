@@ -10,7 +10,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compares the configured members with the agreed member list, which takes precedence. Thread-safe.
+ * Compares the configured members with the member list that was committed through Raft, which takes precedence. Thread-safe.
  */
 final class ConfiguredMembers {
 
@@ -51,7 +51,9 @@ final class ConfiguredMembers {
     }
   }
 
-  /** Logs the setting to update if the lists differ, once at each start and after each change. */
+  /**
+ * Logs a warning if the configured members differ from the committed member list. Each version of the list is compared only once.
+ */
   synchronized void compare() {
     MemberList.VersionedList now = list.current();
     if (now.version() == comparedVersion) {

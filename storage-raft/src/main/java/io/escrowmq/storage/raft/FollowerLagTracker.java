@@ -13,9 +13,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the lag of the other members in the shards that this member leads. A follower counts as
- * caught up at the time of a heartbeat if, by the next heartbeat, its log has reached the end that
- * the leader's log had at that time. Thread-safe.
+ * Tracks the lag of the other members in the shards that this member leads. As with Kafka's in-sync replicas, a follower whose log has reached the end that the leader's log had at the previous heartbeat counts as caught up as of that heartbeat. Thread-safe.
  */
 final class FollowerLagTracker {
 

@@ -31,10 +31,10 @@ final class LeaderLeases implements ShardLeases {
   private record HeldLease(ShardLease lease, String address, boolean released) {}
 
   /**
-   * A leader waits up to {@code majorityTimeout} for its majority. {@code successor} selects the
-   * next leader of a released shard, or returns empty for the member with the longest log. {@code
-   * onChange} must not block.
-   */
+ * Creates the leases. Acquiring or renewing a lease waits up to {@code majorityTimeout} for a majority to confirm the leadership. {@code successor} selects the
+ * next leader of a released shard, or returns empty for the member with the longest log. {@code
+ * onChange} must not block.
+ */
   LeaderLeases(
       List<ShardGroup> groups,
       Duration majorityTimeout,
@@ -68,9 +68,9 @@ final class LeaderLeases implements ShardLeases {
   }
 
   /**
-   * Discards a stale lease if this server has since become the leader. Otherwise a failed server's
-   * last report would stay in effect until it expires.
-   */
+ * Reports a shard as unowned if this server leads it in a later epoch than the reported owner. Otherwise a failed server's
+ * last report would stay in effect until it expires.
+ */
   private ShardState discardIfStale(ShardState state) {
     boolean since =
         groups
@@ -125,7 +125,9 @@ final class LeaderLeases implements ShardLeases {
     return leads;
   }
 
-  /** Transfers the leadership, because no server may acquire the same epoch twice. */
+  /**
+ * Releases the lease and transfers the Raft leadership. The next lease needs a new epoch, which only an election creates.
+ */
   @Override
   public void release(ShardLease lease) {
     HeldLease before = heldLeases.get(lease.shard());

@@ -128,9 +128,8 @@ final class LeaderProposer implements LogConsensus {
   }
 
   /**
-   * Whether at least two voters have a store. This is false just after a bootstrap from this
-   * member's own data, and if the only other voter is a witness.
-   */
+ * Whether at least two voters have a store. This is false just after this member has bootstrapped the group alone from existing data, and also if the only other voter is a witness.
+ */
   private boolean isReplicated() {
     try {
       List<Endpoint> stores = members.stores();
@@ -209,10 +208,8 @@ final class LeaderProposer implements LogConsensus {
     }
 
     /**
-     * JRaft returns EBUSY only for an entry that was not queued. It returns EPERM for such an entry
-     * too, but also for an entry that was queued before the leader stepped down and may still be
-     * committed.
-     */
+ * Completes the proposal. Only EBUSY proves that JRaft never queued the entry. EPERM is ambiguous: JRaft also returns it for an entry that was queued before the leader stepped down, and that may still be committed.
+ */
     @Override
     public void run(Status status) {
       if (status.isOk()) {

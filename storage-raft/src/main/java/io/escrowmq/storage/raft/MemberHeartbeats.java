@@ -190,9 +190,9 @@ final class MemberHeartbeats implements ServerRegister, AutoCloseable {
   }
 
   /**
-   * Returns the smallest log end among the stores, reachable or not, or {@link
-   * GroupSettings.WitnessRetention#NOT_REPORTED} if one is unknown.
-   */
+ * Returns the smallest reported log end among the members with a store, reachable or not, or {@link
+ * GroupSettings.WitnessRetention#NOT_REPORTED} if one is unknown.
+ */
   long minStoreEnd(int shard) {
     return list.stores().stream()
         .mapToLong(store ->
@@ -222,7 +222,9 @@ final class MemberHeartbeats implements ServerRegister, AutoCloseable {
         : own;
   }
 
-  /** Records another member's state. A member that is refused for its version counts as silent. */
+  /**
+ * Records another member's state. A member whose version cannot read the cluster's log format is treated as unreachable.
+ */
   void recordState(MemberState other) {
     if (!list.format().accept(other.member(), other.format())) {
       lastHeartbeats.remove(other.member());
@@ -248,7 +250,9 @@ final class MemberHeartbeats implements ServerRegister, AutoCloseable {
     advanceFormat();
   }
 
-  /** Raises the cluster's format as far as the members' reports allow. */
+  /**
+ * Upgrades the cluster's log format if all members have reported that they support the newer format.
+ */
   private void advanceFormat() {
     if (list.format().own().written() < ClusterFormat.NEWEST) {
       ReplicaReport report = ReplicaReport.of(list, states());

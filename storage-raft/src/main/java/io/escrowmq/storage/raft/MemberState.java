@@ -8,8 +8,7 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * The state that a member sends to the other members in its heartbeats. The server's name is empty
- * while the server announces nothing, and {@code ledShards} is empty for members of a release that
+ * The state that a member sends to the other members in its heartbeats. The server's name is empty while the server is starting or stopping, and {@code ledShards} is empty for members of a release that
  * does not report it.
  */
 record MemberState(
@@ -58,12 +57,13 @@ record MemberState(
   enum ReplicaKind {
     /** The complete store. */
     STORE(0),
-    /** The member is a witness, and has the part of the log that another member lacks. */
+    /**
+ * The member is a witness, and its Raft log covers everything that a lagging member still needs.
+ */
     LOG(1),
     /**
-     * The member is a witness, and another member lacks a part of the log that the witness does not
-     * have either.
-     */
+ * The member is a witness, and has already dropped Raft log that a lagging member still needs.
+ */
     LOG_WITH_GAP(2);
 
     private final byte code;

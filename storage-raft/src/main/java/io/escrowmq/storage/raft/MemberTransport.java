@@ -71,9 +71,8 @@ final class MemberTransport implements AutoCloseable {
   }
 
   /**
-   * The transport can send requests immediately, and serves requests after {@link #listen}. In a
-   * server, {@code authentication} is never empty.
-   */
+ * Creates a transport that can send requests immediately, and serves requests after {@link #listen}. {@code authentication} is empty only in tests.
+ */
   MemberTransport(Endpoint self, Optional<? extends MemberAuthentication> authentication) {
     this.self = self;
     this.authentication = authentication.map(MemberAuthentication.class::cast);

@@ -32,7 +32,9 @@ final class MembershipManager implements StoreMembers {
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration HEARTBEAT_TIMEOUT = Duration.ofSeconds(2);
 
-  /** The lag that is tolerated, because a busy machine occasionally falls behind briefly. */
+  /**
+ * A member that lags by more than this does not count towards the majority that must remain after a removal. Some lag is tolerated, because a busy machine often falls behind briefly.
+ */
   private static final long MAX_LAG_MS = Duration.ofSeconds(10).toMillis();
 
   private static final int MAX_STANDBYS = 4;
@@ -44,9 +46,11 @@ final class MembershipManager implements StoreMembers {
   private final Path directory;
 
   /**
-   * The states are the last reports of all members, with this member's first. The directory holds
-   * this member's replicas.
-   */
+ * Creates the manager.
+ * 
+ * @param states returns the last heartbeat of each member, with this member's own state first
+ * @param directory the directory of this member's replicas
+ */
   MembershipManager(
       MemberList list,
       List<ShardGroup> groups,
@@ -346,7 +350,9 @@ final class MembershipManager implements StoreMembers {
         cause);
   }
 
-  /** Queries other servers. */
+  /**
+ * Queries other servers directly, to validate a membership change.
+ */
   private record Probe(MemberTransport transport, int shards) {
 
     Endpoint self() {

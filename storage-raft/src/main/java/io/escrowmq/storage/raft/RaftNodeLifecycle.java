@@ -63,10 +63,9 @@ final class RaftNodeLifecycle {
   }
 
   /**
-   * Starts the node from the contents of its directory. Blocks. If the directory is empty, the
-   * initial voters are the founders, or none if this member must be added first. A node that fails
-   * to start is shut down.
-   */
+ * Starts the node from the contents of its directory. Blocks. If the directory is empty, {@code founders} are the initial voters; they are empty for a member that joins an existing group. A node that fails
+ * to start is shut down.
+ */
   static void start(
       Node node,
       NodeOptions options,

@@ -19,8 +19,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The engine's own settings, as described by the options below, and the settings of the members'
- * commitlogs.
+ * The parsed settings of the Raft engine, which the {@link StorageOption} constants document, and the options that are passed on to each member's commitlog.
  */
 record RaftOptions(
     List<Endpoint> members,
@@ -106,7 +105,9 @@ record RaftOptions(
   /** An option of the commitlog that does not apply, because members do not recycle segments. */
   private static final String SPARE_BYTES = "spare-bytes";
 
-  /** In the order of the reference page, with the options of the members' commitlogs last. */
+  /**
+ * All options, in the order of the reference page, with the options of the members' commitlogs last.
+ */
   static final List<StorageOption> ALL =
       Stream.concat(OWN.stream(), new CommitLogStorageProvider().options().stream())
           .filter(option -> !option.key().equals(SPARE_BYTES))

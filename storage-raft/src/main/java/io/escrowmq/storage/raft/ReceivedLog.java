@@ -14,8 +14,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
 /**
- * The entries that a stopped member has received and synced, committed or not, in JRaft's
- * directory.
+ * Reads the Raft log of a stopped member, which contains all entries that the member has synced, committed or not.
  */
 record ReceivedLog(Path directory) {
 

@@ -46,7 +46,9 @@ final class ShardGroup implements AutoCloseable {
   private volatile @Nullable Exception failure;
   private volatile boolean closing;
 
-  /** The member's phase: open, or filling its store, which can take as long as a full copy. */
+  /**
+ * The member's lifecycle state. {@code filling} is set while the member is starting and may be fetching its store from another member, {@code open} while it runs, and neither while it is closed.
+ */
   private record Phase(@Nullable OpenMember open, @Nullable MemberStore filling) {
     private static final Phase CLOSED = new Phase(null, null);
   }
@@ -283,9 +285,8 @@ final class ShardGroup implements AutoCloseable {
   }
 
   /**
-   * Returns when this member has bootstrapped the group from the prepared store, or has been
-   * closed.
-   */
+ * Bootstraps the group from a store that an operator has placed in this member's directory. Waits until the other members are running and empty, or until this member is closed.
+ */
   private void bootstrapFromData() throws IOException {
     StoreBootstrapper store =
         new StoreBootstrapper(new PeerDataClient(settings, transport, () -> closing, clock));
@@ -322,10 +323,8 @@ final class ShardGroup implements AutoCloseable {
   }
 
   /**
-   * Waits for one election timeout. A leader's lease assumes that a member does not vote for
-   * another candidate within that time after responding. This member may have responded just before
-   * it was closed, and has no record of that.
-   */
+ * Waits for one election timeout before a restarted member takes part in elections. A leader's lease assumes that a follower votes for no other candidate within that time after it answered a heartbeat. This member may have answered one just before it was closed, and has no record of that.
+ */
   private void awaitOldLeaseExpiry(long began) {
     if (settings.members().size() > 1) {
       long wait = settings.timing().election().toNanos();

@@ -85,9 +85,11 @@ final class ShardMember implements OpenMember {
   }
 
   /**
-   * A real clock, because other members rely on how long this member waits, and the callback that
-   * wakes the group's thread.
-   */
+ * The environment of an open member.
+ * 
+ * @param clock a real clock, because other members rely on how long this member waits
+ * @param wakeUp wakes the thread of the {@link ShardGroup}
+ */
   record MemberContext(TimeSource clock, Runnable wakeUp) {}
 
   ReplicaStore store() {
@@ -177,7 +179,9 @@ final class ShardMember implements OpenMember {
     }
   }
 
-  /** Ends a leadership that must not continue, even if no other member can take it over. */
+  /**
+ * Steps down and forces a new election, even if no other member can take over the leadership.
+ */
   private void startNewEpoch() {
     long epoch = machine.lastLeaderEpoch() + 1;
     if (node.isLeader(false)) {
@@ -187,10 +191,8 @@ final class ShardMember implements OpenMember {
   }
 
   /**
-   * Sends the local node a vote request from a candidate with an empty log, which is denied. If the
-   * request's epoch is newer than the node's, the node becomes a follower. Returns the node's
-   * resulting epoch.
-   */
+ * Forces the local node to step down, for which JRaft has no method. Sends the node a vote request from a candidate with an empty log: the node denies the vote, but becomes a follower if the request's epoch is newer than its own. Returns the node's resulting epoch.
+ */
   private long injectVoteRequest(long epoch) {
     String self = node.getNodeId().getPeerId().toString();
     return node instanceof RaftServerService service

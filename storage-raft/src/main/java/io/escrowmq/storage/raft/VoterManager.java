@@ -41,7 +41,9 @@ final class VoterManager {
   /** The voter whose removal has begun and has not been committed. */
   private volatile Optional<PeerId> leaving = Optional.empty();
 
-  /** A leader's response to {@link MemberCall.Join}. */
+  /**
+ * The leader's response to a {@link MemberCall.Join} request.
+ */
   enum JoinResponse {
     /** The caller is not a voter. It may ask to become one when it has the log. */
     NO_VOTE(0),

@@ -16,8 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A member without a store, which lets one of two machines with stores form a majority when the
- * other is lost. Acknowledged data may exist only in the witness's log and in one store, so the
+ * A witness: a voting member that keeps only the Raft log and has no store. With a witness, a group of two servers with stores still has a majority when one of them is lost. Acknowledged data may exist only in the witness's log and in one store, so the
  * witness retains any log that a store lacks, and it can win an election. As leader, it brings a
  * store up to date and transfers the leadership.
  */
@@ -32,9 +31,8 @@ final class WitnessMember implements OpenMember {
   private static final long MAX_BYTES_BETWEEN_SNAPSHOTS = 64 << 20;
 
   /**
-   * How long a gap must last before it is reported, because a store that is being opened does not
-   * report its data.
-   */
+ * How long a member must appear to lack log that the witness has dropped before a warning is given. The delay is needed because a member reports a log end of 0 while it opens its store.
+ */
   private static final Duration GAP_GRACE_PERIOD = Duration.ofSeconds(10);
 
   private final GroupSettings settings;
@@ -48,8 +46,8 @@ final class WitnessMember implements OpenMember {
   private long snapshotNanos;
 
   /**
-   * The last time at which there was no gap between this witness's log and the log of any store.
-   */
+ * The last time at which every store had reached the start of this witness's log.
+ */
   private long lastCompleteNanos;
 
   private WitnessMember(

@@ -75,7 +75,9 @@ final class BucketRoller {
     finished.remove(bucket);
   }
 
-  /** Adds the changed rows to a group. */
+  /**
+ * Adds the statistics rows of the changed buckets to the pending RocksDB write.
+ */
   void stage(BatchBuffer out) {
     if (active != null) {
       update(active);
@@ -89,7 +91,9 @@ final class BucketRoller {
     changed.clear();
   }
 
-  /** Starts flushing the finished buckets. Called after each group. */
+  /**
+ * Starts flushing the buckets that receive no more messages. Called after each group commit.
+ */
   void flushFinished() throws RocksDBException {
     for (MessageBucket bucket : finished) {
       database.startFlush(bucket);

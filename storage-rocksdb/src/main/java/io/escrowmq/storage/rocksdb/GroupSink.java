@@ -2,7 +2,9 @@ package io.escrowmq.storage.rocksdb;
 
 import org.rocksdb.RocksDBException;
 
-/** Receives each group of batches. Confined to one thread. */
+/**
+ * Receives the RocksDB write of each group commit. Confined to one thread.
+ */
 @FunctionalInterface
 interface GroupSink {
 

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 
 /**
- * Applies the changes of a group's batches to the live and decided holds. Confined to the
+ * Applies the changes of one group commit to held messages and their decisions. Confined to the
  * committer.
  */
 final class HoldWriter {
@@ -43,7 +43,9 @@ final class HoldWriter {
   private final Map<HoldGroup, Long> counts;
   private final Set<HoldGroup> recounted = new LinkedHashSet<>();
 
-  /** Deletions in the ordered families since the last {@link #resetDeletions()}. */
+  /**
+ * The number of deletions in the hold indexes since the last {@link #resetDeletions()}.
+ */
   private final AtomicLong deletions = new AtomicLong();
 
   private sealed interface HoldState {
@@ -183,7 +185,9 @@ final class HoldWriter {
     return left[0] == 0 ? Optional.of(Bytes.wrap(RowKeys.after(last[0]))) : Optional.empty();
   }
 
-  /** Adds the changed counts to a group. */
+  /**
+ * Adds the changed hold counts to the pending RocksDB write, and clears the group's cached state.
+ */
   void stage() {
     int family = database.number(StoreFamily.STORE);
     for (HoldGroup group : recounted) {

@@ -61,8 +61,9 @@ final class NativeResources implements AutoCloseable {
     WriteBufferManager buffers =
         own(new WriteBufferManager(options.writeBufferBytes(), cache, false));
     BloomFilter bloom = own(new BloomFilter(BLOOM_BITS_PER_KEY));
-    // AutoRecoveryDisabler gives one family a huge write buffer. That is safe for this family,
-    // which is small and is flushed anyway to truncate the write-ahead log.
+    // Disabling RocksDB's automatic error recovery requires one column family with a huge write
+    // buffer. The family of counters is a safe choice, because it is small and is flushed anyway
+    // whenever the write-ahead log is truncated.
     counters = AutoRecoveryDisabler.disable(family(options).setTableFormatConfig(table()));
     points = family(options).setTableFormatConfig(table().setFilterPolicy(bloom));
     points.setTtl(DeletedRowCompaction.TOMBSTONE_TTL_SECONDS);

@@ -34,7 +34,9 @@ record QueueHead(
     return new QueueHead(uid, min, newMax, run, runStart, bucket, bucketStart);
   }
 
-  /** Returns a copy in which the next message starts the given run. */
+  /**
+ * Returns a copy in which the next message starts a new range of positions; see {@link MessagePositions}.
+ */
   QueueHead inRun(int newRun) {
     return new QueueHead(uid, min, max, newRun, max, bucket, bucketStart);
   }

@@ -47,7 +47,9 @@ final class RocksDbCounters {
     return ++lastRun;
   }
 
-  /** Adds the row to a group. */
+  /**
+ * Adds the row of counters to the pending RocksDB write.
+ */
   void stage(BatchBuffer out) {
     byte[] row =
         ByteBuffer.allocate(BYTES)

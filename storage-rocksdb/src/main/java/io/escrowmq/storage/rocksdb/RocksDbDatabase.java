@@ -374,9 +374,8 @@ final class RocksDbDatabase implements GroupSink, AutoCloseable {
   }
 
   /**
-   * Registers the existing buckets. A bucket without a row was never used or was already being
-   * dropped, and is dropped.
-   */
+ * Registers the existing buckets. A bucket without a metadata row is dropped, because a crash has interrupted either its creation or its deletion.
+ */
   private void adoptBuckets(Iterator<ColumnFamilyHandle> handles) throws RocksDBException {
     while (handles.hasNext()) {
       ColumnFamilyHandle handle = handles.next();

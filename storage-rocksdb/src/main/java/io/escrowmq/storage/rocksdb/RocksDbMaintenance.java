@@ -107,9 +107,8 @@ record RocksDbMaintenance(
   }
 
   /**
-   * RocksDB has verified its blocks; this method verifies the checksum of the body that the client
-   * sent.
-   */
+ * Verifies a message's offset and the checksum of its body. RocksDB has already verified its own block checksums.
+ */
   private static void check(MessageBucket bucket, byte[] key, byte[] value) {
     String description =
         "message " + RocksDbKeys.offsetOfMessage(key) + " in bucket " + bucket.ordinal();

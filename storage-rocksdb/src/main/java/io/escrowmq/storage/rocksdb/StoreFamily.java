@@ -13,7 +13,9 @@ enum StoreFamily {
   QUEUES("queues", true),
   /** The bucket of each offset range of a queue. */
   SPANS("spans", false),
-  /** The queue and the first offset that the upper half of a position refers to. */
+  /**
+ * The queue and the first offset of each range of message positions; see {@link MessagePositions}.
+ */
   RUNS("runs", true),
   /** Live holds by id, without their bodies. */
   HOLDS("holds", true),

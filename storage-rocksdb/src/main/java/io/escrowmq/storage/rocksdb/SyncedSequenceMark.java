@@ -30,9 +30,8 @@ final class SyncedSequenceMark implements AutoCloseable {
   }
 
   /**
-   * Opens the file, or creates it at its full size, because the first mark may be written on a full
-   * disk.
-   */
+ * Opens the file, or creates it at its full size, because the disk may be full when the first sequence number is written.
+ */
   static SyncedSequenceMark open(Path file) throws IOException {
     FileChannel channel =
         FileChannel.open(

@@ -11,8 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Appends to the log past the page cache ({@code O_DIRECT}). Such writes must be whole blocks from
- * aligned memory, so frames are copied into the {@link TailCache} and written from there. The last
- * block is written again with the next frames, as the kernel does with a page. A direct write is
+ * aligned memory, so frames are copied into the {@link TailCache} and written from there. A partly filled last block is written again with the next frames. A direct write is
  * not durable before the segment is synced. One thread at a time.
  */
 public final class DirectWriter implements AutoCloseable {
@@ -31,10 +30,10 @@ public final class DirectWriter implements AutoCloseable {
   private @Nullable FileChannel channel;
 
   /**
-   * Creates a writer.
-   *
-   * @param opener null on a simulated disk, which gets the same blocks through the segment's file
-   */
+ * Creates a writer.
+ * 
+ * @param opener null on a test's simulated disk; the same blocks are then written through the segment's ordinary file
+ */
   DirectWriter(TailCache cache, @Nullable Opener opener) {
     this.cache = cache;
     this.opener = opener;
@@ -102,7 +101,9 @@ public final class DirectWriter implements AutoCloseable {
     }
   }
 
-  /** Loads the start of the position's block, which the next write must preserve. */
+  /**
+ * Loads the bytes between the start of the block and the position into the cache, because the next write rewrites the whole block.
+ */
   private void continueAt(LogSegment segment, long position) throws IOException {
     long block = position & -BLOCK_BYTES;
     cache.skipTo(block);

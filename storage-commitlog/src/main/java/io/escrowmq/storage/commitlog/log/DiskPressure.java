@@ -43,7 +43,9 @@ public final class DiskPressure {
     this.use = DiskUse.unknown(directory);
   }
 
-  /** Measures the disk use. Spare files are deleted first if they would count against a limit. */
+  /**
+ * Measures the disk use. If the use has reached a threshold, deletes the expired segment files that are kept for recycling, and measures again.
+ */
   public synchronized void sample() throws IOException {
     DiskUse sampled = DiskUse.of(disk, directory);
     boolean freed =

@@ -5,7 +5,9 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 
-/** Reads complete frames as they were sealed, for a member that lacks them. Thread-safe. */
+/**
+ * Reads complete frames from the log for a member that is catching up. Frames of a recycled segment are converted back to their standard form. Thread-safe.
+ */
 public record FrameReader(LogSegments segments) {
   /** Consecutive frames of one segment, and the log position after them. */
   public record Extent(LogSegment segment, ByteBuffer bytes, long end) {}

@@ -4,8 +4,7 @@ import io.escrowmq.spi.storage.MessageFormat;
 import java.nio.ByteBuffer;
 
 /**
- * Writes the sequencer's decisions into frames, through a view of their memory that only this
- * sealer uses. Sequencer thread only.
+ * Completes ("seals") frames with the values that the sequencer assigns: outcomes, queue offsets, positions, the store time and the header checksum. No other object may use the buffer view. Sequencer thread only.
  */
 public record FrameSealer(ByteBuffer frame, long storeId) {
   /** Returns a sealer of the same store for frames in another buffer. */
@@ -13,7 +12,9 @@ public record FrameSealer(ByteBuffer frame, long storeId) {
     return new FrameSealer(otherMemory, storeId);
   }
 
-  /** Records the decision for one record. */
+  /**
+ * Writes the outcome and the queue offset of one record into the frame header.
+ */
   public void decide(int frameAt, int index, int outcomeCode, long queueOffset) {
     frame.putLong(
         frameAt + FrameLayout.DECISIONS + index * FrameLayout.DECISION_BYTES,
@@ -28,7 +29,9 @@ public record FrameSealer(ByteBuffer frame, long storeId) {
     frame.putLong(message + MessageFormat.storeTimeAt(flags), storeTimeMs);
   }
 
-  /** Stamps a release record, whether or not it took effect, and writes its checksum. */
+  /**
+ * Writes the assigned queue and offset into the record that releases a held message, and then the record's checksum. Also required for a release that had no effect.
+ */
   public void stampRelease(int recordAt, long queueUid, long queueOffset) {
     int fields = recordAt + FrameLayout.RECORD_FIELDS;
     frame.putLong(fields + 2 * Long.BYTES, queueUid);

@@ -5,13 +5,13 @@ import java.util.List;
 /**
  * A verified frame, as read from disk. Its ops refer to bytes that are valid only while the scanner
  * is at this frame.
- *
+ * 
  * @param position the log position of the first byte
  * @param length the length in bytes, including padding
  * @param pad whether the frame only fills the rest of its segment
- * @param durable the position that was durable when the frame was decided
+ * @param durable the log position that had been synced when the frame was sequenced
  * @param ops the records
- * @param decisions the decision for each record
+ * @param decisions the outcome of each record
  */
 public record LogFrame(
     long position,

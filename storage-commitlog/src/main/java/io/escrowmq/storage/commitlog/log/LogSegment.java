@@ -90,7 +90,9 @@ public final class LogSegment {
     return references.get() == 0;
   }
 
-  /** Returns whether sockets may refer to the file's pages, because of {@code sendfile}. */
+  /**
+ * Returns whether {@code sendfile} may have been used on the file, so that socket buffers may still refer to its cached pages.
+ */
   boolean mayBeInSockets() {
     return mayBeInSockets;
   }

@@ -116,17 +116,18 @@ public final class LogSegments implements AutoCloseable {
     return storeId;
   }
 
-  /** Adopts the id of a store that other members created. The log must have no segment. */
+  /**
+ * Replaces this log's store id with that of the replicated store that this member joins. The log must have no segment.
+ */
   void adopt(long newStoreId) {
     storeId = newStoreId;
   }
 
   /**
-   * Returns the end of the log as replicas count it: after the last frame, without the header of a
-   * segment that has no frame yet.
-   *
-   * @param next the position of the next frame
-   */
+ * Returns the position after the last frame. This differs from the position of the next frame only if the last segment has a header but no frame yet.
+ * 
+ * @param next the position of the next frame
+ */
   public long endBefore(long next) {
     return at(next)
         .filter(segment -> segment.firstFrame() == next)
@@ -198,9 +199,8 @@ public final class LogSegments implements AutoCloseable {
   }
 
   /**
-   * Fills each array from its position. Returns the number of arrays filled before one whose
-   * segment was deleted.
-   */
+ * Fills each array from the corresponding log position. Stops at the first position whose segment was deleted, and returns the number of filled arrays.
+ */
   int read(long[] positions, byte[][] targets) throws IOException {
     int done = 0;
     while (done < positions.length) {
@@ -371,10 +371,9 @@ public final class LogSegments implements AutoCloseable {
   }
 
   /**
-   * Returns whether the file contains the start of a frame, in which case a damaged header is
-   * corruption rather than an interrupted creation. A frame of a recycled segment has no magic, but
-   * names its own position.
-   */
+ * Returns whether the file contains the start of a frame, in which case a damaged header is
+ * corruption rather than an interrupted creation. A frame in a recycled segment has no magic number, and is recognized by the log position in its header.
+ */
   private static boolean containsFrames(Path path, DiskFile file) throws IOException {
     String name = path.getFileName().toString();
     ByteBuffer chunk = ByteBuffer.allocate(SCAN_CHUNK_BYTES);

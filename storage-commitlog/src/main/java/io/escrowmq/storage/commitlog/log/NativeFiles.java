@@ -20,7 +20,7 @@ import java.util.function.IntPredicate;
 
 /**
  * The Linux system calls for files that the JDK does not offer. Each method returns false on other
- * systems and if the call fails, and the caller then takes a portable way. Thread-safe.
+ * systems and if the call fails, and the caller then falls back to portable code. Thread-safe.
  */
 final class NativeFiles {
 

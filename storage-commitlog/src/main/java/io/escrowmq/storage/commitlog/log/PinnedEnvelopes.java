@@ -12,8 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The record batches of one read, as views of their segments. The segments stay pinned until {@link
- * #close()}. The payloads are not touched, so their checksums are left to the final reader. For one
+ * The record batches of one zero-copy read, as views of the mapped segment files. The segments cannot be unmapped or recycled until {@link #close()}. The payloads are not read here, so the consumer must verify their checksums. For one
  * thread at a time.
  */
 public final class PinnedEnvelopes implements AutoCloseable {

@@ -29,10 +29,14 @@ public record RecordReader(LogSegments segments, ColdReadLoader coldReads) {
   /** The kind of record at a position. */
   public sealed interface MessageRecord {
 
-    /** An appended message, with the stamps that it has on disk. */
+    /**
+ * An appended message, with its stored queue offset, position and store time.
+ */
     record Appended(Message message) implements MessageRecord {}
 
-    /** A release that assigned this queue offset. */
+    /**
+ * The record that made a held message visible at this queue offset.
+ */
     record Released(long queueUid, long queueOffset) implements MessageRecord {}
   }
 

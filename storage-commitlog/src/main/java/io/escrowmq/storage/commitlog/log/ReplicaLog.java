@@ -136,9 +136,8 @@ public final class ReplicaLog {
   }
 
   /**
-   * Prepares the next segment in the background, for a member that does not itself decide when
-   * segments start.
-   */
+ * Preallocates the next segment in the background. Only followers call this method; a leader's {@link LogTail} does the same.
+ */
   public void prepareNextSegment() {
     long end = device.written();
     segments.at(end - 1).filter(_ -> end > 0).ifPresent(active -> pacer.filled(active, end));

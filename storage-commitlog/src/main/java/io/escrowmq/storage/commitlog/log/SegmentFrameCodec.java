@@ -34,7 +34,9 @@ record SegmentFrameCodec(long storeId, int salt) {
     return FrameDecoder.headerValid(view, at, available, salt);
   }
 
-  /** Returns whether the records are those that were written with the frame's valid header. */
+  /**
+ * Returns whether the frame's records were written together with its header, rather than left over from the file's earlier use. The header must be valid.
+ */
   boolean recordsBelong(ByteBuffer view, int at, int length) {
     return !isRecycled() || view.getInt(at) == digest(view, at, length);
   }
@@ -65,7 +67,9 @@ record SegmentFrameCodec(long storeId, int salt) {
     view.putInt(at + FrameLayout.CRC, view.getInt(at + FrameLayout.CRC) ^ salt);
   }
 
-  /** Stops at a record whose length is impossible; the decoder rejects such a frame. */
+  /**
+ * Combines the checksums of the frame's records into one value. Stops at a record with an invalid length, because the decoder rejects such a frame anyway.
+ */
   private int digest(ByteBuffer view, int at, int length) {
     int count = view.getShort(at + FrameLayout.COUNT);
     int digest = salt;

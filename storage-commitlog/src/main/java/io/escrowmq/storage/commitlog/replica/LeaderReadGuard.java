@@ -9,8 +9,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets a read succeed only if its result cannot be stale. Thread-safe.
- *
+ * Fails reads unless this member is certain to be the leader, so that no read returns stale data. Thread-safe.
+ * 
  * <p>The components of a store are wrapped in dynamic proxies, so that the check also covers read
  * methods that are added later.
  */
@@ -60,7 +60,9 @@ final class LeaderReadGuard {
     return closed;
   }
 
-  /** Whether the view is open and its leadership term is certain to be the current one. */
+  /**
+ * Whether this guard is open, and this member is certain to lead in the guard's epoch.
+ */
   boolean isCurrent() {
     return !closed && output.stalenessInEpoch(epoch).isEmpty();
   }

@@ -10,8 +10,7 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The readers of one leadership term. After the term they count as unregistered for {@link
- * #keptFrom}, because their broker does not know the changes that later leaders have made.
+ * The consumer positions that a broker reports to retention during one leadership term. After the term, {@link #keptFrom} answers as if no broker were registered, because that broker does not know the changes of later leaders.
  */
 record LeaderTermReaders(QueueReaders readers, LeaderReadGuard term, Tables tables)
     implements QueueReaders {

@@ -15,7 +15,9 @@ final class LogChunkBuilder {
 
   private final ByteBuffer ring;
 
-  /** The frames since the last step, which are contiguous in memory. */
+  /**
+ * The latest frames, which are contiguous in memory and not yet added to {@link #steps}.
+ */
   private LogWriter.@Nullable WriteRequest pending;
 
   private List<LogChunk.Step> steps = new ArrayList<>();

@@ -93,7 +93,9 @@ final class ReplicatingOutput implements LogOutput {
     lostFromPosition = Math.min(lostFromPosition, position);
   }
 
-  /** Returns whether this member decided the chunk during its last leadership in this process. */
+  /**
+ * Returns whether this member created the chunk during its last leadership in this process.
+ */
   boolean isOwn(LogChunk chunk) {
     return chunk.epoch() == lastEpoch;
   }
@@ -178,9 +180,8 @@ final class ReplicatingOutput implements LogOutput {
   }
 
   /**
-   * Returns 0, so that replicated frames claim no durable position. Another member may lose its
-   * unsynced data, and then receives that data again.
-   */
+ * Returns 0, so that a replicated frame never states that earlier data was synced. Followers store the same frame but sync on their own schedule, and would mistake lost unsynced data for corruption.
+ */
   @Override
   public long provenDurable() {
     return 0;
@@ -270,7 +271,9 @@ final class ReplicatingOutput implements LogOutput {
             });
   }
 
-  /** Engine thread only; other threads only read the count. */
+  /**
+ * Sets the number of proposals in flight. Only the engine thread changes the number, so updates need not be atomic.
+ */
   private void setInFlight(int count) {
     inFlight = count;
   }

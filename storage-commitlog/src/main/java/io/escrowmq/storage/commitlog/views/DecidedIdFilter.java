@@ -9,11 +9,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
- * A filter that records which id ranges have decisions in the database, with one bit for each of
+ * Records which ranges of hold ids have a stored decision (commit or rollback) in the database, with one bit for each of
  * four million ranges. Every new hold checks whether its id was decided before. Ids that contain
  * their creation time fall into ranges without decisions, so most of them need no database lookup.
  * With random ids, all ranges fill and every check reaches the database. Thread-safe.
- *
+ * 
  * <p>The timestamp in the ids of the official clients restarts every month. To give those ids empty
  * ranges again, each week's decisions have their own bit set of half a megabyte, which is dropped
  * with the decisions.
@@ -25,7 +25,9 @@ final class DecidedIdFilter {
   private static final int SHIFT = Long.SIZE - SPAN_BITS;
   private static final HoldId LAST = new HoldId(-1, -1);
 
-  /** The number of ranges that one probe marks when a store is opened. */
+  /**
+ * When a store is opened, each database lookup that finds a decision marks this many consecutive id ranges as possibly decided.
+ */
   private static final int SPANS_PER_PROBE = 256;
 
   /**

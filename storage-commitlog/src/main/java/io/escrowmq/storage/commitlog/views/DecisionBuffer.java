@@ -98,9 +98,8 @@ final class DecisionBuffer {
   }
 
   /**
-   * Drops the sealed rows once they are in the database, and deletes there the decisions that were
-   * deleted meanwhile.
-   */
+ * Drops the buffer that a background flush has finished writing to the database. Decisions that were deleted during the flush are passed to {@code deleteStored}, because the flush may have written them.
+ */
   void dropSealed(BiConsumer<HoldId, HoldDecision> deleteStored) {
     generations.dropSealed();
     deletedWhileSealed.forEach(gone -> deleteStored.accept(gone.id(), gone.holdDecision()));

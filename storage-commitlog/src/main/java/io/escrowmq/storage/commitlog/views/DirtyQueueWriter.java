@@ -31,10 +31,10 @@ final class DirtyQueueWriter {
   }
 
   /**
-   * Takes one step, if necessary. Nothing may be staged.
-   *
-   * @return true if few queues are left, or the maximum number of steps is reached
-   */
+ * Writes the next few changed queues, if too many are left. All staged changes of the views must have been published.
+ * 
+ * @return true if few queues are left, or the maximum number of steps is reached
+ */
   boolean advance(ViewWriteBatch viewWriteBatch) {
     if (queues.dirtyCount() <= QUEUES_PER_STEP || stepsLeft == 0) {
       return true;
@@ -48,7 +48,9 @@ final class DirtyQueueWriter {
     return false;
   }
 
-  /** Call at each checkpoint. */
+  /**
+ * Resets the step count for the next checkpoint. Must be called at each checkpoint.
+ */
   void reset() {
     stepsLeft = NOT_BEGUN;
   }

@@ -10,9 +10,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Deletes the rows of the queue index and the key index that refer only to deleted messages. A pass
  * starts whenever an eighth of the log has been replaced, and proceeds in bounded steps.
- *
- * <p>The deletions bypass the engine thread. That is safe, because a checkpoint that contains a
- * deletion also contains every minimum offset that was published before. One thread at a time.
+ * 
+ * <p>The rows are deleted on the caller's thread, not on the engine thread. That is safe across a crash: a queue's minimum offset is raised before its rows are deleted, so any checkpoint that contains the deletion also contains the raised offset. One thread at a time.
  */
 public final class ExpiredIndexCleaner {
 

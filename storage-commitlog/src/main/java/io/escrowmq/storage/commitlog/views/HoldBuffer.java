@@ -75,9 +75,8 @@ final class HoldBuffer {
   }
 
   /**
-   * Passes on the holds that must be written to the database: all of them, or the oldest beyond the
-   * limit. This is the second step of publishing.
-   */
+ * Passes holds to {@code database} for writing: either all buffered holds, or the oldest ones in excess of {@link #MAX_HOLDS}. This is the second step of publishing.
+ */
   void evict(boolean all, BiConsumer<HoldId, HoldRow> database) {
     int stay = all ? 0 : MAX_HOLDS;
     while (oldestFirst.size() > stay) {

@@ -11,8 +11,7 @@ import io.escrowmq.storage.commitlog.log.IndexKeys;
 import java.nio.ByteBuffer;
 
 /**
- * A live hold as stored in the views. Its message is in the log, and is indexed under the keys once
- * it is released.
+ * The index row of a held message that is not decided yet. The message itself is in the log. The key hashes enter the key index when the message is released.
  */
 public record HoldRow(HoldEntry entry, BodyRef body, IndexKeys keys) {
 

@@ -25,7 +25,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 
 /**
- * The view of live and decided holds. Lookups are thread-safe; only the sequencer makes changes.
+ * The index of held messages (half messages, delayed messages and retries), and of the decisions that ended earlier holds. Lookups are thread-safe; only the sequencer makes changes.
  */
 public final class HoldsView {
 
@@ -260,16 +260,17 @@ public final class HoldsView {
   }
 
   /**
-   * Publishes the new holds and decisions, and adds the holds that are evicted from memory to the
-   * rows; see {@link HoldBuffer}.
-   */
+ * Makes the new holds and decisions visible to readers, and adds the holds that are evicted from memory to the write batch; see {@link HoldBuffer}.
+ */
   void beforeWrite(ViewWriteBatch viewWriteBatch) {
     buffered.publishNew();
     decisions.generations().current().publish();
     buffered.evict(false, (id, row) -> put(id, row, viewWriteBatch));
   }
 
-  /** Called after the rows have been written. */
+  /**
+ * Removes evicted and decided holds from memory. Must be called after the write batch has reached the database.
+ */
   void afterWrite() {
     buffered.removeOld();
     for (StoredHoldCount kind : storedHoldCount.values()) {
@@ -278,7 +279,9 @@ public final class HoldsView {
     }
   }
 
-  /** Adds all holds and counts that exist only in memory to the rows. Nothing may be staged. */
+  /**
+ * Adds all holds and hold counts that exist only in memory to the write batch. All staged changes must have been published.
+ */
   void checkpoint(ViewWriteBatch viewWriteBatch) {
     buffered.evict(true, (id, row) -> put(id, row, viewWriteBatch));
     counts.forEach((group, count) -> {
@@ -303,7 +306,9 @@ public final class HoldsView {
     DecisionBuffer.store(buffered, order, decidedIdFilter, sink);
   }
 
-  /** Drops the sealed decisions once they are in the database. */
+  /**
+ * Drops the buffered decisions that a background flush has finished writing to the database.
+ */
   void dropSealedDecisions(ViewWriteBatch viewWriteBatch) {
     decisions.dropSealed((id, old) -> deleteStored(id, old, viewWriteBatch));
   }
@@ -336,9 +341,8 @@ public final class HoldsView {
   }
 
   /**
-   * Call when {@link #deleteDecisions(long, int, Bytes, ViewWriteBatch)} has deleted all such
-   * decisions and its rows are written.
-   */
+ * Shrinks the {@link DecidedIdFilter}. Must be called only after all decisions before the time have been deleted from the database.
+ */
   void onDecisionsDeleted(long beforeMs) {
     if (decidedIdFilter.hasWeekBefore(beforeMs) && !decisions.hasBefore(beforeMs)) {
       decidedIdFilter.dropBefore(beforeMs);
@@ -366,7 +370,9 @@ public final class HoldsView {
     }
   }
 
-  /** Stages the end of a hold. */
+  /**
+ * Stages the removal of a hold that was released or discarded, and stores the decision.
+ */
   void decide(HoldId id, HoldRow row, HoldDecision decision, ViewWriteBatch viewWriteBatch) {
     if (buffered.contains(id)) {
       buffered.remove(id);

@@ -38,9 +38,8 @@ final class IndexBlock {
   }
 
   /**
-   * Returns an empty block that starts at the block boundary at or before the offset. Offsets
-   * before the given one have spans of zeros.
-   */
+ * Returns the block in which a queue starts at the given offset. The earlier offsets of the block have no messages, and get entries of zeros.
+ */
   static IndexBlock empty(long offset) {
     int unused = (int) (offset - startOf(offset));
     long[] words = new long[Math.max(INITIAL_SPANS, unused) * LONGS];

@@ -33,9 +33,8 @@ public final class KeyIndex {
   private static final int MAX_BUFFERED_ROWS = 1 << 20;
 
   /**
-   * The minimum number of unpacked rows for which the buffer is sorted. Inserting fewer rows
-   * unsorted is faster than sorting the whole buffer.
-   */
+ * Keys that are written as one database row each are sorted first if there are at least this many. For fewer keys, sorting the whole buffer takes longer than inserting them unsorted.
+ */
   private static final int MIN_SORTED_ROWS = 16_384;
 
   /** The order of search results: the latest day first, and byte order within a day. */
@@ -132,10 +131,10 @@ public final class KeyIndex {
   }
 
   /**
-   * Writes buffered keys to the database. One thread at a time.
-   *
-   * @param packed whether to write packed rows where possible
-   */
+ * Writes buffered keys to the database. One thread at a time.
+ * 
+ * @param packed whether to combine many keys in one row where possible; see {@link KeyRowFormat#PACKED}
+ */
   void store(RowBuffer keys, boolean packed, RowOrder order, RowSink sink) {
     IntConsumer plain =
         row ->
@@ -200,7 +199,9 @@ public final class KeyIndex {
     return ByteBuffer.wrap(key).getLong(at);
   }
 
-  /** Returns the form of an entry in searches, which is also the key of a plain row. */
+  /**
+ * Encodes an index entry as day, hash, inverted time and inverted position. Searches compare entries in this form, which is also the key of a {@link KeyRowFormat#PLAIN} row.
+ */
   static byte[] key(long hash, long timeMs, long position) {
     return key(dayOf(timeMs), hash, timeMs, position);
   }

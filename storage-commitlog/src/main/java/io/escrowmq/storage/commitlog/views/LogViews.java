@@ -83,7 +83,9 @@ public final class LogViews implements AutoCloseable {
     return new ViewExpiry(store, this, viewWriteBatch);
   }
 
-  /** Returns the latest applied expiry of a replicated store. */
+  /**
+ * Returns how much data the leader's retention has declared expired; only for a replicated store.
+ */
   public ViewEffect.Expired lastExpired() {
     return lastExpired;
   }
@@ -199,21 +201,21 @@ public final class LogViews implements AutoCloseable {
   }
 
   /**
-   * Moves the buffered rows to the database in the background, and then the changed queues in short
-   * steps. Nothing may be staged.
-   *
-   * @return false if a checkpoint would still be slow; call again later
-   */
+ * Moves the buffered rows to the database in the background, and then the changed queues in short
+ * steps. All staged changes must have been published.
+ * 
+ * @return false if a checkpoint would still be slow; call again later
+ */
   public boolean isReadyForCheckpoint() {
     return rowBufferDrainer.advance(viewWriteBatch) && dirtyQueueWriter.advance(viewWriteBatch);
   }
 
   /**
-   * Writes the in-memory state to the database and starts a flush. Nothing may be staged. The log
-   * must be durable up to the checkpoint's position.
-   *
-   * @param wait whether to return only when the files are written
-   */
+ * Writes the in-memory state to the database and starts a flush. All staged changes must have been published. The log
+ * must be durable up to the checkpoint's position.
+ * 
+ * @param wait whether to return only when the files are written
+ */
   public void checkpoint(Checkpoint checkpoint, boolean wait) {
     rowBufferDrainer.complete(viewWriteBatch);
     queuesView.checkpoint(viewWriteBatch);

@@ -4,7 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.nio.ByteBuffer;
 
-/** Encodes the named single values in the database. Stateless. */
+/**
+ * Reads and writes the named numbers in the views' database, such as the position of the last checkpoint. Stateless.
+ */
 final class MetadataRows {
 
   // The last checkpoint; see LogViews.Checkpoint.

@@ -7,9 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The state of one queue: its bounds, and the index entries of its last, incomplete block.
- *
- * <p>The state exists in three versions: decided by the sequencer, staged for the next apply, and
- * published to readers. Other threads may read only the published version.
+ * 
+ * <p>The state exists in three versions: as the sequencer has assigned offsets, as staged once those batches are durable, and as published to readers. Other threads may read only the published version.
  */
 public final class QueueState {
 
@@ -146,9 +145,8 @@ public final class QueueState {
   }
 
   /**
-   * Marks the queue as touched, and returns whether this is the first time since the last
-   * publication.
-   */
+ * Records that the queue has staged changes that readers cannot see yet, and returns whether it had none before.
+ */
   boolean makeTouched() {
     boolean first = !touched;
     touched = true;
@@ -179,9 +177,8 @@ public final class QueueState {
   }
 
   /**
-   * Publishes the staged state to readers. The blocks that left the tail must already be in the
-   * database.
-   */
+ * Makes the staged state visible to readers. The index blocks that were filled since the last call must already be in the database, because only the last block stays in memory.
+ */
   void publish() {
     touched = false;
     tail = staged;

@@ -107,9 +107,8 @@ public final class QueuesView {
   }
 
   /**
-   * Returns one entry for each record, from the offset to the end of its block or to the limit,
-   * whichever comes first. The entry of a record batch is that of its first offset in this range.
-   */
+ * Returns one index entry for each log record, starting at {@code from} and ending before {@code to} or at the end of the index block. A record batch has a single entry, for its first message within that range.
+ */
   public List<IndexEntry> entries(QueueState queue, long from, long to) {
     IndexBlock block = block(queue, from);
     List<IndexEntry> entries = new ArrayList<>();
@@ -248,7 +247,9 @@ public final class QueuesView {
     return changed;
   }
 
-  /** Reverts the offsets that were assigned but never staged. Nothing may be staged. */
+  /**
+ * Takes back the offsets that were assigned to batches that never became durable. All staged changes must have been published.
+ */
   public void resetToApplied() {
     for (QueueState queue : byName.values()) {
       queue.resetToApplied();

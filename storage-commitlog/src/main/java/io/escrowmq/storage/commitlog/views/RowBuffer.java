@@ -27,8 +27,8 @@ final class RowBuffer {
   private final long[][] chunks;
 
   /**
-   * The newest row of each hash slot, split into parts to avoid large arrays; see {@link RowOrder}.
-   */
+ * The hash table: for each slot, the number of its newest row plus one. The table is split into parts, because allocating one large array can trigger a collection of the whole heap.
+ */
   private final AtomicIntegerArray[] newest;
 
   private final int hashShift;

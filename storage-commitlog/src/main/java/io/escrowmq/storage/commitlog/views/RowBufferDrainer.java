@@ -9,8 +9,7 @@ import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Moves buffered keys and decisions from memory to the database, which takes a second per few
- * hundred thousand rows unless the rows are packed. Most rows are moved in the background before a
+ * Moves buffered keys and decisions from memory to the database, which takes a second for a few hundred thousand rows, unless many keys are packed into one row. Most rows are moved in the background before a
  * checkpoint, so that the checkpoint itself is short. This has no effect on durability until the
  * database is flushed. Confined to the sequencer, except for the worker thread.
  */
@@ -26,9 +25,8 @@ final class RowBufferDrainer implements AutoCloseable {
   private static final int MAX_ROUNDS = 3;
 
   /**
-   * The number of keys from which a checkpoint writes packed rows. Fewer keys would hardly fill
-   * such rows, and a search finds a plain row directly but has to scan the packed rows of its slot.
-   */
+ * The minimum number of buffered keys for which a checkpoint packs many keys into one row (see {@link KeyRowFormat#PACKED}). With fewer keys, such rows would be nearly empty, and a search would have to scan them instead of finding its key directly.
+ */
   static final int MIN_PACKED_KEYS = 8 * KeyRowFormat.SLOTS;
 
   private static final int ROWS_PER_WRITE = 512;
@@ -63,10 +61,10 @@ final class RowBufferDrainer implements AutoCloseable {
   }
 
   /**
-   * Starts or continues moving the buffered rows. Nothing may be staged.
-   *
-   * @return true if few rows are left, or the maximum number of rounds is reached
-   */
+ * Starts or continues moving the buffered rows. All staged changes of the views must have been published.
+ * 
+ * @return true if few rows are left, or the maximum number of rounds is reached
+ */
   boolean advance(ViewWriteBatch viewWriteBatch) {
     if (running != null) {
       if (!running.isDone()) {
@@ -86,7 +84,9 @@ final class RowBufferDrainer implements AutoCloseable {
     return false;
   }
 
-  /** Moves all buffered rows, on the caller's thread. Nothing may be staged. */
+  /**
+ * Moves all buffered rows, on the caller's thread. All staged changes of the views must have been published.
+ */
   void complete(ViewWriteBatch viewWriteBatch) {
     finish(viewWriteBatch);
     RowBuffer lastKeys = keys.buffered().current();

@@ -9,7 +9,9 @@ import org.jspecify.annotations.Nullable;
 /** Iterates over the keys with one hash in the database's rows of one format, day by day. */
 final class StoredKeyCursor implements KeyCursor {
 
-  /** A scan pauses after the row with which it has found this many keys. */
+  /**
+ * The number of matching keys that one database scan collects. The scan finishes its current row, so it may collect more.
+ */
   private static final int BATCH_SIZE = 64;
 
   /** The size of the inverted store time and position, with which every row key ends. */
@@ -64,7 +66,9 @@ final class StoredKeyCursor implements KeyCursor {
     }
   }
 
-  /** Returns a key that precedes the day's first row whose oldest entry is not too new. */
+  /**
+ * Returns the row key at which the scan of the current day starts. On the first day of the search, this skips the rows that are entirely newer than the search's start.
+ */
   private byte[] firstRow(byte[] prefix) {
     if (day != KeyRowFormat.dayOf(from)) {
       return prefix;

@@ -44,7 +44,9 @@ public final class ViewExpiry {
         });
   }
 
-  /** Visits messages at or after the position whose body lies before it. */
+  /**
+ * Visits the released messages whose body would be lost if the log before the position were deleted: the message was held before the position, and released at or after it.
+ */
   public void releasedBefore(long position, ReleasedVisitor visitor) {
     store.scan(
         ViewFamily.BODIES,

@@ -10,7 +10,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Remembers the buckets in which queue offsets were found, so that a read from a later offset
+ * Remembers the buckets (table partitions) in which queue offsets were found, so that a read from a later offset
  * queries one table instead of all. Positions increase with a queue's offsets, so no later message
  * is in an older bucket. The cache is cleared when it exceeds its limit. Thread-safe.
  */

@@ -7,9 +7,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * A summary of a sealed bucket.
- *
- * @param deletions the buckets' deletion counter at the time of counting
+ * The contents of a bucket that receives no more messages, counted before retention drops the bucket.
+ * 
+ * @param deletions the value of {@link BucketRegistry#deletions} when the messages were counted
  * @param messages the number of messages
  * @param bytes the total size of the messages
  * @param newestMs the store time of the newest message; -1 if there is none

@@ -11,9 +11,8 @@ import org.jdbi.v3.core.Handle;
 public record BucketTables(Handle handle) {
 
   /**
-   * The maximum time in milliseconds for which a session that is idle in a transaction can block
-   * the writer.
-   */
+ * How long creating or dropping a bucket waits for a table lock, in milliseconds. The writer runs these statements, so all sends wait as well.
+ */
   private static final int LOCK_TIMEOUT_MS = 200;
 
   /**
@@ -85,9 +84,8 @@ public record BucketTables(Handle handle) {
   }
 
   /**
-   * Cancels and disables the autovacuum of an expired bucket, which would outlast the short wait of
-   * {@link #drop}. May take seconds, but blocks neither reads nor writes.
-   */
+ * Cancels and disables the autovacuum of an expired bucket, which would otherwise hold its table lock for longer than {@link #drop} waits. May take seconds, but blocks neither reads nor writes.
+ */
   public void stopAutovacuum(JdbcBucket bucket) {
     for (String table : List.of(bucket.keys(), bucket.messages())) {
       handle.useTransaction(_ -> {
@@ -102,7 +100,7 @@ public record BucketTables(Handle handle) {
   /** Drops a bucket in the open transaction. Waits briefly for sessions that read messages. */
   public void drop(JdbcBucket bucket) {
     setLockTimeout();
-    // Locks the tables in the same order as lookups by key do.
+    // Lock the tables in the same order as lookups by key do, to avoid a deadlock.
     handle.execute("lock table only mq_message_key, only mq_message in access exclusive mode");
     handle.execute("drop table %s, %s".formatted(bucket.keys(), bucket.messages()));
     handle.execute("delete from mq_bucket where bucket_no = ?", bucket.no());

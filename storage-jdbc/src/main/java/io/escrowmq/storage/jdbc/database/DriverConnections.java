@@ -8,8 +8,7 @@ import java.util.Properties;
 import javax.sql.DataSource;
 
 /**
- * Opens connections through the driver of a URL. Adds MySQL Connector/J's default mode of TLS,
- * which MariaDB Connector/J lacks, and remedies for that driver's failures to log in to MySQL.
+ * Opens connections through the driver of a URL. MySQL is reached through MariaDB Connector/J, so this class adds the TLS mode {@code PREFERRED}, which that driver lacks, and adds remedies to its login errors.
  */
 public final class DriverConnections {
 

@@ -10,7 +10,9 @@ import java.util.function.UnaryOperator;
 import org.jdbi.v3.core.Handle;
 import org.postgresql.PGConnection;
 
-/** The differences between databases with respect to intake tables. Stateless. */
+/**
+ * The differences between databases with respect to intake tables, the outbox tables into which applications insert messages. Stateless.
+ */
 public sealed interface IntakeDialect {
 
   /**
@@ -18,7 +20,9 @@ public sealed interface IntakeDialect {
    */
   boolean inStore();
 
-  /** Whether applications can notify a sleeping server. */
+  /**
+ * Whether an application's insert can wake an idle server, as with PostgreSQL's {@code NOTIFY}.
+ */
   boolean supportsNotifications();
 
   /**
@@ -35,7 +39,9 @@ public sealed interface IntakeDialect {
    */
   String defect();
 
-  /** Returns the SQL condition that a row belongs to the scope's part of the table. */
+  /**
+ * Returns the SQL condition that selects the rows that one shard relays. Rows are divided among shards by their ordering key, or else by their id.
+ */
   String inPart(IntakeScope scope);
 
   /**
@@ -85,13 +91,14 @@ public sealed interface IntakeDialect {
             + " where privilege_type = 'INSERT' and grantee <> relowner and grantee <>"
             + " (select oid from pg_roles where rolname = current_user) order by 1";
 
-    /** The name prefix of a transaction that has no session. */
+    /**
+ * The prefix of the virtual transaction id that {@code pg_locks} shows for a prepared transaction without a session.
+ */
     private static final String UNKNOWN = "-1/";
 
     /**
-     * Finds the holders of the lock that an insert takes before its row gets an id, and keeps until
-     * its transaction ends.
-     */
+ * Finds the transactions that may still commit a row. Every insert takes a {@code RowExclusiveLock} on the table before its row gets an id, and keeps the lock until its transaction ends.
+ */
     private static final String WRITERS =
         "select distinct virtualtransaction from pg_locks where locktype = 'relation' and mode ="
             + " 'RowExclusiveLock' and relation = cast(? as text)::regclass and database = (select"
@@ -197,7 +204,9 @@ public sealed interface IntakeDialect {
     }
   }
 
-  /** Databases from which messages are only relayed, by a single server that polls for them. */
+  /**
+ * Databases without PostgreSQL's intake features. A single server polls the table, and deletes the rows in a separate transaction after it has stored their messages.
+ */
   record Plain() implements IntakeDialect {
 
     @Override

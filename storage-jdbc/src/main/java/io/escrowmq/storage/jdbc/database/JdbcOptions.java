@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.Properties;
 
 /**
- * The settings of the engine. Settings that have an option are described there.
- *
+ * The parsed settings of the JDBC engine. The {@link StorageOption} constants document the settings for operators; the others are described here.
+ * 
  * @param plain whether the plain dialect was requested, regardless of the database
  * @param groupRows the maximum number of mutations that share one commit, unless a single batch has
  *     more
@@ -130,9 +130,8 @@ public record JdbcOptions(
   }
 
   /**
-   * Parses the options of one of several stores in a process, which gets its share of the tail
-   * cache.
-   */
+ * Parses the options of one of several stores in a process. The configured size of the tail cache is divided equally among the stores.
+ */
   public static JdbcOptions of(Map<String, String> options, int stores) {
     OptionReader reader = new OptionReader("jdbc", options);
     JdbcUrl url = url(reader);

@@ -13,10 +13,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A JDBC URL, split from its parameters. Drivers repeat the URL in messages and logs, so they get a
- * URL without parameters, and the parameters, which may include a password, separately. A URL with
+ * A JDBC URL, split from its parameters. Drivers repeat the URL in errors and logs, and the parameters may include a password, so drivers get the parameters separately. A URL with
  * a password in any other place is rejected without quoting any part of it.
- *
+ * 
  * @param text the URL without the parts that may be secret; safe to show
  * @param parameters the remaining parameters, as the driver would parse them
  * @param mySql present for a {@code jdbc:mysql:} URL, whose meaning depends on the database product
@@ -28,7 +27,9 @@ public record JdbcUrl(
   private static final String HOST = "(?:\\[[0-9A-Fa-f:.%]+]|[^/@:?,;=()\\s]*)(?::\\d+)?";
   private static final String DATABASE = "[^/@;=]*";
 
-  /** The driver's own grammar, in which a URL without hosts is the name of a local database. */
+  /**
+ * The URL grammar of PostgreSQL's driver, in which a URL without hosts is the name of a local database.
+ */
   private static final Pattern POSTGRESQL =
       Pattern.compile(
           "jdbc:postgresql:(?://%s(?:,%s)*/%s|///?|%s)"
@@ -145,10 +146,8 @@ public record JdbcUrl(
   }
 
   /**
-   * H2's settings stay in the URL, because H2 reports invalid settings only there. The password and
-   * everything after it are removed, because that may be the rest of a password that contains a
-   * semicolon.
-   */
+ * Parses an H2 URL. The settings stay in the URL, because H2 reports invalid settings only there. The password and all settings after it become separate parameters, because those may be the rest of a password that contains a semicolon.
+ */
   private static JdbcUrl ofH2(String url) {
     List<String> settings = settings(url);
     String form = "jdbc:h2:file:./folder/name;NAME=value;NAME=value";

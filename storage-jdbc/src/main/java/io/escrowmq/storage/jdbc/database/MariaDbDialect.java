@@ -63,7 +63,8 @@ public final class MariaDbDialect extends MySqlFamilyDialect {
     int changed = 0;
     try (PreparedStatement statement = handle.getConnection().prepareStatement(sql)) {
       for (List<@Nullable Object[]> packet : PacketSplitter.of(rows, packetBytes() / 2)) {
-        // Only a row that is alone in its packet can be too large.
+        // Checking the first row is enough, because PacketSplitter gives an oversized row a packet
+        // of its own.
         requireFitsInPacket(PacketSplitter.bytes(packet.getFirst()), packetBytes());
         for (@Nullable Object[] row : packet) {
           set(statement, bulkStatement.types(), row);
@@ -119,14 +120,14 @@ public final class MariaDbDialect extends MySqlFamilyDialect {
     handle.execute(
         "set idle_transaction_timeout = 15, innodb_lock_wait_timeout = 10, lock_wait_timeout = 10,"
             + " wait_timeout = 180");
-    // Keeps long lists of ids as index lookups.
+    // Keep MariaDB from converting long IN lists into subqueries, so that they remain index
+    // lookups.
     handle.execute("set in_predicate_conversion_threshold = 0");
   }
 
   /**
-   * There are no locks on Galera, where {@code get_lock} is either rejected or holds on one node
-   * only.
-   */
+ * Returns empty on Galera, where {@code get_lock} is either rejected or excludes only the sessions of one node.
+ */
   @Override
   public Optional<SessionLocks> locks() {
     return isGalera() ? Optional.empty() : Optional.of(SessionLocks.Named.MARIADB);
@@ -194,9 +195,8 @@ public final class MariaDbDialect extends MySqlFamilyDialect {
   }
 
   /**
-   * Returns the rows as a table with the columns a0, a1, ... An empty first part defines their
-   * names and types.
-   */
+ * Returns the rows as a table with the columns a0, a1, ... A leading {@code select} that returns no rows defines the names and types of the columns.
+ */
   private static String literals(List<ColumnType> types, List<@Nullable Object[]> rows) {
     StringJoiner names =
         new StringJoiner(", ", "(select ", " from dual where 1 = 0 union all values ");
@@ -239,9 +239,8 @@ public final class MariaDbDialect extends MySqlFamilyDialect {
   }
 
   /**
-   * Sets null values with their type too, because the bulk command ends where a column's type
-   * changes.
-   */
+ * Binds the values of a row. Null values are bound with their column's type too, because the driver starts a new bulk command whenever a parameter's type changes.
+ */
   private static void set(
       PreparedStatement statement, List<ColumnType> types, @Nullable Object[] row)
       throws SQLException {

@@ -52,7 +52,8 @@ record MySqlBulkExecutor(Connection connection, int packetBytes) {
     // long as its value.
     for (List<@Nullable Object[]> packet :
         PacketSplitter.of(rows, Math.min(packetBytes / 4, MAX_STATEMENT_BYTES))) {
-      // Only a row that is alone in its packet can be too large.
+      // Checking the first row is enough, because PacketSplitter gives an oversized row a packet of
+      // its own.
       MySqlFamilyDialect.requireFitsInPacket(PacketSplitter.bytes(packet.getFirst()), packetBytes);
       changed += executePacket(sql, statement.types(), packet);
     }

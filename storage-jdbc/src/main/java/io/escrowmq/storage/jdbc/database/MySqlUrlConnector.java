@@ -15,9 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Connects with the variant of a {@code jdbc:mysql:} URL that belongs to the database product. Only
- * a session reveals the product, so the first call opens an additional connection. Both variants
- * have all protection that the URL requires. Thread-safe.
+ * Opens connections for a {@code jdbc:mysql:} URL, whose parameters are interpreted differently for MySQL and for MariaDB (see {@link MySqlUrlVariants}). Only a session reveals the product, so the first call opens an additional connection. Neither variant uses weaker TLS settings than the URL requires. Thread-safe.
  */
 final class MySqlUrlConnector {
 
@@ -44,7 +42,9 @@ final class MySqlUrlConnector {
     return connect(host, defaults, mariaDb);
   }
 
-  /** Tries the variant with the stricter TLS mode first. */
+  /**
+ * Returns whether the database is MariaDB. Connects with the parameter variant that has the stricter TLS mode first, and with the other variant if that fails.
+ */
   private boolean detectMariaDb(String host, Properties defaults) throws SQLException {
     boolean mariaDbFirst = variants.isStricterForMariaDb();
     try {

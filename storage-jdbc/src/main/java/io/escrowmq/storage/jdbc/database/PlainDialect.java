@@ -15,8 +15,7 @@ import org.jdbi.v3.core.Handle;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The SQL that PostgreSQL shares with YugabyteDB and CockroachDB: no partitions, {@code copy},
- * {@code ctid}, lateral joins, planner settings, locks of tables or sessions, and no events.
+ * The subset of PostgreSQL's SQL that YugabyteDB and CockroachDB also support. It uses no partitions, {@code copy}, {@code ctid}, lateral joins, planner settings, table locks, advisory locks or notifications.
  */
 record PlainDialect(DatabaseProduct.Kind product) implements SqlDialect {
 
@@ -65,8 +64,8 @@ record PlainDialect(DatabaseProduct.Kind product) implements SqlDialect {
   }
 
   /**
-   * On YugabyteDB, a serializable read locks the rows that it reads, and would block the writer.
-   */
+ * Uses read committed on YugabyteDB, where a serializable read locks its rows and would block the writer.
+ */
   @Override
   public int readerIsolation() {
     return product == DatabaseProduct.Kind.YUGABYTEDB
@@ -75,9 +74,8 @@ record PlainDialect(DatabaseProduct.Kind product) implements SqlDialect {
   }
 
   /**
-   * Uses serializable isolation, because only the database's ordering keeps a former owner from
-   * writing.
-   */
+ * Uses serializable isolation. This dialect has no locks, so only the serial order of transactions fences a server that has lost the store.
+ */
   @Override
   public void prepareWriter(Handle handle) throws SQLException {
     handle.getConnection().setTransactionIsolation(Connection.TRANSACTION_SERIALIZABLE);

@@ -2,7 +2,9 @@ package io.escrowmq.storage.jdbc.database;
 
 import java.sql.SQLException;
 
-/** Signals that an open store must not be used any more, because its database went back in time. */
+/**
+ * Signals that an open store must not be used any more, because its database has lost acknowledged commits, as after a restore or a failover to a lagging standby.
+ */
 public final class StoreRewoundException extends SQLException {
 
   private static final long serialVersionUID = 1L;

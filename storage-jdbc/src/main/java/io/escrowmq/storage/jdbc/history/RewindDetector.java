@@ -16,7 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compares the newest commit of the database with the last commit that this server knows. While the
+ * Detects a rewind, which is the loss of acknowledged commits after a restore or a failover of the database. Compares the newest commit of the database with the last commit that this server knows. While the
  * store is open, that commit is known exactly. Before the first session, it comes from the {@link
  * LastCommitFile}, or from the {@link ShardObserver} if another server had the store. Used by the
  * writer thread, except for {@link #save}.
@@ -25,7 +25,9 @@ public final class RewindDetector {
 
   private static final Logger LOG = LoggerFactory.getLogger(RewindDetector.class);
 
-  /** The positions and row versions that are skipped to allow for unrecorded lost writes. */
+  /**
+ * How many message positions and row versions are skipped after a rewind of unknown extent. Lost writes that this server never saw may have used them, and they must not be reused.
+ */
   private static final long UNKNOWN_WRITES_MARGIN = 10_000_000;
 
   private final LastCommitFile file;
@@ -69,9 +71,8 @@ public final class RewindDetector {
   }
 
   /**
-   * Records the first commit of a session if the session has found messages that this server did
-   * not know, because their commit was in doubt. Consumers can read these messages from here on.
-   */
+ * Records the commit with which a writer session starts, if it is the first session or has found new messages. Such messages come from a commit whose outcome was unknown. Consumers can read them from now on, so losing them would be a rewind.
+ */
   public void sessionStarted(CommitMark mark) {
     if (!isOpen() || mark.position() > committed.position()) {
       committed(mark);

@@ -64,8 +64,8 @@ public final class ShardObserver {
           .read(handle ->
               handle
                   .select(select)
-                  // The group number is left out, because a crash of the database may lose a
-                  // commit without messages that did not ask for durability.
+                  // Leave out the group number. A database crash may lose commits that had no
+                  // messages and did not request durability, and that is not a rewind.
                   .map(
                       (row, _) -> new CommitMark(0, row.getLong(1), row.getLong(2), row.getLong(3)))
                   .findFirst())

@@ -7,13 +7,13 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Tracks the id up to which no intake row remains or can still appear. An inserting transaction
+ * Tracks the id up to which the intake (outbox) table has no rows and can get none, so that polls can skip that range. An inserting transaction
  * locks the table before its row gets an id, and holds the lock until the transaction ends. After
  * seeing an id, this class therefore records the current lock holders; once they have all ended, no
  * new row with a lower id can appear. The watermark also stays below the first row that is still in
  * the table. The watermark can be wrong, for example if replication writes rows with the ids of
  * another server, so a full scan corrects the watermark once a minute.
- *
+ * 
  * <p>One thread modifies the watermark, and any thread may read it.
  */
 final class IntakeLowWatermark {
@@ -23,14 +23,16 @@ final class IntakeLowWatermark {
   private static final long WRITER_QUERY_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
   /**
-   * After this many rows, the inserting transactions are queried immediately so that the watermark
-   * can advance. Each poll has to scan all dead rows above the watermark.
-   */
+ * After this many rows, the inserting transactions are queried immediately so that the watermark
+ * can advance. The reason is that each poll scans the deleted rows above the watermark.
+ */
   private static final int WRITER_QUERY_ROWS = 500;
 
   private volatile long number = EVERYTHING;
 
-  /** Every existing row up to this id is visible. */
+  /**
+ * No open transaction can still commit a row with this id or a lower one.
+ */
   private long decided = EVERYTHING;
 
   /** The value of {@code decided} as soon as all tracked writers have ended. */

@@ -14,11 +14,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Wakes an idle mover (the task that moves intake rows into the store) with database notifications.
- * All notifying commits contend for one lock, so applications notify only while a row in the table
- * of movers marks a mover as asleep, which never happens under load. An application that commits
+ * In PostgreSQL, all commits that notify contend for one lock. Applications therefore notify only while the table {@code escrow_intake_mover} marks a mover as asleep, which never happens under load. An application that commits
  * between a poll of the intake and the update of that row does not notify; the next poll finds the
  * application's rows.
- *
+ * 
  * <p>Not thread-safe.
  */
 public final class IntakeNotifier {

@@ -7,7 +7,9 @@ import org.jdbi.v3.core.Handle;
 import org.jdbi.v3.core.statement.Update;
 import org.jspecify.annotations.Nullable;
 
-/** Sends rows as arrays, one parameter per column, in PostgreSQL's protocol. */
+/**
+ * Executes a statement for many rows on PostgreSQL, with one array parameter per column.
+ */
 public final class ArrayRows {
 
   private ArrayRows() {}

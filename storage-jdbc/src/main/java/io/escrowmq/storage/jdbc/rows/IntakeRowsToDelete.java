@@ -6,11 +6,9 @@ import org.jdbi.v3.core.Handle;
 
 /**
  * Rows of an intake table that are deleted in the same transaction that stores their messages.
- *
+ * 
  * @param table the qualified name of the table
- * @param rows the ids of committed rows, and their newest enqueue time. The ids alone are not
- *     enough: the writer may retry the batch on a former replica that assigned the same ids to
- *     other rows
+ * @param rows the ids of committed rows, and their newest enqueue time. The ids alone are not enough: after a failover, the writer may retry the batch on a promoted standby that has assigned the same ids to newer rows
  */
 public record IntakeRowsToDelete(String table, MovedRows rows) {
 

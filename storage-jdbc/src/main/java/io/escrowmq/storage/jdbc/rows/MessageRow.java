@@ -9,7 +9,9 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** A message as columns, without the values that the engine assigns. Owns its bytes. Immutable. */
+/**
+ * A copy of a message in the form of table columns, without queue offset, position and store time. Immutable.
+ */
 public final class MessageRow {
 
   /** The columns in the order of {@link #toColumns()}. */

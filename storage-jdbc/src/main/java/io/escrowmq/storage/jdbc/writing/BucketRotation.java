@@ -19,9 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Determines the bucket that receives the next messages. The following bucket is created ahead of
- * time. A group switches to it by continuing at its first position, so that no group spans two
- * buckets and an old bucket never changes. If the next bucket cannot be created, the current one
+ * Determines the bucket (table partition) that receives the next messages. Each bucket covers a range of positions, and the following bucket is created ahead of time. To switch, a group commit skips to the first position of that bucket, so no commit spans two buckets and an old bucket gets no more rows. If the next bucket cannot be created, the current one
  * stays in use. Used by the writer thread only.
  */
 final class BucketRotation {
@@ -60,8 +58,8 @@ final class BucketRotation {
     BucketTables tables = new BucketTables(handle);
     boolean allowed = dialect.partitions() && tables.mayChange();
     bucketRegistry.publish(dialect.partitions() ? tables.read() : List.of(), allowed);
-    // Reports a deletion, because another owner of the store may have deleted messages in the
-    // meantime.
+    // Invalidate the cached bucket summaries, because another server may have deleted messages
+    // since this server's last session.
     bucketRegistry.deleted();
     BucketRotation rotation = new BucketRotation(bucketRegistry, handle, allowed);
     Optional<JdbcBucket> active = bucketRegistry.of(lastPosition + 1);
@@ -163,9 +161,8 @@ final class BucketRotation {
   }
 
   /**
-   * Whether the active bucket has reached its limit of bytes, positions or time, divided by {@code
-   * parts}.
-   */
+ * Whether the active bucket has reached its limit of bytes, positions or time, divided by {@code parts}: 1 tests for a full bucket, and 2 for a half-full one.
+ */
   private boolean reached(StoreCounters counters, int parts) {
     JdbcBucket current = active;
     if (current == null) {

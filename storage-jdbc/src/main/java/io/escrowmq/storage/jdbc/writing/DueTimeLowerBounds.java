@@ -73,8 +73,7 @@ public final class DueTimeLowerBounds {
   }
 
   /**
-   * The start time of a scan, and whether its result may raise the bound. Only one of several
-   * concurrent scans may.
-   */
+ * The wake-up time at which a scan starts, and whether the scan's result may raise the bound. Of several concurrent scans, only the first may raise the bound.
+ */
   public record DueScan(long fromMs, boolean raises) {}
 }

@@ -22,7 +22,9 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Evaluates the batches of a group and applies them in memory, to the group's overlay. */
+/**
+ * Evaluates the batches of one group commit, and applies them in memory to a {@link GroupOverlay}.
+ */
 record GroupBatchEvaluator(GroupOverlay overlay, long clockMs, StoredDecisions decisions)
     implements Preconditions.Known {
   /**

@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * form one transaction. If the database rejects a group, its batches are retried individually, so
  * that one bad batch does not fail the others. While the database is unavailable, the writer fails
  * jobs immediately and keeps reconnecting. It stops for good if another server has taken the store
- * over, or if the database has gone back in time.
+ * over, or if the database has lost acknowledged commits.
  */
 public final class GroupCommitWriter implements Runnable {
 
@@ -42,8 +42,8 @@ public final class GroupCommitWriter implements Runnable {
   private String lastRejection = "";
 
   /**
-   * The newest group at the writer's last check, and the time since which it has been the newest.
-   */
+ * The number of the latest group commit at the last heartbeat check. {@link #newestSinceNs} is when the writer first saw that number.
+ */
   private long newestGroup;
 
   private long newestSinceNs;
@@ -260,9 +260,8 @@ public final class GroupCommitWriter implements Runnable {
   }
 
   /**
-   * Determines, from the number of the last group, whether a commit succeeded although its
-   * connection was lost.
-   */
+ * Resolves a commit whose connection was lost. Reconnects, and checks whether the newest row of {@code mq_group} has the commit's number; then completes, retries or fails the batches.
+ */
   private void resolveInDoubtCommit(
       PreparedGroup preparedGroup, WriterSession lost, SQLException failure, int attempt) {
     long group = preparedGroup.overlay().counters.lastGroup;

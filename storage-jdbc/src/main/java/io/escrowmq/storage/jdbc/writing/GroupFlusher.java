@@ -26,9 +26,13 @@ import java.util.Set;
 import org.jdbi.v3.core.Handle;
 import org.jspecify.annotations.Nullable;
 
-/** Writes the changes of a group, with one set-based statement per table. */
+/**
+ * Writes the changes of one group commit to the database, with one set-based statement per table.
+ */
 record GroupFlusher(Handle handle, SqlDialect dialect, BucketRegistry bucketRegistry) {
-  /** Writes everything except the row of counters. */
+  /**
+ * Writes all changes except the commit's row in {@code mq_group}, which {@link WriterSession} writes.
+ */
   void write(GroupOverlay overlay) throws SQLException {
     writeHeads(overlay);
     writeMessages(overlay);
@@ -78,8 +82,8 @@ record GroupFlusher(Handle handle, SqlDialect dialect, BucketRegistry bucketRegi
       }
       hashes(visible).forEach(hash -> keys.add(values(hash, visible.position())));
     }
-    // A group lies in one bucket, so inserting there directly saves the database from routing each
-    // row.
+    // All messages of a group commit belong to one partition. Inserting into that partition
+    // directly saves the database from routing each row.
     Optional<JdbcBucket> bucket = bucketRegistry.of(overlay.visible.getFirst().position());
     if (bucket.isPresent() && bucket.get().contains(overlay.visible.getLast().position())) {
       execute(BulkStatement.INSERT_MESSAGE.into(bucket.get().messages()), messages);

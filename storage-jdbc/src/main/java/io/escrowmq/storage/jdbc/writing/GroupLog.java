@@ -9,17 +9,12 @@ import org.jdbi.v3.core.Handle;
 import org.jdbi.v3.core.JdbiException;
 
 /**
- * The table {@code mq_group}, which has one row for each committed group with the last assigned
- * counters. The newest row is authoritative. A group's row is written in the group's transaction,
- * and two writers cannot both write the row with the same number, so a writer that does not know
- * the newest row cannot commit.
- *
+ * The table {@code mq_group}, which has one numbered row for each group commit, with the store's counters after that commit. The table also fences former owners: each transaction inserts the row with the next number, so a writer that does not know the newest row cannot commit.
+ * 
  * <p>Rows are inserted and later deleted, but never updated: a row that every commit updates gets
  * slower without bound while an old snapshot prevents the database from removing its old versions.
- *
- * <p>A row is inserted only if it follows the newest row. The primary key alone would stop neither
- * a former owner whose next number was written and deleted during a long pause, nor a writer whose
- * tables were replaced by older ones.
+ * 
+ * <p>A row is inserted only if it follows the newest row. The primary key alone would miss two cases: a former owner that paused for so long that the row with its next number has been deleted again, and a writer whose tables were replaced by a backup.
  */
 record GroupLog(Handle handle, SqlDialect dialect) {
 
@@ -59,9 +54,8 @@ record GroupLog(Handle handle, SqlDialect dialect) {
     }
 
     /**
-     * Returns an epoch that is higher than all previous ones. No epoch is higher than the number of
-     * its first group.
-     */
+ * Returns an epoch that is higher than all previous ones. If the row has no owner, the previous epoch is unknown, and the row's number serves instead: an epoch never exceeds the number of its first row.
+ */
     long nextEpoch() {
       return (epoch == NO_OWNER ? number() : epoch) + 1;
     }

@@ -15,7 +15,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The store as one group sees it: the data that was read from the database, plus the changes of the
+ * The store as one group commit sees it: the data that was read from the database, plus the changes of the
  * group's batches so far. {@link GroupBatchEvaluator} modifies the overlay, and {@link
  * GroupFlusher} writes the difference. Not thread-safe.
  */
@@ -35,7 +35,9 @@ final class GroupOverlay {
 
   record RowKey(String table, Bytes key) {}
 
-  /** A message that became visible, either with its columns or still in the row of its hold. */
+  /**
+ * A message that this group appends to a queue. Either {@code message} has its columns, or {@code hold} identifies the row of {@code mq_hold} from which the database copies them.
+ */
   record Visible(
       Head head,
       long offset,
@@ -53,7 +55,9 @@ final class GroupOverlay {
     long min;
     long next;
 
-    /** The offset at which this group started the queue, otherwise 0. No message lies below it. */
+    /**
+ * The first offset of a queue that this group restores from another store; otherwise 0. The queue has no rows below this offset.
+ */
     private long first;
 
     private Head(QueueId queue, int id, @Nullable QueueHead before) {
@@ -138,7 +142,9 @@ final class GroupOverlay {
     return heads.containsKey(queue) || committed.find(queue) != null ? head(queue) : null;
   }
 
-  /** Returns the state of a hold id, which the group must have read before its first batch. */
+  /**
+ * Returns the state of a hold id, which {@link GroupPrefetcher} must have loaded.
+ */
   IdState id(HoldId id) {
     IdState state = ids.get(id);
     if (state == null) {
@@ -147,7 +153,9 @@ final class GroupOverlay {
     return state;
   }
 
-  /** Returns the state of a table row. A row that was not read can only be overwritten. */
+  /**
+ * Returns the state of a table row. A row that {@link GroupPrefetcher} did not load appears absent, which is harmless because only preconditions read rows.
+ */
   RowState row(RowKey key) {
     return rows.computeIfAbsent(key, ignored -> new RowState(0, null));
   }

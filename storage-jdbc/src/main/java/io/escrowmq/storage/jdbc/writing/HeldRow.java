@@ -12,8 +12,7 @@ import java.sql.SQLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A hold as a group sees it, with its properties as JSON for the index. The message is null if it
- * is already in the database.
+ * A held message during a group commit. The properties, as JSON, are needed to index the message when it is released. {@code message} is null if the message is already in the database.
  */
 public record HeldRow(
     HoldEntry entry, int sizeBytes, String properties, @Nullable MessageRow message) {

@@ -21,8 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs retention: first drops whole buckets, then deletes individual messages, then their remaining
- * data. Buckets are examined on the caller's thread, so that the writer only has to drop them.
+ * Runs retention: first drops whole buckets, then deletes individual messages, then their index rows and the expired decisions. Buckets are examined on the caller's thread, so that the writer only has to drop them.
  * Thread-safe.
  */
 public final class JdbcRetentionTask {
@@ -98,10 +97,9 @@ public final class JdbcRetentionTask {
   }
 
   /**
-   * Deletes one page of expired messages, and returns true if there may be more. Planning and
-   * deleting are separate writer jobs, because the queues' readers are consulted in between and may
-   * need the writer themselves.
-   */
+ * Deletes one page of expired messages, and returns true if there may be more. Planning and
+ * deleting are separate writer jobs, because the broker is asked in between which messages its consumers still need, and may write to the store while it answers.
+ */
   private boolean deleteMessagePage(RetentionDeleter.RetentionCutoffs cutoffs) {
     Map<Integer, Long> planned = new HashMap<>();
     jobs.run(session -> {

@@ -3,7 +3,9 @@ package io.escrowmq.storage.jdbc.writing;
 import io.escrowmq.storage.jdbc.buckets.BucketRegistry;
 import io.escrowmq.storage.jdbc.rows.QueueHeadCache;
 
-/** The state that the owner of a store knows without querying the database. */
+/**
+ * The caches of the server that owns a store. No other server writes to the store, so the caches need no queries to stay current.
+ */
 public record OwnerCache(
     QueueHeadCache queueHeadCache,
     TailCache tail,

@@ -3,10 +3,7 @@ package io.escrowmq.storage.jdbc.writing;
 import java.sql.SQLException;
 
 /**
- * Deletes the rows below a rising bound, one page per transaction. Each statement looks at a window
- * of the range, which shrinks while pages are full and grows while they are not. A backlog is thus
- * deleted without scanning its deleted rows again, and without an ordered index, which PostgreSQL's
- * tables lack for this column. Used by the writer thread only.
+ * Deletes the rows whose value in one column is below a rising bound, with a limited number of rows per transaction. Each statement covers a window of values, which shrinks if the statement reaches the row limit and grows otherwise. A backlog is thus deleted without rescanning deleted rows, and without an ordered index, which these columns lack on PostgreSQL. Used by the writer thread only.
  */
 final class PagedRangeDeleter {
 

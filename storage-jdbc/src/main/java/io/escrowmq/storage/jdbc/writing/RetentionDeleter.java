@@ -49,8 +49,8 @@ public final class RetentionDeleter {
   private final Duration decisionRetention;
   private final QueueHeadCache queueHeadCache;
 
-  // The progress so far. Scans start here, so that they skip deleted rows, which the database
-  // cannot remove while an old snapshot is open.
+  // The position up to which all messages have been deleted. Scans start after it, so that they
+  // skip deleted rows, which the database cannot remove while an old snapshot is open.
   private long messagesGone = -1;
   private final PagedRangeDeleter keys =
       new PagedRangeDeleter("mq_message_key", "key_hash, position", "position");
@@ -59,9 +59,8 @@ public final class RetentionDeleter {
   private Map<QueueId, QueueBounds> forgotten = new HashMap<>();
 
   /**
-   * The store times before which data has expired. Overdue messages are deleted without waiting for
-   * their bucket.
-   */
+ * The store times before which data has expired. Messages from before {@code overdueMs} are deleted row by row, without waiting until their whole bucket can be dropped.
+ */
   public record RetentionCutoffs(long messagesMs, long overdueMs, long decisionsMs) {}
 
   /** Creates a deleter that removes decisions after the given retention. */

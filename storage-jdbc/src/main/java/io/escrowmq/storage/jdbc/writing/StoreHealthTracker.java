@@ -132,7 +132,9 @@ public final class StoreHealthTracker {
             TAKEN_OVER_REMEDY));
   }
 
-  /** Records that the store cannot be used any more, because its database went back in time. */
+  /**
+ * Records that the store cannot be used any more, because its database has lost acknowledged commits.
+ */
   void rewound(StoreRewoundException reason) {
     stop(
         new StorageHealth(

@@ -22,10 +22,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Caches the newest committed messages in memory, so that consumers that keep up do not read from
- * the database. It holds a gapless range of offsets for each queue, and also the newest held
- * messages, whose bytes do not pass through the writer again when they become visible. Filled by
+ * the database. It holds a gapless range of offsets for each queue, and also the newest held messages, because releasing a held message copies it inside the database, so that the writer never sees its bytes again. Filled by
  * the writer thread and read by any thread.
- *
+ * 
  * <p>Records of all queues are stored consecutively in slabs, and the oldest slab is evicted as a
  * whole. The cache therefore consists of a few large arrays that the garbage collector neither
  * copies nor scans.
@@ -77,9 +76,8 @@ public final class TailCache {
   }
 
   /**
-   * Caches the messages of a committed group. Must be called before the group's heads are
-   * published.
-   */
+ * Caches the messages of a committed group. Must be called before readers can see the new queue offsets.
+ */
   public void keep(GroupOverlay committed) {
     if (maxBytes > 0) {
       committed.visible.forEach(this::keep);

@@ -75,8 +75,8 @@ public final class WriteDeadlineWatchdog implements AutoCloseable {
       // check decides.
       return;
     }
-    // Reserves a fifth of the deadline for the database, so that a write that is sent to it has a
-    // chance to complete.
+    // Fail queued writes after four fifths of the deadline already. A write that started later
+    // would have too little time left, and would end with an unknown outcome.
     List<WriterJob.Write> waiting = jobs.removeAcceptedBefore(now - deadlineNs / 5 * 4);
     if (!waiting.isEmpty()) {
       receiptDispatcher.fail(

@@ -73,15 +73,14 @@ public final class WriterSession {
   }
 
   /**
-   * A group that is ready to commit.
-   *
-   * @param overlay the group's changes
-   * @param results one result per job
-   * @param changes false if there is nothing to commit
-   * @param durable whether the commit must reach the disk
-   * @param significant whether losing the commit is a rewind. A crash of the database may lose
-   *     bookkeeping that did not ask for durability, such as the count of check-backs
-   */
+ * A group that is ready to commit.
+ * 
+ * @param overlay the group's changes
+ * @param results one result per job
+ * @param changes false if there is nothing to commit
+ * @param durable whether the commit must reach the disk
+ * @param significant whether the loss of this commit must be reported as data loss. False for a non-durable commit that neither appends messages nor changes the number of holds, such as a count of check-backs
+ */
   public record PreparedGroup(
       GroupOverlay overlay,
       List<WriterJob.Write> group,
@@ -91,11 +90,11 @@ public final class WriterSession {
       boolean significant) {}
 
   /**
-   * Connects, takes ownership of the store unless another server has it, and reads the heads and
-   * counters. If the database has gone back in time, records the loss in the store.
-   *
-   * @throws StoreRewoundException if the database went back in time since the previous session
-   */
+ * Connects, takes ownership of the store unless another server has it, and reads the heads and
+ * counters. If the database has lost acknowledged commits, records the loss in the store.
+ * 
+ * @throws StoreRewoundException if the database went back in time since the previous session
+ */
   public static WriterSession open(StoreOwnershipGuard claim, OwnerCache cache)
       throws SQLException {
     return SerializationRetrier.withRetries(
@@ -130,8 +129,8 @@ public final class WriterSession {
           claim.rewindDetector().detect(newest.counters().mark(), ends);
       if (rewind.isPresent()) {
         new RewindRecorder(handle, dialect, bucketRegistry).record(rewind.get(), counters);
-        // If this server has to reopen the store, the row marks the store as unowned. Otherwise the
-        // server would wait for its own heartbeats to time out.
+        // After a rewind of an open store, this server must reopen the store. Mark the store as
+        // unowned, so that the server does not wait for its own heartbeats to time out.
         groups.add(claim.isRewound() ? GroupLog.NO_OWNER : newest.nextEpoch(), counters);
       }
       claim.beforeFirstCommit(newest.nextEpoch());
@@ -274,7 +273,9 @@ public final class WriterSession {
     }
   }
 
-  /** Writes the counters as the next group, if this session still owns the store. */
+  /**
+ * Inserts the counters as the next row of the {@link GroupLog}. Throws if another session has taken the store over.
+ */
   public void write(StoreCounters changed) throws SQLException {
     changed.lastGroup = counters.lastGroup + 1;
     groups.add(epoch(), changed);
@@ -319,7 +320,9 @@ public final class WriterSession {
     }
   }
 
-  /** Commits a group that changes nothing. */
+  /**
+ * Commits only a new row of the {@link GroupLog} with the given epoch, as a heartbeat or to release the store.
+ */
   private void mark(long epoch) throws SQLException {
     boolean _ =
         withRetries(_ -> {

@@ -8,8 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Entries that are written to a file together and synced once. Every write consists of whole blocks
- * in aligned memory, with zeros behind the last entry. Direct I/O requires that, and the page cache
- * then never reads a block of a reused file only to overwrite a part of the block.
+ * in aligned memory, with zeros after the last entry. Direct I/O requires whole blocks. Without direct I/O, they spare the kernel from reading a block of a reused file before a partial overwrite.
  */
 final class EntryBatch {
 

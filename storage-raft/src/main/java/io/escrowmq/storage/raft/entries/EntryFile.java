@@ -101,7 +101,9 @@ final class EntryFile implements Closeable {
     return positions[(int) (index - header.first())];
   }
 
-  /** Discards the file's entries and gives it a new place in the log. Durable on return. */
+  /**
+ * Empties the file and writes a header that makes it the newest file of the log. The header is synced before this method returns.
+ */
   void begin(long number, FileHeader previous, long first, long kept) throws IOException {
     header = new FileHeader(number, previous.number(), first, kept, header.writes() + 1);
     count = 0;

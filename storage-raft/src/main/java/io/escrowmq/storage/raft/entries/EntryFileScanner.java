@@ -57,10 +57,9 @@ final class EntryFileScanner {
   }
 
   /**
-   * Recovers the entries of the newest file, and returns the {@link EntryRecordHeader#opening} for
-   * subsequent records. The intact records of an interrupted write are kept, and are rewritten and
-   * synced because they may exist only in the page cache. Throws if a synced entry is corrupt.
-   */
+ * Recovers the entries of the newest file, and returns the open count to write into subsequent records (see {@link EntryRecordHeader}). The intact records of an interrupted write are kept, and are rewritten and
+ * synced because they may exist only in the page cache. Throws if a synced entry is corrupt.
+ */
   int readNewest() throws IOException {
     EntryRecordHeader last = null;
     EntryRecordHeader head = head(file.end());
@@ -107,10 +106,10 @@ final class EntryFileScanner {
   }
 
   /**
-   * Returns the highest opening number among the records after the last intact record, or 0 if
-   * there are none. Throws if one of those records shows that more entries were synced than were
-   * found.
-   */
+ * Returns the highest open count among the records after the last intact record, or 0 if
+ * there are none. Throws if one of those records shows that more entries were synced than were
+ * found.
+ */
   private int maxOpeningAfterEnd() throws IOException {
     int newest = 0;
     long last = file.last();

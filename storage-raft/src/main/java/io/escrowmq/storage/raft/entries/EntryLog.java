@@ -128,7 +128,9 @@ public final class EntryLog implements AutoCloseable {
     return last;
   }
 
-  /** Returns the indexes of the marked entries, in order. */
+  /**
+ * Returns the indexes of the entries that were appended with {@link EntryData#marked}, in order.
+ */
   public List<Long> marked() {
     lock.readLock().lock();
     try {
@@ -253,7 +255,9 @@ public final class EntryLog implements AutoCloseable {
     });
   }
 
-  /** Starts a file for the next entries. Its place in the log is durable on return. */
+  /**
+ * Starts a new or reused file for the entries from the given index on. The file's header and directory entry are synced before this method returns.
+ */
   private EntryFile begin(long index, FileHeader previous, long kept) throws IOException {
     newestNumber++;
     EntryFile file = spare.poll();

@@ -6,11 +6,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Tracks whether this member has just reconnected after a network partition. Until its leader
- * reaches it, such a member should not take part in elections: with its vote, a member that missed
- * one heartbeat could depose a healthy leader. This grace period is granted only once per
- * leaderless phase. Otherwise, members without a leader might send requests so rarely that each one
- * seems to end a partition, and never elect a leader. Thread-safe.
+ * Tracks whether this member has just reconnected after a network partition. Such a member stays out of elections for a grace period, in which the leader can reach it; otherwise its vote could help a member that missed one heartbeat to depose a healthy leader. The grace period is granted only once until a leader is known again. Without that limit, the long pauses between election attempts would each look like a partition, and no leader would ever be elected. Thread-safe.
  */
 final class IsolationTracker {
 
@@ -88,9 +84,10 @@ final class IsolationTracker {
   }
 
   /**
-   * Whether a leader that this member has not heard from may still exist. False if all {@code
-   * others} are candidates.
-   */
+ * Whether this member should still stay out of elections after a partition. The grace period ends early if all other members have requested a vote, because none of them can then be the leader.
+ * 
+ * @param others the number of other members
+ */
   synchronized boolean isInGracePeriod(Duration election, int others) {
     return wasCutOff
         && clock.nanos() - endedNanos < GRACE_TIMEOUTS * election.toNanos()

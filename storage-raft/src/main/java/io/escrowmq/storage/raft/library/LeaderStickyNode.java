@@ -53,9 +53,8 @@ public class LeaderStickyNode extends NodeImpl {
   }
 
   /**
-   * Returns the request to send, adding the transfer mark to a vote request during a leadership
-   * transfer.
-   */
+ * Returns the request to send. A vote request during a leadership transfer gets an extra field, which tells voters to grant it although they have just heard from the leader.
+ */
   public static Object markIfTransfer(Object request) {
     return request instanceof RequestVoteRequest vote && LEADERSHIP_TRANSFER.isBound()
         ? withTransferMark(vote)
@@ -135,8 +134,9 @@ public class LeaderStickyNode extends NodeImpl {
     PeerId leader = getLeaderId();
     boolean follows = leader != null && !leader.equals(getNodeId().getPeerId());
     if (follows && !request.getUnknownFields().hasField(TRANSFER_FIELD)) {
-      // Asks JRaft whether the leader was heard from recently, by simulating a pre-vote request
-      // with the newest possible log. Such a request can be denied for no other reason.
+      // Find out whether the leader was heard from recently, which JRaft does not expose. Simulate
+      // a pre-vote request with the newest possible log: JRaft denies that request only if it has
+      // recently heard from the leader.
       Message answer =
           handlePreVoteRequest(
               request.toBuilder()

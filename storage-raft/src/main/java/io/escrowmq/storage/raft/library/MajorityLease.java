@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicLong;
 /**
  * A leader lease: the time until which no other member can lead, by this member's clock. Other
  * members vote for a new leader only if they have not heard from this member for an election
- * timeout ({@link LeaderStickyNode}), even after a restart (see the shard group's startup wait). A
+ * timeout ({@link LeaderStickyNode}), and a restarted member waits that long before it votes. A
  * majority's response is therefore valid for that long from the time of the request. Thread-safe.
  */
 public final class MajorityLease {

@@ -46,7 +46,9 @@ public final class MemberTimers extends DefaultRaftTimerFactory {
         () -> DELAYED_CANDIDATES.stream().anyMatch(name::endsWith) ? CANDIDACY_DELAY_FACTOR : 1);
   }
 
-  /** Waits longer, because a member grants its vote only after two syncs, which may be slow. */
+  /**
+ * Returns a timer that lets a candidate wait longer for votes, because each voter syncs its vote file twice before it responds.
+ */
   @Override
   public Timer getVoteTimer(boolean shared, String name) {
     return new SlowerTimer(createTimer(name), () -> VOTE_TIMEOUT_FACTOR);

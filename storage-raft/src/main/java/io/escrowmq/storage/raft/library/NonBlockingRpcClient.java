@@ -23,9 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An RPC client that never blocks JRaft while connecting. JRaft would retry while holding its
- * node's lock, and because a lost machine never responds, no vote, entry or heartbeat would get
- * through. Here a request without a connection waits, and fails, on its own thread. Vote requests
+ * An RPC client that never blocks JRaft while connecting. JRaft connects while it holds its node's lock, so a machine that never responds would block all votes, entries and heartbeats. This client instead connects on a separate thread for each request that has no connection. Vote requests
  * get a longer timeout, because a voter first persists its vote, which stays valid for the whole
  * election.
  */

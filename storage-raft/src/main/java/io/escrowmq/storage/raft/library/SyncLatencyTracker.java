@@ -20,7 +20,9 @@ public final class SyncLatencyTracker {
 
   private volatile long lastNanos;
 
-  /** Guarded by this. */
+  /**
+ * The moving average of the sync time. Guarded by this.
+ */
   private double typicalNanos;
 
   /** The time at which the last sync ended, if there was one. Guarded by this. */

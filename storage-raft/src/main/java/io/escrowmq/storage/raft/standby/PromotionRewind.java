@@ -15,14 +15,16 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Describes a promotion as a rewind of unknown extent. The broker then corrects consumers whose
+ * Describes the promotion of a standby as a {@link StoreRewind}: the standby may lack any number of the old cluster's latest messages. The broker then corrects consumers whose
  * positions lie among the lost messages, and fences stream tasks. Blocks.
  */
 public final class PromotionRewind {
 
   private PromotionRewind() {}
 
-  /** Returns the rewind to the current end of each queue. */
+  /**
+ * Returns a rewind in which each queue may have lost messages after its current end.
+ */
   public static StoreRewind of(MessageLog log, long nowMs) {
     SortedMap<QueueId, QueueBounds> ends = new TreeMap<>();
     long newestMs = 0;

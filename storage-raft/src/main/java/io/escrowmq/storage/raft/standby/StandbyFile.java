@@ -93,9 +93,8 @@ public record StandbyFile(Path directory) {
   }
 
   /**
-   * Throws if the old cluster knows this member address. Old members that return would send their
-   * log and their member list there.
-   */
+ * Throws if the address belonged to the cluster from which this store was promoted. If members of that cluster came back, they would send their log and their member list to the address.
+ */
   public void requireNotFormer(String member) {
     if (read().formerAddresses().contains(member)) {
       throw StorageException.refused(

@@ -10,7 +10,9 @@ import java.util.Map;
  */
 public interface Companion {
 
-  /** For engines that need no external process. */
+  /**
+ * The companion of an engine that needs no external process. Its methods do nothing.
+ */
   Companion NONE =
       new Companion() {
         @Override

@@ -11,9 +11,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Makes the next files of a RocksDB directory run out of space, without special privileges. Their
- * names are symbolic links to {@code /dev/full} (Linux only) until the library has tried to write
- * them.
+ * Makes the next files of a RocksDB directory run out of space, without special privileges. The file names that RocksDB will use next are created in advance, as symbolic links to {@code /dev/full} (Linux only).
  */
 public record FullFiles(Path database) {
 

@@ -33,7 +33,9 @@ final class MemoryContents {
 
   final NavigableMap<HoldId, HeldMessage> held = new TreeMap<>();
 
-  /** Released and discarded ids. */
+  /**
+ * The decisions of holds that were released or discarded, by hold id.
+ */
   final Map<HoldId, HoldStatus> decided = new HashMap<>();
 
   /** Rows by table and key. */

@@ -282,8 +282,8 @@ public abstract class CopyContract extends StorageContract {
 
   @Test
   void restoredMessagesAreAsOldAsTheyWere() {
-    // Allow extra slack, because an engine may delete messages that were written together only as a
-    // unit.
+    // Tolerate more retained bytes than usual, because an engine may be able to delete the messages
+    // of one batch only together.
     long slackBytes = engine().retentionSlackBytes() + WRITTEN_TOGETHER_BYTES;
     int count = (int) (3 * slackBytes / BODY_BYTES) + 10;
     appendSized(ORDERS, count, BODY_BYTES);

@@ -112,7 +112,9 @@ record CrashChild(Path directory, Storage storage, PrintStream out, Optional<Pat
     return values;
   }
 
-  /** Returns the ids from earlier rounds that are assigned to the given thread. */
+  /**
+ * Returns the given thread's subset of the hold ids that earlier rounds left undecided.
+ */
   static List<HoldId> share(List<HoldId> inherited, int thread, int threads) {
     return inherited.stream().filter(id -> Math.floorMod(id.low(), threads) == thread).toList();
   }
@@ -261,7 +263,8 @@ record CrashChild(Path directory, Storage storage, PrintStream out, Optional<Pat
         .start(() -> {
           try {
             while (System.in.read() >= 0) {
-              // The parent writes nothing more. The pipe is closed when the parent exits.
+              // The parent sends no further input, so this read returns only when the parent exits
+              // and the pipe closes.
             }
           } catch (IOException e) {
             System.err.println("the pipe from the parent broke: " + e);

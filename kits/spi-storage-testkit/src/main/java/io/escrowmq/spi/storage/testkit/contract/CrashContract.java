@@ -46,9 +46,8 @@ public abstract class CrashContract extends StorageContract {
   }
 
   /**
-   * Data that was only written to the operating system is not lost as long as the operating system
-   * keeps running.
-   */
+ * Writes that were acknowledged without a sync must survive a kill of the process, because the operating system keeps them in its page cache.
+ */
   @Test
   void whatWasOnlyWrittenSurvivesKills() throws IOException {
     kill(Durability.WRITTEN, (ROUNDS + 4) / 5);

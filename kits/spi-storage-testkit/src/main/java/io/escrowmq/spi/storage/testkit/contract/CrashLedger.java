@@ -134,9 +134,13 @@ final class CrashLedger {
   /** The state of a batch after recovery. */
   private enum BatchResult {
     KEPT,
-    /** Missing, and never acknowledged. */
+    /**
+ * The batch is missing, and was never acknowledged.
+ */
     ABSENT,
-    /** Missing although it was acknowledged. */
+    /**
+ * The batch is missing although it was acknowledged.
+ */
     LOST,
     /** The batch has no effect that shows whether it was applied. */
     UNKNOWN

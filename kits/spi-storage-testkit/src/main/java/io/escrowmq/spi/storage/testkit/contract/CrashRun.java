@@ -78,8 +78,9 @@ record CrashRun(Process process, Path output, Path errors) {
         new ProcessBuilder(command).redirectOutput(output.toFile()).redirectError(errors.toFile());
     child.environment().putAll(childParameters.environment());
     Process process = child.start();
-    // Both maps may contain passwords, and every account on the machine can see a command line. The
-    // pipe stays open, so that the child can detect the exit of this JVM.
+    // Pass the system properties and the engine options through standard input, because they may
+    // contain passwords, and every account on the machine can see a command line. The pipe stays
+    // open, so that the child can detect the exit of this JVM.
     DataOutputStream pipe = new DataOutputStream(process.getOutputStream());
     writeMap(pipe, securityOfThisJvm());
     writeMap(pipe, options);
@@ -224,7 +225,9 @@ record CrashRun(Process process, Path output, Path errors) {
     }
   }
 
-  /** Returns the access flags that engines need, without agents and heap sizes. */
+  /**
+ * Returns this JVM's flags for module and native access, which the child's engine needs too. Agents and heap sizes are left out.
+ */
   private static List<String> flagsOfThisJvm() {
     return ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
         .filter(flag -> flag.startsWith("--"))

@@ -68,7 +68,9 @@ public abstract class HoldContract extends StorageContract {
                 HoldStatus.State.RELEASED, 1, outcome.position(), receipt.storeTimeMs()));
   }
 
-  /** Engines may write large batches differently from small ones. */
+  /**
+ * Hundreds of holds in one batch must behave like single holds, although an engine may write large batches in a different way.
+ */
   @Test
   void hundredsInABatchAreAsOne() {
     int many = 300;

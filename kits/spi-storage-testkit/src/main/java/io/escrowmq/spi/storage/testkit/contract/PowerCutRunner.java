@@ -172,7 +172,7 @@ final class PowerCutRunner implements AutoCloseable {
       fresh.reformat();
     }
     StoreSetup storeSetup = boot(fresh);
-    // Data written before the load starts is not under test.
+    // Sync the files of the setup, so that the power cut can lose only the child's writes.
     SystemCalls.syncFileSystem(fresh.root());
     return storeSetup;
   }

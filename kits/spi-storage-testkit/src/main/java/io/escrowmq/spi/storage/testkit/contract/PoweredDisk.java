@@ -138,7 +138,7 @@ final class PoweredDisk implements AutoCloseable {
       Files.deleteIfExists(image);
       for (Path mounted : List.of(root, shell)) {
         while (isMounted(mounted) && status("umount", "-l", mounted.toString()) == 0) {
-          // Repeats in case the test mounted it concurrently.
+          // Unmount twice, because the test thread may have mounted the disk again meanwhile.
         }
       }
       for (Path file : List.of(shell, root, home)) {

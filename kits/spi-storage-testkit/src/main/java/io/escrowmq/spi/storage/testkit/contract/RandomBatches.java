@@ -193,7 +193,8 @@ final class RandomBatches {
     static final long CURRENT = Long.MAX_VALUE;
 
     WriteBatch resolve(Storage storage) {
-      // Half of the batches are marked as not urgent, which must affect only their latency.
+      // Half of the batches allow the engine to defer their sync, which must affect only their
+      // latency.
       return new WriteBatch(
           mutations.stream().map(mutation -> resolve(mutation, storage)).toList(),
           Optional.empty(),

@@ -44,7 +44,8 @@ public abstract class RecordBatchContract extends StorageContract {
   @Test
   void entriesTakeConsecutiveOffsetsBetweenSingleMessages() {
     List<Message> sent = new ArrayList<>();
-    // The sizes make batches start and end at and between multiples of 128.
+    // With these sizes, batches start and end both at and between the boundaries of the commitlog's
+    // index blocks, which cover 128 offsets each.
     for (int count : new int[] {1, 126, 256, 2, 200}) {
       RecordBatch batch = batch(count, count == 200);
       assertThat(store(batch).queueOffset()).isEqualTo(sent.size());

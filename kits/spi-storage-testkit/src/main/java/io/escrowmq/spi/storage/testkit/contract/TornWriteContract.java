@@ -37,9 +37,8 @@ public abstract class TornWriteContract extends StorageContract {
   private int images;
 
   /**
-   * The number of acknowledged batches, and the batches that look like a torn tail once they are
-   * damaged.
-   */
+ * The expected contents of a damaged store: the number of acknowledged batches, and the batches that may be missing, because their damage cannot be told apart from an interrupted write.
+ */
   private record Expectation(int count, List<Integer> mayBeLost) {}
 
   @Test
