@@ -8,7 +8,9 @@ import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Options: defaults, ranges, and typing errors that are told. */
+/**
+ * Verifies the defaults and ranges of the options, and the errors for misspelled options.
+ */
 class CommitLogOptionsTest {
 
   @Test

@@ -29,7 +29,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a file system that fills up does to a store, step by step, and back. */
+/**
+ * Verifies the store's behavior at each disk use threshold, and its recovery when space is freed.
+ */
 class DiskPressureTest {
 
   private static final QueueId QUEUE = new QueueId("orders", 0);
@@ -159,7 +161,9 @@ class DiskPressureTest {
     }
   }
 
-  /** A consumer's progress, for example. */
+  /**
+ * Writes a small row, like a consumer's offset commit.
+ */
   private void putRow() {
     write(WriteBatch.of(new Mutation.Put("progress", Bytes.utf8("group"), Bytes.utf8("7"))));
   }

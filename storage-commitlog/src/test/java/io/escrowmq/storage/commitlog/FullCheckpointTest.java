@@ -30,7 +30,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A disk that is full when the views are to be written. */
+/**
+ * Verifies checkpoints of the views on a full disk.
+ */
 class FullCheckpointTest {
 
   private static final QueueId QUEUE = new QueueId("orders", 0);
@@ -53,9 +55,8 @@ class FullCheckpointTest {
   }
 
   /**
-   * One file of the checkpoint finds no room, the next ones do: RocksDB would write everything in
-   * memory at once, and the next start would find decisions that are ahead of the log position.
-   */
+ * One file of the checkpoint fails for lack of space, and later files would succeed. RocksDB's automatic recovery would then flush all memtables, and the next start would find decisions that are ahead of the checkpoint's log position.
+ */
   @Test
   void aCheckpointThatFindsNoRoomEndsWritingUntilTheRestart() throws Exception {
     for (int i = 0; i < HOLDS; i++) {

@@ -14,15 +14,21 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 
-/** Views that name an earlier log position than the one they show. */
+/**
+ * Creates views whose recorded log position is earlier than the data that they contain.
+ */
 final class LateViews {
 
-  /** What only a checkpoint writes: its position, the numbers of holds, the ends of queues. */
+  /**
+ * The column families with data that only a checkpoint writes: its position, the hold counts and the queue bounds.
+ */
   private static final List<String> CHECKPOINTED = List.of("default", "queues");
 
   private LateViews() {}
 
-  /** Puts back what a checkpoint wrote, and leaves everything else as it is. */
+  /**
+ * Restores the rows of an earlier checkpoint, and leaves all other rows unchanged.
+ */
   static void putBack(Path views, Path earlier) throws RocksDBException {
     try (OpenViews now = new OpenViews(views);
         OpenViews then = new OpenViews(earlier);

@@ -43,7 +43,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What opening does with directories that are not as they were left. */
+/**
+ * Verifies the recovery of stores whose files were damaged or changed after they were closed.
+ */
 class LogRecoveryTest {
 
   private static final QueueId QUEUE = new QueueId("orders", 0);
@@ -135,7 +137,9 @@ class LogRecoveryTest {
     assertThat(ByteBuffer.wrap(Files.readAllBytes(segment)).getLong(kept)).isZero();
   }
 
-  /** Else a server that is killed again and again has ever more to replay. */
+  /**
+ * Without an early checkpoint, a server that is killed repeatedly would have more log to replay at each start.
+ */
   @Test
   void whatWasReplayedIsSoonInACheckpoint() throws IOException {
     fillALittle();
@@ -262,7 +266,9 @@ class LogRecoveryTest {
         .hasMessageContaining("different stores");
   }
 
-  /** What RocksDB makes of them when it recovers from a full disk by itself. */
+  /**
+ * RocksDB leaves the views in this state if it recovers from a full disk automatically.
+ */
   @Test
   void viewsAheadOfTheirLogPositionAreRebuiltFromAWholeLog() throws Exception {
     fixture.open();

@@ -29,7 +29,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** More holds than are kept in memory: some are there, some in the database, some on the way. */
+/**
+ * Uses more holds than the memory buffer keeps, so that some are in memory, some in the database, and some being moved.
+ */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class ManyHoldsTest {
 

@@ -21,7 +21,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Batches that nobody waits for get their sync, whatever else the writer is at. */
+/**
+ * Verifies that a batch with a deferred sync is eventually synced, whatever else the writer is doing.
+ */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class PatientBatchTest {
 

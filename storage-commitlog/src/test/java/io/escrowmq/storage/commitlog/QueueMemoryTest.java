@@ -17,7 +17,9 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What queues keep of the server's memory when nobody sends to them any more. */
+/**
+ * Verifies that idle queues are evicted from the server's memory.
+ */
 class QueueMemoryTest {
 
   private static final int QUEUES = 3000;

@@ -5,7 +5,9 @@ import io.escrowmq.spi.storage.testkit.EngineUnderTest;
 import java.nio.file.Path;
 import java.util.Map;
 
-/** The engine on H2, in a file, as the contract kit sees it. */
+/**
+ * The JDBC engine on an H2 file, for the contract kit.
+ */
 record H2Engine() implements EngineUnderTest {
 
   @Override

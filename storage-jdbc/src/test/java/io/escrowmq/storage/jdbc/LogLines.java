@@ -11,7 +11,9 @@ import java.util.logging.LogRecord;
 import java.util.logging.SimpleFormatter;
 import org.slf4j.LoggerFactory;
 
-/** What is logged while this is open, by us and by drivers, with stack traces. */
+/**
+ * Captures the log output of the engine and the drivers, with stack traces, until it is closed.
+ */
 public final class LogLines implements AutoCloseable {
 
   private final List<String> lines = new CopyOnWriteArrayList<>();
@@ -36,12 +38,12 @@ public final class LogLines implements AutoCloseable {
 
         @Override
         public void flush() {
-          // Nothing is kept back.
+          // Nothing is buffered.
         }
 
         @Override
         public void close() {
-          // Nothing to give back.
+          // There are no resources to release.
         }
       };
 

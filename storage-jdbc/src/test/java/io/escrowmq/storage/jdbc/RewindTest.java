@@ -31,7 +31,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The database goes back in time, or gets another owner, under the engine. */
+/**
+ * Verifies a running engine whose database loses commits or is taken over by another server.
+ */
 final class RewindTest {
 
   private static final QueueId ORDERS = new QueueId("orders", 0);

@@ -8,7 +8,9 @@ import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Members must know each other's ports before they open them. */
+/**
+ * Finds free ports in advance, because members must know each other's ports before they listen.
+ */
 final class FreePorts {
 
   private FreePorts() {}

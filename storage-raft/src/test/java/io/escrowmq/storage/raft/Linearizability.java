@@ -10,25 +10,28 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Whether calls to one register can have happened one after the other, each at a moment between its
- * beginning and its end. The search is that of Wing and Gong, and remembers where it was.
+ * Checks whether a history of calls to one register is linearizable: whether each call can have taken effect atomically between its start and its end. Uses the search of Wing and Gong, with memoization.
  */
 final class Linearizability {
 
   private Linearizability() {}
 
   /**
-   * A call to a register: it found a state, or another one than that, and left one.
-   *
-   * @param ended {@link #UNKNOWN} for a change that nobody answered: it happened or it did not
-   * @param found false if the register was in any other state; then nothing was changed
-   */
+ * A call to the register, with the state that it expected and the state that it left.
+ * 
+ * @param ended {@link #UNKNOWN} for a change without a response, which may or may not have taken effect
+ * @param found false if the register was in any other state; then nothing was changed
+ */
   record Call(long began, long ended, boolean found, String state, String next) {
 
-    /** Later than everything. */
+    /**
+ * The end time of a call without a response, which is later than any other time.
+ */
     static final long UNKNOWN = Long.MAX_VALUE;
 
-    /** A read that answered this. */
+    /**
+ * Returns a read with the given result.
+ */
     static Call read(long began, long ended, String state) {
       return new Call(began, ended, true, state, state);
     }
@@ -52,7 +55,9 @@ final class Linearizability {
     }
   }
 
-  /** What has happened by some moment, and the state that it left. */
+  /**
+ * A state of the search: the calls that have taken effect, and the resulting register value.
+ */
   private record Moment(BitSet happened, String state) {
 
     Moment after(int number, Call call) {
@@ -62,7 +67,9 @@ final class Linearizability {
     }
   }
 
-  /** True if there is an order in which each call could answer what it did. */
+  /**
+ * Whether some order of the calls explains all of their results.
+ */
   static boolean isGiven(String first, List<Call> history) {
     List<Call> calls = history.stream().sorted(Comparator.comparingLong(Call::began)).toList();
     Set<Moment> seen = new HashSet<>();
@@ -75,7 +82,7 @@ final class Linearizability {
         return true;
       }
       next.removeIf(number -> !calls.get(number).isPossible(now.state()));
-      // What changes nothing may as well happen at once.
+      // A call that changes nothing can be placed immediately, without trying other orders.
       List<Integer> chosen =
           next.stream()
               .filter(number -> !calls.get(number).changes())
@@ -92,7 +99,9 @@ final class Linearizability {
     return false;
   }
 
-  /** Those that began before any other one ended. */
+  /**
+ * Returns the calls that may take effect next: those that began before any remaining call ended.
+ */
   private static List<Integer> next(List<Call> calls, BitSet happened) {
     List<Integer> next = new ArrayList<>();
     long end = Call.UNKNOWN;

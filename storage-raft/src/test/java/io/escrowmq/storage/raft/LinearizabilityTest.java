@@ -9,7 +9,9 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** The checker takes what one register can have done, and refuses everything else. */
+/**
+ * Verifies that the checker accepts linearizable histories, and rejects all others.
+ */
 final class LinearizabilityTest {
 
   @Test
@@ -68,7 +70,9 @@ final class LinearizabilityTest {
     assertImpossible(Call.read(1, 2, "a"), Call.change(3, Call.UNKNOWN, "none", "a"));
   }
 
-  /** Many clients of a register that is sound, and then of one that once forgets a change. */
+  /**
+ * Checks a long history of a correct register, and then of a register that loses a single change.
+ */
   @Test
   void oneLostChangeAmongThousandsIsFound() {
     Random random = new Random(Seeds.seed("LinearizabilityTest"));

@@ -21,7 +21,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What members ask each other comes through as it was said. */
+/**
+ * Verifies the encoding and decoding of requests between members.
+ */
 final class MemberCallTest {
 
   static List<MemberCall> calls() {
@@ -72,7 +74,9 @@ final class MemberCallTest {
     }
   }
 
-  /** Servers of two versions greet each other during an update. */
+  /**
+ * Servers of two versions exchange heartbeats during a rolling upgrade.
+ */
   @Test
   void aGreetingOfTheFirstVersionSaysNothingOfFollowers() throws IOException {
     MemberCall call = calls().getFirst();
@@ -227,7 +231,9 @@ final class MemberCallTest {
         new CopyList(1, Map.of()), new CopyList(2, Map.of("log/1", 1L << 35, "views/CURRENT", 9L)));
   }
 
-  /** Any bytes are a call or refused; nothing else. */
+  /**
+ * Arbitrary bytes must either decode to a request or be rejected.
+ */
   @FuzzTest(maxDuration = "60s")
   void call(byte[] bytes) {
     try {

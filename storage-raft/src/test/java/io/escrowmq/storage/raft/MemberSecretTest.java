@@ -17,7 +17,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Who gets through the port of a member without certificates. */
+/**
+ * Verifies which peers a member without certificates accepts.
+ */
 final class MemberSecretTest {
 
   private static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(1);
@@ -35,7 +37,9 @@ final class MemberSecretTest {
     return folderOf(member).resolve("member.secret");
   }
 
-  /** A member of a group of these. */
+  /**
+ * Opens a member of a group with the given addresses.
+ */
   private MemberTransport open(int member, Integer... others) throws IOException {
     return listening(
         member,
@@ -56,7 +60,9 @@ final class MemberSecretTest {
     return transport;
   }
 
-  /** It shows and asks nothing, as members did before there were secrets. */
+  /**
+ * Opens a member without authentication, like one of an earlier release.
+ */
   private MemberTransport earlier(int member) {
     return listening(member, Optional.empty());
   }

@@ -27,7 +27,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Who gets through a member's port, and what becomes of what it does not know. */
+/**
+ * Verifies which peers a member's port accepts, and how it handles unknown requests.
+ */
 final class MemberTransportTest {
 
   private static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(1);
@@ -122,7 +124,9 @@ final class MemberTransportTest {
     }
   }
 
-  /** An object whose making could be noticed. */
+  /**
+ * An object that the transport must never deserialize.
+ */
   static final class Foreign implements Serializable {
     private static final long serialVersionUID = 1L;
     static final AtomicInteger MADE = new AtomicInteger();

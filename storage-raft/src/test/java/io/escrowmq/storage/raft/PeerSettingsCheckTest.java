@@ -15,7 +15,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What a server finds wrong with the others before it takes part. */
+/**
+ * Verifies the configuration conflicts that a server detects before it joins the group.
+ */
 final class PeerSettingsCheckTest {
 
   private final List<Endpoint> members = FreePorts.find(3);
@@ -69,7 +71,9 @@ final class PeerSettingsCheckTest {
         .hasMessageContaining("storage.raft.members");
   }
 
-  /** That is how a store begins with one member. */
+  /**
+ * A joining server lists more members than a store that started with a single member.
+ */
   @Test
   void aServerMayKnowMoreMembersThanTheOneThatItIsToJoin() {
     answer = state(other, List.of(other), 3);

@@ -6,7 +6,9 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Assertions;
 
-/** Any bytes give a piece, which is those bytes again, or a clear refusal; nothing else. */
+/**
+ * Arbitrary bytes must either be rejected, or decode to a log chunk that encodes to the same bytes.
+ */
 final class PieceFuzzTest {
 
   @FuzzTest(maxDuration = "60s")
@@ -14,7 +16,9 @@ final class PieceFuzzTest {
     check(ByteBuffer.wrap(bytes));
   }
 
-  /** Behind a right magic and checksum, where random bytes hardly come. */
+  /**
+ * Adds a valid magic number and checksum, so that the random bytes reach the rest of the decoder.
+ */
   @FuzzTest(maxDuration = "60s")
   void body(byte[] bytes) {
     CRC32C crc = new CRC32C();

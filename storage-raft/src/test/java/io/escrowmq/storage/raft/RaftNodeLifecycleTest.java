@@ -17,13 +17,17 @@ import org.junit.jupiter.api.Test;
 
 final class RaftNodeLifecycleTest {
 
-  /** Before the library has a node in this process. */
+  /**
+ * Must run before JRaft creates its first node in this process.
+ */
   @BeforeAll
   static void keepSignal() {
     boolean _ = JvmSignalGuard.keep();
   }
 
-  /** Waits for something that the library has lost count of. */
+  /**
+ * A node whose shutdown never finishes.
+ */
   private static final class EndlessNode extends NodeImpl {
 
     private final CountDownLatch lost = new CountDownLatch(1);

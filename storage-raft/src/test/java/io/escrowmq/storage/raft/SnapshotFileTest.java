@@ -11,7 +11,9 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A member that is behind believes what this file says. */
+/**
+ * Verifies the snapshot file, on which a lagging member relies to catch up.
+ */
 final class SnapshotFileTest {
 
   private static final ReplicaCheckpoint STATE =

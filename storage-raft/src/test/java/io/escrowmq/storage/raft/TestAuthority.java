@@ -35,12 +35,16 @@ final class TestAuthority {
     return folder.resolve(member + ".key");
   }
 
-  /** What a member with a new certificate uses. */
+  /**
+ * Returns the TLS credentials of a member with a new certificate.
+ */
   MemberTls member(String name) throws Exception {
     return member(name, authority());
   }
 
-  /** The same, believing in another authority. */
+  /**
+ * Returns the TLS credentials of a member that trusts another authority.
+ */
   MemberTls member(String name, Path believes) throws Exception {
     sign(name);
     return MemberTls.read(certificate(name), key(name), believes);

@@ -13,7 +13,9 @@ import java.util.concurrent.TimeUnit;
 import jdk.jfr.consumer.RecordingStream;
 import org.junit.jupiter.api.Test;
 
-/** An operator can look with Flight Recorder what a member is busy with. */
+/**
+ * Verifies that JRaft leaves the JVM the signal that Flight Recorder needs for sampling threads.
+ */
 final class ThreadSignalTest {
 
   @Test

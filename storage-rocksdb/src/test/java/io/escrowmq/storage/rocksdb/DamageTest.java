@@ -19,7 +19,9 @@ import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Damaged files: what was acknowledged is there, or the store says that it is not. */
+/**
+ * Verifies that a store with damaged files either has all acknowledged data or reports corruption.
+ */
 class DamageTest extends StorageContract {
 
   private static final int ACKNOWLEDGED = 20;
@@ -97,7 +99,9 @@ class DamageTest extends StorageContract {
         .isInstanceOf(StorageException.Corrupt.class);
   }
 
-  /** False if the store refuses or notices; an assertion if it serves something wrong. */
+  /**
+ * Returns false if the store reports corruption. Fails the test if the store returns wrong data.
+ */
   private boolean opensWhole(Path directory, String what) {
     try (StorageFixture damaged = new StorageFixture(engine(), directory)) {
       damaged.open();
@@ -129,7 +133,9 @@ class DamageTest extends StorageContract {
     return found.getFirst();
   }
 
-  /** Largest first. */
+  /**
+ * Returns the matching files, largest first.
+ */
   private static List<Path> files(Path directory, String suffix) throws IOException {
     try (Stream<Path> all = Files.list(directory)) {
       return all.filter(file -> file.toString().endsWith(suffix))

@@ -12,7 +12,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
-/** The engine with something between its committer and the database: stops, and failures. */
+/**
+ * The RocksDB engine with a gate between its committer and the database, which can pause or fail writes.
+ */
 final class Detour implements EngineUnderTest {
 
   private static final int NEVER = Integer.MAX_VALUE;
@@ -23,19 +25,25 @@ final class Detour implements EngineUnderTest {
   private volatile int failsFrom = NEVER;
   private volatile Status.SubCode reason = Status.SubCode.None;
 
-  /** From now on groups wait for {@link #open()}. */
+  /**
+ * Makes group commits wait until {@link #open()}.
+ */
   void close() {
     permits.drainPermits();
     isClosed = true;
   }
 
-  /** Lets everything pass. */
+  /**
+ * Lets all group commits pass.
+ */
   void open() {
     isClosed = false;
     permits.release(Integer.MAX_VALUE / 2);
   }
 
-  /** True if a group stands before the closed detour. */
+  /**
+ * Whether a group commit is waiting at the closed gate.
+ */
   boolean isSomebodyWaiting() {
     return permits.hasQueuedThreads();
   }
@@ -51,7 +59,9 @@ final class Detour implements EngineUnderTest {
     failsFrom = groups.get() + more;
   }
 
-  /** Writes succeed again; the engine must not care. */
+  /**
+ * Lets writes succeed again. An engine that has failed must nevertheless stay read-only.
+ */
   void heal() {
     failsFrom = NEVER;
   }

@@ -22,7 +22,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Damage that looks like a record of a recycled log; unless defused, opening never returns. */
+/**
+ * Verifies damage that looks like a record of a recycled write-ahead log. Without the repair before opening, RocksDB would loop forever on such a record.
+ */
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class EndlessRecordsTest extends StorageContract {
 

@@ -22,7 +22,9 @@ import java.util.concurrent.CompletionStage;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
-/** Batches that share one write see each other, in order, and are told apart. */
+/**
+ * Verifies that each batch of a group commit sees the earlier batches, and gets its own receipt.
+ */
 class GroupTest extends StorageContract {
 
   private final Detour detour = new Detour();

@@ -33,7 +33,9 @@ import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Opening, closing, and that nothing native stays behind. */
+/**
+ * Verifies opening and closing, and that no native objects leak.
+ */
 class LifeCycleTest extends StorageContract {
 
   @Override

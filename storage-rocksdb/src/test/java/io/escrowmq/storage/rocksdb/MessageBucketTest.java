@@ -25,7 +25,9 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.rocksdb.Status;
 
-/** Messages in buckets of time: looked up across them, dropped whole, at any point of it. */
+/**
+ * Verifies reads across several buckets, and the dropping of whole buckets, also when it is interrupted.
+ */
 class MessageBucketTest extends StorageContract {
 
   private static final Duration RETENTION = Duration.ofDays(3);

@@ -25,7 +25,9 @@ import java.util.Set;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
-/** What a file system that fills up does to a store, step by step, and back. */
+/**
+ * Verifies the store's behavior at each disk use threshold, and its recovery when space is freed.
+ */
 class RocksDbDiskPressureTest extends StorageContract {
 
   private static final long TOTAL = 100L << 30;
@@ -113,7 +115,9 @@ class RocksDbDiskPressureTest extends StorageContract {
     Registration _ = storage().maintenance().readBy(new ReadersThatKeepUp());
   }
 
-  /** Small: goes on when messages are refused. */
+  /**
+ * A small write like an offset commit, which is accepted even while messages are rejected.
+ */
   private static final Mutation PROGRESS =
       new Mutation.Put("progress", Bytes.utf8("group"), Bytes.utf8("7"));
 

@@ -24,7 +24,9 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** What is encoded is what is decoded, and no flipped bit that matters goes unnoticed. */
+/**
+ * Verifies that frames survive encoding and decoding, and that every significant flipped bit is detected.
+ */
 class FrameCodecTest {
 
   private static final long STORE_ID = 0x1234_5678_9ABC_DEF0L;

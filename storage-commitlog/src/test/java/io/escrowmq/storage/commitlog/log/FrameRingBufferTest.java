@@ -11,13 +11,17 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 
-/** The ring: claims, wrapping, room, closing, and writers that race. */
+/**
+ * Verifies the ring buffer's claims, wrap-around, capacity limit and closing, also with concurrent writers.
+ */
 class FrameRingBufferTest {
 
   private static final int CAPACITY = 1 << 16;
   private static final Claim PADDING = new Claim(-1, -1, 0);
 
-  /** What a writer published. */
+  /**
+ * An entry that a writer has published.
+ */
   private record Claim(int writer, int number, int bytes) {}
 
   @Test

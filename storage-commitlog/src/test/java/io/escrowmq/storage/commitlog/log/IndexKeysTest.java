@@ -17,7 +17,9 @@ class IndexKeysTest {
   private static final char NAME_END = 1;
   private static final char VALUE_END = 2;
 
-  /** Stores have them: look-ups of old messages depend on it. */
+  /**
+ * The hashes are stored in the key index, so a change would break lookups of existing messages.
+ */
   @ParameterizedTest
   @CsvSource({
     "orders, KEY, k-1, -5049607996623333387",

@@ -20,7 +20,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Where a member of a replicated store puts what was agreed. */
+/**
+ * Verifies that a replica writes replicated frames and segments at their assigned positions.
+ */
 class ReplicaLogTest {
 
   private static final long STORE_ID = 77;

@@ -31,7 +31,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Which files are recycled, and that their old content never counts. */
+/**
+ * Verifies which segment files are recycled, and that their old content is never read as valid data.
+ */
 class SegmentRecyclingTest {
 
   private static final int CAPACITY = 64 * 1024;
@@ -358,7 +360,9 @@ class SegmentRecyclingTest {
     return end;
   }
 
-  /** Two puts, whose records do not depend on their position. The frame proves its position. */
+  /**
+ * Returns a frame of two puts, whose records are the same at any position. The frame states that the log before it was synced.
+ */
   private ByteBuffer frame(long position, String value) {
     FramePlan plan =
         new FramePlan(

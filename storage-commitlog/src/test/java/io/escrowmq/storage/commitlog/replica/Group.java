@@ -20,7 +20,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Members in one process. The first one leads at the beginning. */
+/**
+ * A group of replicas in one process. The first member is the initial leader.
+ */
 final class Group implements AutoCloseable {
 
   private final Path directory;
@@ -47,7 +49,9 @@ final class Group implements AutoCloseable {
     return time;
   }
 
-  /** The members' clock, and a disk. */
+  /**
+ * Returns a context with the members' shared clock and the given disk.
+ */
   StorageContext context() {
     return new StorageContext(time, Disk.real());
   }
@@ -64,12 +68,16 @@ final class Group implements AutoCloseable {
     return member(leader);
   }
 
-  /** The leader's store as clients have it. */
+  /**
+ * Returns the leader's store, as a broker uses it.
+ */
   Storage storage() {
     return leader().store().storage();
   }
 
-  /** Another one leads from now on; the one before hears of it afterwards. */
+  /**
+ * Makes another member the leader. The previous leader learns of the change only afterwards.
+ */
   void elect(int number) {
     int before = leader;
     leader = number;
@@ -95,7 +103,9 @@ final class Group implements AutoCloseable {
     return directory.resolve("member-" + number);
   }
 
-  /** Waits for all members, and finds no difference between them. */
+  /**
+ * Waits until all members have caught up, and asserts that their stores are equal.
+ */
   CopyFigures compare() {
     members.forEach(Member::catchUp);
     CopyFigures figures = new CopyFigures(0, 0, 0, 0, 0, 0);
@@ -108,7 +118,9 @@ final class Group implements AutoCloseable {
     return figures;
   }
 
-  /** Finds no difference between what two members have. */
+  /**
+ * Asserts that the stores of two members are equal.
+ */
   static CopyFigures compare(ReplicaStore one, ReplicaStore other) {
     assertThat(other.end()).isEqualTo(one.end());
     return new StoreComparison(one.reads(), other.reads(), CopyListener.NONE).run();
@@ -121,7 +133,7 @@ final class Group implements AutoCloseable {
 
   private Member open(int number) {
     Map<String, String> options = new HashMap<>(new CommitLogEngine().options(directory));
-    // Each member has its own idea of segments.
+    // Give each member different segment sizes.
     options.put("segment-bytes", Long.toString((number + 1) * CommitLogEngine.SEGMENT_BYTES));
     options.put("retention-interval-ms", "0");
     StorageSettings settings =

@@ -5,12 +5,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 
-/** Directories of members. */
+/**
+ * Operations on the directories of members.
+ */
 final class GroupFiles {
 
   private GroupFiles() {}
 
-  /** Copies a directory with everything in it; no file is shared. */
+  /**
+ * Copies a directory recursively, without hard links.
+ */
   static void copy(Path from, Path to) throws IOException {
     try (Stream<Path> all = Files.walk(from)) {
       for (Path file : all.toList()) {

@@ -35,22 +35,30 @@ final class Member implements AutoCloseable {
   private volatile boolean recordBatches = true;
   private final Queue<Fault> faults = new ConcurrentLinkedQueue<>();
 
-  /** What becomes of a proposal. */
+  /**
+ * An injected failure of a proposal.
+ */
   enum Fault {
     NONE,
-    /** It is never queued. */
+    /**
+ * The proposal is never queued.
+ */
     REFUSED,
-    /** It is agreed, and its proposer does not hear of it. */
+    /**
+ * The proposal is committed, but the leader is not notified.
+ */
     AGREED_SILENTLY,
-    /** It is lost, and its proposer does not hear of it. */
+    /**
+ * The proposal is lost, and the leader is not notified.
+ */
     LOST_SILENTLY
   }
 
   /**
-   * Opens a member.
-   *
-   * @param onEntry hears on the proposer's thread that there is something new
-   */
+ * Opens a member.
+ * 
+ * @param onEntry is called on the proposer's thread after an entry is committed
+ */
   Member(
       StorageSettings settings,
       StorageContext context,
@@ -76,7 +84,9 @@ final class Member implements AutoCloseable {
     recordBatches = allowed;
   }
 
-  /** What happens to the next proposals. */
+  /**
+ * Injects faults into the next proposals.
+ */
   void expect(Fault... next) {
     faults.addAll(List.of(next));
   }
@@ -89,24 +99,32 @@ final class Member implements AutoCloseable {
     }
   }
 
-  /** Nothing happens to the next proposals. */
+  /**
+ * Removes all injected faults.
+ */
   void expectNothing() {
     faults.clear();
   }
 
-  /** Applies what is new, soon; done when that was done. */
+  /**
+ * Applies the new entries asynchronously. The future completes when they are applied.
+ */
   synchronized CompletableFuture<Void> wake() {
     return machine.isShutdown()
         ? CompletableFuture.failedFuture(new IllegalStateException("the member is closed"))
         : CompletableFuture.runAsync(this::applyNew, machine);
   }
 
-  /** There is something new. */
+  /**
+ * Notifies this member of a new entry.
+ */
   void hear() {
     var _ = wake();
   }
 
-  /** Begins a leadership here, as soon as all entries so far are applied. */
+  /**
+ * Makes this member the leader, after it has applied all committed entries.
+ */
   void lead() {
     run(() -> {
       applyNew();
@@ -117,17 +135,23 @@ final class Member implements AutoCloseable {
     });
   }
 
-  /** Ends it. */
+  /**
+ * Makes this member a follower.
+ */
   void follow() {
     run(store::follow);
   }
 
-  /** Waits until everything agreed so far is applied. */
+  /**
+ * Waits until all committed entries are applied.
+ */
   void catchUp() {
     run(this::applyNew);
   }
 
-  /** Does something on the state machine's thread. */
+  /**
+ * Runs an action on the state machine's thread.
+ */
   void run(Runnable action) {
     CompletableFuture.runAsync(action, machine)
         .orTimeout(AWAIT_TIMEOUT_SECONDS, TimeUnit.SECONDS)

@@ -14,7 +14,9 @@ import java.util.concurrent.ConcurrentHashMap;
 /** A replicated store with one member as an engine, for the contract kit. */
 public final class OneMemberProvider implements StorageProvider {
 
-  /** Outlives the members of this process, as other members would. */
+  /**
+ * The committed entries by directory. They outlive a closed store, as they would on other members.
+ */
   private static final Map<Path, AgreedEntries> AGREED = new ConcurrentHashMap<>();
 
   private final CommitLogStorageProvider commitLog = new CommitLogStorageProvider();
@@ -59,9 +61,8 @@ public final class OneMemberProvider implements StorageProvider {
   }
 
   /**
-   * After a kill, or with files that were not left here, nobody knows the entries since the last
-   * checkpoint: the files have all there is.
-   */
+ * Continues from the store's files alone. After a kill, or in a copied directory, the entries since the last checkpoint are not available in this process.
+ */
   private static void takeOver(ReplicaStore store, AgreedEntries entries) {
     ReplicaCheckpoint last = store.lastCheckpoint();
     List<AgreedEntries.Entry> since = entries.after(last.entry().index());

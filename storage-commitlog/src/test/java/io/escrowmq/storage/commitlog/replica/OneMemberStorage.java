@@ -3,7 +3,9 @@ package io.escrowmq.storage.commitlog.replica;
 import io.escrowmq.spi.storage.testkit.ForwardingStorage;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** A member's store that ends with the member. */
+/**
+ * A member's store that also closes the member when it is closed.
+ */
 final class OneMemberStorage extends ForwardingStorage {
 
   private final Member member;

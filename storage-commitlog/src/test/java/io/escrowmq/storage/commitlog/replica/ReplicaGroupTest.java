@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Members with the same log and the same views, whoever leads and whatever becomes of proposals.
+ * Verifies that all members end up with the same log and views, despite leader changes and failed proposals.
  */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 class ReplicaGroupTest {
@@ -119,7 +119,9 @@ class ReplicaGroupTest {
     }
   }
 
-  /** A new queue, a new row, a new hold and more: none of it happened, and all of it can happen. */
+  /**
+ * Lets the leader sequence writes that are never committed (a new queue, row, hold and more). They must leave no trace, so that the same writes can succeed later.
+ */
   private static void decideInVain(Group group, Fault fault) {
     Work work = new Work(4);
     work.write(group.storage(), 50);
@@ -161,7 +163,8 @@ class ReplicaGroupTest {
   void aWriteWithoutNewsIsAnsweredAfterAWhile() {
     try (Group group = new Group(directory, 2)) {
       Storage storage = group.storage();
-      Work.await(write(storage, "former", "0")); // else the next one might wait for the first piece
+      Work.await(write(storage, "former", "0")); // otherwise the next write might wait for the
+                                                 // leader's first chunk
       group.leader().connect(false);
       CompletableFuture<WriteReceipt> write = write(storage, "new", "1");
       group.leader().run(() -> group.member(0).store().follow());

@@ -25,7 +25,9 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
 
-/** One random life of three members, and what was said about each write. */
+/**
+ * One random simulation of three members, with the reported outcome of each write.
+ */
 final class ReplicaLife implements AutoCloseable {
 
   private static final int MEMBERS = 3;
@@ -49,7 +51,9 @@ final class ReplicaLife implements AutoCloseable {
     group = new Group(directory, List.<Disk>copyOf(disks));
   }
 
-  /** Lives, and compares what was said with what is there. */
+  /**
+ * Runs the simulation, and compares the reported outcomes with the stored data.
+ */
   void run() throws IOException {
     for (int step = 0; step < STEPS; step++) {
       write(1 + random.nextInt(30));
@@ -128,7 +132,9 @@ final class ReplicaLife implements AutoCloseable {
     return SampleMessages.message(Work.NUMBERED, "" + number);
   }
 
-  /** How often each message is there. */
+  /**
+ * Returns how often each message is stored.
+ */
   private static Map<Integer, Integer> found(StoreReads store) {
     Map<Integer, Integer> found = new HashMap<>();
     long max = store.log().bounds(Work.NUMBERED).max();

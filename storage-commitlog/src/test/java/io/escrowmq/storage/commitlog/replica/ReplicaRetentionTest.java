@@ -19,7 +19,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the leader forgets, all members forget, at the same place of the log. */
+/**
+ * Verifies that all members expire the same data as the leader, at the same log position.
+ */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 class ReplicaRetentionTest {
 

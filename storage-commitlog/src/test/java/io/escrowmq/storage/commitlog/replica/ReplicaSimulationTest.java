@@ -10,8 +10,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Random lives of three members: leaders change, proposals are refused or lost, members restart and
- * lose power. {@code escrowmq.seed} repeats one, {@code escrowmq.replica.lives} says how many.
+ * Runs random simulations of three members: leaders change, proposals are refused or lost, members restart and
+ * lose power. {@code escrowmq.seed} repeats a simulation, and {@code escrowmq.replica.lives} sets their number.
  */
 class ReplicaSimulationTest {
 

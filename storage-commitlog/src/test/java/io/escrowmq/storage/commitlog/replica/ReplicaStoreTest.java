@@ -35,7 +35,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One member's copy: what it takes, what it skips, what it lost and gets again. */
+/**
+ * Verifies which entries a single replica applies or skips, and how it recovers lost data.
+ */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 class ReplicaStoreTest {
 
@@ -110,7 +112,9 @@ class ReplicaStoreTest {
     }
   }
 
-  /** What was not synced may be missing, and comes again; what was synced has to be there. */
+  /**
+ * Unsynced data may be missing and is replicated again, but damage to synced data is an error.
+ */
   @Test
   void damageToWhatWasSyncedIsAnError() throws IOException {
     try (Group group = new Group(directory, 1)) {
@@ -131,7 +135,9 @@ class ReplicaStoreTest {
     }
   }
 
-  /** What is not on one member's device may well be on the leader's. */
+  /**
+ * The leader may have synced data that a follower has not, so frames must not state a synced position.
+ */
   @Test
   void framesDoNotSayWhatWasSyncedElsewhere() {
     try (Group group = new Group(directory, 1)) {
@@ -239,7 +245,9 @@ class ReplicaStoreTest {
     }
   }
 
-  /** It may be wrong about the answer, and has no frame that the others would have to agree to. */
+  /**
+ * A deposed leader's state may be stale, and a batch without effect has no frame whose replication would reveal that.
+ */
   @Test
   void whoeverMayHaveBeenReplacedSaysNothingOfTheStore() {
     try (Group group = new Group(directory, 2)) {
@@ -264,7 +272,9 @@ class ReplicaStoreTest {
     }
   }
 
-  /** They know nothing of what was written while another member led. */
+  /**
+ * A broker from an earlier term does not know the writes that were made while another member led.
+ */
   @Test
   void aMemberThatLeadsAgainRefusesThoseWhoServedClientsBefore() {
     try (Group group = new Group(directory, 2)) {
@@ -357,7 +367,9 @@ class ReplicaStoreTest {
     }
   }
 
-  /** What lies between two positions of a member's log, as if it had been decided in an epoch. */
+  /**
+ * Returns a member's log between two positions, as a chunk of the given epoch.
+ */
   private static LogChunk piece(Group group, long from, long epoch) {
     LogChunk read = group.member(0).store().read(from, 1 << 20);
     return new LogChunk(read.storeId(), epoch, read.from(), read.to(), read.steps());

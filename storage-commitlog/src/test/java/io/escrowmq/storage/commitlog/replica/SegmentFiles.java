@@ -10,14 +10,18 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 
-/** The bytes of members' logs. */
+/**
+ * Reads and compares the segment files of members.
+ */
 final class SegmentFiles {
 
   private static final int HEADER_BYTES = 4096;
 
   private SegmentFiles() {}
 
-  /** Finds the same segments with the same frames in both, from where both have the log. */
+  /**
+ * Asserts that both logs have the same segments and frames, from the first position that both still have.
+ */
   static void compare(Path first, Path second, long end) {
     long from = Math.max(firstPosition(first), firstPosition(second));
     List<Path> ours = used(first, from, end);

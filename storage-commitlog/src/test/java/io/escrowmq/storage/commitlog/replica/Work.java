@@ -17,7 +17,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 
-/** Writes of all kinds, in an order that a seed repeats. */
+/**
+ * Generates random writes of all kinds from a seed.
+ */
 final class Work {
 
   static final QueueId ORDERS = new QueueId("orders", 0);
@@ -43,7 +45,9 @@ final class Work {
     receipts.forEach(Work::await);
   }
 
-  /** Writes batches; done when all have an answer, whatever it is. */
+  /**
+ * Writes batches. The future completes when each batch has succeeded or failed.
+ */
   CompletableFuture<Void> attempt(Storage storage, int batches) {
     CompletableFuture<?>[] answers = new CompletableFuture<?>[batches];
     for (int i = 0; i < batches; i++) {

@@ -9,7 +9,9 @@ import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** A key that very many messages have. */
+/**
+ * Verifies searches for a key that very many messages share.
+ */
 class BufferedKeyCursorTest {
 
   private static final long HASH = 42;

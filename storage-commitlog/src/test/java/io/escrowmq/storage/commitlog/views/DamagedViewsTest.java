@@ -27,7 +27,9 @@ import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.RocksDB;
 import org.rocksdb.TableProperties;
 
-/** What is left of the views when their files are damaged. */
+/**
+ * Verifies that damage to the files of the views is reported.
+ */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class DamagedViewsTest {
 
@@ -36,7 +38,9 @@ class DamagedViewsTest {
 
   @TempDir Path directory;
 
-  /** Undefused, the library reads this manifest for ever. */
+  /**
+ * Without the repair before opening, RocksDB would loop forever on this manifest.
+ */
   @Test
   void aFlippedBitInTheManifestIsNoticed() throws IOException {
     ViewStore.open(directory).close();
@@ -53,7 +57,9 @@ class DamagedViewsTest {
         .hasMessageContaining("the views in");
   }
 
-  /** If it were taken for "nothing was decided", decisions could be reversed. */
+  /**
+ * If a read error were mistaken for an empty table, decisions could be reversed.
+ */
   @Test
   void aLastRowThatCannotBeReadIsAnError() throws Exception {
     byte[] last = RowKeys.decidedAt(Long.MAX_VALUE, new HoldId(-1, -1));

@@ -14,13 +14,17 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What was decided is never taken for undecided, wherever the ids lie and after a restart too. */
+/**
+ * Verifies that the filter never misses a decided id, for any distribution of ids and after a restart.
+ */
 class DecidedIdFilterTest {
 
   private static final int MANY = 12_000;
   private static final HoldDecision DECISION = new HoldDecision(true, 1, 5, 1_000);
 
-  /** Two milliseconds further in a handle that begins with a time. */
+  /**
+ * The distance between two ids whose leading timestamps are two milliseconds apart.
+ */
   private static final long STEP = 1L << 32;
 
   @TempDir Path directory;
@@ -80,7 +84,9 @@ class DecidedIdFilterTest {
     }
   }
 
-  /** One that is older than where the step began waits for the next run: nobody looked there. */
+  /**
+ * A deletion step resumes where the previous step ended, so an older decision stays until the next retention run.
+ */
   @Test
   void aStepOfForgettingGoesOnWhereTheLastOneEnded() {
     try (LogViews views = LogViews.open(directory, at -> 0)) {

@@ -34,7 +34,7 @@ class HoldPageTest {
         HoldEntry hold = hold(random.nextInt(-HOLDS, HOLDS));
         all.put(hold.id(), hold);
         int where = random.nextInt(3);
-        // Some are in both places: on their way to the database.
+        // Some holds are both in memory and in the database, as during an eviction.
         if (where != 0) {
           young.add(hold);
         }

@@ -39,7 +39,9 @@ class YoungViewsTest {
   private static final long START_MS = 20_000 * DAY_MS - 5_000;
   private static final int HASHES = 40;
 
-  /** More than what a checkpoint brings along by itself. */
+  /**
+ * More rows than a checkpoint writes without the background flush.
+ */
   private static final int MANY = 12_000;
 
   @TempDir Path directory;
@@ -170,7 +172,9 @@ class YoungViewsTest {
     views.publish();
   }
 
-  /** An expired decision goes when its id is held again, wherever it is by then. */
+  /**
+ * Reuses the ids of expired decisions, which must delete those decisions from memory or from the database.
+ */
   private void forgetSome(Random random) {
     List<HoldId> ids = List.copyOf(decisions.keySet());
     for (int i = 0; i < Math.min(3, ids.size()); i++) {

@@ -17,7 +17,9 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** What a server does with a database that is not ready when it starts. */
+/**
+ * Verifies how a server handles a database that is not ready when it starts.
+ */
 final class ConnectionFactoryTest {
 
   private static final String RECOVERS = "57P03";
@@ -44,7 +46,9 @@ final class ConnectionFactoryTest {
     assertThat(questions).hasValue(3);
   }
 
-  /** Recovers for two questions, and has another complaint then. */
+  /**
+ * Reports an ongoing recovery for the first two connection attempts, and a different error afterwards.
+ */
   private static void refuse(ServerSocket database, AtomicInteger questions) {
     while (!database.isClosed()) {
       try (Socket client = database.accept()) {

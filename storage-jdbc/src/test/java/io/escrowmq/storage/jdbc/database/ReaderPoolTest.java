@@ -7,13 +7,17 @@ import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 
-/** Public, as H2 wants it of a class whose method is called for each connection. */
+/**
+ * The class is public because H2 calls one of its methods for each new connection.
+ */
 public class ReaderPoolTest {
 
   private static final CountDownLatch OPENING = new CountDownLatch(1);
   private static final CountDownLatch OPENED = new CountDownLatch(1);
 
-  /** What H2 does before a connection is there. */
+  /**
+ * Called by H2 while it opens a connection.
+ */
   public static void open() throws InterruptedException {
     OPENING.countDown();
     OPENED.await();

@@ -13,7 +13,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What dialects decide without a database. */
+/**
+ * Verifies the dialect logic that needs no database.
+ */
 class SqlDialectTest {
 
   private static final SqlDialect MARIADB =
@@ -73,7 +75,9 @@ class SqlDialectTest {
         .hasMessageContaining(why);
   }
 
-  /** Only what is certainly undone may be written again without a look. */
+  /**
+ * A failed commit may be retried without checking its outcome only if it was certainly rolled back.
+ */
   @Test
   void aCommitThatFailedMayHaveHappenedOnSeveralNodes() {
     SQLException deadlock = new SQLException("deadlock", "40001", 1213);
@@ -130,7 +134,7 @@ class SqlDialectTest {
     "25006, 1792, LOST", // read-only transaction
     "HY000, 1836, LOST", // read-only mode
     "42000, 1142, UNABLE", // no right to the table
-    "70100, 1317, LOST", // statement killed: of a commit nobody knows
+    "70100, 1317, LOST", // statement killed: a commit's outcome is unknown
     "70100, 1927, LOST", // connection killed
     "08S01, 1053, LOST", // shutdown
     "08004, 1040, LOST", // too many connections

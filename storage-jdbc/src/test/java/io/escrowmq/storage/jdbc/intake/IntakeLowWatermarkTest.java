@@ -10,13 +10,17 @@ import java.util.Set;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** Which rows need not be looked at any more. */
+/**
+ * Verifies which intake rows a poll may skip.
+ */
 final class IntakeLowWatermarkTest {
 
   private final IntakeLowWatermark floor = new IntakeLowWatermark(0);
   private long nowNs;
 
-  /** What a look finds after this time, while these transactions write. */
+  /**
+ * Simulates a poll after the given time, while the given transactions are inserting.
+ */
   private void look(Duration later, Set<String> writers, long... ids) {
     nowNs += later.toNanos();
     if (floor.beginPoll(nowNs)) {

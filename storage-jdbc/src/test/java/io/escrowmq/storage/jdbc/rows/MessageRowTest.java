@@ -90,7 +90,8 @@ class MessageRowTest {
               .bornHost(v6)
               .build();
       ByteBuffer bytes = ByteBuffer.allocate(whole.size()).put(whole.bytes()).flip();
-      // Anything but lengths, magic, queue, system flag and topic may be anything.
+      // All fields except the lengths, magic, queue, system flag and topic may have arbitrary
+      // values.
       int[] free = {8, 9, 16, 40, 48, 60, 64, 70, 76, 84, 90, whole.size() - 3};
       bytes.put(free[random.nextInt(free.length)], (byte) random.nextInt());
       Message sent = Message.wrap(bytes).stamped(0, 0, 0);

@@ -25,7 +25,9 @@ import java.util.Random;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** What the cache gives is what was committed, whatever it forgot. */
+/**
+ * Verifies that the cache returns only committed messages, whatever it has evicted.
+ */
 class TailCacheTest {
 
   private static final QueueId QUEUE = new QueueId("orders", 0);

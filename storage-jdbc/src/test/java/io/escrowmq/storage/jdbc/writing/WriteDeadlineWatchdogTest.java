@@ -14,7 +14,9 @@ import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** When a silent database is called silent. */
+/**
+ * Verifies when the watchdog fails writes and reports the database as hanging.
+ */
 class WriteDeadlineWatchdogTest {
 
   private static final long DEADLINE_MS = 1_000;

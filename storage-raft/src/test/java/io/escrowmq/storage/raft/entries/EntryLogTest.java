@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Entries are there after anything that can happen to a disk, or the log says that they are not.
+ * Verifies that after any disk fault, the log either has all synced entries or reports the damage.
  */
 final class EntryLogTest {
 
@@ -41,7 +41,9 @@ final class EntryLogTest {
     }
   }
 
-  /** One log, and what it must have. */
+  /**
+ * A log under test, with its expected entries.
+ */
   private static final class Life {
     private final Random random;
     private final Path directory;
@@ -87,7 +89,7 @@ final class EntryLogTest {
         entries.add(new EntryData(bytes, random.nextInt(10) == 0));
       }
       boolean done = attempt(() -> log.append(entries));
-      // After a failure the log may have any part of them, from the first on.
+      // After a failure, the log may contain any prefix of the appended entries.
       long had = done ? last + count : log.last();
       assertThat(had).isBetween(last, last + count);
       for (int i = 0; last < had; i++) {
@@ -117,7 +119,9 @@ final class EntryLogTest {
       }
     }
 
-    /** False if it failed; the log is open again then. */
+    /**
+ * Applies a change. If the change fails, reopens the log and returns false.
+ */
     private boolean attempt(Change change) throws IOException {
       try {
         change.make();
@@ -152,7 +156,9 @@ final class EntryLogTest {
     }
   }
 
-  /** Something done to a log. */
+  /**
+ * A modification of the log.
+ */
   @FunctionalInterface
   private interface Change {
     void make() throws IOException;

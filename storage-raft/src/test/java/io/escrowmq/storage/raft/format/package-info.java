@@ -1,4 +1,6 @@
-/** Tests of the log of entries. */
+/**
+ * Tests of the negotiation of the cluster's log format.
+ */
 @NullMarked
 package io.escrowmq.storage.raft.format;
 

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What the library does to its log: an election cuts its end, a checkpoint its beginning, and a
+ * Verifies JRaft's operations on its log: an election truncates the end, a checkpoint truncates the start, and a
  * snapshot from another member replaces it.
  */
 final class EntryLogStorageTest {
@@ -121,7 +121,9 @@ final class EntryLogStorageTest {
     assertThat(configurations.getLastConfiguration().getConf().listPeers()).hasSize(2);
   }
 
-  /** Another thread may say only afterwards that a snapshot has what is missing. */
+  /**
+ * JRaft may append entries after a gap before another of its threads reports that a snapshot covers the gap.
+ */
   @Test
   void entriesBehindASnapshotMayComeFirst() {
     append(1, 5, 1);

@@ -21,7 +21,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The library counts a snapshot as loaded only if none of its answers throws. */
+/**
+ * JRaft counts a snapshot as loaded only if sending each of its responses succeeds.
+ */
 final class InstallSnapshotProcessorTest {
 
   private static final PeerId MEMBER = new PeerId("127.0.0.1", 2);
@@ -30,7 +32,9 @@ final class InstallSnapshotProcessorTest {
   private final InstallSnapshotProcessor answers = new InstallSnapshotProcessor();
   private boolean loading;
 
-  /** Fails as the library does when a request comes again while its snapshot is being loaded. */
+  /**
+ * Returns a node that fails as JRaft does when a request is repeated while its snapshot is being loaded.
+ */
   private final NodeImpl member =
       new NodeImpl("shard-0", MEMBER) {
         @Override
@@ -45,7 +49,9 @@ final class InstallSnapshotProcessorTest {
         }
       };
 
-  /** Before the library has a node in this process. */
+  /**
+ * Must run before JRaft creates its first node in this process.
+ */
   @BeforeAll
   static void keepSignal() {
     boolean _ = JvmSignalGuard.keep();
@@ -101,7 +107,9 @@ final class InstallSnapshotProcessorTest {
         .buildPartial();
   }
 
-  /** The transport refuses a second answer. */
+  /**
+ * A leader's connection that rejects a second response, as the real transport does.
+ */
   private static final class Leader implements RpcContext {
 
     private final List<Object> heard = new ArrayList<>();

@@ -44,7 +44,9 @@ final class IsolationTrackerTest {
     assertThat(justBack()).isFalse();
   }
 
-  /** Nobody asks a leader for anything. */
+  /**
+ * A leader receives no requests, so its silence does not indicate a partition.
+ */
   @Test
   void whoHasJustLedWasNotCutOff() {
     hearAfter(0);
@@ -54,7 +56,9 @@ final class IsolationTrackerTest {
     assertThat(justBack()).isFalse();
   }
 
-  /** Two that are left of three, with slow disks, say something every nine seconds. */
+  /**
+ * The two remaining members of three have slow disks, and exchange a request only every nine seconds.
+ */
   @Test
   void membersWithoutALeaderElectOneHoweverRarelyTheyAsk() {
     hearAfter(0);
@@ -78,7 +82,9 @@ final class IsolationTrackerTest {
     assertThat(justBack()).isFalse();
   }
 
-  /** The longer, the further apart they begin elections; alone there is nobody to collide with. */
+  /**
+ * The time without a leader widens the random election delay. It does not count while a member is isolated, because split votes cannot occur then.
+ */
   @Test
   void timeWithoutALeaderCountsFromWhenMembersHearEachOther() {
     assertThat(leaderlessAfter(60_000)).isZero();

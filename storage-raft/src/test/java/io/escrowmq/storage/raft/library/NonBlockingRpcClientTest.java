@@ -16,7 +16,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** A member that was started anew is connected to again. */
+/**
+ * Verifies that the client reconnects to a member that was restarted.
+ */
 final class NonBlockingRpcClientTest {
 
   private static final Endpoint MEMBER = new Endpoint("b.bank", 9870);

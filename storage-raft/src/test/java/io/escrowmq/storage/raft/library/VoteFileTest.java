@@ -35,8 +35,8 @@ final class VoteFileTest {
   @Test
   void theVoteBeforeCountsIfTheLastOneWasInterrupted() throws IOException {
     RaftMetaStorage votes = open(new VoteFile(folder, new SyncLatencyTracker(TimeSource.system())));
-    assertThat(votes.setTermAndVotedFor(7, FIRST)).isTrue(); // in the second place
-    assertThat(votes.setTermAndVotedFor(8, SECOND)).isTrue(); // in the first one
+    assertThat(votes.setTermAndVotedFor(7, FIRST)).isTrue(); // stored in the second slot
+    assertThat(votes.setTermAndVotedFor(8, SECOND)).isTrue(); // stored in the first slot
     try (RandomAccessFile file = new RandomAccessFile(folder.resolve("votes").toFile(), "rw")) {
       file.seek(20);
       file.write(77);

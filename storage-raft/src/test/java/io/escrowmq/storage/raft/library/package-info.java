@@ -1,4 +1,6 @@
-/** Tests of what the library is given instead of its own parts. */
+/**
+ * Tests of the components that replace JRaft's defaults.
+ */
 @NullMarked
 package io.escrowmq.storage.raft.library;
 

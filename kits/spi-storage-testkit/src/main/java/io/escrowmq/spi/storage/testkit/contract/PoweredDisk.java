@@ -138,7 +138,8 @@ final class PoweredDisk implements AutoCloseable {
       Files.deleteIfExists(image);
       for (Path mounted : List.of(root, shell)) {
         while (isMounted(mounted) && status("umount", "-l", mounted.toString()) == 0) {
-          // Unmount twice, because the test thread may have mounted the disk again meanwhile.
+          // Repeat until nothing is mounted, because the test thread may have mounted the disk
+          // again meanwhile.
         }
       }
       for (Path file : List.of(shell, root, home)) {
